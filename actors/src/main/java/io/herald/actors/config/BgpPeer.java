@@ -59,11 +59,11 @@ public record BgpPeer(
   }
 
   public BgpPeer withPassword(String password) {
-    return with(new Authentication.Password(password));
+    return with(Optional.of(new Authentication.Password(password)));
   }
 
-  public BgpPeer with(Authentication proof) {
-    return with(nodeSelectors, Optional.of(proof));
+  public BgpPeer with(Optional<Authentication> proof) {
+    return with(nodeSelectors, proof);
   }
 
   public BgpPeer withNodeSelectors(List<LabelSelector> selectors) {

@@ -17,8 +17,8 @@ final class NeighbourTable {
   private NeighbourTable() {}
 
   /**
-   * All neighbours, except those whose Secret is unknown: without its password a session would only
-   * be refused.
+   * All neighbours, except those whose password is unknown or unusable: without it a session would
+   * only be refused.
    */
   static Neighbours of(ClusterSnapshot snapshot, Passwords passwords, String extras) {
     BgpConfiguration bgp =

@@ -12,8 +12,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The passwords of BGP sessions that are in Secrets. A known password stays whatever happens to its
- * Secret, since the session would end without it. Not thread-safe.
+ * The passwords of BGP sessions. A neighbour goes on as before while its BGPPeer or the Secret has
+ * no usable password, since a session that is up would end. Not thread-safe.
  */
 final class Passwords {
 
@@ -22,8 +22,8 @@ final class Passwords {
 
   private final Map<String, String> problems = new HashMap<>();
 
-  /** From earlier terms, by the name of the BGPPeer. */
-  private final Map<String, String> inherited = new HashMap<>();
+  /** What the speakers were told last, by the name of the BGPPeer. */
+  private final Map<String, Optional<Authentication>> told = new HashMap<>();
 
   /** The names of the Secrets that these neighbours need. */
   static Set<String> secrets(Collection<BgpPeer> peers) {
@@ -38,13 +38,19 @@ final class Passwords {
         : Optional.empty();
   }
 
-  /** Takes over the passwords of an earlier term. */
-  void inherit(Neighbours neighbours) {
-    for (Neighbours.PeerOfNodes each : neighbours.peers()) {
-      if (each.peer().authentication().orElse(null) instanceof Authentication.Password known) {
-        inherited.put(each.peer().name(), known.text());
-      }
-    }
+  /** Remembers what the speakers have, from this term or an earlier one. */
+  void remember(Neighbours neighbours) {
+    told.clear();
+    neighbours.peers().stream()
+        .map(Neighbours.PeerOfNodes::peer)
+        .filter(peer -> !hasUnusable(peer))
+        .forEach(peer -> told.put(peer.name(), peer.authentication()));
+  }
+
+  /** Whether the BGPPeer itself has a password that no session can have. */
+  static boolean hasUnusable(BgpPeer peer) {
+    return peer.authentication().orElse(null) instanceof Authentication.Password password
+        && !password.isUsable();
   }
 
   /** Handles the API server's answer, and returns whether it is new. */
@@ -62,19 +68,20 @@ final class Passwords {
     return secrets.stream().allMatch(name -> read.containsKey(name) || problems.containsKey(name));
   }
 
-  /** Why the neighbour's password cannot be read; empty if it can. */
+  /** Why the neighbour's Secret cannot be used; empty if it can, or if there is none. */
   Optional<String> problem(BgpPeer peer) {
     return secret(peer).map(problems::get);
   }
 
-  /** The neighbour with its password; empty if that is unknown. */
+  /** The neighbour with its password; empty if there is none that it has or had. */
   Optional<BgpPeer> complete(BgpPeer peer) {
     Optional<String> secret = secret(peer);
-    return secret.isEmpty()
-        ? Optional.of(peer)
-        : secret
-            .map(read::get)
-            .or(() -> Optional.ofNullable(inherited.get(peer.name())))
-            .map(peer::withPassword);
+    if (secret.isEmpty() && !hasUnusable(peer)) {
+      return Optional.of(peer);
+    }
+    return secret
+        .map(read::get)
+        .map(peer::withPassword)
+        .or(() -> Optional.ofNullable(told.get(peer.name())).map(peer::with));
   }
 }

@@ -2,6 +2,7 @@ package io.herald.allocator.routing;
 
 import io.herald.actors.config.BgpConfiguration;
 import io.herald.actors.config.BgpPeer;
+import io.herald.actors.config.BgpPeer.Authentication;
 import io.herald.actors.config.ConfigurationProblem;
 import io.herald.actors.snapshot.ClusterSnapshot;
 import io.herald.actors.snapshot.Node;
@@ -38,6 +39,14 @@ final class PeerProblems {
                             "a Secret of type kubernetes.io/basic-auth has to be in Herald's"
                                 + " namespace, with the same as at the neighbour under the key"
                                 + " password")));
+        if (Passwords.hasUnusable(peer)) {
+          problems.add(
+              ConfigurationProblem.warning(
+                  object,
+                  "spec.password",
+                  Authentication.Password.UNUSABLE,
+                  "give another one here and at the neighbour"));
+        }
         List<String> nodes = nodes(peer, snapshot);
         if (nodes.isEmpty()) {
           problems.add(

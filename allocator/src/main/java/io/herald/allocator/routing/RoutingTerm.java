@@ -135,7 +135,7 @@ public final class RoutingTerm {
   }
 
   private Behavior<Command> onEarlier(Earlier earlier) {
-    passwords.inherit(earlier.neighbours());
+    passwords.remember(earlier.neighbours());
     extras.inherit(earlier.neighbours());
     return publish();
   }
@@ -226,6 +226,7 @@ public final class RoutingTerm {
     if (isUsed && !routing.equals(published)) {
       published = routing;
       publisher.tell(new RoutingPublisher.Publish(routing));
+      passwords.remember(routing.neighbours());
     }
     if (!news.equals(told)) {
       told = news;

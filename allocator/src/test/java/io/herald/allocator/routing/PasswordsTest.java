@@ -10,12 +10,15 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Passwords outlive what becomes of their Secrets. */
 class PasswordsTest {
   private static final BgpPeer PEER =
-      RoutedSite.peer("tor", "10.0.0.1").with(new Authentication.Secret("login"));
+      RoutedSite.peer("tor", "10.0.0.1").with(Optional.of(new Authentication.Secret("login")));
 
   private final Passwords passwords = new Passwords();
 
@@ -53,16 +56,44 @@ class PasswordsTest {
 
   @Test
   void nextTerm_goesOnWithWhatTheSpeakersHave() {
-    Neighbours told =
-        new Neighbours(
-            List.of(
-                new Neighbours.PeerOfNodes(PEER.withPassword("old"), new TreeSet<>(Set.of("a")))),
-            List.of(),
-            "");
-    passwords.inherit(told);
+    passwords.remember(told(PEER.withPassword("old")));
     passwords.take("login", PasswordAnswer.refused("gone"));
     assertThat(used()).isEqualTo(password("old"));
     passwords.take("login", PasswordAnswer.found("new"));
     assertThat(used()).isEqualTo(password("new"));
+  }
+
+  static Stream<Optional<Authentication>> noGood() {
+    return Stream.of(
+        password("has a space"),
+        password("x".repeat(81)),
+        password("\u00fc"),
+        Optional.of(new Authentication.Secret("missing")));
+  }
+
+  @ParameterizedTest
+  @MethodSource("noGood")
+  void passwordThatIsNoGood_leavesTheSessionAsItWas(Optional<Authentication> changed) {
+    passwords.take("missing", PasswordAnswer.refused("gone"));
+    BgpPeer peer = PEER.with(changed);
+    assertThat(passwords.complete(peer)).as("no session yet").isEmpty();
+
+    passwords.remember(told(PEER.withPassword("good")));
+    assertThat(passwords.complete(peer)).contains(PEER.withPassword("good"));
+
+    passwords.remember(told(PEER.with(Optional.empty())));
+    assertThat(passwords.complete(peer)).contains(PEER.with(Optional.empty()));
+  }
+
+  @Test
+  void unusablePassword_ofAnEarlierRelease_isNotKept() {
+    BgpPeer bad = PEER.withPassword("has a space");
+    passwords.remember(told(bad));
+    assertThat(passwords.complete(bad)).isEmpty();
+  }
+
+  private static Neighbours told(BgpPeer peer) {
+    return new Neighbours(
+        List.of(new Neighbours.PeerOfNodes(peer, new TreeSet<>(Set.of("a")))), List.of(), "");
   }
 }

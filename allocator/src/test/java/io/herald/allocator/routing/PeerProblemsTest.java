@@ -26,23 +26,42 @@ class PeerProblemsTest {
   })
   void peerWithoutASession_isToldWhy(String rack, String router, String expected) {
     BgpPeer peer = RoutedSite.peer("tor", "10.0.0.1", Pools.selector("rack", rack));
-    ObjectRef object = new ObjectRef("metallb.io/v1beta2", "BGPPeer", "herald-system", "tor", "");
-    BgpConfiguration bgp =
-        new BgpConfiguration(
-            List.of(peer), List.of(), List.of(), Map.of(), Map.of(peer.name(), object));
     RoutedSite site =
         new RoutedSite().node("a", Map.of("rack", "1")).node("b", Map.of("rack", "2"));
 
-    List<String> problems =
-        PeerProblems.of(
-                bgp, site.snapshot(), new Passwords(), Optional.ofNullable(router).map(Set::of))
-            .stream()
-            .map(String::valueOf)
-            .toList();
+    List<String> problems = problems(peer, site, Optional.ofNullable(router).map(Set::of));
     if (expected == null) {
       assertThat(problems).isEmpty();
     } else {
       assertThat(problems).singleElement().asString().contains(expected);
     }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "'has a space', spec.password: is not 1 to 80 printable ASCII characters without spaces; give",
+    "'good', ",
+    "' good ', ",
+  })
+  void unusablePassword_isNamed(String password, String expected) {
+    BgpPeer peer = RoutedSite.peer("tor", "10.0.0.1").withPassword(password);
+
+    List<String> problems = problems(peer, RoutedSite.with("a"), Optional.of(Set.of("a")));
+
+    assertThat(problems).hasSize(expected == null ? 0 : 1);
+    assertThat(String.join("", problems))
+        .contains(expected == null ? "" : "BGPPeer herald-system/tor: " + expected)
+        .doesNotContain("has a space");
+  }
+
+  private static List<String> problems(
+      BgpPeer peer, RoutedSite site, Optional<Set<String>> routers) {
+    ObjectRef object = new ObjectRef("metallb.io/v1beta2", "BGPPeer", "herald-system", "tor", "");
+    BgpConfiguration bgp =
+        new BgpConfiguration(
+            List.of(peer), List.of(), List.of(), Map.of(), Map.of(peer.name(), object));
+    return PeerProblems.of(bgp, site.snapshot(), new Passwords(), routers).stream()
+        .map(String::valueOf)
+        .toList();
   }
 }

@@ -224,6 +224,24 @@ class BgpIT {
 
   @Test
   @Order(7)
+  void badPassword_isNamedOnTheBgpPeer_andTheSessionStays() {
+    changePassword("has a space");
+    new Expectations(lab, PATIENCE).awaitEvent(Cluster.HERALD, "bird4", "ConfigurationWarning");
+    // Its route comes by the session that the BGPPeer describes.
+    lab.api().applyYaml(Cluster.service("later"));
+    var address = lab.awaitAddress("default", "later", PATIENCE);
+    routed.awaitNextHops(routed.bird(), address, nodes, PATIENCE);
+    changePassword("");
+  }
+
+  private static void changePassword(String password) {
+    var patch = "{\"spec\":{\"password\":\"" + password + "\"}}";
+    lab.kubectl("-n", Cluster.HERALD, "patch", "bgppeer", "bird4", "--type=merge", "-p", patch)
+        .orThrow("kubectl");
+  }
+
+  @Test
+  @Order(8)
   void nodePowersOff_theRouterLeavesIt_andTakesItBack() {
     var victim = nodes.get(2);
     var address = addresses.get(1);
