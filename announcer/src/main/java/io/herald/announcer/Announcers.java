@@ -424,6 +424,7 @@ public final class Announcers {
   }
 
   private Behavior<Command> onRivalSeen(RivalSeen seen) {
+    // The next tick has the wire follow: of thousands of addresses many are seen at once.
     claims.seen(seen.address(), seen.mac());
     return Behaviors.same();
   }

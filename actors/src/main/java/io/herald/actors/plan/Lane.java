@@ -32,6 +32,11 @@ public record Lane(String id) implements Comparable<Lane> {
     return host.startsWith("[") ? host.substring(1, host.length() - 1) : host;
   }
 
+  /** The TCP port of the cluster member. */
+  public int port() {
+    return Integer.parseInt(id.substring(id.lastIndexOf(':') + 1, id.lastIndexOf('#')));
+  }
+
   @Override
   public int compareTo(Lane other) {
     return id.compareTo(other.id);

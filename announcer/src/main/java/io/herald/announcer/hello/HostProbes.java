@@ -1,16 +1,13 @@
 package io.herald.announcer.hello;
 
 import java.io.IOException;
-import java.net.ConnectException;
 import java.net.InetSocketAddress;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
-import java.nio.channels.SocketChannel;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Connects to the TCP port of silent peers, which is open between nodes anyway. This needs no
@@ -42,7 +39,7 @@ final class HostProbes implements AutoCloseable {
   }
 
   /** A connection under way; what the selection key carries. */
-  record Attempt(InetSocketAddress peer, SocketChannel channel, long since) {}
+  record Attempt(InetSocketAddress peer, Handshake handshake, long since) {}
 
   HostProbes(InetSocketAddress local, Supplier<Selector> selector) {
     this.local = local;
@@ -56,45 +53,33 @@ final class HostProbes implements AutoCloseable {
       return Answer.NONE;
     }
     tried.increment();
-    SocketChannel channel = null;
     try {
-      channel = SocketChannel.open();
-      channel.configureBlocking(false);
-      channel.bind(new InetSocketAddress(local.getAddress(), 0));
-      if (channel.connect(peer)) {
-        answered.increment();
-        closeQuietly(channel);
-        return Answer.COMPLETED;
+      Handshake begun = Handshake.begin(new InetSocketAddress(local.getAddress(), 0), peer);
+      Answer answer = begun.answer();
+      if (answer == Answer.NONE && begun.isOpen()) {
+        Attempt attempt = new Attempt(peer, begun, now);
+        attempts.add(attempt);
+        begun.channel().register(selector.get(), SelectionKey.OP_CONNECT, attempt);
+        return Answer.NONE;
       }
-      Attempt attempt = new Attempt(peer, channel, now);
-      channel.register(selector.get(), SelectionKey.OP_CONNECT, attempt);
-      attempts.add(attempt);
-      return Answer.NONE;
+      return ended(begun, answer);
     } catch (IOException e) {
-      closeQuietly(channel);
-      return answer(e);
+      return Answer.NONE;
     }
-  }
-
-  /** Other errors, like a missing route, say nothing about the node. */
-  private static Answer answer(IOException e) {
-    return e instanceof ConnectException ? Answer.REFUSED : Answer.NONE;
   }
 
   /** Ends an attempt that the selector named. */
   Answer end(Attempt attempt) {
     attempts.remove(attempt);
-    try {
-      boolean connected = attempt.channel().finishConnect();
-      if (connected) {
-        answered.increment();
-      }
-      return connected ? Answer.COMPLETED : Answer.NONE;
-    } catch (IOException e) {
-      return answer(e);
-    } finally {
-      closeQuietly(attempt.channel());
+    return ended(attempt.handshake(), attempt.handshake().answer());
+  }
+
+  private Answer ended(Handshake handshake, Answer answer) {
+    handshake.close();
+    if (answer == Answer.COMPLETED) {
+      answered.increment();
     }
+    return answer;
   }
 
   /** How many connections were tried. From any thread. */
@@ -111,7 +96,7 @@ final class HostProbes implements AutoCloseable {
     for (Attempt oldest = attempts.peek();
         oldest != null && oldest.since() - time < 0;
         oldest = attempts.peek()) {
-      closeQuietly(attempts.remove().channel());
+      attempts.remove().handshake().close();
     }
   }
 
@@ -119,15 +104,5 @@ final class HostProbes implements AutoCloseable {
   @Override
   public void close() {
     forgetOlderThan(Long.MAX_VALUE / 2);
-  }
-
-  private static void closeQuietly(@Nullable SocketChannel channel) {
-    try {
-      if (channel != null) {
-        channel.close();
-      }
-    } catch (IOException e) {
-      // The connection carried nothing.
-    }
   }
 }

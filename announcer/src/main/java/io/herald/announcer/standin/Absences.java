@@ -149,23 +149,35 @@ public final class Absences {
       Predicate<Assignment> isWithItsOwner) {
     Map<IpAddress, LinkSelection> addresses = new HashMap<>();
     Set<String> standbys = new TreeSet<>();
+    // The others stop when the speaker is back, at slightly different times.
+    boolean others = nodes.get(node).isGone();
     for (Assignment planned : plan.assignments().values()) {
-      planned
-          .owner()
-          .filter(owner -> owner.node().equals(node) && isWithItsOwner.test(planned))
-          .ifPresent(
-              owner -> {
-                addresses.put(planned.address(), owner.links());
-                planned.candidates().forEach(candidate -> standbys.add(candidate.node()));
-              });
+      if (planned.isOwnedBy(node)) {
+        if (isWithItsOwner.test(planned)) {
+          planned.owner().ifPresent(owner -> addresses.put(planned.address(), owner.links()));
+          planned.candidates().forEach(candidate -> standbys.add(candidate.node()));
+        } else {
+          // Another speaker takes the node for dead, and answers in its own name.
+          others = false;
+        }
+      }
     }
+    SpeakerReport report = reports.get(node);
+    return new Absent(
+        node,
+        report.links(),
+        addresses,
+        others ? steadyLinks(standbys, reports) : List.of(),
+        report.lane().port());
+  }
+
+  /** The interfaces of those that answer for the same nodes, for certain. */
+  private List<Link> steadyLinks(Set<String> standbys, Map<String, SpeakerReport> reports) {
     long now = nanoTime.getAsLong();
-    List<Link> others =
-        standbys.stream()
-            .filter(other -> nodes.containsKey(other) && nodes.get(other).isSteady(now))
-            .flatMap(other -> Optional.ofNullable(reports.get(other)).stream())
-            .flatMap(report -> report.links().stream())
-            .toList();
-    return new Absent(node, reports.get(node).links(), addresses, others);
+    return standbys.stream()
+        .filter(other -> nodes.containsKey(other) && nodes.get(other).isSteady(now))
+        .flatMap(other -> Optional.ofNullable(reports.get(other)).stream())
+        .flatMap(report -> report.links().stream())
+        .toList();
   }
 }

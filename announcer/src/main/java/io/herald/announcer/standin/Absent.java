@@ -13,9 +13,14 @@ import java.util.Map;
  * @param links its interfaces, as its speaker last reported them
  * @param addresses what it announces, and on which of its interfaces
  * @param others the interfaces of those that answer for it as well, for certain
+ * @param port the TCP port that its speaker listened on
  */
 public record Absent(
-    String node, List<Link> links, Map<IpAddress, LinkSelection> addresses, List<Link> others) {
+    String node,
+    List<Link> links,
+    Map<IpAddress, LinkSelection> addresses,
+    List<Link> others,
+    int port) {
 
   /** Copies them. */
   public Absent {

@@ -7,6 +7,10 @@ import io.herald.actors.plan.Link;
 import io.herald.announcer.frame.ArpPacket;
 import io.herald.announcer.frame.EthernetFrame;
 import io.herald.announcer.frame.NeighborSolicitation;
+import java.net.Inet6Address;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.UnknownHostException;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -21,8 +25,11 @@ import java.util.function.Predicate;
  */
 final class Neighbour {
 
-  /** So many questions without an answer are silence. */
+  /** So many questions without an answer are silence, unless the kernel shows life by TCP. */
   private static final int MOST_MISSED = 5;
+
+  /** By then nearly every answer that is only read late has been read. */
+  private static final int MISSED_BEFORE_TCP = 2;
 
   final Port port;
   final Link link;
@@ -36,6 +43,7 @@ final class Neighbour {
   private volatile boolean answered;
   private volatile boolean known;
   private int missed;
+  private Kernels.Question byTcp = Kernels.Question.UNANSWERED;
 
   private Neighbour(Port port, Link link, IpAddress own, boolean shared) {
     this.port = port;
@@ -81,9 +89,35 @@ final class Neighbour {
    * Time is up for the last question.
    *
    * @param counts whether its answer would have been heard in time
+   * @param kernels asks in another way
+   * @param tcpPort of the node
    */
-  void expect(boolean counts) {
+  void expect(boolean counts, Kernels kernels, int tcpPort) {
+    answered |= known && byTcp.isAnswered();
     missed = answered ? 0 : missed + (counts ? 1 : 0);
+    if (answered) {
+      close();
+    } else if (missed == MISSED_BEFORE_TCP && byTcp == Kernels.Question.UNANSWERED) {
+      byTcp = kernels.ask(address(tcpPort));
+    }
+  }
+
+  private InetSocketAddress address(int tcpPort) {
+    try {
+      InetAddress host =
+          own.isIpv4()
+              ? own.toInetAddress()
+              : Inet6Address.getByAddress(null, own.toBytes(), port.link().index());
+      return new InetSocketAddress(host, tcpPort);
+    } catch (UnknownHostException e) {
+      throw new AssertionError("16 bytes are always an address", e);
+    }
+  }
+
+  /** Nobody asks any more. */
+  void close() {
+    byTcp.close();
+    byTcp = Kernels.Question.UNANSWERED;
   }
 
   /** Somebody says where {@code address} is; returns whether that is a sign of life. */

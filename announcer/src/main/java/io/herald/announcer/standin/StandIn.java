@@ -4,6 +4,7 @@ import io.herald.actors.net.Cidr;
 import io.herald.actors.net.IpAddress;
 import io.herald.actors.net.IpFamily;
 import io.herald.actors.net.MacAddress;
+import io.herald.actors.plan.Link;
 import io.herald.actors.plan.LinkSelection;
 import io.herald.announcer.frame.ArpPacket;
 import io.herald.announcer.frame.EthernetFrame;
@@ -46,6 +47,11 @@ public final class StandIn {
     void asked(long now);
 
     /**
+     * Another speaker announces {@code address}, which this one answers for in its owner's name.
+     */
+    void announced(IpAddress address, MacAddress mac, String link);
+
+    /**
      * Whether another speaker's answer in the name of {@code node} came through the network.
      *
      * @param link where it was to be heard
@@ -76,6 +82,7 @@ public final class StandIn {
   private static final IpAddress NOBODY = IpAddress.first(IpFamily.IPV4);
 
   private final Predicate<MacAddress> speakers;
+  private final Kernels kernels;
   private final Executor thread;
   private final Events events;
   private final long rest;
@@ -110,6 +117,18 @@ public final class StandIn {
       this.answeredAt = now;
     }
 
+    /** Whether this is where the node itself is. */
+    boolean has(MacAddress mac) {
+      return absent.links().stream().flatMap(Link::macs).anyMatch(mac::equals)
+          || neighbours.stream().map(Neighbour::mac).anyMatch(mac::equals);
+    }
+
+    /** Asks there from now on, and nowhere else. */
+    void ask(List<Neighbour> next) {
+      neighbours.stream().filter(known -> !next.contains(known)).forEach(Neighbour::close);
+      neighbours = next;
+    }
+
     /** Where {@code address} is on our interface. */
     Optional<MacAddress> mac(Port port, IpAddress address) {
       LinkSelection links = absent.addresses().getOrDefault(address, LinkSelection.of(List.of()));
@@ -138,6 +157,17 @@ public final class StandIn {
       Executor thread,
       Events events,
       LongSupplier nanoTime) {
+    this(speakers, Kernels::byTcp, packetsPerSecond, thread, events, nanoTime);
+  }
+
+  StandIn(
+      Predicate<MacAddress> speakers,
+      Kernels kernels,
+      int packetsPerSecond,
+      Executor thread,
+      Events events,
+      LongSupplier nanoTime) {
+    this.kernels = kernels;
     questions = new Questions(nanoTime);
     this.speakers = speakers;
     this.thread = thread;
@@ -158,6 +188,9 @@ public final class StandIn {
       kept.put(absent.node(), node);
       absent.addresses().keySet().forEach(address -> next.put(address, node));
     }
+    watched.entrySet().stream()
+        .filter(node -> !kept.containsKey(node.getKey()))
+        .forEach(node -> node.getValue().ask(List.of()));
     watched.keySet().retainAll(kept.keySet());
     asked = List.copyOf(kept.values());
     owners = Map.copyOf(next);
@@ -200,7 +233,7 @@ public final class StandIn {
     if (node.waits) {
       boolean doubted = now - node.answeredAt < LONGEST_DOUBT;
       boolean counts = now - node.due < (doubted ? PUNCTUAL : PATIENCE);
-      node.neighbours.forEach(neighbour -> neighbour.expect(counts));
+      node.neighbours.forEach(neighbour -> neighbour.expect(counts, kernels, node.absent.port()));
       node.rounds += counts ? 1 : 0;
       judge(node);
       node.waits = false;
@@ -212,7 +245,7 @@ public final class StandIn {
       }
     }
     if (!node.silent) {
-      node.neighbours = neighbours(node, ports);
+      node.ask(neighbours(node, ports));
       for (Neighbour neighbour : node.neighbours) {
         neighbour.ask();
         events.asked(now);
@@ -317,6 +350,9 @@ public final class StandIn {
     if (frame == null || frame.source().equals(port.mac())) {
       return;
     }
+    if (frame.destination().isMulticast()) {
+      announced(port, frame);
+    }
     if (frame.payload() instanceof ArpPacket arp && arp.operation() == ArpPacket.Operation.REPLY) {
       hears(port, arp.senderProtocol(), arp.senderHardware());
       if (!frame.source().equals(arp.senderHardware())) {
@@ -325,8 +361,7 @@ public final class StandIn {
             .ifPresent(Trial::hears);
       }
     } else if (frame.payload() instanceof NeighborAdvertisement said) {
-      MacAddress mac = said.targetLinkLayer();
-      hears(port, said.target(), mac == null ? frame.source() : mac);
+      hears(port, said.target(), holder(frame, said));
     } else {
       answer(port, frame, address -> owner(port, address));
     }
@@ -369,6 +404,27 @@ public final class StandIn {
                   .filter(node::equals)
                   .flatMap(owner -> owner.mac(port, address)));
     }
+  }
+
+  /** Somebody tells everybody where an address is. */
+  private void announced(Port port, EthernetFrame frame) {
+    if (frame.payload() instanceof ArpPacket arp && !arp.isProbe()) {
+      announced(port, arp.senderProtocol(), arp.senderHardware());
+    } else if (frame.payload() instanceof NeighborAdvertisement said) {
+      announced(port, said.target(), holder(frame, said));
+    }
+  }
+
+  private void announced(Port port, IpAddress address, MacAddress mac) {
+    Watched owner = owners.get(address);
+    if (owner != null && speakers.test(mac) && !owner.has(mac)) {
+      events.announced(address, mac, port.name());
+    }
+  }
+
+  private static MacAddress holder(EthernetFrame frame, NeighborAdvertisement said) {
+    MacAddress mac = said.targetLinkLayer();
+    return mac == null ? frame.source() : mac;
   }
 
   private void hears(Port port, IpAddress address, MacAddress mac) {

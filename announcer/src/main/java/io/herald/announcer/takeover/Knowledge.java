@@ -40,6 +40,12 @@ public final class Knowledge {
    */
   private static final Duration CLAIM_VALID = Duration.ofSeconds(2);
 
+  /**
+   * A claim that the plan confirms is repeated no more. The plan may be this much later on a busy
+   * node, and whoever stands in for the earlier owner must not answer for the address meanwhile.
+   */
+  private static final Duration PLAN_TAKES = Duration.ofSeconds(10);
+
   /** The time in which the cluster connects again to a node that was silent. */
   private static final Duration RECONNECTION = Duration.ofSeconds(3);
 
@@ -221,8 +227,12 @@ public final class Knowledge {
   }
 
   private Optional<Claim> rival(IpAddress address) {
+    return rival(address, CLAIM_VALID);
+  }
+
+  private Optional<Claim> rival(IpAddress address, Duration valid) {
     return Optional.ofNullable(rivals.get(address))
-        .filter(rival -> nanoTime.getAsLong() - rival.at() < CLAIM_VALID.toNanos())
+        .filter(rival -> nanoTime.getAsLong() - rival.at() < valid.toNanos())
         .map(Rival::claim);
   }
 
@@ -230,15 +240,22 @@ public final class Knowledge {
   public boolean isWithItsOwner(Assignment planned) {
     IpAddress address = planned.address();
     return own(address).isEmpty()
-        && rival(address).filter(claim -> !planned.isOwnedBy(claim.node())).isEmpty();
+        && rival(address, PLAN_TAKES).filter(claim -> !planned.isOwnedBy(claim.node())).isEmpty();
   }
 
   /**
-   * Another speaker was seen announcing an address that this node announces.
+   * Another speaker was seen announcing an address that this node announces, or answers for in its
+   * owner's name.
    *
-   * @return the claim that it is assumed to have if it is out of reach and cannot tell
+   * @return the claim that it is assumed to have if it is out of reach and cannot tell, or has not
+   *     told yet
    */
   public Optional<Claim> seen(IpAddress address, String other) {
+    if (own(address).isEmpty()) {
+      return plan.assignment(address)
+          .filter(planned -> !planned.isOwnedBy(other))
+          .map(planned -> new Claim(address, other, Claim.epochAfter(planned.epoch()), true));
+    }
     if (situation(address).better().contains(other)) {
       // This node cannot carry the traffic and may hear nobody, and the other has taken over.
       return claim(address)

@@ -4,7 +4,7 @@ import io.herald.actors.net.IpAddress;
 import io.herald.actors.net.MacAddress;
 
 /**
- * Another station claims an address that we announce.
+ * Another station claims an address that we announce, or answer for in its owner's name.
  *
  * @param mac the hardware address of the other station
  * @param link the name of our interface that saw it

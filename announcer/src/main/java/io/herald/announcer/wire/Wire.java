@@ -403,6 +403,11 @@ public final class Wire implements AddressWire, AutoCloseable {
     }
 
     @Override
+    public void announced(IpAddress address, MacAddress mac, String link) {
+      tell(l -> l.conflict(new Conflict(address, mac, link, true)));
+    }
+
+    @Override
     public void passes(String node, String link, boolean heard) {
       problems.standInHeard(node, link, heard);
     }

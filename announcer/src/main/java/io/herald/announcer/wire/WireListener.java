@@ -15,7 +15,7 @@ public interface WireListener {
   /** The usable interfaces or their state changed. */
   default void linksChanged(List<Link> links) {}
 
-  /** Another station claims an announced address. At most one call a second for each address. */
+  /** Another station claims an address that is answered for. */
   default void conflict(Conflict conflict) {}
 
   /**

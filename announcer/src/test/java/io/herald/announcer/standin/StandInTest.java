@@ -38,6 +38,7 @@ class StandInTest {
   private final StandIn standIn =
       new StandIn(
           mac -> mac.equals(SPEAKER) || mac.equals(OWNERS),
+          node -> () -> this.tcpAnswers,
           0,
           Runnable::run,
           new StandIn.Events() {
@@ -52,12 +53,20 @@ class StandInTest {
             }
 
             @Override
+            public void announced(IpAddress address, MacAddress mac, String link) {
+              told.add(address + " is at " + mac + " at " + link);
+            }
+
+            @Override
             public void passes(String node, String link, boolean heard) {
               told.add((heard ? "heard" : "not heard") + " in the name of " + node + " at " + link);
             }
           },
           () -> now);
   private int counted;
+
+  /** Whether the owner's kernel completes or refuses connections. */
+  private boolean tcpAnswers;
 
   /** The interfaces of others that stand in. */
   private List<Link> others = List.of();
@@ -137,7 +146,7 @@ class StandInTest {
   private void away(Link... links) {
     Map<IpAddress, LinkSelection> addresses =
         Map.of(ADDRESS, LinkSelection.ALL, ADDRESS_V6, LinkSelection.ALL);
-    standIn.update(List.of(new Absent("owner", List.of(links), addresses, others)), now);
+    standIn.update(List.of(new Absent("owner", List.of(links), addresses, others, 7946)), now);
     pass(10);
   }
 
@@ -165,6 +174,38 @@ class StandInTest {
     kernel = Map.of();
     passLate(2_000);
     assertThat(told).containsExactly("owner answers", "owner is silent");
+  }
+
+  /** A thread may wait for its turn for longer than five questions take. */
+  @Test
+  void answersAreNotReadAtAll_tcpShowsLife_nodeIsNotSilent() {
+    away(ETH0);
+    kernel = Map.of();
+    tcpAnswers = true;
+    pass(5_000);
+    assertThat(told).containsExactly("owner answers");
+
+    tcpAnswers = false;
+    pass(500);
+    assertThat(told).containsExactly("owner answers", "owner is silent");
+  }
+
+  @Test
+  void anotherSpeakerAnnouncesTheAddress_isTold_itsOwnerAndProbesAreNot() {
+    away(ETH0);
+    told.clear();
+    IpAddress linkLocal = IpAddress.parse("fe80::2");
+    for (MacAddress mac : List.of(OWNERS, CLIENT, SPEAKER)) {
+      standIn.onFrame(eth0, ArpPacket.gratuitousRequest(mac, ADDRESS).encode());
+      standIn.onFrame(eth0, ArpPacket.gratuitousReply(mac, ADDRESS).encode());
+      standIn.onFrame(eth0, ArpPacket.probe(mac, ADDRESS).encode());
+      standIn.onFrame(eth0, NeighborAdvertisement.unsolicited(mac, linkLocal, ADDRESS_V6).encode());
+    }
+    assertThat(told)
+        .containsExactly(
+            "192.0.2.210 is at 02:00:00:00:00:02 at ens3",
+            "192.0.2.210 is at 02:00:00:00:00:02 at ens3",
+            "2001:db8::210 is at 02:00:00:00:00:02 at ens3");
   }
 
   /** As {@link #pass}, on a machine where it is 20 ms until a thread has its turn. */

@@ -256,6 +256,27 @@ class KnowledgeTest {
     assertThat(decision()).isNotInstanceOf(Decision.StopAnswering.class);
   }
 
+  /** "b" answers in the name of "a", whose speaker is away. */
+  @Test
+  void anotherTookTheAddressOver_isAnsweredForNoMore_untilThePlanIsHereOrTheOtherIsGone() {
+    Assignment planned = knowledge.plan().assignment(VIP).orElseThrow();
+    knowledge.peer("a", PeerStatus.AWAY);
+    assertThat(knowledge.isWithItsOwner(planned)).isTrue();
+
+    knowledge.heard(new Claim(VIP, "c", 5, true));
+    pass(Duration.ofSeconds(5));
+    assertThat(knowledge.isWithItsOwner(planned)).as("confirmed, and not repeated").isFalse();
+
+    knowledge.peer("c", PeerStatus.SUSPECTED);
+    assertThat(knowledge.isWithItsOwner(planned)).isTrue();
+  }
+
+  @Test
+  void anotherIsSeenAnnouncing_beforeItsClaimIsHeard_isTakenForIt() {
+    assertThat(knowledge.seen(VIP, "c")).contains(new Claim(VIP, "c", 5, true));
+    assertThat(knowledge.seen(VIP, "a")).as("the owner").isEmpty();
+  }
+
   @Test
   void olderPlan_isNotTaken() {
     assertThat(knowledge.plan(plan(0, 9, "b"))).isEmpty();

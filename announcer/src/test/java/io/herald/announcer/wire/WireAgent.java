@@ -118,7 +118,7 @@ public final class WireAgent implements WireListener {
         Arrays.stream(words)
             .skip(3)
             .collect(Collectors.toMap(IpAddress::parse, any -> LinkSelection.ALL));
-    wire.standIn(List.of(new Absent("absent", List.of(link), addresses, List.of())));
+    wire.standIn(List.of(new Absent("absent", List.of(link), addresses, List.of(), 7946)));
   }
 
   private static IpAddress address(String[] words) {

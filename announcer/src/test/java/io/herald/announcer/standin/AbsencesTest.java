@@ -1,0 +1,103 @@
+package io.herald.announcer.standin;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.herald.actors.net.Cidr;
+import io.herald.actors.net.IpAddress;
+import io.herald.actors.net.MacAddress;
+import io.herald.actors.plan.Assignment;
+import io.herald.actors.plan.Candidate;
+import io.herald.actors.plan.Lane;
+import io.herald.actors.plan.Link;
+import io.herald.actors.plan.LinkSelection;
+import io.herald.actors.plan.Plan;
+import io.herald.actors.plan.PlanVersion;
+import io.herald.actors.plan.SpeakerReport;
+import io.herald.actors.snapshot.ServiceKey;
+import io.herald.announcer.takeover.PeerStatus;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Node "b" answers for two addresses of "a", as "c" does. */
+class AbsencesTest {
+  private static final IpAddress FIRST = IpAddress.parse("192.0.2.10");
+  private static final IpAddress SECOND = IpAddress.parse("192.0.2.11");
+  private static final Map<String, SpeakerReport> REPORTS =
+      Map.of("a", report("a", 1), "c", report("c", 3));
+  private static final Plan PLAN =
+      Plan.of(new PlanVersion(1, 1), List.of(assignment(FIRST), assignment(SECOND)), List.of());
+
+  private long now;
+  private final List<Absent> told = new ArrayList<>();
+  private final Absences absences = new Absences(() -> now, true, told::addAll);
+
+  private static SpeakerReport report(String node, int number) {
+    Link link =
+        new Link(
+            "eth0",
+            2,
+            MacAddress.parse("02:00:00:00:00:0" + number),
+            true,
+            true,
+            List.of(Cidr.parse("192.0.2." + number + "/24")));
+    return new SpeakerReport(node, new Lane(node + ":7946#1"), List.of(link), false);
+  }
+
+  private static Assignment assignment(IpAddress address) {
+    return new Assignment(
+        address,
+        new TreeSet<>(List.of(new ServiceKey("default", address.toString()))),
+        Stream.of("a", "b", "c").map(node -> new Candidate(node, LinkSelection.ALL)).toList(),
+        1);
+  }
+
+  @BeforeEach
+  void ownerIsAway() {
+    absences.says("a", PeerStatus.ALIVE);
+    absences.says("c", PeerStatus.ALIVE);
+    now += Duration.ofMinutes(1).toNanos();
+    absences.says("a", PeerStatus.AWAY);
+  }
+
+  private Absent follow(Set<IpAddress> elsewhere) {
+    told.clear();
+    absences.follow(PLAN, REPORTS, planned -> !elsewhere.contains(planned.address()));
+    assertThat(told).hasSize(1);
+    return told.get(0);
+  }
+
+  @Test
+  void ownerIsAway_othersAnswerAsWell() {
+    assertThat(follow(Set.of()))
+        .isEqualTo(
+            new Absent(
+                "a",
+                REPORTS.get("a").links(),
+                Map.of(FIRST, LinkSelection.ALL, SECOND, LinkSelection.ALL),
+                REPORTS.get("c").links(),
+                7946));
+  }
+
+  /** "c" took it over: it does not answer in the owner's name, so nobody waits to hear that. */
+  @Test
+  void oneAddressIsElsewhere_isLeftOut_andNobodyElseIsKnownToAnswer() {
+    Absent absent = follow(Set.of(SECOND));
+    assertThat(absent.addresses()).containsOnlyKeys(FIRST);
+    assertThat(absent.others()).isEmpty();
+  }
+
+  @Test
+  void ownerIsBack_isAnsweredForALittleLonger_andNobodyElseIsKnownTo() {
+    absences.says("a", PeerStatus.ALIVE);
+    Absent absent = follow(Set.of());
+    assertThat(absent.addresses()).containsOnlyKeys(FIRST, SECOND);
+    assertThat(absent.others()).isEmpty();
+  }
+}
