@@ -43,6 +43,11 @@ public final class FrrRouter implements Router {
   /** Between two looks at the whole configuration, which somebody may have changed. */
   private static final Duration REVIEW = Duration.ofSeconds(5);
 
+  /**
+   * After a change, until what FRR has made of it is looked at: more changes may follow at once.
+   */
+  private static final Duration QUIET = Duration.ofSeconds(1);
+
   private static final Duration LONGEST_RETRY = Duration.ofMinutes(5);
 
   private final FrrSettings settings;
@@ -57,6 +62,11 @@ public final class FrrRouter implements Router {
   // All below belongs to the thread.
   private @Nullable Frr frr;
   private @Nullable NodeRouting applied;
+
+  /** Whether it was seen what FRR has made of that. */
+  private boolean seen;
+
+  private long appliedAt;
   private Rendering rendering = Rendering.NONE;
   private int together = Frr.TOGETHER;
   private long connectedAt;
@@ -164,8 +174,18 @@ public final class FrrRouter implements Router {
       return;
     }
     boolean changed = !order.equals(applied);
-    if (changed || (!refused.isEmpty() && now - retryAt >= 0)) {
-      retry = changed ? settings.retryInterval() : longer(retry);
+    if (changed && applied != null && refused.isEmpty()) {
+      // Somebody waits for it.
+      rendering = render(order, frr);
+      frr.apply(rendering.parts());
+      applied = order;
+      appliedAt = now;
+      seen = false;
+    }
+    boolean toSee = !seen && (left || now - appliedAt >= QUIET.toNanos());
+    boolean toRetry = !refused.isEmpty() && now - retryAt >= 0;
+    if (!order.equals(applied) || toSee || toRetry) {
+      retry = toRetry && !changed ? longer(retry) : settings.retryInterval();
       tell(frr, order);
       retryAt = System.nanoTime() + retry.toNanos();
     }
@@ -180,16 +200,14 @@ public final class FrrRouter implements Router {
     return twice.compareTo(LONGEST_RETRY) < 0 ? twice : LONGEST_RETRY;
   }
 
+  /** Looks at what FRR has, and tells it what is missing. */
   private void tell(Frr frr, NodeRouting order) throws IOException {
-    if (applied != null && refused.isEmpty()) {
-      // Somebody waits for it. Whether FRR still has what it was told before is seen next.
-      frr.apply(render(order, frr).parts());
-    }
     frr.read();
     rendering = render(order, frr);
     prepareZebra();
     List<Refusal> refusals = frr.apply(rendering.parts());
     applied = order;
+    seen = true;
     refused = refusals.stream().map(refusal -> refusal.part().key()).collect(Collectors.toSet());
     // What FRR takes without keeping it is not told for ever at this pace.
     review = differs(frr, rendering) ? longer(review) : REVIEW;

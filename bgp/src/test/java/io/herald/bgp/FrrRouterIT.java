@@ -171,10 +171,14 @@ class FrrRouterIT {
     }
   }
 
+  /** The routes of the test before go first: withdrawn later, they would look like a fault. */
   @BeforeEach
   void clean() {
     router.apply(routing(List.of()));
     awaitSessions();
+    await()
+        .atMost(Duration.ofSeconds(20))
+        .until(() -> !bird.ask("show route where source = RTS_BGP").contains("/"));
   }
 
   /** Routes that the router tells the peer {@code watched}. */

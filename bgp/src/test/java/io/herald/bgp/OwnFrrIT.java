@@ -224,6 +224,40 @@ class OwnFrrIT {
     kernel.destroy();
   }
 
+  /** Somebody writes FRR's configuration to its file, with Herald's lines in it. */
+  @Test
+  void savedConfiguration_bringsNothingOfHeraldsBack_whileASpeakerRuns() throws Exception {
+    init("start");
+    awaitRoutes(THEIRS);
+    String before = ofBgpd();
+    Recorder heard = new Recorder();
+    try (Router herald = FrrRouter.start(FrrSettings.of(sockets, "node", false), heard)) {
+      herald.apply(ROUTING);
+      awaitRoutes(THEIRS, HERALDS);
+      run("write.log", "vtysh -c write");
+      assertThat(saved()).contains(HERALDS);
+      herald.apply(NodeRouting.NONE);
+      awaitRoutes(THEIRS);
+
+      init("restart");
+      awaitRoutes(THEIRS);
+      await()
+          .atMost(Duration.ofSeconds(30))
+          .untilAsserted(() -> assertThat(ofBgpd()).isEqualTo(before));
+      run("write.log", "vtysh -c write");
+      // The other daemons were told the route maps as well, which do nothing there.
+      assertThat(saved()).doesNotContain(HERALDS).doesNotContain("neighbor 10.7.0.3");
+    }
+  }
+
+  private String ofBgpd() {
+    return node.ask(inItsPlace + "vtysh -d bgpd -c", "show running-config");
+  }
+
+  private String saved() throws IOException {
+    return Files.readString(files.resolve("frr.conf"));
+  }
+
   /** On a slow node, or with a very long file. Whoever is first decides on the AS. */
   @Test
   void frrThatIsToldItsFilesLate_hasWhatStandsInThem() throws Exception {
