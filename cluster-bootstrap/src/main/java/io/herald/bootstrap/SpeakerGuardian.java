@@ -56,6 +56,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -330,6 +331,9 @@ public final class SpeakerGuardian {
 
   private void onReports(Map<String, SpeakerReport> reports) {
     parts.speakerState().speakers(reports);
+    speaker
+        .cluster()
+        .lanes(reports.values().stream().map(SpeakerReport::lane).collect(Collectors.toSet()));
     speaker
         .knownSpeakers()
         .add(reports.values().stream().map(report -> report.lane().host()).toList());

@@ -9,6 +9,7 @@ import akka.cluster.ClusterEvent.CurrentClusterState;
 import akka.cluster.Member;
 import akka.cluster.MemberStatus;
 import akka.cluster.UniqueAddress;
+import io.herald.actors.plan.Lane;
 import io.herald.actors.replication.LiveMembers;
 import io.herald.actors.replication.Members;
 import java.time.Duration;
@@ -38,23 +39,32 @@ final class Downing {
   private final DowningRule<UniqueAddress> rule;
   private final LiveMembers liveMembers;
   private final Supplier<Set<Address>> allocators;
+  private final Supplier<Set<Lane>> lanes;
 
   private Downing(
-      ActorSystem<?> system, DowningRule.Patience patience, Supplier<Set<Address>> allocators) {
+      ActorSystem<?> system,
+      DowningRule.Patience patience,
+      Supplier<Set<Address>> allocators,
+      Supplier<Set<Lane>> lanes) {
     this.cluster = Cluster.get(system);
     this.rule = new DowningRule<>(patience, LATE, now());
     this.liveMembers = LiveMembers.of(system);
     this.allocators = allocators;
+    this.lanes = lanes;
   }
 
-  /** {@code allocators} gives the speakers in reach whose allocators hold the Lease. */
-  static Behavior<?> create(DowningRule.Patience patience, Supplier<Set<Address>> allocators) {
+  /**
+   * @param allocators gives the speakers in reach whose allocators hold the Lease
+   * @param lanes gives the lanes of all speakers that can announce; empty where nobody reports them
+   */
+  static Behavior<?> create(
+      DowningRule.Patience patience, Supplier<Set<Address>> allocators, Supplier<Set<Lane>> lanes) {
     return Behaviors.<Command>setup(
         context ->
             Behaviors.withTimers(
                 timers -> {
                   timers.startTimerWithFixedDelay(Command.LOOK, TICK);
-                  var downing = new Downing(context.getSystem(), patience, allocators);
+                  var downing = new Downing(context.getSystem(), patience, allocators, lanes);
                   return Behaviors.receive(Command.class)
                       .onMessageEquals(Command.LOOK, downing::onLook)
                       .build();
@@ -83,6 +93,7 @@ final class Downing {
 
   private List<DowningRule.Seen<UniqueAddress>> seen(CurrentClusterState state) {
     var seen = new ArrayList<DowningRule.Seen<UniqueAddress>>();
+    var announcing = lanes.get();
     for (Member member : Members.byAge(state)) {
       var address = member.uniqueAddress();
       seen.add(
@@ -92,17 +103,21 @@ final class Downing {
               !state.getUnreachable().contains(member),
               liveMembers.isDead(member),
               state.getSeenBy().contains(member.address()),
-              stage(member.status())));
+              stage(member, announcing)));
     }
     return seen;
   }
 
-  private static DowningRule.Stage stage(MemberStatus status) {
-    return status.equals(MemberStatus.up())
-        ? DowningRule.Stage.UP
-        : status.equals(MemberStatus.down()) || status.equals(MemberStatus.removed())
-            ? DowningRule.Stage.GONE
-            : DowningRule.Stage.WAITS;
+  private static DowningRule.Stage stage(Member member, Set<Lane> announcing) {
+    var status = member.status();
+    if (status.equals(MemberStatus.up())) {
+      return announcing.isEmpty() || announcing.contains(Lane.of(member.uniqueAddress()))
+          ? DowningRule.Stage.UP
+          : DowningRule.Stage.STARTS;
+    }
+    return status.equals(MemberStatus.down()) || status.equals(MemberStatus.removed())
+        ? DowningRule.Stage.GONE
+        : DowningRule.Stage.WAITS;
   }
 
   private static Duration now() {

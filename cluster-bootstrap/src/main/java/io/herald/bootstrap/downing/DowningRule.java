@@ -14,7 +14,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>Why.</b> A member out of reach does no harm, and a cut that heals needs nothing when nobody
  * was removed. But a cluster lets nobody join or leave while a member is out of reach. So one is
- * removed only when it is in somebody's way.
+ * removed only when it is in somebody's way: of one that joins or leaves, of one whose last process
+ * is still a member, or of one that has joined and cannot announce yet, since the oldest member,
+ * which would give it its work, may be the lost one.
  *
  * <p><b>By whom.</b> By one speaker alone, or both sides of a cut could remove each other: the one
  * whose allocator holds the Lease. Where nobody's has for a while, without an API server above all,
@@ -71,10 +73,16 @@ public final class DowningRule<M> {
   /** How far a member has come. */
   public enum Stage {
     UP,
+    /** A member that can announce nothing yet. */
+    STARTS,
     /** On its way in or out, for which the cluster has to agree. */
     WAITS,
-    /** Removed, or about to be. */
-    GONE
+    /** To be removed, as soon as the cluster agrees. */
+    GONE;
+
+    boolean isMember() {
+      return this == UP || this == STARTS;
+    }
   }
 
   /**
@@ -92,7 +100,11 @@ public final class DowningRule<M> {
     }
 
     boolean takesPart() {
-      return stage == Stage.UP && !lost();
+      return stage.isMember() && !lost();
+    }
+
+    boolean waits() {
+      return stage == Stage.GONE || (stage != Stage.UP && !lost());
     }
   }
 
@@ -133,7 +145,7 @@ public final class DowningRule<M> {
   }
 
   private static <M> boolean isInTheWay(List<Seen<M>> members) {
-    return members.stream().anyMatch(member -> member.stage() == Stage.WAITS && !member.lost());
+    return members.stream().anyMatch(Seen::waits);
   }
 
   private boolean decides(List<Seen<M>> members, Allocator allocator, Duration now) {
@@ -145,7 +157,7 @@ public final class DowningRule<M> {
   }
 
   private static <M> boolean leadsLargerPart(List<Seen<M>> members) {
-    var all = members.stream().filter(member -> member.stage() == Stage.UP).toList();
+    var all = members.stream().filter(member -> member.stage().isMember()).toList();
     var here = all.stream().filter(Seen::takesPart).toList();
     return !here.isEmpty()
         && here.get(0).self()

@@ -43,6 +43,7 @@ public final class SurvivorDowningProvider extends DowningProvider {
             () ->
                 Downing.create(
                     patience,
-                    () -> clusterView.get().map(ClusterView::allocators).orElse(Set.of()))));
+                    () -> clusterView.get().map(ClusterView::allocators).orElse(Set.of()),
+                    () -> clusterView.get().map(ClusterView::lanes).orElse(Set.of()))));
   }
 }

@@ -1,6 +1,7 @@
 package io.herald.bootstrap.merge;
 
 import akka.actor.Address;
+import io.herald.actors.plan.Lane;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
@@ -17,6 +18,7 @@ public final class ClusterView {
   private volatile ClusterSummary own = ClusterSummary.NONE;
   private volatile Consumer<Optional<UUID>> identityListener = identity -> {};
   private volatile Set<Address> allocators = Set.of();
+  private volatile Set<Lane> lanes = Set.of();
   private final Set<String> foreignHosts = ConcurrentHashMap.newKeySet();
 
   /** The present cluster; {@link ClusterSummary#NONE} while there is none. */
@@ -49,6 +51,15 @@ public final class ClusterView {
   /** The speakers whose allocators hold the Lease, as far as speakers in reach have said. */
   public Set<Address> allocators() {
     return allocators;
+  }
+
+  public void lanes(Set<Lane> known) {
+    lanes = Set.copyOf(known);
+  }
+
+  /** The lanes of the speakers that have reported one: only they can announce. */
+  public Set<Lane> lanes() {
+    return lanes;
   }
 
   /** Replaces the listener, which gets each new identity of the own cluster. */

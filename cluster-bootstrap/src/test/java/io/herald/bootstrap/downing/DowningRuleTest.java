@@ -126,6 +126,33 @@ class DowningRuleTest {
     assertThat(lookEverySecond(60, Allocator.HERE, List.of(self(), down, NEWCOMER))).isEmpty();
   }
 
+  /**
+   * Two nodes lost their power, one after the other. The first is back, and its last process is to
+   * leave the cluster before it may join; for that the cluster has to agree, without the second.
+   */
+  @Test
+  void look_lastProcessOfANewcomerIsStillAMember_othersThatAreLostAreInItsWay() {
+    var last = new Seen<>(1, false, false, true, false, Stage.GONE);
+    var lost = new Seen<>(2, false, false, true, false, Stage.UP);
+
+    assertThat(lookEverySecond(10, Allocator.HERE, List.of(self(), last, lost))).containsExactly(2);
+  }
+
+  /** The oldest member died just when another had joined, and nobody else will ever join. */
+  @Test
+  void look_memberHasNoWorkYet_whoeverIsLostIsInItsWay() {
+    var oldest = new Seen<>(1, false, false, true, false, Stage.UP);
+    var joined = new Seen<>(2, false, true, false, true, Stage.STARTS);
+
+    assertThat(lookEverySecond(10, Allocator.HERE, List.of(oldest, self(), joined)))
+        .containsExactly(1);
+    // It counts like any other when nobody allocates.
+    assertThat(lookEverySecond(20, Allocator.NOWHERE, List.of(oldest, self(), joined)))
+        .containsExactly(1);
+    var lostAtOnce = new Seen<>(2, false, false, true, false, Stage.STARTS);
+    assertThat(lookEverySecond(600, Allocator.HERE, List.of(oldest, self(), lostAtOnce))).isEmpty();
+  }
+
   @Test
   void look_afterOwnPause_everyoneGetsFreshGrace() {
     var all = with(NEWCOMER, members(3, 0, Set.of(0, 1, 2)));
