@@ -30,7 +30,9 @@ import org.slf4j.LoggerFactory;
 public final class StatusWriter implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(StatusWriter.class);
-  private static final int IN_FLIGHT = 4;
+
+  /** Most of an answer's time is waiting, and a thousand new Services wait for as many answers. */
+  private static final int IN_FLIGHT = 8;
 
   private static final Duration LAST_MOMENT = Duration.ofMillis(500);
 

@@ -189,7 +189,18 @@ class StatusWriterTest {
     assertThat(
             Thread.getAllStackTraces().keySet().stream()
                 .filter(thread -> thread.getName().startsWith("herald-status")))
-        .hasSizeLessThanOrEqualTo(4);
+        .hasSizeLessThanOrEqualTo(8);
+  }
+
+  @Test
+  void write_slowServer_isAskedForSeveralAtOnce() {
+    server.freeze();
+    for (int i = 0; i < 100; i++) {
+      writer.write(update(String.valueOf(i)));
+    }
+    await().until(() -> server.count("PATCH", "/status") == 8);
+    await().during(Duration.ofMillis(300)).until(() -> server.count("PATCH", "/status") == 8);
+    server.thaw();
   }
 
   private StatusUpdate updateOf(String name) {
