@@ -10,6 +10,7 @@ import java.net.ConnectException;
 import java.net.NoRouteToHostException;
 import java.net.UnknownHostException;
 import java.security.cert.CertificateExpiredException;
+import java.security.cert.CertificateNotYetValidException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -90,7 +91,10 @@ public record ApiProblem(Kind kind, String message, Optional<Duration> retryAfte
   private static String tlsWords(Throwable cause, String text) {
     for (Throwable one = cause; one != null; one = one.getCause()) {
       if (one instanceof CertificateExpiredException) {
-        return "its certificate has expired";
+        return "its certificate has expired, or this machine's clock is ahead";
+      }
+      if (one instanceof CertificateNotYetValidException) {
+        return "its certificate is not valid yet: this machine's clock is behind";
       }
     }
     if (text.contains("PKIX path building")) {

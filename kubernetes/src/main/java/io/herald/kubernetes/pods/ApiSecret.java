@@ -7,7 +7,6 @@ import com.google.gson.JsonObject;
 import io.herald.actors.json.Json;
 import java.io.IOException;
 import java.net.HttpURLConnection;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.Base64;
 import java.util.HashMap;
@@ -19,7 +18,7 @@ public final class ApiSecret implements SharedFiles {
   private final ServiceAccount account;
   private final String namespace;
   private final String name;
-  private volatile Duration ahead = Duration.ZERO;
+  private final ServerClock clock = new ServerClock();
 
   /** Taken from the existing Secret, whose type cannot be changed. */
   private volatile String type = "kubernetes.io/tls";
@@ -32,13 +31,13 @@ public final class ApiSecret implements SharedFiles {
 
   @Override
   public Instant now() {
-    return Instant.now().plus(ahead);
+    return clock.now();
   }
 
   @Override
   public Optional<Content> read() throws IOException {
     ServiceAccount.Answer answer = account.get(collection() + "/" + name);
-    ahead = answer.ahead();
+    answer.date().ifPresent(clock::set);
     return answer.status() == HttpURLConnection.HTTP_NOT_FOUND
         ? Optional.empty()
         : Optional.of(content(checked("get", answer)));

@@ -1,6 +1,7 @@
 package io.herald.kubernetes.pods;
 
 import io.herald.actors.net.Hosts;
+import io.herald.kubernetes.client.ApiProblem;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -15,9 +16,12 @@ import java.security.KeyStore;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateFactory;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Map;
+import java.util.Optional;
 import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSocketFactory;
 import javax.net.ssl.TrustManagerFactory;
 
@@ -36,9 +40,9 @@ public record ServiceAccount(URI server, Path folder) {
    * What the server answers.
    *
    * @param body empty unless the request succeeded
-   * @param ahead how far its clock is ahead of this machine's, to a second
+   * @param date the time by the server's clock, to a second
    */
-  record Answer(int status, String body, Duration ahead) {}
+  record Answer(int status, String body, Optional<Instant> date) {}
 
   /**
    * The service account of this process's pod.
@@ -94,7 +98,9 @@ public record ServiceAccount(URI server, Path folder) {
       return new Answer(
           status,
           status / 100 == 2 ? body(connection) : "",
-          date == 0 ? Duration.ZERO : Duration.ofMillis(date - System.currentTimeMillis()));
+          date == 0 ? Optional.empty() : Optional.of(Instant.ofEpochMilli(date)));
+    } catch (SSLException e) {
+      throw new IOException(server + ": " + ApiProblem.unreachable(e).message(), e);
     } catch (GeneralSecurityException e) {
       throw new IOException(folder.resolve("ca.crt") + " is unusable: " + e.getMessage(), e);
     } finally {

@@ -10,6 +10,7 @@ import java.net.NoRouteToHostException;
 import java.net.SocketTimeoutException;
 import java.net.UnknownHostException;
 import java.security.cert.CertificateExpiredException;
+import java.security.cert.CertificateNotYetValidException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -70,7 +71,11 @@ class ApiProblemTest {
                 + " kubeconfig"),
         arguments(
             new SSLHandshakeException("x").initCause(new CertificateExpiredException("NotAfter")),
-            "its certificate has expired"),
+            "its certificate has expired, or this machine's clock is ahead"),
+        arguments(
+            new SSLHandshakeException("PKIX path validation failed: validity check failed")
+                .initCause(new CertificateNotYetValidException("NotBefore")),
+            "its certificate is not valid yet: this machine's clock is behind"),
         arguments(
             new IOException("unexpected end of stream on https://10.0.0.1/..."),
             "it ended the connection"));
