@@ -3,7 +3,6 @@ package io.herald.lab.probe;
 import io.herald.lab.network.Addresses;
 import org.jspecify.annotations.Nullable;
 import org.pcap4j.packet.ArpPacket;
-import org.pcap4j.packet.IcmpV6CommonPacket.IpV6NeighborDiscoveryOption;
 import org.pcap4j.packet.IcmpV6NeighborAdvertisementPacket;
 import org.pcap4j.packet.IllegalRawDataException;
 import org.pcap4j.packet.namednumber.ArpOperation;
@@ -16,6 +15,12 @@ final class Claims {
 
   /** Where ICMPv6 begins when no extension header comes before it, as in neighbour discovery. */
   private static final int ICMP = HEADER + 40;
+
+  /** Where an advertisement's options begin; it has one at most. */
+  private static final int OPTIONS = ICMP + 24;
+
+  /** Where an Ethernet header has the sender's address. */
+  private static final int SOURCE = 6;
 
   /** ICMPv6 type, RFC 4861 section 4.4. */
   private static final byte ADVERTISEMENT = (byte) 136;
@@ -57,17 +62,13 @@ final class Claims {
     return null;
   }
 
+  /** A speaker may answer in another node's name: the option says whose, not the frame's source. */
   private static Claim ofAdvertisement(byte[] frame, long at) throws IllegalRawDataException {
     int body = ICMP + 4;
     var header =
-        IcmpV6NeighborAdvertisementPacket.newPacket(frame, body, frame.length - body).getHeader();
-    var mac =
-        header.getOptions().stream()
-            .map(IpV6NeighborDiscoveryOption::getRawData)
-            .filter(option -> option[0] == TARGET_LINK_LAYER_ADDRESS)
-            .map(option -> mac(option, 2))
-            .findFirst()
-            .orElseGet(() -> mac(frame, 6));
+        IcmpV6NeighborAdvertisementPacket.newPacket(frame, body, OPTIONS - body).getHeader();
+    boolean named = frame.length > OPTIONS && frame[OPTIONS] == TARGET_LINK_LAYER_ADDRESS;
+    var mac = mac(frame, named ? OPTIONS + 2 : SOURCE);
     var kind = header.getSolicitedFlag() ? Claim.Kind.ANSWER : Claim.Kind.ANNOUNCEMENT;
     return new Claim(at, Addresses.text(header.getTargetAddress()), mac, kind);
   }
