@@ -1,5 +1,6 @@
 package io.herald.lab.control;
 
+import io.herald.actors.pace.Pace;
 import io.herald.lab.apiserver.ApiServer;
 import io.herald.lab.kubeproxy.KubeProxy;
 import io.herald.lab.node.Node;
@@ -19,8 +20,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * All controllers of the lab, on one thread. Changes that arrive during a round are handled
- * together in the next one. After each round the thread rests for as long as the round took, so
- * that it uses at most half a processor. Thread-safe.
+ * together in the next one, which waits the longer the more there was to do: the lab is to leave
+ * the machine to those that are tried in it. Thread-safe.
  */
 public final class Controllers implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Controllers.class);
@@ -43,6 +44,7 @@ public final class Controllers implements AutoCloseable {
   private final EndpointSlices slices;
   private final Set<String> ready = ConcurrentHashMap.newKeySet();
   private final AtomicBoolean dirty = new AtomicBoolean();
+  private final Pace pace = new Pace(System.nanoTime());
   private volatile long restUntil = System.nanoTime();
   private final ScheduledExecutorService worker =
       Executors.newSingleThreadScheduledExecutor(
@@ -133,7 +135,8 @@ public final class Controllers implements AutoCloseable {
       worker.schedule(this::wake, 500, TimeUnit.MILLISECONDS);
     } finally {
       long ended = System.nanoTime();
-      restUntil = ended + (ended - begun);
+      pace.worked(begun, ended - begun, ended);
+      restUntil = ended + pace.rest(ended).toNanos();
     }
   }
 

@@ -1,5 +1,6 @@
 package io.herald.lab.kubeproxy;
 
+import io.herald.actors.pace.Pace;
 import io.herald.lab.network.LabException;
 import io.herald.lab.network.Patience;
 import io.herald.lab.node.Node;
@@ -10,18 +11,21 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Programs every node of a lab. One thread does the work; several changes that arrive while it is
- * busy become one. Each node gets the differences alone, with one {@code nft -f}. So one more
- * Service costs the same among ten as among thousands. Thread-safe.
+ * Programs every node of a lab. One thread does the work. A single change is on the nodes at once;
+ * those of a burst are joined, as by the real kube-proxy, which programs a node once a second at
+ * most. Each node gets the differences alone, with one {@code nft -f}. So one more Service costs
+ * the same among ten as among thousands. Thread-safe.
  */
 public final class KubeProxy implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(KubeProxy.class);
@@ -30,8 +34,11 @@ public final class KubeProxy implements AutoCloseable {
   private final AtomicReference<List<ServicePort>> wanted = new AtomicReference<>(List.of());
   private final Map<String, NftTable> loaded = new HashMap<>();
   private Set<String> udpEndpoints = Set.of();
-  private final ExecutorService worker =
-      Executors.newSingleThreadExecutor(
+  private final Pace pace = new Pace(System.nanoTime());
+  private final AtomicBoolean due = new AtomicBoolean();
+  private volatile long restUntil = System.nanoTime();
+  private final ScheduledExecutorService worker =
+      Executors.newSingleThreadScheduledExecutor(
           task -> {
             var thread = new Thread(task, "lab-kube-proxy");
             thread.setDaemon(true);
@@ -48,14 +55,14 @@ public final class KubeProxy implements AutoCloseable {
 
   /** Says what the Services are now; returns at once. */
   public void update(List<ServicePort> services) {
-    if (!services.equals(wanted.getAndSet(List.copyOf(services)))) {
-      worker.execute(this::sync);
+    if (!services.equals(wanted.getAndSet(List.copyOf(services))) && !due.getAndSet(true)) {
+      worker.schedule(this::sync, restUntil - System.nanoTime(), TimeUnit.NANOSECONDS);
     }
   }
 
   /** Returns when every earlier {@link #update} has reached the nodes. */
   public void awaitSynced() {
-    await(worker.submit(() -> {}));
+    await(worker.submit(this::sync));
   }
 
   private static void await(Future<?> done) {
@@ -72,6 +79,8 @@ public final class KubeProxy implements AutoCloseable {
   }
 
   private void sync() {
+    due.set(false);
+    long begun = System.nanoTime();
     var services = wanted.get();
     try {
       nodes.forEach(node -> program(node, services));
@@ -81,6 +90,10 @@ public final class KubeProxy implements AutoCloseable {
       if (!worker.isShutdown()) {
         throw e;
       }
+    } finally {
+      long ended = System.nanoTime();
+      pace.worked(begun, ended - begun, ended);
+      restUntil = ended + pace.rest(ended).toNanos();
     }
   }
 

@@ -9,7 +9,7 @@ import java.util.stream.Collectors;
 
 /**
  * The switch and the hosts plugged into it. The switch is a bridge in a namespace of its own; the
- * port of host X is {@code port-X} there and {@code eth0} in the host.
+ * port of host X is {@code X} there and {@code eth0} in the host.
  *
  * <p>Not thread-safe for plugging in and out; {@link Host} is thread-safe.
  */
@@ -173,6 +173,31 @@ public final class Lan {
   /** Ends {@link #lose}. */
   public void loseNothing() {
     lan.run("nft", "delete", "table", "bridge", "loss");
+  }
+
+  /**
+   * Lets a host's link carry little, both ways: frames wait in a queue for up to half a second, and
+   * are lost when it is full.
+   */
+  public void congest(Host host) {
+    var slow = "tbf rate 100kbit burst 3kb latency 500ms".split(" ");
+    queue(lan, host.name(), "replace", slow).orThrow("congesting a link");
+    queue(host.namespace(), INTERFACE, "replace", slow).orThrow("congesting a link");
+  }
+
+  /** Ends {@link #congest}; a power-off has ended it as well. */
+  public void decongest(Host host) {
+    queue(lan, host.name(), "delete");
+    if (host.powered()) {
+      queue(host.namespace(), INTERFACE, "delete");
+    }
+  }
+
+  private static ProgramResult queue(
+      Namespace where, String device, String verb, String... discipline) {
+    var command = new ArrayList<>(List.of("tc", "qdisc", verb, "dev", device, "root"));
+    command.addAll(List.of(discipline));
+    return where.run(command.toArray(String[]::new));
   }
 
   /** Ends {@link #partition} or {@link #block}. */

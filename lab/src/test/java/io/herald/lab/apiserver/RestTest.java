@@ -102,6 +102,19 @@ class RestTest {
     assertThat(Json.text(status, "kind")).isEqualTo("Status");
   }
 
+  /** A client that gives up while it sends must not leave an object without content. */
+  @Test
+  void write_withoutBody_isStatus400_andChangesNothing() throws Exception {
+    create("full");
+    var before = json(send("GET", SERVICES + "/full", "", ""));
+    assertThat(send("PUT", SERVICES + "/full", "application/json", "").statusCode()).isEqualTo(400);
+    assertThat(send("PATCH", SERVICES + "/full", "application/merge-patch+json", "").statusCode())
+        .isEqualTo(400);
+    assertThat(send("POST", SERVICES, "application/json", "").statusCode()).isEqualTo(400);
+    assertThat(json(send("GET", SERVICES + "/full", "", ""))).isEqualTo(before);
+    assertThat(send("DELETE", SERVICES + "/full", "", "").statusCode()).isEqualTo(200);
+  }
+
   @Test
   void service_createdTwice_isStatus409() throws Exception {
     create("twice");

@@ -11,6 +11,8 @@ import akka.http.javadsl.model.HttpEntities;
 import akka.http.javadsl.model.HttpHeader;
 import akka.http.javadsl.model.HttpRequest;
 import akka.http.javadsl.model.HttpResponse;
+import akka.http.javadsl.model.StatusCodes;
+import akka.http.scaladsl.model.http2.PeerClosedStreamException;
 import akka.japi.function.Function;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
@@ -28,6 +30,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -122,13 +125,22 @@ public final class HttpFrontend implements AutoCloseable {
             .entity()
             .toStrict(READ_MILLIS, system)
             .thenApply(entity -> router.handle(read(request, entity.getData().toArray())))
-            .thenApply(HttpFrontend::write);
+            .thenApply(HttpFrontend::write)
+            .exceptionally(HttpFrontend::ofClientThatGaveUp);
     long delay = faults.delay().toMillis();
     if (delay == 0) {
       return response;
     }
     var later = CompletableFuture.delayedExecutor(delay, TimeUnit.MILLISECONDS);
     return response.thenApplyAsync(r -> r, later);
+  }
+
+  /** Nobody reads the answer, and the log is for faults. */
+  private static HttpResponse ofClientThatGaveUp(Throwable failure) {
+    if (failure.getCause() instanceof PeerClosedStreamException) {
+      return HttpResponse.create().withStatus(StatusCodes.BAD_REQUEST);
+    }
+    throw failure instanceof CompletionException e ? e : new CompletionException(failure);
   }
 
   private static ApiRequest read(HttpRequest request, byte[] body) {

@@ -56,11 +56,8 @@ final class ResourceHandler {
     };
   }
 
-  /** The body as an object; an empty body is an empty object. */
   private static ObjectNode object(ApiRequest request) {
-    if (request.body().length == 0) {
-      return Json.object();
-    } else if (ProtobufBodies.isOne(request.body())) {
+    if (ProtobufBodies.isOne(request.body())) {
       return ProtobufBodies.decode(request.body());
     } else if (tree(request) instanceof ObjectNode object) {
       return object;
@@ -83,6 +80,10 @@ final class ResourceHandler {
   }
 
   private static JsonNode tree(ApiRequest request) {
+    if (request.body().length == 0) {
+      // Also what arrives of a request that the client has given up.
+      throw ApiException.badRequest("the body of the request is empty");
+    }
     boolean yaml = request.contentType().endsWith("yaml");
     try {
       return (yaml ? Json.YAML : Json.MAPPER).readTree(request.body());
@@ -131,7 +132,8 @@ final class ResourceHandler {
   }
 
   private Reply delete(Target target, ApiRequest request) {
-    var preconditions = Json.child(object(request), "preconditions");
+    var options = request.body().length == 0 ? Json.object() : object(request);
+    var preconditions = Json.child(options, "preconditions");
     var last =
         resources.delete(
             target.type(), target.namespace(), target.name(), preconditions, isDryRun(request));
