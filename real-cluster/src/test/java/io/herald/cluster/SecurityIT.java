@@ -17,6 +17,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Order;
@@ -71,18 +72,18 @@ class SecurityIT {
     herald.awaitPage(address);
     herald.awaitStandbys(address);
     var restarts = restarts();
-    // Pods of an earlier test may still be there, on no node.
+    var nodes =
+        herald.cluster().nodes().stream()
+            .collect(Collectors.toMap(Node::name, Function.identity()));
+    // Pods of an earlier test may still be there, on no node or on one that is gone.
     var pod =
         herald.api().list("/api/v1/namespaces/default/pods").stream()
             .filter(each -> Json.text(each, "metadata", "name").startsWith("web"))
             .filter(each -> Json.text(each, "status", "phase").equals("Running"))
+            .filter(each -> nodes.containsKey(Json.text(each, "spec", "nodeName")))
             .findFirst()
             .orElseThrow();
-    var node =
-        herald.cluster().nodes().stream()
-            .filter(each -> each.name().equals(Json.text(pod, "spec", "nodeName")))
-            .findFirst()
-            .orElseThrow();
+    var node = nodes.get(Json.text(pod, "spec", "nodeName"));
     var speakers =
         herald.cluster().nodes().stream()
             .map(each -> each.host().addresses().ipv4())

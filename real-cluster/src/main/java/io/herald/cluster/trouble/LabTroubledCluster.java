@@ -11,18 +11,29 @@ import io.herald.lab.network.ProgramResult;
 import io.herald.lab.node.Node;
 import io.herald.lab.probe.Client;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 
 /** The lab: real speakers and frames, and what Kubernetes does, done by the lab itself. */
-record LabTroubledCluster(Lab lab) implements TroubledCluster {
+record LabTroubledCluster(Lab lab, WrongClocks clocks) implements TroubledCluster {
   /** Kubernetes takes 50 s. */
   private static final Duration NODE_GRACE = Duration.ofSeconds(10);
 
-  static LabTroubledCluster start(int nodes) {
-    return new LabTroubledCluster(
-        Lab.start(LabOptions.article().withNodes(nodes).withNodeGrace(NODE_GRACE)));
+  static LabTroubledCluster start(int nodes) throws IOException {
+    var clocks = WrongClocks.in(Files.createTempDirectory("herald-clocks"));
+    var options =
+        LabOptions.article()
+            .withNodes(nodes)
+            .withNodeGrace(NODE_GRACE)
+            .withSpeakerEnvironment(clocks.environment());
+    try {
+      return new LabTroubledCluster(Lab.start(options), clocks);
+    } catch (RuntimeException e) {
+      clocks.close();
+      throw e;
+    }
   }
 
   @Override
@@ -77,6 +88,11 @@ record LabTroubledCluster(Lab lab) implements TroubledCluster {
   }
 
   @Override
+  public void setClock(Node node, Duration ahead) {
+    clocks.set(node.name(), ahead);
+  }
+
+  @Override
   public void stopApi() {
     lab.controlPlane().stop();
   }
@@ -103,6 +119,10 @@ record LabTroubledCluster(Lab lab) implements TroubledCluster {
 
   @Override
   public void close() {
-    lab.close();
+    try {
+      lab.close();
+    } finally {
+      clocks.close();
+    }
   }
 }

@@ -20,6 +20,8 @@ final class Owners {
   /** Addresses from here on are in no pool of the beginning. */
   private static final int FIRST_WISH = 240;
 
+  private static final int WISHES = 10;
+
   private static final String POOLS =
       """
       apiVersion: metallb.io/v1beta1
@@ -54,11 +56,20 @@ final class Owners {
 
   private final TroubledCluster cluster;
   private final Ledger ledger;
+  private final Duration patience;
   private int made;
 
   Owners(TroubledCluster cluster, Ledger ledger) {
+    this(cluster, ledger, PATIENCE);
+  }
+
+  /**
+   * @param patience how long they wait for the API server, and to be told why something is wrong
+   */
+  Owners(TroubledCluster cluster, Ledger ledger, Duration patience) {
     this.cluster = cluster;
     this.ledger = ledger;
+    this.patience = patience;
   }
 
   /** Makes what is there before the first trouble. */
@@ -133,25 +144,27 @@ final class Owners {
 
   /** Makes a Service that can have no address yet. */
   void wish(int step) {
-    String name = "wish" + step;
+    String name = wishing(step);
+    ledger.remove(name);
     kubectl("delete", "service", name, "--ignore-not-found");
+    kubectl("-n", "herald-system", "delete", "ipaddresspool", name, "--ignore-not-found");
     var address = "metallb.io/loadBalancerIPs: " + wished(step);
     apply(service(name, address, "Cluster", "SingleStack"));
   }
 
   /** Waits until the Service's owner is told why it has none, and then does what helps. */
   void fulfil(int step) {
-    String name = "wish" + step;
+    String name = wishing(step);
     try {
       Lab.poll(
           "the reason",
-          PATIENCE,
+          patience,
           () -> Optional.of(reason(name)).filter(said -> said.contains(wished(step))));
     } catch (LabException e) {
       ledger.complain(name, "has no address, and its owner is not told why");
     }
     ledger.add(name);
-    apply(pool("wish", wished(step) + "/32"));
+    apply(pool(name, wished(step) + "/32"));
   }
 
   private String reason(String service) {
@@ -159,8 +172,13 @@ final class Owners {
     return cluster.kubectl("", "get", "service", service, "-o", conditions).output();
   }
 
+  /** The name of the Service, and of the pool that helps. */
+  private static String wishing(int step) {
+    return "wish" + step % WISHES;
+  }
+
   private static String wished(int step) {
-    return "192.168.1." + (FIRST_WISH + step % 10);
+    return "192.168.1." + (FIRST_WISH + step % WISHES);
   }
 
   private void apply(String yaml) {
@@ -177,7 +195,7 @@ final class Owners {
     try {
       Lab.poll(
           "kubectl " + String.join(" ", arguments),
-          PATIENCE,
+          patience,
           () -> {
             last[0] = cluster.kubectl(input, arguments);
             return Optional.of(last[0]).filter(ProgramResult::succeeded);

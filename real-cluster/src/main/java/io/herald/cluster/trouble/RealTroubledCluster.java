@@ -2,7 +2,9 @@ package io.herald.cluster.trouble;
 
 import io.herald.cluster.ClusterOptions;
 import io.herald.cluster.RealCluster;
+import io.herald.lab.apiserver.Json;
 import io.herald.lab.network.Host;
+import io.herald.lab.network.LabException;
 import io.herald.lab.network.Lan;
 import io.herald.lab.network.Patience;
 import io.herald.lab.network.ProgramResult;
@@ -11,10 +13,22 @@ import io.herald.lab.probe.Client;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 
 /** A real Kubernetes, with Herald installed as the README says. */
-record RealTroubledCluster(RealCluster cluster) implements TroubledCluster {
+record RealTroubledCluster(RealCluster cluster, Map<String, WrongClocks> clocks)
+    implements TroubledCluster {
+
+  /** On each node, and in its speaker. */
+  private static final String CLOCK = "/var/herald-clock";
+
+  /** Speakers without clocks of their own. */
+  RealTroubledCluster(RealCluster cluster) {
+    this(cluster, Map.of());
+  }
 
   /**
    * Starts one.
@@ -29,11 +43,37 @@ record RealTroubledCluster(RealCluster cluster) implements TroubledCluster {
       for (var part : List.of("base", "dead-endpoints/policy", "dead-endpoints/right")) {
         cluster.kubectl("apply", "-k", "manifests/" + part).orThrow("installing " + part);
       }
-      return new RealTroubledCluster(cluster);
+      return new RealTroubledCluster(cluster, giveClocks(cluster));
     } catch (RuntimeException e) {
       cluster.close();
       throw e;
     }
+  }
+
+  private static Map<String, WrongClocks> giveClocks(RealCluster cluster) {
+    var clocks = new HashMap<String, WrongClocks>();
+    for (var node : cluster.nodes()) {
+      var folder = cluster.machine(node).disk().resolve(Path.of(CLOCK).getFileName());
+      clocks.put(node.name(), WrongClocks.in(folder));
+    }
+    var variables = Json.MAPPER.createArrayNode();
+    WrongClocks.environment(CLOCK)
+        .forEach((name, value) -> variables.addObject().put("name", name).put("value", value));
+    var patch =
+        """
+        {"spec": {"template": {"spec": {
+          "volumes": [{"name": "clock", "hostPath": {"path": "%1$s"}}],
+          "containers": [{
+            "name": "speaker",
+            "env": %2$s,
+            "volumeMounts": [{"name": "clock", "mountPath": "%1$s"}]
+          }]}}}}
+        """
+            .formatted(CLOCK, variables);
+    cluster
+        .kubectl("-n", "herald-system", "patch", "daemonset", "speaker", "-p", patch)
+        .orThrow("giving the speakers clocks of their own");
+    return clocks;
   }
 
   @Override
@@ -84,6 +124,15 @@ record RealTroubledCluster(RealCluster cluster) implements TroubledCluster {
   @Override
   public void pauseSpeaker(Node node) {
     cluster.machine(node).pauseSpeaker();
+  }
+
+  @Override
+  public void setClock(Node node, Duration ahead) {
+    var clock = clocks.get(node.name());
+    if (clock == null) {
+      throw new LabException("the speakers have no clocks of their own");
+    }
+    clock.set(node.name(), ahead);
   }
 
   @Override

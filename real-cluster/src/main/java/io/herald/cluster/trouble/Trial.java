@@ -22,7 +22,7 @@ final class Trial implements AutoCloseable {
   /**
    * What came of a step.
    *
-   * @param recovery from the end of the last trouble until all was well
+   * @param recovery from the end of the last trouble until the look began that found all well
    * @param broken what should never have been, or still was when the limit was over
    * @param last what was wrong last before all was well
    * @param impossible what could not be done
@@ -71,8 +71,9 @@ final class Trial implements AutoCloseable {
     long since = System.nanoTime();
     List<String> last = List.of();
     while (true) {
-      var wrongs = look.wrongs();
+      // A look at a busy cluster takes its time.
       var passed = Duration.ofNanos(System.nanoTime() - since);
+      var wrongs = look.wrongs();
       var broken = new ArrayList<>(ledger.takeBroken());
       boolean late = passed.compareTo(patience) > 0;
       if (late) {

@@ -8,12 +8,14 @@ enum Trouble {
   DEAF("%s hears nothing", Kind.LASTING),
   MUTE("nobody hears %s", Kind.LASTING),
   LOSS("%s loses a third of its frames", Kind.LASTING),
+  CONGESTION("%s's link carries little, and late", Kind.LASTING),
   SPLIT("the switch keeps %s from the other nodes", Kind.LASTING),
   SPEAKERS_SPLIT("%s's speaker and the others do not hear each other", Kind.LASTING),
   STANDSTILL("%s's processes are stopped", Kind.LASTING),
   SPEAKER_STANDSTILL("%s's speaker is stopped", Kind.LASTING),
   STARVATION("%s has no processor time left", Kind.LASTING),
   KILL("%s's speaker is killed", Kind.MOMENTARY),
+  CLOCK("%s's clock is wrong", Kind.LASTING),
   API("the API server is away", Kind.LASTING),
   SERVICES("two Services are deleted, and two are made", Kind.ORDER),
   POOL("another pool is there", Kind.LASTING_ORDER),
@@ -61,7 +63,7 @@ enum Trouble {
     return kind == Kind.ORDER || kind == Kind.LASTING_ORDER;
   }
 
-  boolean needsRealKubernetes() {
-    return compareTo(KUBELET) >= 0;
+  boolean isForLab() {
+    return compareTo(KUBELET) < 0;
   }
 }

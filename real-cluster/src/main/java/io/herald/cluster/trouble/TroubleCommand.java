@@ -160,7 +160,7 @@ public final class TroubleCommand implements Callable<Integer> {
 
   private List<Trouble> possible() {
     return Stream.of(Trouble.values())
-        .filter(trouble -> place == Place.cluster || !trouble.needsRealKubernetes())
+        .filter(trouble -> place == Place.cluster || trouble.isForLab())
         .toList();
   }
 

@@ -7,6 +7,7 @@ import io.herald.lab.node.Node;
 import io.herald.lab.probe.Client;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 
 /** A cluster with Herald on it, and what can be done to it from outside. */
@@ -35,6 +36,9 @@ interface TroubledCluster extends AutoCloseable {
 
   /** Stops the speaker until the node's processes are told to continue. */
   void pauseSpeaker(Node node);
+
+  /** Sets the clock by which the node's speaker goes; zero is right. */
+  void setClock(Node node, Duration ahead);
 
   void stopApi();
 

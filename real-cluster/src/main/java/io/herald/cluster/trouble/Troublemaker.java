@@ -5,6 +5,7 @@ import io.herald.lab.cli.Orders;
 import io.herald.lab.network.LabException;
 import io.herald.lab.network.Lan;
 import io.herald.lab.node.Node;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -17,6 +18,19 @@ import java.util.stream.Stream;
 final class Troublemaker {
   private static final int LOST_PERCENT = 33;
   private static final String SPEAKER = "daemonset/speaker";
+
+  /**
+   * A clock that drifts, one that knows no time zones, one whose battery is empty, and a typing
+   * error.
+   */
+  private static final List<Duration> WRONG =
+      List.of(
+          Duration.ofMinutes(-4),
+          Duration.ofMinutes(7),
+          Duration.ofHours(-10),
+          Duration.ofHours(10),
+          Duration.ofDays(-9000),
+          Duration.ofDays(400));
 
   /** Fills a speaker's small disk, or empties it again. */
   private static final String STATE =
@@ -95,6 +109,10 @@ final class Troublemaker {
         lan.lose(host, Lan.Way.FROM, LOST_PERCENT);
         return lan::loseNothing;
       }
+      case CONGESTION -> {
+        lan.congest(host);
+        return () -> lan.decongest(host);
+      }
       case SPLIT -> {
         lan.partition(List.of(host), others);
         return lan::heal;
@@ -115,6 +133,10 @@ final class Troublemaker {
         return BusyLoops.start(List.of(node))::close;
       }
       case KILL -> cluster.killSpeaker(node);
+      case CLOCK -> {
+        cluster.setClock(node, WRONG.get(step.number() % WRONG.size()));
+        return () -> cluster.setClock(node, Duration.ZERO);
+      }
       case API -> {
         cluster.stopApi();
         return cluster::startApi;

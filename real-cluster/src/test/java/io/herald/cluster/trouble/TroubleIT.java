@@ -30,8 +30,11 @@ class TroubleIT {
 
   @Test
   void aFewStepsOfTrouble_breakNoTruth() throws Exception {
-    // The last release's image is not there.
-    var possible = Stream.of(Trouble.values()).filter(any -> any != Trouble.EARLIER).toList();
+    // The last release's image is not there, and the speakers have no clocks of their own.
+    var possible =
+        Stream.of(Trouble.values())
+            .filter(any -> any != Trouble.EARLIER && any != Trouble.CLOCK)
+            .toList();
     try (var trial = new Trial(cluster, LIMIT, "")) {
       assertThat(trial.begin().broken()).isEmpty();
       for (int i = 1; i <= STEPS; i++) {
@@ -62,6 +65,26 @@ class TroubleIT {
       assertThat(wrongs(trial)).contains("s0: 2 nodes answer for " + address);
       impostor.powerOff();
     }
+  }
+
+  /** One problem that nobody tells of, and one that is told for ever. */
+  @Test
+  void plantedSilenceAndPlantedNoise_areFound() throws Exception {
+    var patience = Duration.ofSeconds(5);
+    try (var trial = new Trial(cluster, patience, "")) {
+      assertThat(trial.begin().broken()).isEmpty();
+
+      patch("s3", "{\"conditions\": [{\"type\": \"example.com/Old\", \"status\": \"False\"}]}");
+      assertThat(trial.play(new Step(1, List.of(), Duration.ZERO)).broken())
+          .contains("s3 works, and is told: example.com/Old ");
+    }
+    var ledger = new Ledger();
+    cluster
+        .kubectl("", "create", "service", "clusterip", "wish1", "--tcp=80")
+        .orThrow("making a Service that Herald has no business with");
+    new Owners(cluster, ledger, patience).fulfil(1);
+    assertThat(ledger.takeBroken())
+        .containsExactly("wish1 has no address, and its owner is not told why");
   }
 
   private void patch(String service, String status) {

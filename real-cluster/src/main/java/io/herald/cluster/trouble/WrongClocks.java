@@ -1,0 +1,101 @@
+package io.herald.cluster.trouble;
+
+import io.herald.lab.network.LabException;
+import io.herald.lab.network.Patience;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+
+/**
+ * Speakers whose wall clock can be set, and nobody else's: a small library is preloaded into them.
+ * It needs a C compiler.
+ */
+final class WrongClocks implements AutoCloseable {
+  private static final String SOURCE = "wrong-clock.c";
+  private static final String LIBRARY = "wrong-clock.so";
+
+  private final Path folder;
+
+  private WrongClocks(Path folder) {
+    this.folder = folder;
+  }
+
+  /**
+   * Puts the library into a folder.
+   *
+   * @param folder where a node's speaker finds its clock as well
+   */
+  static WrongClocks in(Path folder) {
+    try (var source = Objects.requireNonNull(WrongClocks.class.getResourceAsStream(SOURCE))) {
+      var program = Files.createDirectories(folder).resolve(SOURCE);
+      Files.write(program, source.readAllBytes());
+      var compiler =
+          new ProcessBuilder(
+                  List.of(
+                      "cc",
+                      "-shared",
+                      "-fPIC",
+                      "-O2",
+                      "-o",
+                      folder.resolve(LIBRARY).toString(),
+                      program.toString()))
+              .inheritIO()
+              .start();
+      if (Patience.waitFor(compiler, "cc") != 0) {
+        throw new LabException(SOURCE + " cannot be compiled");
+      }
+      return new WrongClocks(folder);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new LabException("interrupted while compiling " + SOURCE, e);
+    }
+  }
+
+  /** What a speaker is started with that sees the folder where it is. */
+  Map<String, String> environment() {
+    return environment(folder.toString());
+  }
+
+  /**
+   * @param seen the folder's path, as the speaker sees it
+   */
+  static Map<String, String> environment(String seen) {
+    return Map.of("LD_PRELOAD", seen + "/" + LIBRARY, "WRONG_CLOCK", seen);
+  }
+
+  /** Sets the clock of a node's speaker at once, and for each start from now on. */
+  void set(String node, Duration ahead) {
+    var seconds = ByteBuffer.allocate(Long.BYTES).order(ByteOrder.nativeOrder());
+    seconds.putLong(ahead.toSeconds()).flip();
+    try (var file =
+        Files.newByteChannel(
+            folder.resolve(node), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+      file.write(seconds);
+    } catch (IOException e) {
+      throw new UncheckedIOException("cannot set the clock of " + node, e);
+    }
+  }
+
+  /** Removes the folder. */
+  @Override
+  public void close() {
+    try (var files = Files.list(folder)) {
+      for (var file : files.toList()) {
+        Files.delete(file);
+      }
+      Files.delete(folder);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+}
