@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.time.LocalTime;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
@@ -14,11 +15,16 @@ import java.util.TreeSet;
 
 /** What happened, told while it happens and on one page at the end. Not thread-safe. */
 final class Story {
-  private final long seed;
+  private static final int SLOWEST = 5;
+
+  private final String command;
   private final PrintStream out;
   private final Map<Trouble, List<Duration>> recoveries = new EnumMap<>(Trouble.class);
   private final List<Break> breaks = new ArrayList<>();
-  private int steps;
+  private final List<Told> steps = new ArrayList<>();
+  private Duration played = Duration.ZERO;
+
+  private record Told(String line, Trial.Outcome outcome) {}
 
   /**
    * A truth that broke.
@@ -29,8 +35,11 @@ final class Story {
    */
   record Break(List<Integer> steps, List<String> timeline, List<String> broken) {}
 
-  Story(long seed, PrintStream out) {
-    this.seed = seed;
+  /**
+   * @param command the command line that makes the same trouble
+   */
+  Story(String command, PrintStream out) {
+    this.command = command;
     this.out = out;
   }
 
@@ -40,18 +49,19 @@ final class Story {
   }
 
   /** Tells of a step that was played; returns the line. */
-  String tell(Step step, List<String> nodes, Trial.Outcome outcome) {
-    steps++;
+  String tell(Step step, List<String> nodes, Trial.Outcome outcome, Duration took) {
+    played = played.plus(took);
     for (var hit : step.hits()) {
       recoveries.computeIfAbsent(hit.trouble(), key -> new ArrayList<>()).add(outcome.recovery());
     }
     var line =
-        "%d: %s: %s after %.1f s"
+        "%d: %s: %s after %s"
             .formatted(
                 step.number(),
                 step.text(nodes),
                 outcome.broken().isEmpty() ? "all well" : "BROKEN",
-                outcome.recovery().toMillis() / 1000.0);
+                seconds(outcome.recovery()));
+    steps.add(new Told(line, outcome));
     say(line);
     outcome.last().stream().limit(1).forEach(wrong -> say("   the last thing wrong: " + wrong));
     outcome.impossible().forEach(why -> say("   not done: " + why.lines().findFirst().orElse("")));
@@ -65,7 +75,7 @@ final class Story {
   }
 
   private String again(List<Integer> numbers) {
-    return "bin/bench trouble --seed " + seed + " --steps " + ranges(numbers);
+    return numbers.isEmpty() ? command : command + " --steps " + ranges(numbers);
   }
 
   /** As "3,5-9". */
@@ -91,11 +101,11 @@ final class Story {
   }
 
   /** The page for the morning. */
-  String page(Duration played) {
+  String page() {
     var page = new StringBuilder();
     page.append(
-        "Seed %d, %d minutes, %d steps; broken truths: %d.%n%n"
-            .formatted(seed, played.toMinutes(), steps, breaks.size()));
+        "`%s`: %d minutes of trouble, %d steps; broken truths: %d.%n%n"
+            .formatted(command, played.toMinutes(), steps.size(), breaks.size()));
     for (var broken : breaks) {
       page.append("## ").append(broken.broken().get(0)).append("\n\n");
       broken.broken().stream()
@@ -115,7 +125,15 @@ final class Story {
               seconds(sorted.get(sorted.size() / 2)),
               seconds(sorted.get(sorted.size() - 1)));
         });
-    return page.append(table).toString();
+    page.append(table).append("\nThe slowest steps, and what was wrong last:\n\n");
+    steps.stream()
+        .filter(step -> !step.outcome().last().isEmpty())
+        .sorted(Comparator.comparing((Told step) -> step.outcome().recovery()).reversed())
+        .limit(SLOWEST)
+        .forEach(
+            step ->
+                page.append("- %s (%s)%n".formatted(step.line(), step.outcome().last().get(0))));
+    return page.toString();
   }
 
   private static String seconds(Duration duration) {

@@ -4,6 +4,7 @@ import io.herald.lab.Checkout;
 import io.herald.lab.bench.Machine;
 import io.herald.lab.bench.Report;
 import io.herald.lab.cli.LabCommand;
+import io.herald.lab.network.LabException;
 import io.herald.lab.network.Patience;
 import io.herald.lab.node.Node;
 import java.io.IOException;
@@ -15,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
@@ -38,6 +40,7 @@ import picocli.CommandLine.Option;
     })
 public final class TroubleCommand implements Callable<Integer> {
   private static final String RELEASE = "60071ebb";
+  private static final Pattern RANGE = Pattern.compile("(\\d{1,6})(?:-(\\d{1,6}))?");
 
   private enum Place {
     cluster,
@@ -88,6 +91,8 @@ public final class TroubleCommand implements Callable<Integer> {
       description = "how soon all must be well again (default: ${DEFAULT-VALUE})")
   private int limit;
 
+  private final Machine machine = Machine.now();
+
   /** Runs the command line. */
   public static void main(String[] arguments) {
     System.exit(LabCommand.commandLine(new TroubleCommand()).execute(arguments));
@@ -95,12 +100,13 @@ public final class TroubleCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws Exception {
-    var machine = Machine.now();
-    var story = new Story(seed, System.out);
+    if (minutes < 1 || limit < 1 || nodes < 2) {
+      throw new LabException("--minutes and --limit must be 1 or more, --nodes 2 or more");
+    }
+    var story = new Story(sameTrouble(), System.out);
     story.say("seed " + seed);
-    long begun = System.nanoTime();
     if (steps.isEmpty()) {
-      long end = begun + Duration.ofMinutes(minutes).toNanos();
+      long end = System.nanoTime() + Duration.ofMinutes(minutes).toNanos();
       for (int next = 1; System.nanoTime() < end; ) {
         var broken = play(story, IntStream.iterate(next, i -> i + 1).boxed(), end);
         next += broken.size();
@@ -111,9 +117,19 @@ public final class TroubleCommand implements Callable<Integer> {
     } else {
       play(story, numbers(steps).stream(), Long.MAX_VALUE);
     }
-    var played = Duration.ofNanos(System.nanoTime() - begun);
-    System.out.println(Report.of("trouble", machine, story.page(played), seed).write());
+    System.out.println(write(story));
     return story.isGood() ? 0 : 1;
+  }
+
+  /** The steps of a seed depend on the place and on the number of nodes. */
+  String sameTrouble() {
+    return "bin/bench trouble --on %s --nodes %d --limit %d --seed %d"
+        .formatted(place, nodes, limit, seed);
+  }
+
+  /** Called after each step, so that a night that ends early leaves its page too. */
+  private String write(Story story) {
+    return Report.of("trouble", machine, story.page(), seed).write();
   }
 
   /**
@@ -133,14 +149,17 @@ public final class TroubleCommand implements Callable<Integer> {
           outcome.broken().isEmpty() && next.hasNext() && System.nanoTime() < end; ) {
         int number = next.next();
         var step = Step.of(seed, number, nodes, possible());
+        long begun = System.nanoTime();
         outcome = trial.play(step);
         played.add(number);
-        timeline.add(story.tell(step, names, outcome));
+        timeline.add(story.tell(step, names, outcome, Duration.ofNanos(System.nanoTime() - begun)));
+        write(story);
       }
       if (outcome.broken().isEmpty()) {
         return List.of();
       }
       story.broke(new Story.Break(played, timeline, outcome.broken()));
+      write(story);
       var folder = "trouble-" + seed + "-" + Story.ranges(played);
       cluster.keepLogs(Files.createDirectories(Report.folder().resolve(folder)));
     }
@@ -188,9 +207,16 @@ public final class TroubleCommand implements Callable<Integer> {
   static List<Integer> numbers(String text) {
     var numbers = new ArrayList<Integer>();
     for (var part : text.split(",")) {
-      var ends = part.strip().split("-");
-      int first = Integer.parseInt(ends[0]);
-      int last = Integer.parseInt(ends[ends.length - 1]);
+      var range = RANGE.matcher(part.strip());
+      if (!range.matches()) {
+        throw new LabException("--steps: \"%s\" is no step or range; write 3,5-9".formatted(part));
+      }
+      int first = Integer.parseInt(range.group(1));
+      int last = range.group(2) == null ? first : Integer.parseInt(range.group(2));
+      if (last < first) {
+        throw new LabException(
+            "--steps: %s has no steps; write %d-%d".formatted(part, last, first));
+      }
       IntStream.rangeClosed(first, last).forEach(numbers::add);
     }
     return numbers;
