@@ -9,6 +9,8 @@
     </encoder>
   </appender>
   <logger name="org.pcap4j" level="ERROR"/>
+  <!-- The API server's HTTP/2 logs a stack trace for each client that dies in the middle of a frame. -->
+  <logger name="akka.actor.RepointableActorRef" level="OFF"/>
   <root level="WARN">
     <appender-ref ref="stderr"/>
   </root>

@@ -13,10 +13,17 @@ import java.util.stream.Collectors;
  * @param number counts the steps from 1
  * @param hits what happens, in order
  * @param length from the last beginning until the first end
+ * @param calm how long nothing else happens afterwards, even if all is well
  */
-record Step(int number, List<Hit> hits, Duration length) {
+record Step(int number, List<Hit> hits, Duration length, Duration calm) {
   /** Blinks, what a failure detector may just miss, and what is long for everybody. */
   private static final int[] LENGTHS = {200, 1000, 3000, 8000, 20_000, 45_000};
+
+  /**
+   * In seconds. Some harm comes late, as that of a rollout, and the next trouble would hide it.
+   * Without a calm, the next trouble meets what is left of this one.
+   */
+  private static final int[] CALMS = {0, 0, 0, 5, 20, 45};
 
   /**
    * A trouble and where.
@@ -40,7 +47,8 @@ record Step(int number, List<Hit> hits, Duration length) {
     }
     // They begin while the API server answers, and end when it does again.
     hits.sort(Comparator.comparing(hit -> !hit.trouble().isOrder()));
-    return new Step(number, hits, Duration.ofMillis(LENGTHS[chance.nextInt(LENGTHS.length)]));
+    var length = Duration.ofMillis(LENGTHS[chance.nextInt(LENGTHS.length)]);
+    return new Step(number, hits, length, Duration.ofSeconds(CALMS[chance.nextInt(CALMS.length)]));
   }
 
   private static Trouble any(List<Trouble> possible, Random chance) {

@@ -4,7 +4,6 @@ import io.herald.lab.bench.MarkdownTable;
 import java.io.PrintStream;
 import java.time.Duration;
 import java.time.LocalTime;
-import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumMap;
@@ -44,7 +43,7 @@ final class Story {
   }
 
   void say(String line) {
-    out.println(LocalTime.now().truncatedTo(ChronoUnit.SECONDS) + "  " + line);
+    out.println("%tT  %s".formatted(LocalTime.now(), line));
     out.flush();
   }
 

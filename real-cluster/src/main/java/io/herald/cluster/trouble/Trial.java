@@ -6,12 +6,15 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.locks.LockSupport;
 
 /**
  * Plays steps on a cluster, and looks at it after each. The cluster is the caller's. Not
  * thread-safe.
  */
 final class Trial implements AutoCloseable {
+  private static final Duration BETWEEN_LOOKS = Duration.ofSeconds(5);
+
   private final Duration limit;
   private final ClusterApi api;
   private final Ledger ledger = new Ledger();
@@ -22,7 +25,7 @@ final class Trial implements AutoCloseable {
   /**
    * What came of a step.
    *
-   * @param recovery from the end of the last trouble until the look began that found all well
+   * @param recovery from the end of the last trouble until the look since which all was well
    * @param broken what should never have been, or still was when the limit was over
    * @param last what was wrong last before all was well
    * @param impossible what could not be done
@@ -55,7 +58,7 @@ final class Trial implements AutoCloseable {
 
   /** Waits until all is well for the first time. */
   Outcome begin() {
-    return recover(Duration.ofMinutes(4), List.of());
+    return recover(Duration.ofMinutes(4), Duration.ZERO, List.of());
   }
 
   /** What is wrong at this moment, though it may not be for long. */
@@ -64,12 +67,13 @@ final class Trial implements AutoCloseable {
   }
 
   Outcome play(Step step) {
-    return recover(limit, troublemaker.carryOut(step));
+    return recover(limit, step.calm(), troublemaker.carryOut(step));
   }
 
-  private Outcome recover(Duration patience, List<String> impossible) {
+  private Outcome recover(Duration patience, Duration calm, List<String> impossible) {
     long since = System.nanoTime();
     List<String> last = List.of();
+    Duration wellSince = null;
     while (true) {
       // A look at a busy cluster takes its time.
       var passed = Duration.ofNanos(System.nanoTime() - since);
@@ -79,10 +83,19 @@ final class Trial implements AutoCloseable {
       if (late) {
         broken.addAll(wrongs);
       }
-      if (wrongs.isEmpty() || !broken.isEmpty()) {
+      if (!broken.isEmpty()) {
         return new Outcome(passed, broken, last, impossible);
       }
-      last = wrongs;
+      if (!wrongs.isEmpty()) {
+        last = wrongs;
+        wellSince = null;
+        continue;
+      }
+      wellSince = wellSince == null ? passed : wellSince;
+      if (passed.compareTo(calm) >= 0) {
+        return new Outcome(wellSince, broken, last, impossible);
+      }
+      LockSupport.parkNanos(BETWEEN_LOOKS.toNanos());
     }
   }
 

@@ -42,6 +42,9 @@ public final class TroubleCommand implements Callable<Integer> {
   private static final String RELEASE = "60071ebb";
   private static final Pattern RANGE = Pattern.compile("(\\d{1,6})(?:-(\\d{1,6}))?");
 
+  /** A step is slow if it takes more than this part of the limit. */
+  private static final int SLOW = 4;
+
   private enum Place {
     cluster,
     lab
@@ -154,16 +157,23 @@ public final class TroubleCommand implements Callable<Integer> {
         played.add(number);
         timeline.add(story.tell(step, names, outcome, Duration.ofNanos(System.nanoTime() - begun)));
         write(story);
+        if (outcome.broken().isEmpty() && outcome.recovery().toSeconds() > limit / SLOW) {
+          keepLogs(cluster, "slow-" + number);
+        }
       }
       if (outcome.broken().isEmpty()) {
         return List.of();
       }
       story.broke(new Story.Break(played, timeline, outcome.broken()));
       write(story);
-      var folder = "trouble-" + seed + "-" + Story.ranges(played);
-      cluster.keepLogs(Files.createDirectories(Report.folder().resolve(folder)));
+      keepLogs(cluster, Story.ranges(played));
     }
     return played;
+  }
+
+  private void keepLogs(TroubledCluster cluster, String name) throws IOException {
+    cluster.keepLogs(
+        Files.createDirectories(Report.folder().resolve("trouble-" + seed + "-" + name)));
   }
 
   /** Plays ever more of the last steps until a truth breaks again. */

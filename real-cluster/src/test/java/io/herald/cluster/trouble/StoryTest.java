@@ -19,7 +19,7 @@ class StoryTest {
     var command =
         CommandLine.populateCommand(new TroubleCommand(), "--seed=7", "--on=lab", "--nodes=5");
     var story = new Story(command.sameTrouble(), new PrintStream(OutputStream.nullOutputStream()));
-    var step = new Step(4, List.of(new Step.Hit(Trouble.KILL, 0)), Duration.ZERO);
+    var step = new Step(4, List.of(new Step.Hit(Trouble.KILL, 0)), Duration.ZERO, Duration.ZERO);
     var wrong = List.of("s1 has no address");
     var outcome = new Trial.Outcome(Duration.ofSeconds(91), wrong, wrong, List.of());
 

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Test;
 class TroubleIT {
   private static final long SEED = 1;
   private static final int STEPS = 5;
+  private static final Duration LAST_CALM = Duration.ofSeconds(5);
 
   /** Three nodes share a machine that may be busy. */
   private static final Duration LIMIT = Duration.ofMinutes(3);
@@ -39,7 +40,9 @@ class TroubleIT {
       assertThat(trial.begin().broken()).isEmpty();
       for (int i = 1; i <= STEPS; i++) {
         var step = Step.of(SEED, i, cluster.nodes().size(), possible);
-        var outcome = trial.play(step);
+        var outcome =
+            trial.play(
+                new Step(i, step.hits(), step.length(), i < STEPS ? Duration.ZERO : LAST_CALM));
         assertThat(outcome.broken()).as("%s", step).isEmpty();
       }
     }
@@ -75,7 +78,7 @@ class TroubleIT {
       assertThat(trial.begin().broken()).isEmpty();
 
       patch("s3", "{\"conditions\": [{\"type\": \"example.com/Old\", \"status\": \"False\"}]}");
-      assertThat(trial.play(new Step(1, List.of(), Duration.ZERO)).broken())
+      assertThat(trial.play(new Step(1, List.of(), Duration.ZERO, Duration.ZERO)).broken())
           .contains("s3 works, and is told: example.com/Old ");
     }
     var ledger = new Ledger();
