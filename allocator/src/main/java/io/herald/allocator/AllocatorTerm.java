@@ -384,7 +384,7 @@ final class AllocatorTerm {
 
   /**
    * Schedules a pass behind the messages that are in the mailbox already, so that a burst of
-   * changes leads to one pass. A timer would wait for at least a tick of the scheduler.
+   * changes leads to one pass.
    */
   private Behavior<AllocatorCommand> soon() {
     if (!passDue) {

@@ -9,8 +9,7 @@ import io.herald.actors.protocol.PlanPublished;
 import java.util.Set;
 
 /**
- * Tells every speaker that its replica has something new, a tenth of a second before the replica
- * would.
+ * Tells every speaker that its replica has something new, up to 250 ms before the replica would.
  */
 public final class Notices {
 

@@ -34,7 +34,10 @@ final class LinkResponder implements FramePort, AutoCloseable {
   static final int BUFFER_BYTES = 4 << 20;
 
   private static final int REMEMBERED_CLIENTS = 8192;
-  private static final int TIMEOUT_MILLIS = 50;
+
+  /** No frame waits for it. Only a libpcap before 1.10 needs it, to notice that it is to stop. */
+  private static final int TIMEOUT_MILLIS = 500;
+
   private static final long STACK_BYTES = 512 << 10;
   private static final long JOIN_MILLIS = 2000;
 

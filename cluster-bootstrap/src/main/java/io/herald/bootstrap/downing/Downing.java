@@ -73,7 +73,10 @@ final class Downing {
 
   private Behavior<Command> onLook() {
     var state = cluster.state();
-    for (var address : rule.look(seen(state), allocator(), now())) {
+    // Nearly always everybody is in reach, and there may be hundreds.
+    List<DowningRule.Seen<UniqueAddress>> members =
+        state.unreachable().isEmpty() ? List.of() : seen(state);
+    for (var address : rule.look(members, allocator(), now())) {
       LOG.atWarn()
           .addKeyValue("member", address.address().hostPort())
           .addKeyValue("members", state.members().size())

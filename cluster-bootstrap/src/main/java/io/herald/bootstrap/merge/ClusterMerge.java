@@ -39,7 +39,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class ClusterMerge {
   private static final Logger LOG = LoggerFactory.getLogger(ClusterMerge.class);
-  private static final Duration BOARD_TICK = Duration.ofMillis(200);
+  private static final Duration BOARD_TICK = Duration.ofMillis(250);
 
   /** After so many unanswered looks a foreign speaker is forgotten; the hello finds it again. */
   private static final int PATIENCE = 30;

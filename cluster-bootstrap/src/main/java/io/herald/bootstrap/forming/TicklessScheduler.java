@@ -1,0 +1,191 @@
+package io.herald.bootstrap.forming;
+
+import akka.actor.AbstractScheduler;
+import akka.actor.Cancellable;
+import akka.actor.Scheduler;
+import akka.actor.SchedulerException;
+import akka.event.LoggingAdapter;
+import com.typesafe.config.Config;
+import java.io.Closeable;
+import java.math.BigInteger;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Future;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongUnaryOperator;
+import org.jspecify.annotations.Nullable;
+import scala.concurrent.ExecutionContext;
+import scala.concurrent.duration.FiniteDuration;
+
+/**
+ * Akka's timers on a thread that sleeps until one is due. Waking a thread costs a speaker at rest
+ * more than the work that follows. Akka's own scheduler wakes 30 times a second, and each periodic
+ * timer then wakes a dispatcher at a moment of its own. Here periodic timers fire together.
+ * Thread-safe.
+ */
+public final class TicklessScheduler extends AbstractScheduler implements Closeable {
+  private static final BigInteger SECOND = BigInteger.valueOf(TimeUnit.SECONDS.toNanos(1));
+
+  private final LoggingAdapter log;
+  private final ScheduledThreadPoolExecutor clock;
+  private final Set<Timer> runOnClose = ConcurrentHashMap.newKeySet();
+  private final long origin = System.nanoTime();
+
+  /** Called by Akka, as {@code akka.scheduler.implementation} says. */
+  public TicklessScheduler(Config config, LoggingAdapter log, ThreadFactory threads) {
+    this.log = log;
+    clock = new ScheduledThreadPoolExecutor(1, threads);
+    clock.setRemoveOnCancelPolicy(true);
+  }
+
+  /**
+   * When a periodic timer that has just run is due again: after its delay, rounded to a beat that
+   * it shares with other timers. Only the first repetition moves, or one after a standstill, and by
+   * no more than half the delay or half a second.
+   */
+  static long nextBeat(long now, long delay) {
+    long beat = SECOND.gcd(BigInteger.valueOf(delay)).longValue();
+    return (now + delay + beat / 2) / beat * beat;
+  }
+
+  @Override
+  public Cancellable scheduleOnce(FiniteDuration delay, Runnable task, ExecutionContext executor) {
+    return new Timer(task, executor, null).start(delay);
+  }
+
+  @Override
+  public Cancellable scheduleWithFixedDelay(
+      FiniteDuration first, FiniteDuration delay, Runnable task, ExecutionContext executor) {
+    long nanos = period(delay);
+    return new Timer(task, executor, due -> nextBeat(now(), nanos)).start(first);
+  }
+
+  /** At a fixed rate. */
+  @Override
+  @SuppressWarnings("deprecation")
+  public Cancellable schedule(
+      FiniteDuration first, FiniteDuration interval, Runnable task, ExecutionContext executor) {
+    long nanos = period(interval);
+    return new Timer(task, executor, due -> due + nanos).start(first);
+  }
+
+  private static long period(FiniteDuration period) {
+    if (period.toNanos() <= 0) {
+      throw new IllegalArgumentException("a timer's period must be positive: " + period);
+    }
+    return period.toNanos();
+  }
+
+  @Override
+  public double maxFrequency() {
+    return 1000;
+  }
+
+  private long now() {
+    return System.nanoTime() - origin;
+  }
+
+  /** Drops all timers but those that Akka needs to end its threads: they run at once. */
+  @Override
+  public void close() {
+    clock.shutdownNow();
+    for (Timer timer : runOnClose) {
+      if (timer.cancel()) {
+        attempt(timer.task);
+      }
+    }
+  }
+
+  private void attempt(Runnable action) {
+    try {
+      action.run();
+    } catch (RuntimeException e) {
+      log.error(e, "a timer could not be run");
+    }
+  }
+
+  private final class Timer implements Cancellable {
+    private final Runnable task;
+    private final ExecutionContext executor;
+
+    /** From when it was due to when it is due again; {@code null} if it fires once. */
+    private final @Nullable LongUnaryOperator next;
+
+    private @Nullable Future<?> waiting;
+    private boolean cancelled;
+    private boolean over;
+
+    Timer(Runnable task, ExecutionContext executor, @Nullable LongUnaryOperator next) {
+      this.task = task;
+      this.executor = executor;
+      this.next = next;
+    }
+
+    Timer start(FiniteDuration delay) {
+      if (task instanceof Scheduler.TaskRunOnClose) {
+        runOnClose.add(this);
+      }
+      if (!awaits(now() + delay.toNanos()) && cancel()) {
+        throw new IllegalStateException("the scheduler is closed");
+      }
+      return this;
+    }
+
+    /** False once the scheduler is closed. */
+    private synchronized boolean awaits(long due) {
+      try {
+        if (!over) {
+          waiting = clock.schedule(() -> fire(due), due - now(), TimeUnit.NANOSECONDS);
+        }
+        return true;
+      } catch (RejectedExecutionException e) {
+        return false;
+      }
+    }
+
+    private void fire(long due) {
+      if (next != null) {
+        attempt(() -> executor.execute(() -> repeat(next, due)));
+      } else if (end()) {
+        attempt(() -> executor.execute(task));
+      }
+    }
+
+    private void repeat(LongUnaryOperator again, long due) {
+      try {
+        task.run();
+        awaits(again.applyAsLong(due));
+      } catch (SchedulerException e) {
+        // That is how Akka ends the timer of an actor that has stopped.
+      }
+    }
+
+    /** Whether this call has ended it. */
+    private synchronized boolean end() {
+      boolean first = !over;
+      over = true;
+      runOnClose.remove(this);
+      return first;
+    }
+
+    @Override
+    public synchronized boolean cancel() {
+      if (!end()) {
+        return false;
+      }
+      cancelled = true;
+      if (waiting != null) {
+        waiting.cancel(false);
+      }
+      return true;
+    }
+
+    @Override
+    public synchronized boolean isCancelled() {
+      return cancelled;
+    }
+  }
+}
