@@ -137,6 +137,7 @@ final class AllocatorTerm {
   private RoutingTerm.News routed = RoutingTerm.News.NONE;
   private double planMessageShare;
   private final Pace pace = new Pace(System.nanoTime());
+  private final WriteBacklog backlog = new WriteBacklog();
   private Decisions.Outcome outcome = Decisions.Outcome.NOTHING;
   private AllocatorStatus status;
 
@@ -353,6 +354,7 @@ final class AllocatorTerm {
   }
 
   private Behavior<AllocatorCommand> onWrote(Wrote wrote) {
+    backlog.ended();
     return decisions.ended(wrote.update(), wrote.result(), System.nanoTime())
         ? soon()
         : Behaviors.same();
@@ -389,7 +391,7 @@ final class AllocatorTerm {
   private Behavior<AllocatorCommand> soon() {
     if (!passDue) {
       passDue = true;
-      Duration rest = pace.rest(System.nanoTime());
+      Duration rest = backlog.lengthen(pace.rest(System.nanoTime()));
       if (rest.isZero()) {
         context.getSelf().tell(Pass.NOW);
       } else {
@@ -482,6 +484,7 @@ final class AllocatorTerm {
   }
 
   private void write(StatusUpdate update) {
+    backlog.begun();
     context.pipeToSelf(
         api.writeStatus(update),
         (result, failure) ->

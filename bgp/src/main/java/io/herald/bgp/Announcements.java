@@ -9,6 +9,7 @@ import io.herald.actors.routing.Route;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedSet;
@@ -89,7 +90,7 @@ final class Announcements {
         }
       }
     }
-    Map<String, Integer> numbers = number(byInstance.values());
+    Map<Map<String, Attributes>, Integer> numbers = number(byInstance.values());
     byInstance.forEach(
         (instance, told) ->
             told.forEach(
@@ -99,7 +100,7 @@ final class Announcements {
                             instance,
                             Marks.addressFamily(prefix.address().family()),
                             prefix.toString(),
-                            Marks.announcement(numbers.get(attributes.toString()))))));
+                            Marks.announcement(numbers.get(attributes))))));
   }
 
   private static final Comparator<Cidr> ORDER =
@@ -112,11 +113,14 @@ final class Announcements {
   }
 
   /** Numbers do not depend on the order of events: after a restart they are the same again. */
-  private Map<String, Integer> number(
+  private Map<Map<String, Attributes>, Integer> number(
       Collection<Map<Cidr, Map<String, Attributes>>> toldByInstance) {
     Map<String, Map<String, Attributes>> ways = new TreeMap<>();
-    toldByInstance.forEach(told -> told.values().forEach(way -> ways.put(way.toString(), way)));
-    Map<String, Integer> numbers = new TreeMap<>();
+    toldByInstance.stream()
+        .flatMap(told -> told.values().stream())
+        .distinct()
+        .forEach(way -> ways.put(way.toString(), way));
+    Map<Map<String, Attributes>, Integer> numbers = new HashMap<>();
     TreeSet<Integer> taken = new TreeSet<>();
     ways.forEach(
         (text, way) -> {
@@ -124,7 +128,7 @@ final class Announcements {
           while (!taken.add(number)) {
             number = number % NUMBERS + 1;
           }
-          numbers.put(text, number);
+          numbers.put(way, number);
           policies.addAll(policies(number, way));
         });
     return numbers;

@@ -59,10 +59,9 @@ public record PartedTable<H, P>(ReplicatedTable table, Codec<H> heads, Codec<P> 
     return table.follow(listener(head, part));
   }
 
-  /** The same, and runs {@code after} each of them. */
+  /** The same, and runs {@code after} once for all that came together. */
   Behavior<?> follow(Consumer<H> head, BiConsumer<Integer, P> part, Runnable after) {
-    return follow(
-        head.andThen(unused -> after.run()), part.andThen((number, unused) -> after.run()));
+    return table.follow(listener(head, part), after);
   }
 
   /** Passes on a head or a part that was read. */

@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -98,20 +99,42 @@ public record ReplicatedTable(String prefix) {
   }
 
   /** Passes on what is written, the present values first. */
-  Behavior<Replicator.SubscribeResponse<LWWRegister<byte[]>>> follow(Listener listener) {
-    return Behaviors.setup(
+  Behavior<?> follow(Listener listener) {
+    return follow(listener, () -> {});
+  }
+
+  /** The same, and runs {@code after} once for all values that came together. */
+  Behavior<?> follow(Listener listener, Runnable after) {
+    return Behaviors.<Object>setup(
         context -> {
           DistributedData.get(context.getSystem())
               .replicator()
-              .tell(new Replicator.Subscribe<>(key("*"), context.getSelf()));
+              .tell(new Replicator.Subscribe<>(key("*"), context.getSelf().narrow()));
+          AtomicBoolean due = new AtomicBoolean();
           return Behaviors.receiveMessage(
-              response -> {
-                if (response instanceof Replicator.Changed<LWWRegister<byte[]>> changed) {
-                  pass(changed.key(), changed.get(changed.key()), listener);
+              message -> {
+                if (message instanceof Replicator.Changed<?> changed) {
+                  pass(changed.key(), register(changed), listener);
+                  if (!due.getAndSet(true)) {
+                    context.getSelf().tell(Mailbox.READ);
+                  }
+                } else if (message == Mailbox.READ) {
+                  due.set(false);
+                  after.run();
                 }
                 return Behaviors.same();
               });
         });
+  }
+
+  private enum Mailbox {
+    /** Comes behind the values that were waiting. */
+    READ
+  }
+
+  @SuppressWarnings("unchecked")
+  private static LWWRegister<byte[]> register(Replicator.Changed<?> changed) {
+    return (LWWRegister<byte[]>) changed.dataValue();
   }
 
   /** Passes on one value, unless another release wrote it in a form that this one does not know. */
