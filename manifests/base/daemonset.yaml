@@ -116,17 +116,18 @@ spec:
             httpGet:
               path: /ready
               port: management
-            periodSeconds: 2
+            # Every two seconds, probes would be a fifth of all that a speaker at rest does.
+            periodSeconds: 4
             timeoutSeconds: 5
-            failureThreshold: 8
+            failureThreshold: 4
           # Slow on purpose: restarting a speaker that is merely starved of CPU makes things worse.
           livenessProbe:
             httpGet:
               path: /alive
               port: management
-            periodSeconds: 10
+            periodSeconds: 20
             timeoutSeconds: 10
-            failureThreshold: 12
+            failureThreshold: 6
           resources:
             requests:
               # Also its share of a node that is out of processor time, where its hello must go on.
