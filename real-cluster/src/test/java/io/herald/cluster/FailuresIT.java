@@ -49,12 +49,16 @@ class FailuresIT {
     return probe.stop();
   }
 
-  /** The last speaker answers in the others' names until the first is back. */
+  /**
+   * The last speaker answers in the others' names until the first is back. After a leak their key
+   * is deleted too: with a key of its own, no new speaker could join the last one.
+   */
   @Test
   void allSpeakersDeletedAtOnce_addressIsAnsweredThroughout_andNoConnectionIsCut()
       throws IOException {
     var owner = serve();
     try (var held = HeldConnections.open(herald.cluster().clientHost(), ADDRESS, 80)) {
+      herald.kubectl("-n herald-system delete secret herald-speakers --ignore-not-found");
       var result = answersWhile(herald::replaceSpeakers);
       assertThat(result.longestGapMillis()).as("%s", result).isLessThan(OUTAGE_MILLIS);
       assertThat(held.cut()).as("connections cut").isZero();

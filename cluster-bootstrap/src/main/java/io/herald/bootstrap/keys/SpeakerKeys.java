@@ -121,9 +121,10 @@ public final class SpeakerKeys implements AutoCloseable {
     }
   }
 
+  /** If all pods are deleted at once, one speaker stays until a new one has joined it. */
   private boolean isAnotherEncrypting(SpeakerPods pods) throws IOException {
     var network = settings.network();
-    for (String other : pods.addresses()) {
+    for (String other : pods.addresses(beingDeleted -> true)) {
       if (!other.equals(network.host()) && Dialect.of(other, network.meshPort()).mayEncrypt()) {
         return true;
       }

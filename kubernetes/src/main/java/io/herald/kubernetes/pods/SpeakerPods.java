@@ -18,20 +18,12 @@ public record SpeakerPods(ServiceAccount account, String namespace, String label
   private static final Set<String> ENDED = Set.of("Succeeded", "Failed");
 
   /**
-   * The addresses of all speakers' pods, in order, without those that have ended, are being deleted
-   * or have no address yet. Blocks for some seconds at most.
-   *
-   * @throws IOException saying what is in the way, and how to fix it
-   */
-  public List<String> addresses() throws IOException {
-    return addresses(deleted -> false);
-  }
-
-  /**
-   * The same, with pods that are being deleted but still answer: if all are, one of them may be the
-   * last to know the plan.
+   * The addresses of all speakers' pods, in order, without those that have ended or have no address
+   * yet. A pod that is being deleted counts while it answers: if all are, one of them may be the
+   * last to know the plan and the key. Blocks for some seconds at most.
    *
    * @param answers whether a speaker answers at such a pod's address
+   * @throws IOException saying what is in the way, and how to fix it
    */
   public List<String> addresses(Predicate<String> answers) throws IOException {
     JsonObject list = list();

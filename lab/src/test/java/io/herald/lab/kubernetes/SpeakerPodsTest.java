@@ -54,7 +54,7 @@ class SpeakerPodsTest {
       pod(server, "default", "away", "component: speaker", "{phase: Running, podIP: 10.0.0.5}");
       var account = new ServiceAccount(URI.create(server.url()), folder);
 
-      assertThat(new SpeakerPods(account, "herald-system", SELECTOR).addresses())
+      assertThat(new SpeakerPods(account, "herald-system", SELECTOR).addresses(deleted -> false))
           .containsExactly("10.0.0.1", "10.0.0.2", "fd00::1");
     }
   }
@@ -123,12 +123,12 @@ class SpeakerPodsTest {
               "herald-system",
               SELECTOR);
       assertThatIOException()
-          .isThrownBy(pods::addresses)
+          .isThrownBy(() -> pods.addresses(deleted -> false))
           .withMessageContaining("answered 401: the token of the service account is not accepted");
 
       Files.writeString(folder.resolve("token"), "second\n");
 
-      assertThat(pods.addresses()).isEmpty();
+      assertThat(pods.addresses(deleted -> false)).isEmpty();
       assertThat(tokens).containsExactly("Bearer first", "Bearer second");
     } finally {
       server.stop(0);
@@ -143,7 +143,8 @@ class SpeakerPodsTest {
       var account = new ServiceAccount(URI.create(server.url()), folder);
 
       assertThatIOException()
-          .isThrownBy(() -> new SpeakerPods(account, "herald-system", SELECTOR).addresses())
+          .isThrownBy(
+              () -> new SpeakerPods(account, "herald-system", SELECTOR).addresses(deleted -> false))
           .withMessageContaining("PKIX path");
       assertThat(server.calls().counts()).isEmpty();
     }
@@ -160,7 +161,9 @@ class SpeakerPodsTest {
       long start = System.nanoTime();
 
       assertThatIOException()
-          .isThrownBy(() -> new SpeakerPods(account, "herald-system", SELECTOR).addresses());
+          .isThrownBy(
+              () ->
+                  new SpeakerPods(account, "herald-system", SELECTOR).addresses(deleted -> false));
 
       assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(Duration.ofSeconds(15));
     }
