@@ -157,6 +157,7 @@ final class Reconciliation {
       return;
     }
     LinkSelection links = now.assignment().map(speaker::linksIn).orElse(LinkSelection.ALL);
+    ProbePlan plan = plan(address, now).asking(knowledge.ownersMacs(address));
     boolean urgent = now.better().isEmpty() && !now.isUnheard();
     if (knowledge.asked(address)) {
       // Not at INFO for a takeover: a dead node may leave thousands of addresses, and each gets a
@@ -168,13 +169,15 @@ final class Reconciliation {
     }
     ready.remove(address);
     send(address, new Announcer.StandBy(announcer -> ready.put(address, announcer)));
-    ProbePlan plan = plan(now).asking(knowledge.ownersMacs(address));
     asked.accept(address, speaker.wire().probe(address, links, plan));
   }
 
-  private static ProbePlan plan(Situation now) {
+  private ProbePlan plan(IpAddress address, Situation now) {
     if (!now.better().isEmpty()) {
       return ProbePlan.LAST_RESORT;
+    }
+    if (knowledge.ownerMayLive(address)) {
+      return ProbePlan.SECOND_LOOK;
     }
     // A process that has just started has time to ask twice, and is so busy that it may hear an
     // answer late.

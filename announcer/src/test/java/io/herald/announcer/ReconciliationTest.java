@@ -21,7 +21,9 @@ import io.herald.announcer.takeover.Knowledge;
 import io.herald.announcer.takeover.OwnLinks;
 import io.herald.announcer.takeover.PeerStatus;
 import io.herald.announcer.wire.Evidence;
+import io.herald.announcer.wire.ProbePlan;
 import io.herald.announcer.wire.ProbeResult;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -39,7 +41,8 @@ class ReconciliationTest {
   private final List<AnnouncerCommand> sent = new ArrayList<>();
   private final List<MacAddress> otherHosts = new ArrayList<>();
   private final RecordingWire wire = new RecordingWire("a", RecordingWire.newTimeline());
-  private final Knowledge knowledge = new Knowledge("a", wire.announced(), () -> 0);
+  private long now;
+  private final Knowledge knowledge = new Knowledge("a", wire.announced(), () -> now);
   private final Reconciliation reconciliation =
       new Reconciliation(
           new AnnouncerContext(
@@ -95,6 +98,36 @@ class ReconciliationTest {
     reconciliation.of(VIP);
 
     assertThat(sent).singleElement().isInstanceOf(Announcer.StopAnswering.class);
+  }
+
+  @Test
+  void ownerThatAnsweredOnTheLan_isAskedSeveralTimes_untilASpeakerIsKnownToBeGone() {
+    var owner =
+        new ProbeResult.Held(
+            VIP, MacAddress.parse("02:00:00:00:00:02"), "eth0", true, Evidence.QUESTION);
+    wire.withdraw(VIP);
+    knowledge.peer("b", PeerStatus.SUSPECTED);
+    reconciliation.of(VIP);
+
+    reconciliation.answered(VIP, owner);
+    now += Duration.ofMillis(500).toNanos();
+    reconciliation.ofOpen();
+
+    reconciliation.answered(VIP, owner);
+    knowledge.peer("c", PeerStatus.SUSPECTED);
+    reconciliation.of(VIP);
+
+    assertThat(wire.probes).extracting(ProbePlan::probes).containsExactly(1, 3, 1);
+  }
+
+  @Test
+  void ownerWhoseNewProcessIsHeard_isAskedSeveralTimes() {
+    wire.withdraw(VIP);
+    knowledge.peer("b", PeerStatus.RESTARTED);
+
+    reconciliation.of(VIP);
+
+    assertThat(wire.probes).extracting(ProbePlan::probes).containsExactly(3);
   }
 
   @Test

@@ -28,6 +28,7 @@ final class RecordingWire implements AddressWire {
   private final String node;
   private final Map<IpAddress, AnnouncedAddress> announced = new ConcurrentHashMap<>();
   private final Map<IpAddress, MacAddress> otherHosts = new ConcurrentHashMap<>();
+  final List<ProbePlan> probes = new CopyOnWriteArrayList<>();
   private Set<IpAddress> welcomed = Set.of();
 
   RecordingWire(String node, List<String> timeline) {
@@ -109,6 +110,7 @@ final class RecordingWire implements AddressWire {
   public CompletionStage<ProbeResult> probe(
       IpAddress address, LinkSelection links, ProbePlan plan) {
     timeline.add(node + " probe " + address);
+    probes.add(plan);
     MacAddress mac = otherHosts.get(address);
     return CompletableFuture.completedFuture(
         mac == null

@@ -279,6 +279,22 @@ public final class Knowledge {
     return lan.put(address, WireProbe.ASKED, plannedEpoch(address), nanoTime.getAsLong());
   }
 
+  /**
+   * Whether the owner of an address showed life although it does not count as alive: a speaker
+   * answered for the address a moment ago, or a new process of the owner's is heard.
+   */
+  public boolean ownerMayLive(IpAddress address) {
+    return plan.assignment(address)
+        .flatMap(Assignment::owner)
+        .map(Candidate::node)
+        .filter(owner -> !owner.equals(node))
+        .filter(
+            owner ->
+                peers.of(owner) == PeerStatus.RESTARTED
+                    || lan.hadSpeaker(address, nanoTime.getAsLong()))
+        .isPresent();
+  }
+
   /** The LAN's answer. */
   public void probed(IpAddress address, WireProbe answer) {
     lan.put(address, answer, plannedEpoch(address), nanoTime.getAsLong());

@@ -70,6 +70,12 @@ final class LanAnswers {
     return last.said() == WireProbe.PROXY && mayLive ? WireProbe.SPEAKER : last.said();
   }
 
+  /** Whether a living speaker answered the last question, a moment ago, and none is gone since. */
+  boolean hadSpeaker(IpAddress address, long now) {
+    Answer last = answers.get(address);
+    return last != null && last.said() == WireProbe.SPEAKER && now - last.at() < VALID.toNanos();
+  }
+
   private static Duration valid(WireProbe said) {
     return switch (said) {
       case OTHER_HOST -> OTHER_HOST_VALID;

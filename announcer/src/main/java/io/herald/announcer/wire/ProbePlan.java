@@ -26,6 +26,13 @@ public record ProbePlan(
   /** On takeover, where every millisecond is outage: answers came within 15 ms at worst. */
   public static final ProbePlan TAKEOVER = new ProbePlan(1, Duration.ZERO, Duration.ofMillis(20));
 
+  /**
+   * On takeover from an owner that showed life a moment ago: 300 ms. A standby may ask twice a
+   * second for minutes, and one late or lost answer must not cut every connection.
+   */
+  public static final ProbePlan SECOND_LOOK =
+      new ProbePlan(3, Duration.ofMillis(100), Duration.ofMillis(100));
+
   /** For a node that cannot carry the traffic well: 400 ms, in which a better one takes over. */
   public static final ProbePlan LAST_RESORT =
       new ProbePlan(3, Duration.ofMillis(150), Duration.ofMillis(100), Set.of(), true);
