@@ -53,8 +53,29 @@ record Look(TroubledCluster cluster, ClusterApi api, Ledger ledger) {
         name(service),
         addresses,
         unanswered,
-        addresses.stream().filter(silent::contains).toList(),
+        addresses.stream()
+            .filter(silent::contains)
+            .map(address -> address + pastHerald(service))
+            .toList(),
         problems(service));
+  }
+
+  /** Names a node that does not serve the Service at all, whoever announces its address. */
+  private String pastHerald(ObjectNode service) {
+    var port = service.path("spec").findPath("nodePort").asText();
+    boolean everywhere = Json.text(service, "spec", "externalTrafficPolicy").equals("Cluster");
+    return cluster.nodes().stream()
+        .filter(node -> everywhere)
+        .filter(node -> !hasPage(node.host().addresses().ipv4() + ":" + port))
+        .findFirst()
+        .map(
+            node ->
+                ", nor from the node port of %s, which is Kubernetes' own".formatted(node.name()))
+        .orElse("");
+  }
+
+  private boolean hasPage(String host) {
+    return !Pages.get(cluster.clientHost().namespace(), "http://" + host, PAGE_LIMIT).isBlank();
   }
 
   private static List<String> unanswered(String address, Map<String, AnswerReport> answers) {
@@ -65,10 +86,9 @@ record Look(TroubledCluster cluster, ClusterApi api, Ledger ledger) {
   }
 
   private Set<String> silent(Collection<String> addresses) {
-    var from = cluster.clientHost().namespace();
     var silent = new TreeSet<String>();
     for (var address : addresses) {
-      if (Pages.get(from, "http://" + Addresses.inUrl(address), PAGE_LIMIT).isBlank()) {
+      if (!hasPage(Addresses.inUrl(address))) {
         silent.add(address);
         // The others would take as long.
         break;
