@@ -130,7 +130,8 @@ final class Allocator {
                     ports.api(),
                     status -> self.tell(new TermStatus(own, status)),
                     ports.health(),
-                    ports.proxies()),
+                    ports.proxies(),
+                    ports.standsInFor()),
                 term),
             "term-" + ++started);
     context.watch(actor);

@@ -23,6 +23,7 @@ import io.herald.actors.plan.SpeakerReport;
 import io.herald.actors.protocol.AllocatorCommand;
 import io.herald.actors.protocol.AllocatorCommand.Announced;
 import io.herald.actors.protocol.AllocatorCommand.Conflict;
+import io.herald.actors.replication.LiveMembers;
 import io.herald.actors.replication.Members;
 import io.herald.actors.snapshot.ClusterSnapshot;
 import io.herald.allocator.allocation.Allocation;
@@ -45,7 +46,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -130,8 +130,7 @@ final class AllocatorTerm {
   private @Nullable ClusterSnapshot snapshot;
   private @Nullable Planner planner;
   private Map<String, SpeakerReport> speakers = Map.of();
-  private Set<String> outOfSight = Set.of();
-  private boolean allReported;
+  private SpeakerWatch.Live sight = SpeakerWatch.Live.NONE;
   private boolean reachable;
   private boolean passDue;
   private RoutingTerm.News routed = RoutingTerm.News.NONE;
@@ -306,13 +305,12 @@ final class AllocatorTerm {
   private Behavior<AllocatorCommand> onSpeakers(Speakers changed) {
     SpeakerWatch.Live live = changed.live();
     speakers = Map.copyOf(live.reports());
-    if (!live.outOfSight().equals(outOfSight)) {
-      outOfSight = Set.copyOf(live.outOfSight());
+    if (!live.outOfSight().keySet().equals(sight.outOfSight().keySet())) {
       log.atInfo()
-          .addKeyValue("nodes", live.outOfSight())
+          .addKeyValue("nodes", live.outOfSight().keySet())
           .log("speakers out of sight keep what nobody takes over");
     }
-    allReported = live.complete();
+    sight = live;
     announcements.retainNodes(speakers.keySet());
     nodes.report(speakers.values());
     return soon();
@@ -342,7 +340,10 @@ final class AllocatorTerm {
             term,
             plan,
             settings.placement(),
-            () -> outOfSight,
+            () -> sight.outOfSight().keySet(),
+            () ->
+                sight.away(
+                    ports.standsInFor().get(), LiveMembers.of(context.getSystem())::isSilent),
             next -> publisher.tell(new PlanPublisher.Publish(next)),
             api::publish);
     return soon();
@@ -475,7 +476,8 @@ final class AllocatorTerm {
 
   /** Whether a plan may be made. If not yet, starts the timer that ends the wait. */
   private boolean mayPlace(ClusterSnapshot now, Planner plans) {
-    boolean expected = allReported && (!plans.isFirst() || speakers.size() >= now.nodes().size());
+    boolean expected =
+        sight.complete() && (!plans.isFirst() || speakers.size() >= now.nodes().size());
     boolean places = start.mayPlace(speakers.size(), expected);
     if (!places && !speakers.isEmpty() && !timers.isTimerActive(Pass.AFTER_WAIT)) {
       timers.startSingleTimer(Pass.AFTER_WAIT, PlacementStart.WAIT);

@@ -10,6 +10,7 @@ import io.herald.actors.api.KubernetesApi;
 import io.herald.actors.protocol.AllocatorCommand;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
@@ -59,7 +60,8 @@ class AllocatorTest {
                 () -> server.connect("n1"),
                 this::takeTheLeaseAwayAtFirst,
                 health,
-                TestSpeaker.PROXIES)));
+                TestSpeaker.PROXIES,
+                Set::of)));
     await().atMost(Duration.ofSeconds(10)).until(() -> server.opened.size() == 2);
     await().atMost(Duration.ofSeconds(10)).until(() -> server.opened.get(0).isClosed());
     assertThat(server.opened.get(1).isWatching()).as("does not hold the Lease").isFalse();
@@ -82,7 +84,7 @@ class AllocatorTest {
     speaker.kit.spawn(
         Allocator.create(
             TestSpeaker.SETTINGS,
-            new AllocatorPorts(api, statuses::add, health, TestSpeaker.PROXIES)));
+            new AllocatorPorts(api, statuses::add, health, TestSpeaker.PROXIES, Set::of)));
   }
 
   /**
@@ -99,7 +101,11 @@ class AllocatorTest {
             Allocator.create(
                 TestSpeaker.SETTINGS,
                 new AllocatorPorts(
-                    () -> before.connect("n1"), statuses::add, health, TestSpeaker.PROXIES)));
+                    () -> before.connect("n1"),
+                    statuses::add,
+                    health,
+                    TestSpeaker.PROXIES,
+                    Set::of)));
     await().atMost(Duration.ofSeconds(20)).until(() -> speaker.plan().assignments().size() == 1);
     assertThat(speaker.plan().version().term()).isEqualTo(51);
     speaker.kit.stop(first);

@@ -15,6 +15,7 @@ import io.herald.actors.protocol.AllocatorCommand.Announced;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import org.awaitility.core.ConditionFactory;
@@ -56,7 +57,8 @@ class AllocatorsTest {
                   () -> server.connect(node),
                   status -> STATUSES.put(node, status),
                   new AllocatorHealth(),
-                  TestSpeaker.PROXIES)));
+                  TestSpeaker.PROXIES,
+                  Set::of)));
     }
   }
 

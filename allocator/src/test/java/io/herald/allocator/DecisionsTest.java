@@ -43,6 +43,7 @@ class DecisionsTest {
           Plan.EMPTY,
           new PlacementSettings(false, false, PlacementSettings.DEFAULT_MAX_CANDIDATES, "a"),
           Set::of,
+          List::of,
           plan -> {},
           event -> {});
   private final Decisions decisions =

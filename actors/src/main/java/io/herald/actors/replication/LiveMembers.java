@@ -51,6 +51,11 @@ public final class LiveMembers implements Extension {
     restarted = Set.copyOf(restartedHosts);
   }
 
+  /** Whether the hello misses the speaker at an address literal. */
+  public boolean isSilent(String host) {
+    return silent.contains(host);
+  }
+
   /** Whether the hello considers a member dead. */
   public boolean isDead(Member member) {
     return silent.contains(Members.host(member)) || restarted.contains(Members.host(member));

@@ -22,10 +22,12 @@ import io.herald.actors.replication.ReplicatedReports;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -47,12 +49,38 @@ public final class SpeakerWatch {
    * To the owner.
    *
    * @param reports by node name
-   * @param outOfSight the nodes whose speakers have been out of reach for a while, or were removed
-   *     from the cluster, without a word from them
+   * @param outOfSight the last reports of the speakers that have been out of reach for a while, or
+   *     were removed from the cluster, without a word from them
+   * @param departed those of their nodes whose speakers leave the cluster, or are no members any
+   *     more
    * @param complete whether every speaker that could report, being reachable, has done so
    */
   public record Live(
-      Map<String, SpeakerReport> reports, Set<String> outOfSight, boolean complete) {}
+      Map<String, SpeakerReport> reports,
+      Map<String, SpeakerReport> outOfSight,
+      Set<String> departed,
+      boolean complete) {
+
+    /** Before anybody has reported. */
+    public static final Live NONE = new Live(Map.of(), Map.of(), Set.of(), false);
+
+    /**
+     * Those out of sight whose nodes live: this speaker stands in for them, or they have left the
+     * cluster and are not missed. In a large cluster it watches only some, and a rollout has each
+     * one leave.
+     *
+     * @param standsInFor the nodes in whose name this speaker answers
+     * @param isSilent whether the hello misses the speaker at a host
+     */
+    public List<SpeakerReport> away(Set<String> standsInFor, Predicate<String> isSilent) {
+      return outOfSight.values().stream()
+          .filter(
+              report ->
+                  standsInFor.contains(report.node())
+                      || (departed.contains(report.node()) && !isSilent.test(report.lane().host())))
+          .toList();
+    }
+  }
 
   /** Messages to this actor. */
   public interface Command {}
@@ -225,20 +253,22 @@ public final class SpeakerWatch {
     Set<Lane> unreachable = unreachable();
     Set<Lane> lost = lost(unreachable);
     Map<String, SpeakerReport> live = new TreeMap<>();
-    Set<String> outOfSight = new TreeSet<>();
+    Map<String, SpeakerReport> outOfSight = new TreeMap<>();
+    Set<String> left = new TreeSet<>();
     Set<Lane> reported = new HashSet<>();
     reports.forEach(
         (node, report) -> {
           reported.add(report.lane());
           MemberStatus status = members.getOrDefault(report.lane(), MemberStatus.removed());
           if (lost.contains(report.lane()) && !report.leaving()) {
-            outOfSight.add(node);
+            outOfSight.put(node, report);
           } else if (STAYING.contains(status)) {
             live.put(
                 node, unreachable.contains(report.lane()) ? report.thatIsUnreachable() : report);
           } else if (!report.leaving()) {
             // Also one that leaves the cluster without having said that it hands over.
-            outOfSight.add(node);
+            outOfSight.put(node, report);
+            left.add(node);
           } else if (LEAVING.contains(status)) {
             live.put(node, report);
           }
@@ -248,6 +278,6 @@ public final class SpeakerWatch {
         members.entrySet().stream()
             .filter(member -> STAYING.contains(member.getValue()))
             .allMatch(member -> reported.contains(member.getKey()));
-    return new Live(live, outOfSight, complete);
+    return new Live(live, outOfSight, left, complete);
   }
 }

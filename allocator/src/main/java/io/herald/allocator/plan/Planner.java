@@ -6,14 +6,17 @@ import io.herald.actors.plan.Assignment;
 import io.herald.actors.plan.Candidate;
 import io.herald.actors.plan.Plan;
 import io.herald.actors.plan.PlanVersion;
+import io.herald.actors.plan.SpeakerReport;
 import io.herald.actors.snapshot.ServiceKey;
 import io.herald.allocator.placement.Absentees;
+import io.herald.allocator.placement.AwayOwners;
 import io.herald.allocator.placement.Placement;
 import io.herald.allocator.placement.PlacementInput;
 import io.herald.allocator.placement.PlacementResult;
 import io.herald.allocator.placement.PlacementSettings;
 import io.herald.allocator.placement.Unannounced;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -32,6 +35,7 @@ public final class Planner {
   private final long term;
   private final PlacementSettings settings;
   private final Supplier<Set<String>> outOfSight;
+  private final Supplier<List<SpeakerReport>> away;
   private final Consumer<Plan> publishPlan;
   private final Consumer<Event> publishEvent;
   private final Moves moves = new Moves();
@@ -46,11 +50,13 @@ public final class Planner {
       Plan previous,
       PlacementSettings settings,
       Supplier<Set<String>> outOfSight,
+      Supplier<List<SpeakerReport>> away,
       Consumer<Plan> publishPlan,
       Consumer<Event> publishEvent) {
     this.term = term;
     this.settings = settings;
     this.outOfSight = outOfSight;
+    this.away = away;
     this.publishPlan = publishPlan;
     this.publishEvent = publishEvent;
     plan = previous;
@@ -63,7 +69,8 @@ public final class Planner {
   }
 
   /**
-   * The plan with standbys in place of owners out of sight: who announces, as far as we can see.
+   * The plan with standbys in place of owners that may be dead: who announces, as far as we can
+   * see.
    */
   public Plan inSight() {
     return inSight;
@@ -86,12 +93,14 @@ public final class Planner {
   /** Makes the next plan; {@code input} has this planner's plan as the previous one. */
   public PlacementResult place(PlacementInput input, long nanos) {
     PlacementResult made = Placement.place(input, settings, nextVersion());
-    PlacementResult placement = Absentees.keep(made, input, outOfSight.get(), settings);
+    PlacementResult kept = Absentees.keep(made, input, outOfSight.get(), settings);
+    AwayOwners judged = AwayOwners.judge(made, kept, input, away.get(), settings);
+    PlacementResult placement = judged.result();
     steadyPods.see(placement.nearer(), nanos);
     placement.warnings().stream().filter(each -> !warned.contains(each)).forEach(publishEvent);
     warned = Set.copyOf(placement.warnings());
-    if (!made.plan().sameContent(inSight)) {
-      inSight = made.plan();
+    if (!judged.inSight().sameContent(inSight)) {
+      inSight = judged.inSight();
     }
     if (!placement.plan().sameContent(plan)) {
       logChanges(placement);

@@ -64,18 +64,25 @@ class SpeakerWatchTest {
     ActorRef<SpeakerWatch.Command> watch = survivor.kit.spawn(SpeakerWatch.create(owner.ref()));
     awaitUnreachable(Map.of("n1", false, "n2", false));
     victim.stop();
-    owner.fishForMessage(
-        Duration.ofSeconds(20),
-        live ->
-            live.outOfSight().equals(Set.of("n2"))
-                ? FishingOutcomes.complete()
-                : FishingOutcomes.continueAndIgnore());
+    var told =
+        owner.fishForMessage(
+            Duration.ofSeconds(20),
+            live ->
+                live.outOfSight().keySet().equals(Set.of("n2"))
+                    ? FishingOutcomes.complete()
+                    : FishingOutcomes.continueAndIgnore());
+    var lost = told.get(told.size() - 1);
+    assertThat(lost.away(Set.of(), host -> false)).as("it may be dead").isEmpty();
+    assertThat(lost.away(Set.of("n2"), host -> true)).as("its node answers").hasSize(1);
 
     watch.tell(new SpeakerWatch.Nodes(Set.of("n1", "n2")));
     await().during(Duration.ofSeconds(1)).atMost(Duration.ofSeconds(9)).until(() -> members() == 2);
 
     watch.tell(new SpeakerWatch.Nodes(Set.of("n1")));
     await().atMost(Duration.ofSeconds(20)).until(() -> members() == 1);
+    var removed = owner.receiveMessage(Duration.ofSeconds(20));
+    assertThat(removed.away(Set.of(), host -> true)).as("it is missed").isEmpty();
+    assertThat(removed.away(Set.of(), host -> false)).as("it is not watched").hasSize(1);
   }
 
   @Test

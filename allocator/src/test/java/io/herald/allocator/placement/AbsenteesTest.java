@@ -9,6 +9,7 @@ import io.herald.actors.plan.Candidate;
 import io.herald.actors.plan.LinkSelection;
 import io.herald.actors.plan.Plan;
 import io.herald.actors.snapshot.ServiceKey;
+import io.herald.allocator.plan.Planner;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
@@ -67,6 +68,41 @@ class AbsenteesTest {
     assertThat(site.assignment(VIP).epoch()).isEqualTo(epoch);
     Plan once = site.plan;
     assertThat(place(site, names(outOfSight)).plan.sameContent(once)).isTrue();
+  }
+
+  /** The speaker of "a", which owns the address, is away, and others answer in its name. */
+  @ParameterizedTest(name = "{0}")
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          what                      | serving | after | epoch | reported owner
+          pods everywhere           | a b c   | a b c | 4     | a
+          its node has the only pod | a       | a     | 4     | a
+          the pod has moved         | b       | b     | 5     | b
+          there is no pod           |         | a     | 4     |
+          """,
+      useHeadersInDisplayName = true)
+  void ownerThatIsOnlyAway(String what, String serving, String after, long epoch, String reported) {
+    Site site = Site.with("a", "b", "c");
+    site.servingOn("s", names(serving)).service(service("s").local(), VIP);
+    var away = site.input().speakers().stream().filter(one -> one.node().equals("a")).toList();
+    site.dies("a").plan = planned("s", "a", "b", "c");
+    var planner =
+        new Planner(
+            1, site.plan, site.settings, () -> Set.of("a"), () -> away, plan -> {}, event -> {});
+
+    for (int pass = 0; pass < 2; pass++) {
+      site.result = planner.place(site.input(), 0);
+      site.plan = planner.plan();
+
+      assertThat(site.candidates(VIP)).containsExactly(names(after));
+      assertThat(site.assignment(VIP).epoch()).isEqualTo(epoch);
+      var owner = planner.inSight().assignment(IpAddress.parse(VIP)).flatMap(Assignment::owner);
+      assertThat(owner.map(Candidate::node).orElse(null)).isEqualTo(reported);
+      assertThat(site.silence()).hasSize(reported == null ? 1 : 0);
+      assertThat(site.result.unannounced()).hasSize(reported == null ? 1 : 0);
+    }
   }
 
   private static String[] names(String text) {

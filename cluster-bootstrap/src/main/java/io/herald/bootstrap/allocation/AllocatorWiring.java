@@ -48,7 +48,8 @@ public final class AllocatorWiring {
                     () -> open(kubernetes, parts),
                     status -> parts.speakerState().allocator(status),
                     parts.allocatorHealth(),
-                    new KubeProxyClient(system)),
+                    new KubeProxyClient(system),
+                    parts.speakerState()::away),
                 speaker.cluster()::allocators),
             "elector");
     context.watch(elector);

@@ -1,0 +1,99 @@
+package io.herald.allocator.placement;
+
+import io.herald.actors.net.IpAddress;
+import io.herald.actors.plan.Assignment;
+import io.herald.actors.plan.Candidate;
+import io.herald.actors.plan.Plan;
+import io.herald.actors.plan.SpeakerReport;
+import io.herald.actors.snapshot.ServiceKey;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Corrects what {@link Absentees} decided for owners whose speakers are only away. Others answer in
+ * their name, so their addresses count as announced. And no standby takes over from them, so the
+ * plan has to move an address that they may no longer have, for example because its last pod there
+ * is gone. Pure.
+ *
+ * @param result the plan that counts, and what is not announced
+ * @param inSight who announces, as far as the allocator can see
+ */
+public record AwayOwners(PlacementResult result, Plan inSight) {
+
+  /**
+   * @param made what {@link Placement} made of {@code input}, as if those out of sight were dead
+   * @param kept what {@link Absentees} made of that
+   * @param away the last reports of the speakers out of sight whose nodes live
+   */
+  public static AwayOwners judge(
+      PlacementResult made,
+      PlacementResult kept,
+      PlacementInput input,
+      Collection<SpeakerReport> away,
+      PlacementSettings settings) {
+    Set<String> nodes = away.stream().map(SpeakerReport::node).collect(Collectors.toSet());
+    List<Assignment> theirs =
+        kept.plan().assignments().values().stream()
+            .filter(planned -> nodes.contains(owner(planned)))
+            .toList();
+    if (theirs.isEmpty()) {
+      return new AwayOwners(kept, made.plan());
+    }
+    PlacementResult withThem = Placement.place(with(away, input), settings, made.plan().version());
+    Map<IpAddress, Assignment> plan = new TreeMap<>(kept.plan().assignments());
+    Map<IpAddress, Assignment> inSight = new TreeMap<>(made.plan().assignments());
+    TreeMap<IpAddress, String> explanations = new TreeMap<>(kept.explanations());
+    TreeMap<IpAddress, Unannounced> addresses = new TreeMap<>(kept.unannounced());
+    Map<ServiceKey, Unannounced> services = new HashMap<>(kept.unannouncedServices());
+    for (Assignment planned : theirs) {
+      IpAddress address = planned.address();
+      Assignment withoutThem = made.plan().assignment(address).orElseThrow();
+      if (withThem.plan().assignment(address).orElseThrow().isOwnedBy(owner(planned))) {
+        inSight.put(address, planned);
+        addresses.remove(address);
+        for (ServiceKey service : planned.services()) {
+          services.compute(service, (key, before) -> withThem.unannouncedServices().get(key));
+        }
+      } else if (withoutThem.owner().isPresent()) {
+        plan.put(address, withoutThem);
+        explanations.put(address, withThem.explanations().get(address));
+      }
+    }
+    return new AwayOwners(
+        new PlacementResult(
+            like(made.plan(), plan).sharing(input.previous()),
+            explanations,
+            addresses,
+            services,
+            kept.nearer(),
+            kept.warnings()),
+        like(made.plan(), inSight));
+  }
+
+  private static String owner(Assignment planned) {
+    return planned.owner().map(Candidate::node).orElse("");
+  }
+
+  private static Plan like(Plan plan, Map<IpAddress, Assignment> assignments) {
+    return Plan.of(plan.version(), List.copyOf(assignments.values()), plan.pools());
+  }
+
+  private static PlacementInput with(Collection<SpeakerReport> away, PlacementInput input) {
+    return new PlacementInput(
+        input.snapshot(),
+        input.held(),
+        Stream.concat(
+                input.speakers().stream(), away.stream().map(SpeakerReport::thatIsUnreachable))
+            .toList(),
+        input.previous(),
+        input.claims(),
+        input.inUse(),
+        input.steady());
+  }
+}
