@@ -4,6 +4,7 @@ import akka.actor.Address;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.DispatcherSelector;
+import akka.actor.typed.PostStop;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.TimerScheduler;
@@ -109,6 +110,7 @@ public final class Elector {
         .onMessage(Acting.class, this::onActing)
         .onMessageEquals(Event.LOOK, this::look)
         .onMessageEquals(Event.STOPPED, this::onStopped)
+        .onSignal(PostStop.class, signal -> onEnd())
         .build();
   }
 
@@ -169,6 +171,12 @@ public final class Elector {
             DispatcherSelector.blocking());
     context.watchWith(next, Event.STOPPED);
     allocator = next;
+  }
+
+  /** The health outlives this actor system, and the next one may run no allocator. */
+  private Behavior<Command> onEnd() {
+    ports.health().ends();
+    return Behaviors.same();
   }
 
   private Behavior<Command> onStopped() {

@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -78,6 +79,22 @@ class AllocatorTest {
                     .returns(server.term(), AllocatorStatus::term));
     assertThat(server.opened).as("no term has failed").hasSize(2);
     assertThat(health.failures()).isZero();
+  }
+
+  @Test
+  void allocatorThatEndedWithItsElector_doesNotCountAsStuck() {
+    var now = new AtomicLong();
+    var lasting = new AllocatorHealth(now::get);
+    var ports =
+        new AllocatorPorts(
+            () -> server.connect("n1"), statuses::add, lasting, TestSpeaker.PROXIES, Set::of);
+    var elector = speaker.kit.spawn(Elector.create(TestSpeaker.SETTINGS, ports, acting -> {}));
+    await().atMost(Duration.ofSeconds(20)).until(() -> !statuses.isEmpty());
+
+    speaker.kit.stop(elector, Duration.ofSeconds(20));
+    now.set(AllocatorHealth.SILENCE.multipliedBy(2).toNanos());
+
+    assertThat(lasting.problem()).isEmpty();
   }
 
   private void allocate(Supplier<KubernetesApi> api) {
