@@ -4,9 +4,13 @@ import io.herald.actors.net.IpAddress;
 import io.herald.announcer.takeover.AnnouncedAddress;
 import java.util.AbstractMap;
 import java.util.AbstractSet;
+import java.util.Collection;
 import java.util.Iterator;
 import java.util.Map;
 import java.util.Set;
+import java.util.Spliterator;
+import java.util.Spliterators;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,12 +37,30 @@ final class Announced extends AbstractMap<IpAddress, AnnouncedAddress> {
 
   @Override
   public Set<Entry<IpAddress, AnnouncedAddress>> entrySet() {
+    return view(answer -> Map.entry(answer.address, answer.announced()));
+  }
+
+  @Override
+  public Set<IpAddress> keySet() {
+    return view(answer -> answer.address);
+  }
+
+  @Override
+  public Collection<AnnouncedAddress> values() {
+    return view(Answer::announced);
+  }
+
+  private <T> Set<T> view(Function<Answer, T> part) {
     return new AbstractSet<>() {
       @Override
-      public Iterator<Entry<IpAddress, AnnouncedAddress>> iterator() {
-        return answers.values().stream()
-            .map(answer -> Map.entry(answer.address, answer.announced()))
-            .iterator();
+      public Iterator<T> iterator() {
+        return answers.values().stream().map(part).iterator();
+      }
+
+      /** The inherited one promises a size, and a stream fails if an announcer changes it. */
+      @Override
+      public Spliterator<T> spliterator() {
+        return Spliterators.spliteratorUnknownSize(iterator(), Spliterator.CONCURRENT);
       }
 
       @Override
