@@ -390,7 +390,6 @@ public final class Announcers {
   private Behavior<Command> onClaimChanged(ClaimChanged changed) {
     IpAddress address = changed.claim().address();
     knowledge.claimed(changed.claim());
-    standIn();
     if (claims.changed(address)) {
       context.getSelf().tell(Event.TELL_CHANGED);
     }
@@ -400,6 +399,8 @@ public final class Announcers {
   }
 
   private Behavior<Command> onTellChanged() {
+    // It goes through the whole plan: once for all claims, of which there may be thousands.
+    standIn();
     claims.tellChanged();
     return Behaviors.same();
   }
