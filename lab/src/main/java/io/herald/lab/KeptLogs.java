@@ -2,6 +2,8 @@ package io.herald.lab;
 
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 
@@ -19,14 +21,25 @@ public final class KeptLogs {
     copyFolder(labFolder.resolve("logs"), target);
   }
 
-  /** Copies a folder of logs. */
+  /** Copies a folder of logs, without those that a kubelet removes meanwhile. */
   public static void copyFolder(Path logs, Path target) throws IOException {
-    try (var files = Files.walk(logs)) {
-      for (var file : files.filter(Files::isRegularFile).toList()) {
-        var copy = target.resolve(logs.relativize(file).toString());
-        Files.createDirectories(copy.getParent());
-        Files.copy(file, copy, StandardCopyOption.REPLACE_EXISTING);
+    try (var entries = Files.list(logs)) {
+      Files.createDirectories(target);
+      for (var entry : entries.toList()) {
+        copyEntry(entry, target.resolve(entry.getFileName().toString()));
       }
+    }
+  }
+
+  private static void copyEntry(Path entry, Path copy) throws IOException {
+    try {
+      if (Files.isDirectory(entry, LinkOption.NOFOLLOW_LINKS)) {
+        copyFolder(entry, copy);
+      } else if (Files.isRegularFile(entry)) {
+        Files.copy(entry, copy, StandardCopyOption.REPLACE_EXISTING);
+      }
+    } catch (NoSuchFileException gone) {
+      // Its pod has just ended.
     }
   }
 }
