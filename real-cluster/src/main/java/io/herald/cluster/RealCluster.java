@@ -261,6 +261,13 @@ public final class RealCluster implements AutoCloseable {
     nodes.forEach(node -> machine(node).awaitImages());
   }
 
+  /** Applies Herald's manifests, with the right to declare the pods of dead nodes not ready. */
+  public void installHerald() {
+    for (var part : List.of("base", "dead-endpoints/policy", "dead-endpoints/right")) {
+      kubectl("apply", "-k", "manifests/" + part).orThrow("installing " + part);
+    }
+  }
+
   /** Runs kubectl with every right, in the checkout's folder. */
   public ProgramResult kubectl(String... arguments) {
     return kubectl.run("", arguments);

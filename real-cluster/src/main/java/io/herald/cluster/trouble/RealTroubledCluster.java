@@ -40,9 +40,7 @@ record RealTroubledCluster(RealCluster cluster, Map<String, WrongClocks> clocks)
     var cluster =
         RealCluster.start(new ClusterOptions(nodes, usual.proxy(), images, usual.kubernetes()));
     try {
-      for (var part : List.of("base", "dead-endpoints/policy", "dead-endpoints/right")) {
-        cluster.kubectl("apply", "-k", "manifests/" + part).orThrow("installing " + part);
-      }
+      cluster.installHerald();
       return new RealTroubledCluster(cluster, giveClocks(cluster));
     } catch (RuntimeException e) {
       cluster.close();

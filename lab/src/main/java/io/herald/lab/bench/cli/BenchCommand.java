@@ -34,8 +34,9 @@ import picocli.CommandLine.Command;
     },
     footer = {
       "",
-      "And for a night, with a page to read in the morning:",
-      "  trouble    chance makes trouble on a cluster, and its users must be served all the same",
+      "On a real Kubernetes:",
+      "  updates    what connections notice when speakers are updated, crash or hang",
+      "  trouble    chance makes trouble for a night, and users must be served all the same",
       "",
       "Four more benchmarks measure an earlier version of Herald, the last one that had them in its"
           + " sources. They are built from git's history the first time:",

@@ -1,0 +1,84 @@
+package io.herald.cluster.updates;
+
+import io.herald.cluster.RealCluster;
+import java.time.Duration;
+import java.util.concurrent.locks.LockSupport;
+
+/** What happens to the speakers. */
+enum Interruption {
+  ROLLOUT("are replaced one by one"),
+  CRASHES("crash one after the other, 17 s apart"),
+  DELETED("are deleted all at once"),
+  DELETED_WITH_KEY("are deleted with their key"),
+  STANDSTILL("one stands still for a minute"),
+  /** The node's connections are lost with it. New ones must find another node. */
+  REBOOT("one is killed, and its node reboots a second later"),
+  /** For comparison. It comes last, as it leaves the setting changed. */
+  WITHOUT_STAND_IN("are replaced one by one, with the stand-in turned off");
+
+  private static final Duration BETWEEN_CRASHES = Duration.ofSeconds(17);
+  private static final Duration STILL = Duration.ofMinutes(1);
+
+  private final String text;
+
+  Interruption(String text) {
+    this.text = text;
+  }
+
+  /** Goes on after "the speakers". */
+  String text() {
+    return text;
+  }
+
+  /** What has to be done before the clients come. */
+  void prepare(RealCluster cluster) {
+    if (this == WITHOUT_STAND_IN) {
+      herald(cluster, "set env daemonset/speaker HERALD_ANNOUNCING_STAND_IN=false");
+    }
+    awaitSpeakers(cluster);
+  }
+
+  /**
+   * Returns when every speaker is ready again.
+   *
+   * @param address one that clients use
+   */
+  void happen(RealCluster cluster, String address) {
+    switch (this) {
+      case ROLLOUT, WITHOUT_STAND_IN -> herald(cluster, "rollout restart daemonset/speaker");
+      case CRASHES -> {
+        for (var node : cluster.nodes()) {
+          cluster.machine(node).killSpeaker();
+          LockSupport.parkNanos(BETWEEN_CRASHES.toNanos());
+        }
+      }
+      case DELETED -> herald(cluster, "delete pods --all");
+      case DELETED_WITH_KEY -> {
+        herald(cluster, "delete secret herald-speakers");
+        herald(cluster, "delete pods --all");
+      }
+      case STANDSTILL -> {
+        var owner = cluster.answerers().await(address, STILL);
+        cluster.machine(owner).pauseSpeaker();
+        LockSupport.parkNanos(STILL.toNanos());
+        owner.resume();
+      }
+      case REBOOT -> {
+        var owner = cluster.answerers().await(address, STILL);
+        cluster.machine(owner).killSpeaker();
+        LockSupport.parkNanos(Duration.ofSeconds(1).toNanos());
+        owner.powerOff();
+        owner.powerOn();
+      }
+    }
+    awaitSpeakers(cluster);
+  }
+
+  private static void awaitSpeakers(RealCluster cluster) {
+    herald(cluster, "rollout status daemonset/speaker --timeout=240s");
+  }
+
+  private static void herald(RealCluster cluster, String command) {
+    cluster.kubectl(("-n herald-system " + command).split(" ")).orThrow("kubectl " + command);
+  }
+}
