@@ -4,6 +4,7 @@ import io.herald.lab.KeptLogs;
 import io.herald.lab.Kubectl;
 import io.herald.lab.Lab;
 import io.herald.lab.LabOptions;
+import io.herald.lab.bench.ClassArchive;
 import io.herald.lab.network.Host;
 import io.herald.lab.network.LabException;
 import io.herald.lab.network.Lan;
@@ -22,6 +23,7 @@ record LabTroubledCluster(Lab lab, WrongClocks clocks) implements TroubledCluste
   private static final Duration NODE_GRACE = Duration.ofSeconds(10);
 
   static LabTroubledCluster start(int nodes) throws IOException {
+    ClassArchive.make();
     var clocks = WrongClocks.in(Files.createTempDirectory("herald-clocks"));
     var options =
         LabOptions.article()

@@ -15,11 +15,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 
 /** Looks at every Service as its users do: by the API, by ARP and Neighbor Discovery, by HTTP. */
 record Look(TroubledCluster cluster, ClusterApi api, Ledger ledger) {
   static final String SERVICES = "/api/v1/namespaces/default/services";
+  private static final String PODS = "/api/v1/namespaces/default/pods";
 
   /** Long enough that a second node that answers is heard, too. */
   private static final Duration QUESTION = Duration.ofMillis(600);
@@ -29,10 +31,21 @@ record Look(TroubledCluster cluster, ClusterApi api, Ledger ledger) {
   /** What is wrong now; nothing when all is well. */
   List<String> wrongs() {
     try {
-      return services().stream().flatMap(service -> service.wrongs().stream()).toList();
+      var wrongs = services().stream().flatMap(service -> service.wrongs().stream()).toList();
+      return wrongs.isEmpty() || anyServerIsReady()
+          ? wrongs
+          : Stream.concat(Stream.of("no web server is ready"), wrongs.stream()).toList();
     } catch (LabException e) {
       return List.of(String.valueOf(e.getMessage()).lines().findFirst().orElse("no answer"));
     }
+  }
+
+  /** Without one no address is announced, and the reader should look at the pods first. */
+  private boolean anyServerIsReady() {
+    return api.list(PODS).stream()
+        .flatMap(Look::conditions)
+        .filter(condition -> condition.path("type").asText().equals("Ready"))
+        .anyMatch(condition -> condition.path("status").asText().equals("True"));
   }
 
   private List<Seen> services() {
@@ -98,11 +111,15 @@ record Look(TroubledCluster cluster, ClusterApi api, Ledger ledger) {
   }
 
   private static List<String> problems(ObjectNode service) {
-    return StreamSupport.stream(Json.at(service, "status", "conditions").spliterator(), false)
+    return conditions(service)
         .filter(condition -> condition.path("status").asText().equals("False"))
         .map(
             condition -> condition.path("type").asText() + " " + condition.path("message").asText())
         .toList();
+  }
+
+  private static Stream<JsonNode> conditions(JsonNode object) {
+    return StreamSupport.stream(Json.at(object, "status", "conditions").spliterator(), false);
   }
 
   static String name(JsonNode service) {

@@ -48,10 +48,13 @@ final class Owners {
             containers:
             - name: web
               image: nginx:1.28
+              # Without a share it starves as soon as the machine is full.
+              resources: {requests: {cpu: 100m}}
               ports: [{name: http, containerPort: 80}]
               readinessProbe:
                 httpGet: {path: /, port: http}
-                periodSeconds: 1
+                periodSeconds: 2
+                timeoutSeconds: 5
       """;
 
   private final TroubledCluster cluster;
@@ -111,12 +114,35 @@ final class Owners {
   /** Deletes two Services and makes two. */
   void replaceServices(Random chance) {
     for (int i = 0; i < 2; i++) {
-      var names = ledger.services().stream().sorted().toList();
-      String name = names.get(chance.nextInt(names.size()));
+      String name = anyService(chance);
       ledger.remove(name);
       kubectl("delete", "service", name, "--ignore-not-found", "--wait=false");
       makeService();
     }
+  }
+
+  /** Gives a Service the other {@code externalTrafficPolicy}; returns what changes it back. */
+  Runnable changePolicy(Random chance) {
+    String name = anyService(chance);
+    var policy = "jsonpath={.spec.externalTrafficPolicy}";
+    String before = repeat("", "get", "service", name, "-o", policy).strip();
+    setPolicy(name, before.equals("Local") ? "Cluster" : "Local");
+    return () -> {
+      // Another trouble may have deleted it meanwhile.
+      if (ledger.services().contains(name)) {
+        setPolicy(name, before);
+      }
+    };
+  }
+
+  private void setPolicy(String service, String policy) {
+    var patch = "{\"spec\": {\"externalTrafficPolicy\": \"" + policy + "\"}}";
+    kubectl("patch", "service", service, "--type=merge", "-p", patch);
+  }
+
+  private String anyService(Random chance) {
+    var names = ledger.services().stream().sorted().toList();
+    return names.get(chance.nextInt(names.size()));
   }
 
   void deletePods() {
@@ -190,7 +216,7 @@ final class Owners {
     repeat("", arguments);
   }
 
-  private void repeat(String input, String... arguments) {
+  private String repeat(String input, String... arguments) {
     var last = new ProgramResult[1];
     try {
       Lab.poll(
@@ -200,6 +226,7 @@ final class Owners {
             last[0] = cluster.kubectl(input, arguments);
             return Optional.of(last[0]).filter(ProgramResult::succeeded);
           });
+      return last[0].output();
     } catch (LabException e) {
       throw new LabException(e.getMessage() + ": " + last[0].output(), e);
     }

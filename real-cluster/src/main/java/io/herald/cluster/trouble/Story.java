@@ -1,5 +1,6 @@
 package io.herald.cluster.trouble;
 
+import io.herald.lab.bench.Machine;
 import io.herald.lab.bench.MarkdownTable;
 import java.io.PrintStream;
 import java.time.Duration;
@@ -31,8 +32,18 @@ final class Story {
    * @param steps what was played on that cluster, the last one included
    * @param timeline the same in words
    * @param broken what was wrong
+   * @param machine as it was at that moment
    */
-  record Break(List<Integer> steps, List<String> timeline, List<String> broken) {}
+  record Break(List<Integer> steps, List<String> timeline, List<String> broken, Machine machine) {
+    /** A machine with far too much to do breaks the third truth by itself. */
+    String load() {
+      return String.format(
+          Locale.ROOT,
+          "The machine's load was %.0f, on %d cores.",
+          machine.load(),
+          machine.cores());
+    }
+  }
 
   /**
    * @param command the command line that makes the same trouble
@@ -110,7 +121,8 @@ final class Story {
       broken.broken().stream()
           .skip(1)
           .forEach(wrong -> page.append("- ").append(wrong).append('\n'));
-      page.append("\nPlay it again: `").append(again(broken.steps())).append("`\n\n");
+      page.append('\n').append(broken.load());
+      page.append(" Play it again: `").append(again(broken.steps())).append("`\n\n");
       broken.timeline().forEach(line -> page.append("    ").append(line).append('\n'));
       page.append('\n');
     }

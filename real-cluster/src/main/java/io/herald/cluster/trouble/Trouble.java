@@ -20,6 +20,8 @@ enum Trouble {
   SERVICES("two Services are deleted, and two are made", Kind.ORDER),
   POOL("another pool is there", Kind.LASTING_ORDER),
   PROBLEM("a Service asks for an address that no pool has", Kind.LASTING_ORDER),
+  POLICY("a Service has the other traffic policy", Kind.LASTING_ORDER),
+  EXCLUDED("%s is excluded from load balancers", Kind.LASTING_ORDER),
   PODS("the web servers' pods are deleted", Kind.ORDER),
   /** The rest needs what only a real Kubernetes has. */
   KUBELET("%s's kubelet is killed", Kind.MOMENTARY),

@@ -164,9 +164,9 @@ public final class TroubleCommand implements Callable<Integer> {
       if (outcome.broken().isEmpty()) {
         return List.of();
       }
-      story.broke(new Story.Break(played, timeline, outcome.broken()));
+      story.broke(new Story.Break(played, timeline, outcome.broken(), Machine.now()));
       write(story);
-      keepLogs(cluster, Story.ranges(played));
+      keepLogs(cluster, played.isEmpty() ? "start" : Story.ranges(played));
     }
     return played;
   }

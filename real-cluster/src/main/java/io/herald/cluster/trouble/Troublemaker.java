@@ -18,6 +18,7 @@ import java.util.stream.Stream;
 final class Troublemaker {
   private static final int LOST_PERCENT = 33;
   private static final String SPEAKER = "daemonset/speaker";
+  private static final String EXCLUDE = "node.kubernetes.io/exclude-from-external-load-balancers";
 
   /**
    * A clock that drifts, one that knows no time zones, one whose battery is empty, and a typing
@@ -149,6 +150,13 @@ final class Troublemaker {
       case PROBLEM -> {
         owners.wish(step.number());
         return () -> owners.fulfil(step.number());
+      }
+      case POLICY -> {
+        return owners.changePolicy(new Random(step.number()));
+      }
+      case EXCLUDED -> {
+        owners.kubectl("label", "--overwrite", "node", node.name(), EXCLUDE + "=");
+        return () -> owners.kubectl("label", "node", node.name(), EXCLUDE + "-");
       }
       case PODS -> owners.deletePods();
       case KUBELET -> cluster.restart(node, "kubelet");

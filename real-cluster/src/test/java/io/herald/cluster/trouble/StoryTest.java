@@ -3,6 +3,7 @@ package io.herald.cluster.trouble;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.herald.lab.bench.Machine;
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.time.Duration;
@@ -24,10 +25,12 @@ class StoryTest {
     var outcome = new Trial.Outcome(Duration.ofSeconds(91), wrong, wrong, List.of());
 
     var line = story.tell(step, List.of("a"), outcome, Duration.ofMinutes(2));
-    story.broke(new Story.Break(List.of(4), List.of(line), wrong));
+    var machine = new Machine("", 2, 0, "", "", 127.6);
+    story.broke(new Story.Break(List.of(4), List.of(line), wrong, machine));
 
     assertThat(story.page())
         .contains("2 minutes of trouble, 1 steps; broken truths: 1")
+        .contains("The machine's load was 128, on 2 cores.")
         .contains("`bin/bench trouble --on lab --nodes 5 --limit 90 --seed 7 --steps 4`")
         .contains("- 4: a's speaker is killed: BROKEN after 91.0 s (s1 has no address)");
   }
