@@ -54,9 +54,9 @@ spec:
         - key: node.kubernetes.io/unreachable
           operator: Exists
           effect: NoExecute
-      # When all speakers stop at once, the last answers for all nodes until another is back. On a busy machine that
-      # takes half a minute; otherwise a speaker stops within seconds.
-      terminationGracePeriodSeconds: 75
+      # When all speakers stop at once, the last answers for all nodes until another is back. On busy nodes, or with an
+      # image to pull, that takes more than a minute; otherwise a speaker stops within seconds.
+      terminationGracePeriodSeconds: 180
       containers:
         - name: speaker
           image: herald:0.1.0
@@ -112,6 +112,7 @@ spec:
             periodSeconds: 2
             timeoutSeconds: 5
             failureThreshold: 60
+            terminationGracePeriodSeconds: 30
           readinessProbe:
             httpGet:
               path: /ready
@@ -128,6 +129,8 @@ spec:
             periodSeconds: 20
             timeoutSeconds: 10
             failureThreshold: 6
+            # One that hangs waits for nobody.
+            terminationGracePeriodSeconds: 30
           resources:
             requests:
               # Also its share of a node that is out of processor time, where its hello must go on.

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.gson.JsonParser;
+import com.typesafe.config.ConfigFactory;
+import io.herald.lab.Checkout;
 import io.kubernetes.client.common.KubernetesObject;
 import io.kubernetes.client.openapi.models.V1ClusterRole;
 import io.kubernetes.client.openapi.models.V1CustomResourceDefinition;
@@ -290,8 +292,17 @@ final class ManifestsTest {
   @Test
   void daemonSet_pod_hasTimeToHandOverAndStaysOnANodeThatSeemsLost() throws IOException {
     var pod = ((V1DaemonSet) load("base/daemonset.yaml")).getSpec().getTemplate().getSpec();
-    // More than the default of herald.cluster.leave-timeout.
-    assertThat(pod.getTerminationGracePeriodSeconds()).isEqualTo(75);
+    // The last speaker waits for three quarters of it, and on busy nodes the next took 100 s.
+    var leaveTimeout =
+        ConfigFactory.parseFile(
+                Checkout.file("cluster-bootstrap/src/main/resources/herald-settings.conf").toFile())
+            .getDuration("herald.cluster.leave-timeout");
+    assertThat(leaveTimeout.toSeconds())
+        .isGreaterThanOrEqualTo(160)
+        .isLessThan(pod.getTerminationGracePeriodSeconds());
+    assertThat(pod.getContainers().get(0).getLivenessProbe().getTerminationGracePeriodSeconds())
+        .as("for a speaker that hangs")
+        .isEqualTo(30);
     assertThat(pod.getTolerations())
         .extracting(toleration -> toleration.getKey() + " " + toleration.getEffect())
         .containsExactlyInAnyOrder(

@@ -10,6 +10,7 @@ enum Interruption {
   CRASHES("crash one after the other, 17 s apart"),
   DELETED("are deleted all at once"),
   DELETED_WITH_KEY("are deleted with their key"),
+  DELETED_FOR_LONG("are deleted all at once, and the next ones come 80 s later"),
   STANDSTILL("one stands still for a minute"),
   /** The node's connections are lost with it. New ones must find another node. */
   REBOOT("one is killed, and its node reboots a second later"),
@@ -18,6 +19,11 @@ enum Interruption {
 
   private static final Duration BETWEEN_CRASHES = Duration.ofSeconds(17);
   private static final Duration STILL = Duration.ofMinutes(1);
+
+  /** As with an image to pull, or on nodes that have far too much to do. */
+  private static final Duration LATE = Duration.ofSeconds(80);
+
+  private static final String TAINT = "example.com/late=true:NoSchedule";
 
   private final String text;
 
@@ -57,6 +63,14 @@ enum Interruption {
         herald(cluster, "delete secret herald-speakers");
         herald(cluster, "delete pods --all");
       }
+      case DELETED_FOR_LONG -> {
+        herald(cluster, "taint nodes --all " + TAINT);
+        herald(cluster, "delete pods --all --wait=false");
+        LockSupport.parkNanos(LATE.toNanos());
+        herald(cluster, "taint nodes --all " + TAINT + "-");
+        // Until the DaemonSet has noticed, it counts as complete without any pod.
+        herald(cluster, "wait daemonset/speaker --timeout=240s --for=" + allReady(cluster));
+      }
       case STANDSTILL -> {
         var owner = cluster.answerers().await(address, STILL);
         cluster.machine(owner).pauseSpeaker();
@@ -72,6 +86,10 @@ enum Interruption {
       }
     }
     awaitSpeakers(cluster);
+  }
+
+  private static String allReady(RealCluster cluster) {
+    return "jsonpath={.status.numberReady}=" + cluster.nodes().size();
   }
 
   private static void awaitSpeakers(RealCluster cluster) {
