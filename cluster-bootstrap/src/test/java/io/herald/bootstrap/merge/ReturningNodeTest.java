@@ -19,6 +19,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -59,7 +60,11 @@ class ReturningNodeTest {
     awaitMembers(3, 0, 1, 3);
     // Meanwhile the three prune what the member that is gone has written.
     await().during(SETTLED).atMost(LONG).until(() -> !Members.all(system(0)).contains("127.0.0.3"));
-    assertThat(Members.all(system(2))).as("it removes nobody").contains("127.0.0.1", "127.0.0.2");
+    // The hello is not cut, so by now it may know of its removal, and be waiting to join again.
+    var seen = speakers.get(2).system().map(Members::all).orElse(Set.of());
+    if (!seen.isEmpty()) {
+      assertThat(seen).as("it removes nobody").contains("127.0.0.1", "127.0.0.2");
+    }
 
     throttle(Unthrottled.getInstance());
     awaitMembers(4, 0, 1, 2, 3);
