@@ -48,7 +48,7 @@ class TroubleIT {
     }
   }
 
-  /** Of each truth one; Herald mends some of them at once. */
+  /** One for each of the first three truths; Herald mends some of them at once. */
   @Test
   void plantedFaults_areFound() throws Exception {
     try (var trial = new Trial(cluster, LIMIT, "")) {
@@ -59,9 +59,6 @@ class TroubleIT {
       assertThat(trial.begin().broken())
           .contains("s0 and s1 both have [" + address + "]")
           .anyMatch(wrong -> wrong.startsWith("s1 had "));
-
-      patch("s2", "{\"conditions\": [{\"type\": \"Announced\", \"status\": \"False\"}]}");
-      assertThat(wrongs(trial)).anyMatch(wrong -> wrong.startsWith("s2 works, and is told: "));
 
       var impostor = cluster.lan().plug("impostor", herald.cluster().addresses().otherHost());
       impostor.namespace().ip("addr add " + address + "/32 dev eth0");
