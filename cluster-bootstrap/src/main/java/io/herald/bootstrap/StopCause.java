@@ -71,7 +71,8 @@ final class StopCause {
 
   private static void completeIfRemoved(Settings settings, CompletableFuture<Done> over) {
     try {
-      if (noneFollows(settings)) {
+      // Though its own node is deleted or gets no speaker any more, the other nodes count on it.
+      if (speakers(settings).hasLeftEverywhere()) {
         LOG.info("Herald is being removed: no speaker follows");
         over.complete(Done.getInstance());
       }
@@ -82,11 +83,14 @@ final class StopCause {
 
   /** Whether no other speaker will follow on this node. */
   static boolean noneFollows(Settings settings) throws IOException {
+    return speakers(settings).hasLeft(settings.node().name());
+  }
+
+  private static SpeakerSet speakers(Settings settings) throws IOException {
     return new SpeakerSet(
-            ServiceAccount.ofPod(System.getenv()),
-            settings.node().namespace(),
-            settings.discovery().podLabelSelector())
-        .hasLeft(settings.node().name());
+        ServiceAccount.ofPod(System.getenv()),
+        settings.node().namespace(),
+        settings.discovery().podLabelSelector());
   }
 
   private static StopReason ask(ServiceAccount account, Settings settings) {

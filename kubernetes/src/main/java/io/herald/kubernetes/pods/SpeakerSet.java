@@ -11,10 +11,11 @@ import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /**
- * Asks the API server whether a speaker that ends is followed by another one on its node.
+ * Asks the API server whether a speaker that ends is followed by another one.
  *
  * @param account how to reach it
  * @param namespace where the speakers' DaemonSet is
@@ -32,28 +33,60 @@ public record SpeakerSet(ServiceAccount account, String namespace, String labelS
           "DoesNotExist", Operator.DOES_NOT_EXIST);
 
   /**
-   * Whether none follows: the DaemonSet is gone, or the node is, or no longer one of those that it
-   * is for. Blocks for some seconds at most.
+   * Whether none follows on this node: the DaemonSet is gone, or the node is, or no longer one of
+   * those that it is for. Blocks for some seconds at most.
    *
    * @throws IOException if the server does not say
    */
   public boolean hasLeft(String node) throws IOException {
-    ServiceAccount.Answer sets = list("/apis/apps/v1/namespaces/" + namespace + "/daemonsets");
-    if (REFUSED.contains(sets.status())) {
-      // Rights go with the rest of Herald. Where only this one is missing, the manifests are of an
-      // earlier version, which has no need of it.
-      return REFUSED.contains(list("/api/v1/namespaces/" + namespace + "/pods").status());
+    Optional<List<JsonObject>> sets = daemonSets();
+    if (sets.isEmpty()) {
+      return hasNoRights();
     }
     String name = URLEncoder.encode("metadata.name=" + node, StandardCharsets.UTF_8);
     List<JsonObject> pods =
-        items(sets).stream()
-            .filter(set -> !Json.child(set, "metadata").has("deletionTimestamp"))
+        sets.get().stream()
             .map(set -> Json.child(Json.child(Json.child(set, "spec"), "template"), "spec"))
             .toList();
     return pods.isEmpty()
         || items(account.get("/api/v1/nodes?fieldSelector=" + name)).stream()
             .map(found -> Json.map(Json.child(found, "metadata"), "labels"))
             .noneMatch(labels -> pods.stream().anyMatch(pod -> isFor(pod, labels)));
+  }
+
+  /**
+   * Whether none follows on any node: the DaemonSet is gone, or is for no node. Blocks for some
+   * seconds at most.
+   *
+   * @throws IOException if the server does not say
+   */
+  public boolean hasLeftEverywhere() throws IOException {
+    Optional<List<JsonObject>> sets = daemonSets();
+    if (sets.isEmpty()) {
+      return hasNoRights();
+    }
+    return sets.get().stream()
+        .allMatch(
+            set -> Json.text(Json.child(set, "status"), "desiredNumberScheduled").equals("0"));
+  }
+
+  /** Those that are not being deleted; nothing if the server refuses to say. */
+  private Optional<List<JsonObject>> daemonSets() throws IOException {
+    ServiceAccount.Answer sets = list("/apis/apps/v1/namespaces/" + namespace + "/daemonsets");
+    return REFUSED.contains(sets.status())
+        ? Optional.empty()
+        : Optional.of(
+            items(sets).stream()
+                .filter(set -> !Json.child(set, "metadata").has("deletionTimestamp"))
+                .toList());
+  }
+
+  /**
+   * Rights go with the rest of Herald. Where only that to DaemonSets is missing, the manifests are
+   * of an earlier version, which has no need of it.
+   */
+  private boolean hasNoRights() throws IOException {
+    return REFUSED.contains(list("/api/v1/namespaces/" + namespace + "/pods").status());
   }
 
   private ServiceAccount.Answer list(String path) throws IOException {

@@ -122,6 +122,25 @@ class SpeakerSetTest {
     assertThat(speakers.hasLeft("n1")).isTrue();
   }
 
+  /** The last speaker answers for all nodes, whatever has become of its own. */
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "{`status`: {`desiredNumberScheduled`: 2}}                   | false",
+        "{}                                                          | false",
+        "{`status`: {`desiredNumberScheduled`: 0}}                   | true",
+        "{`metadata`: {`deletionTimestamp`: `2026-01-01T00:00:00Z`}} | true",
+        "''                                                          | true",
+      })
+  void hasLeftEverywhere_ownNodeIsDeleted_onlyIfNoOtherGetsASpeaker(String set, boolean left)
+      throws IOException {
+    answers.put(NODES, NONE);
+    answers.put(SETS, "{`items`: [%s]}".formatted(set).replace('`', '"'));
+
+    assertThat(speakers.hasLeftEverywhere()).isEqualTo(left);
+  }
+
   /** Uninstalling takes all rights away, often before the speakers end. */
   @ParameterizedTest
   @CsvSource({"403, 403, true", "401, 401, true", "403, 200, false"})
@@ -131,6 +150,7 @@ class SpeakerSetTest {
     answers.put(PODS, pods.equals("200") ? NONE : pods);
 
     assertThat(speakers.hasLeft("n1")).isEqualTo(left);
+    assertThat(speakers.hasLeftEverywhere()).isEqualTo(left);
   }
 
   @Test
