@@ -19,6 +19,7 @@ import java.util.Set;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import scala.jdk.javaapi.CollectionConverters;
 
 /**
  * Looks at the membership several times a second and removes the members that {@link DowningRule}
@@ -81,7 +82,8 @@ final class Downing {
           .addKeyValue("member", address.address().hostPort())
           .addKeyValue("members", state.members().size())
           .addKeyValue("unreachable", state.getUnreachable().size())
-          .log("removing an unreachable member, so that others can join or leave");
+          .log(
+              "removing an unreachable member, so that others can join, leave or count as reachable");
       cluster.down(address.address());
     }
     return Behaviors.same();
@@ -97,6 +99,9 @@ final class Downing {
   private List<DowningRule.Seen<UniqueAddress>> seen(CurrentClusterState state) {
     var seen = new ArrayList<DowningRule.Seen<UniqueAddress>>();
     var announcing = lanes.get();
+    // Akka's public state does not say who calls a member unreachable; Akka Management asks here
+    // too.
+    var reachability = cluster.readView().reachability();
     for (Member member : Members.byAge(state)) {
       var address = member.uniqueAddress();
       seen.add(
@@ -106,7 +111,8 @@ final class Downing {
               !state.getUnreachable().contains(member),
               liveMembers.isDead(member),
               state.getSeenBy().contains(member.address()),
-              stage(member, announcing)));
+              stage(member, announcing),
+              CollectionConverters.asJava(reachability.allUnreachableFrom(address))));
     }
     return seen;
   }

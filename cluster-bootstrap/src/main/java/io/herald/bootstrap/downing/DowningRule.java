@@ -1,6 +1,7 @@
 package io.herald.bootstrap.downing;
 
 import java.time.Duration;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -17,6 +18,9 @@ import org.jspecify.annotations.Nullable;
  * removed only when it is in somebody's way: of one that joins or leaves, of one whose last process
  * is still a member, or of one that has joined and cannot announce yet, since the oldest member,
  * which would give it its work, may be the lost one.
+ *
+ * <p>Nor can a lost member take back that it has called a living one unreachable, which would count
+ * as out of sight for ever. Its word goes only with itself, so it is in that one's way as well.
  *
  * <p><b>By whom.</b> By one speaker alone, or both sides of a cut could remove each other: the one
  * whose allocator holds the Lease. Where nobody's has for a while, without an API server above all,
@@ -36,10 +40,17 @@ import org.jspecify.annotations.Nullable;
  * @param <M> identifies one incarnation of a member
  */
 public final class DowningRule<M> {
+  /**
+   * How long a silent member's word against a living one stands, at most. Where only the link
+   * between the two is cut, gossip through a third shows well within this time that both live.
+   */
+  private static final Duration LAST_WORD = Duration.ofSeconds(10);
+
   private final Patience patience;
   private final Duration lateAfter;
   private final Map<M, Duration> unreachableSince = new HashMap<>();
   private final Map<M, Duration> silentSince = new HashMap<>();
+  private final Map<M, Duration> accusingSince = new HashMap<>();
   private Duration lastLook;
   private @Nullable Duration nobodyAllocatesSince;
 
@@ -92,9 +103,16 @@ public final class DowningRule<M> {
    * @param reachable whether nobody in the cluster calls it unreachable
    * @param silent whether the hello considers it dead
    * @param seenGossip whether it has the newest gossip, so is alive and connected
+   * @param accuses the members that it calls unreachable
    */
   public record Seen<M>(
-      M id, boolean self, boolean reachable, boolean silent, boolean seenGossip, Stage stage) {
+      M id,
+      boolean self,
+      boolean reachable,
+      boolean silent,
+      boolean seenGossip,
+      Stage stage,
+      Set<M> accuses) {
     boolean lost() {
       return !self && !reachable && !seenGossip && stage != Stage.GONE;
     }
@@ -119,6 +137,7 @@ public final class DowningRule<M> {
     if (now.minus(lastLook).compareTo(lateAfter) > 0) {
       unreachableSince.clear();
       silentSince.clear();
+      accusingSince.clear();
       nobodyAllocatesSince = null;
     }
     lastLook = now;
@@ -137,15 +156,27 @@ public final class DowningRule<M> {
     }
     var byTheCluster = lasting(unreachableSince, unreachable, patience.unreachable(), now);
     var byBoth = lasting(silentSince, silent, patience.silent(), now);
-    if (!isInTheWay(members) || !decides(members, allocator, now)) {
+    var accusing = accusing(members);
+    var forLong = lasting(accusingSince, accusing, patience.unreachable(), now);
+    var forAWhile = lasting(accusingSince, accusing, LAST_WORD, now);
+    if (!decides(members, allocator, now)) {
       return Set.of();
     }
     unreachable.removeIf(id -> !byTheCluster.contains(id) && !byBoth.contains(id));
+    if (members.stream().noneMatch(Seen::waits)) {
+      unreachable.removeIf(
+          id -> !forLong.contains(id) && !(forAWhile.contains(id) && byBoth.contains(id)));
+    }
     return unreachable;
   }
 
-  private static <M> boolean isInTheWay(List<Seen<M>> members) {
-    return members.stream().anyMatch(Seen::waits);
+  /** The lost members that call one unreachable which is not lost. */
+  private static <M> Set<M> accusing(List<Seen<M>> members) {
+    var living = members.stream().filter(Seen::takesPart).map(Seen::id).collect(Collectors.toSet());
+    return members.stream()
+        .filter(member -> member.lost() && !Collections.disjoint(living, member.accuses()))
+        .map(Seen::id)
+        .collect(Collectors.toSet());
   }
 
   private boolean decides(List<Seen<M>> members, Allocator allocator, Duration now) {

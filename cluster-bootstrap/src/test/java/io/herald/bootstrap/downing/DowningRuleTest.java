@@ -21,7 +21,7 @@ class DowningRuleTest {
   private static final DowningRule.Patience PATIENCE =
       new DowningRule.Patience(Duration.ofSeconds(5), Duration.ofSeconds(2));
   private static final Seen<Integer> NEWCOMER =
-      new Seen<>(100, false, true, false, true, Stage.WAITS);
+      new Seen<>(100, false, true, false, true, Stage.WAITS, Set.of());
 
   private DowningRule<Integer> rule =
       new DowningRule<>(PATIENCE, Duration.ofSeconds(2), Duration.ZERO);
@@ -105,7 +105,7 @@ class DowningRuleTest {
 
   @Test
   void look_unreachableButSeesGossip_staysForEver() {
-    var badlyConnected = new Seen<>(1, false, false, true, true, Stage.UP);
+    var badlyConnected = new Seen<>(1, false, false, true, true, Stage.UP, Set.of());
 
     assertThat(lookEverySecond(600, Allocator.HERE, List.of(self(), badlyConnected, NEWCOMER)))
         .isEmpty();
@@ -113,15 +113,15 @@ class DowningRuleTest {
 
   @Test
   void look_selfCalledUnreachableByOthers_isNotRemoved() {
-    var accused = new Seen<>(0, true, false, false, false, Stage.UP);
-    var other = new Seen<>(1, false, true, false, true, Stage.UP);
+    var accused = new Seen<>(0, true, false, false, false, Stage.UP, Set.of());
+    var other = new Seen<>(1, false, true, false, true, Stage.UP, Set.of());
 
     assertThat(lookEverySecond(600, Allocator.HERE, List.of(accused, other, NEWCOMER))).isEmpty();
   }
 
   @Test
   void look_alreadyDown_isNotRemovedAgain() {
-    var down = new Seen<>(1, false, false, false, false, Stage.GONE);
+    var down = new Seen<>(1, false, false, false, false, Stage.GONE, Set.of());
 
     assertThat(lookEverySecond(60, Allocator.HERE, List.of(self(), down, NEWCOMER))).isEmpty();
   }
@@ -132,8 +132,8 @@ class DowningRuleTest {
    */
   @Test
   void look_lastProcessOfANewcomerIsStillAMember_othersThatAreLostAreInItsWay() {
-    var last = new Seen<>(1, false, false, true, false, Stage.GONE);
-    var lost = new Seen<>(2, false, false, true, false, Stage.UP);
+    var last = new Seen<>(1, false, false, true, false, Stage.GONE, Set.of());
+    var lost = new Seen<>(2, false, false, true, false, Stage.UP, Set.of());
 
     assertThat(lookEverySecond(10, Allocator.HERE, List.of(self(), last, lost))).containsExactly(2);
   }
@@ -141,15 +141,15 @@ class DowningRuleTest {
   /** The oldest member died just when another had joined, and nobody else will ever join. */
   @Test
   void look_memberHasNoWorkYet_whoeverIsLostIsInItsWay() {
-    var oldest = new Seen<>(1, false, false, true, false, Stage.UP);
-    var joined = new Seen<>(2, false, true, false, true, Stage.STARTS);
+    var oldest = new Seen<>(1, false, false, true, false, Stage.UP, Set.of());
+    var joined = new Seen<>(2, false, true, false, true, Stage.STARTS, Set.of());
 
     assertThat(lookEverySecond(10, Allocator.HERE, List.of(oldest, self(), joined)))
         .containsExactly(1);
     // It counts like any other when nobody allocates.
     assertThat(lookEverySecond(20, Allocator.NOWHERE, List.of(oldest, self(), joined)))
         .containsExactly(1);
-    var lostAtOnce = new Seen<>(2, false, false, true, false, Stage.STARTS);
+    var lostAtOnce = new Seen<>(2, false, false, true, false, Stage.STARTS, Set.of());
     assertThat(lookEverySecond(600, Allocator.HERE, List.of(oldest, self(), lostAtOnce))).isEmpty();
   }
 
@@ -184,9 +184,45 @@ class DowningRuleTest {
   void look_twoDetectors_agreeingIsQuickerThanOne(int unreachable, int silent, int removed) {
     int seen = 99;
     for (int second = 1; second < 30 && seen == 99; second++) {
-      var one = new Seen<>(1, false, second < unreachable, second >= silent, false, Stage.UP);
+      var one =
+          new Seen<>(1, false, second < unreachable, second >= silent, false, Stage.UP, Set.of());
       var now = Duration.ofSeconds(second);
       seen = rule.look(List.of(self(), one, NEWCOMER), Allocator.HERE, now).isEmpty() ? 99 : second;
+    }
+
+    assertThat(seen).isEqualTo(removed);
+  }
+
+  /**
+   * Member 1 is lost, and has called somebody unreachable before: 0 is this speaker, 2 lives, 3 is
+   * lost as well. With the patience that Herald ships with; 99 for never.
+   */
+  @ParameterizedTest(name = "accuses {0} from {1}, silent {2}, sees gossip {3}: removed at {4}")
+  @CsvSource({
+    "2,  1, true,  false, 11",
+    "0,  1, true,  false, 11",
+    "2,  1, false, false, 31",
+    "3,  1, true,  false, 99",
+    // A cut that heals brings the other side's words first.
+    "2, 60, true,  false, 70",
+    "2, 60, false, false, 90",
+    // Only the link between the two is cut.
+    "2,  1, true,  true,  99",
+  })
+  void look_lostMemberCallsALivingOneUnreachable_itAloneIsRemoved(
+      int accused, int from, boolean silent, boolean seesGossip, int removed) {
+    var patience = new DowningRule.Patience(Duration.ofSeconds(30), Duration.ofSeconds(2));
+    rule = new DowningRule<>(patience, Duration.ofSeconds(2), Duration.ZERO);
+    var living = new Seen<>(2, false, accused != 2, false, true, Stage.UP, Set.of());
+    var dead = new Seen<>(3, false, false, true, false, Stage.UP, Set.of());
+    int seen = 99;
+    for (int second = 1; second < 99 && seen == 99; second++) {
+      Set<Integer> accuses = second < from ? Set.of() : Set.of(accused);
+      var lost = new Seen<>(1, false, false, silent, seesGossip, Stage.UP, accuses);
+      var members = List.of(self(), lost, living, dead);
+      var named = rule.look(members, Allocator.HERE, Duration.ofSeconds(second));
+      assertThat(named).isSubsetOf(1);
+      seen = named.isEmpty() ? 99 : second;
     }
 
     assertThat(seen).isEqualTo(removed);
@@ -218,11 +254,17 @@ class DowningRuleTest {
         .mapToObj(
             i ->
                 new Seen<>(
-                    i, i == self, reachable.contains(i), false, reachable.contains(i), Stage.UP))
+                    i,
+                    i == self,
+                    reachable.contains(i),
+                    false,
+                    reachable.contains(i),
+                    Stage.UP,
+                    Set.of()))
         .toList();
   }
 
   private static Seen<Integer> self() {
-    return new Seen<>(0, true, true, false, true, Stage.UP);
+    return new Seen<>(0, true, true, false, true, Stage.UP, Set.of());
   }
 }

@@ -6,6 +6,10 @@ import static org.awaitility.Awaitility.await;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.cluster.Cluster;
+import akka.event.EventStream;
+import akka.remote.DeadlineFailureDetector;
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
 import io.herald.bootstrap.Loopback;
 import io.herald.bootstrap.Members;
 import io.herald.bootstrap.forming.AkkaConfig;
@@ -14,6 +18,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -65,6 +70,52 @@ class DowningTest {
     assertThat(last.getWhenTerminated().toCompletableFuture()).isNotDone();
   }
 
+  /** Or the accused would be given no address, for as long as the dead node stays a member. */
+  @Test
+  void nodeCallsAnotherUnreachable_andDies_theAccusedIsReachableAgain() {
+    // Longer than gossip takes to show that the accused lives.
+    var patient = ConfigFactory.parseString("herald.cluster.remove-after = 5s");
+    var detector = "akka.cluster.failure-detector.implementation-class";
+    join(1, patient);
+    join(2, patient);
+    join(
+        3,
+        ConfigFactory.parseMap(Map.of(detector, HalfDeaf.class.getName())).withFallback(patient));
+    await().atMost(LONG).until(() -> nodes.values().stream().allMatch(n -> upCount(n) == 3));
+    HalfDeaf.NEXT.set(true);
+    await().atMost(LONG).until(() -> upCount(nodes.get(1)) + upCount(nodes.get(2)) < 6);
+
+    kill(3);
+
+    var survivors = Set.of(Loopback.host(1), Loopback.host(2));
+    for (var node : nodes.values()) {
+      await().atMost(LONG).until(() -> Members.up(node).equals(survivors));
+    }
+  }
+
+  private static int upCount(ActorSystem<?> node) {
+    return Members.up(node).size();
+  }
+
+  /** Akka makes one for each member that is watched; the next to be asked misses its own. */
+  public static final class HalfDeaf extends DeadlineFailureDetector {
+    static final AtomicBoolean NEXT = new AtomicBoolean();
+
+    private volatile boolean deaf;
+
+    public HalfDeaf(Config config, EventStream events) {
+      super(config, events);
+    }
+
+    @Override
+    public boolean isAvailable() {
+      if (NEXT.getAndSet(false)) {
+        deaf = true;
+      }
+      return !deaf && super.isAvailable();
+    }
+  }
+
   private void start(int size) {
     for (int number = 1; number <= size; number++) {
       join(number);
@@ -75,7 +126,11 @@ class DowningTest {
   }
 
   private void join(int number) {
-    var config = AkkaConfig.of(network.settings(number, 1, 2, 3));
+    join(number, ConfigFactory.empty());
+  }
+
+  private void join(int number, Config more) {
+    var config = more.withFallback(AkkaConfig.of(network.settings(number, 1, 2, 3)));
     var node = ActorSystem.create(Behaviors.empty(), AkkaConfig.SYSTEM, config);
     nodes.put(number, node);
     Cluster.get(node).join(nodes.values().iterator().next().address());
