@@ -8,14 +8,17 @@ import io.herald.lab.Lab;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.Executors;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** A few steps of {@code bin/bench trouble}, and whether it would find what it looks for. */
+/** A few minutes of {@code bin/bench trouble}, and whether it would find what it looks for. */
 @OnCluster
 class TroubleIT {
   private static final long SEED = 1;
   private static final int STEPS = 5;
+  private static final int LAB_STEPS = 9;
   private static final Duration LAST_CALM = Duration.ofSeconds(5);
 
   /** Three nodes share a machine that may be busy. */
@@ -29,22 +32,39 @@ class TroubleIT {
     cluster = new RealTroubledCluster(herald.cluster());
   }
 
+  /** Both at once: each of them mostly waits. */
   @Test
-  void aFewStepsOfTrouble_breakNoTruth() throws Exception {
-    // The last release's image is not there, and the speakers have no clocks of their own.
-    var possible =
-        Stream.of(Trouble.values())
-            .filter(any -> any != Trouble.EARLIER && any != Trouble.CLOCK)
-            .toList();
-    try (var trial = new Trial(cluster, LIMIT, "")) {
-      assertThat(trial.begin().broken()).isEmpty();
-      for (int i = 1; i <= STEPS; i++) {
-        var step = Step.of(SEED, i, cluster.nodes().size(), possible);
-        var outcome =
-            trial.play(
-                new Step(i, step.hits(), step.length(), i < STEPS ? Duration.ZERO : LAST_CALM));
-        assertThat(outcome.broken()).as("%s", step).isEmpty();
+  void aFewMinutesOfTrouble_onTheClusterAndOnTheLab_breakNoTruth() throws Exception {
+    var beside = Executors.newSingleThreadExecutor();
+    try (var lab = LabTroubledCluster.start(cluster.nodes().size())) {
+      var onLab = beside.submit(() -> play(lab, LAB_STEPS, Trouble::isForLab));
+      try {
+        // The last release's image is not there, and the speakers have no clocks of their own.
+        assertThat(play(cluster, STEPS, any -> any != Trouble.EARLIER && any != Trouble.CLOCK))
+            .as("on the real cluster")
+            .isEmpty();
+        assertThat(onLab.get()).as("on the lab").isEmpty();
+      } finally {
+        beside.shutdownNow();
       }
+    }
+  }
+
+  /** Plays until a truth breaks; returns what was wrong then. */
+  private static List<String> play(TroubledCluster place, int steps, Predicate<Trouble> possible)
+      throws Exception {
+    var troubles = Stream.of(Trouble.values()).filter(possible).toList();
+    try (var trial = new Trial(place, LIMIT, "")) {
+      var broken = trial.begin().broken();
+      for (int i = 1; i <= steps && broken.isEmpty(); i++) {
+        var step = Step.of(SEED, i, place.nodes().size(), troubles);
+        var calm = i < steps ? Duration.ZERO : LAST_CALM;
+        broken =
+            trial.play(new Step(i, step.hits(), step.length(), calm)).broken().stream()
+                .map(wrong -> step + ": " + wrong)
+                .toList();
+      }
+      return broken;
     }
   }
 
