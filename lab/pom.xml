@@ -138,18 +138,6 @@
           </execution>
         </executions>
       </plugin>
-      <!-- What reads no stopwatch mostly waits. -->
-      <plugin>
-        <artifactId>maven-failsafe-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>default</id>
-            <configuration>
-              <forkCount>3</forkCount>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
       <!-- The network tests start a hundred speakers; with this each takes two thirds of the CPU. -->
       <plugin>
         <artifactId>maven-antrun-plugin</artifactId>
