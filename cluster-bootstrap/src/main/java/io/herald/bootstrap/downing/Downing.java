@@ -99,8 +99,8 @@ final class Downing {
   private List<DowningRule.Seen<UniqueAddress>> seen(CurrentClusterState state) {
     var seen = new ArrayList<DowningRule.Seen<UniqueAddress>>();
     var announcing = lanes.get();
-    // Akka's public state does not say who calls a member unreachable; Akka Management asks here
-    // too.
+    // Akka's public state does not say who calls a member unreachable.
+    // Akka Management reads the same view.
     var reachability = cluster.readView().reachability();
     for (Member member : Members.byAge(state)) {
       var address = member.uniqueAddress();
