@@ -36,6 +36,11 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <groupId>org.junit.platform</groupId>
+      <artifactId>junit-platform-suite</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>dev.cel</groupId>
       <artifactId>cel</artifactId>
       <scope>test</scope>
@@ -44,15 +49,25 @@
 
   <build>
     <plugins>
-      <!-- All classes share one cluster, and so one process. -->
+      <!-- The two suites run side by side, each with a cluster of its own. -->
       <plugin>
         <artifactId>maven-failsafe-plugin</artifactId>
         <executions>
           <execution>
             <id>default</id>
             <configuration>
-              <forkCount>1</forkCount>
+              <includes>
+                <include>**/*Suite.java</include>
+              </includes>
+              <!-- Kubernetes' programs then collect their garbage less often: memory for processor time. -->
+              <environmentVariables>
+                <GOGC>300</GOGC>
+              </environmentVariables>
             </configuration>
+          </execution>
+          <execution>
+            <id>timed</id>
+            <phase>none</phase>
           </execution>
         </executions>
       </plugin>

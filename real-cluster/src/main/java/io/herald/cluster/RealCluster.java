@@ -128,7 +128,7 @@ public final class RealCluster implements AutoCloseable {
     all.parallelStream().forEach(node -> node.boot(all));
     // For pods that ask the API server, and for what it asks of them.
     all.forEach(node -> routePods(lan.host(HostNames.API), node));
-    return new CopyOnWriteArrayList<>(all);
+    return List.copyOf(all);
   }
 
   private static void routePods(Host from, Node to) {
@@ -207,14 +207,7 @@ public final class RealCluster implements AutoCloseable {
 
   /** All nodes, in order. */
   public List<Node> nodes() {
-    return List.copyOf(nodes);
-  }
-
-  /** Takes a node away for good: without power, and deleted. */
-  public void remove(Node node) {
-    node.powerOff();
-    nodes.remove(node);
-    kubectl("delete", "node", node.name()).orThrow("deleting " + node);
+    return nodes;
   }
 
   /**

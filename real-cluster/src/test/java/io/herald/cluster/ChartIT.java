@@ -9,7 +9,6 @@ import io.herald.lab.probe.ProbeSpec;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -17,7 +16,6 @@ import org.junit.jupiter.api.Test;
  * are removed lose their rights before they end.
  */
 @OnCluster(nodes = 2)
-@Order(Integer.MAX_VALUE - 1)
 class ChartIT {
   private static final Path FRR = Checkout.file("cluster-bootstrap/target/herald-frr-image.tar");
   private static final Path RELEASE = Checkout.file("real-cluster/target/release");

@@ -7,13 +7,11 @@ import io.herald.lab.apiserver.Json;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
 /** What the API server says to everything in {@code manifests/}, and to custom resources. */
 @OnCluster(nodes = 2)
-@Order(Integer.MAX_VALUE - 6)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ManifestsIT {
   private static final String KINDS =

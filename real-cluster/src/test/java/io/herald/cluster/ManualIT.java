@@ -7,7 +7,6 @@ import io.herald.lab.network.ProgramResult;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.TreeSet;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -16,7 +15,6 @@ import org.junit.jupiter.api.io.TempDir;
  * one is tried here by itself.
  */
 @OnCluster(nodes = 2)
-@Order(Integer.MAX_VALUE - 5)
 class ManualIT {
   /** By what a command begins with: the test that runs it, or why none does. */
   private static final Map<String, String> ELSEWHERE =

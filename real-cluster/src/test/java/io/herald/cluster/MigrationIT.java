@@ -17,7 +17,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestReporter;
 import org.junit.jupiter.api.io.TempDir;
@@ -28,7 +27,6 @@ import org.junit.jupiter.api.io.TempDir;
  * to remove thousands of Services takes longer than the migration.
  */
 @OnCluster(installed = false, nodes = 2)
-@Order(Integer.MAX_VALUE)
 class MigrationIT {
   private static final String PAGE = "manifests/overlays/metallb-system/MIGRATION.md";
   private static final String SERVICES = "/api/v1/namespaces/default/services";

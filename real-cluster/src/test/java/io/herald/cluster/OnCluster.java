@@ -18,6 +18,8 @@ public @interface OnCluster {
   /** Whether each test finds Herald installed; the others install what they need themselves. */
   boolean installed() default true;
 
-  /** On how many nodes. Others are taken away for good: such classes come after the others. */
+  /**
+   * On how many nodes, at least. The cluster has as many as the first class of its suite asks for.
+   */
   int nodes() default 3;
 }

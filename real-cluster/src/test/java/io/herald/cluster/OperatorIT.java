@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What the operator has in hand, {@code kubectl herald}, on a cluster that runs. */
-@OnCluster
+@OnCluster(nodes = 2)
 class OperatorIT {
   private static final String EXCLUDED = "node.kubernetes.io/exclude-from-external-load-balancers";
 
@@ -258,7 +258,8 @@ class OperatorIT {
       assertThat(get(url + "/")).contains("<title>Herald</title>");
       assertThat(get(url + "/page.js")).contains("use strict");
       var cluster = Json.read(get(url + "/cluster"));
-      assertThat(cluster.path("members").findValues("state")).hasSize(3);
+      assertThat(cluster.path("members").findValues("state"))
+          .hasSameSizeAs(herald.cluster().nodes());
       assertThat(cluster.path("members").findValuesAsText("silence")).isEmpty();
     } finally {
       program.destroy();

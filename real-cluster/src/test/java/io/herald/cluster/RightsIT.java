@@ -11,15 +11,13 @@ import java.nio.file.Files;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 
 /**
- * What the API server's audit log says of the speakers' account after all that the other classes
- * did. That most rights are used, {@code RbacIT} shows in the lab.
+ * What the API server's audit log says of the speakers' account after what the classes before it
+ * did, in each suite. That most rights are used, {@code RbacIT} shows in the lab.
  */
 @OnCluster(nodes = 2)
-@Order(Integer.MAX_VALUE - 3)
 class RightsIT {
   private static final String SPEAKER = "system:serviceaccount:herald-system:speaker";
 

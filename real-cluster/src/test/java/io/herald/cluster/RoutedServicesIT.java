@@ -17,13 +17,11 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
 /** Herald with FRR, as docs/bgp.md has it in both ways, and routers next to the nodes. */
 @OnCluster(installed = false)
-@Order(2)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class RoutedServicesIT {
   private static final Path FRR = Checkout.file("cluster-bootstrap/target/herald-frr-image.tar");

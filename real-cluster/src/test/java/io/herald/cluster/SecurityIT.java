@@ -20,13 +20,11 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What a machine of the LAN that is no speaker gets from the speakers, and a stolen token. */
 @OnCluster(nodes = 2)
-@Order(Integer.MAX_VALUE - 7)
 class SecurityIT {
   private static final Duration LIMIT = Duration.ofSeconds(5);
 

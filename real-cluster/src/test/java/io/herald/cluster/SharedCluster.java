@@ -1,5 +1,7 @@
 package io.herald.cluster;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.herald.lab.Checkout;
 import java.nio.file.Files;
 import org.junit.jupiter.api.extension.AfterTestExecutionCallback;
@@ -12,8 +14,8 @@ import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.ParameterResolver;
 
 /**
- * Hands every test class the same cluster, started for the first of them and taken down after the
- * last, and keeps the logs of what failed.
+ * Hands every test class of a suite the same cluster, started for the first of them and taken down
+ * after the last, and keeps the logs of what failed.
  */
 final class SharedCluster
     implements ExecutionCondition,
@@ -46,9 +48,11 @@ final class SharedCluster
 
   @Override
   public void beforeEach(ExtensionContext context) {
-    var wanted = context.getRequiredTestClass().getAnnotation(OnCluster.class);
+    var wanted = wanted(context);
+    assertThat(cluster(context).cluster().nodes())
+        .as("the nodes of this class's suite")
+        .hasSizeGreaterThanOrEqualTo(wanted.nodes());
     cluster(context).clean();
-    cluster(context).keep(wanted.nodes());
     if (wanted.installed()) {
       cluster(context).installAnew();
     }
@@ -63,10 +67,15 @@ final class SharedCluster
     }
   }
 
+  private static OnCluster wanted(ExtensionContext context) {
+    return context.getRequiredTestClass().getAnnotation(OnCluster.class);
+  }
+
   private static TestCluster cluster(ExtensionContext context) {
     return context
         .getRoot()
         .getStore(Namespace.create(SharedCluster.class))
-        .getOrComputeIfAbsent("cluster", key -> TestCluster.start(), TestCluster.class);
+        .getOrComputeIfAbsent(
+            "cluster", key -> TestCluster.start(wanted(context).nodes()), TestCluster.class);
   }
 }

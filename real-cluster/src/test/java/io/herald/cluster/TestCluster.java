@@ -16,10 +16,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.extension.ExtensionContext.Store.CloseableResource;
 
 /** A real cluster with Herald on it, installed as the README says, and what tests do with it. */
-public final class TestCluster implements CloseableResource {
+public final class TestCluster implements AutoCloseable {
   /** The image that users get. */
   static final Path IMAGE = Checkout.file("cluster-bootstrap/target/herald-image.tar");
 
@@ -43,8 +42,9 @@ public final class TestCluster implements CloseableResource {
     this.api = ClusterApi.open(Optional.of(cluster.controlPlane().kubeconfig()));
   }
 
-  static TestCluster start() {
-    return new TestCluster(RealCluster.start(ClusterOptions.usual().withImages(List.of(IMAGE))));
+  static TestCluster start(int nodes) {
+    var options = new ClusterOptions(nodes, ProxyMode.iptables, List.of(IMAGE), "");
+    return new TestCluster(RealCluster.start(options));
   }
 
   public RealCluster cluster() {
@@ -69,18 +69,6 @@ public final class TestCluster implements CloseableResource {
       api.delete("/apis/metallb.io/v1beta1/namespaces/herald-system/" + kind);
     }
     api.delete("/api/v1/namespaces/herald-system/configmaps/config");
-  }
-
-  /** Takes the last nodes away, until there are so many. */
-  void keep(int nodes) {
-    if (cluster.nodes().size() < nodes) {
-      throw new IllegalStateException(
-          "an earlier class has taken nodes away: give this one, which needs %d, a lower @Order"
-              .formatted(nodes));
-    }
-    for (var all = cluster.nodes(); all.size() > nodes; all = cluster.nodes()) {
-      cluster.remove(all.get(all.size() - 1));
-    }
   }
 
   /** Sees to it that Herald runs as the README installs it. */

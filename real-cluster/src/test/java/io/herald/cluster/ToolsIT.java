@@ -12,7 +12,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 /** {@code bin/cluster} and {@code bin/bench cluster}, as the manual has them. */
-@OnCluster
+@OnCluster(nodes = 2)
 class ToolsIT {
   private static final Pattern UP = Pattern.compile("Cluster (\\w+) is up\\.");
 

@@ -10,7 +10,6 @@ import org.junit.jupiter.api.TestMethodOrder;
 
 /** Herald is removed, and installed again. */
 @OnCluster(nodes = 2)
-@Order(Integer.MAX_VALUE - 2)
 @TestMethodOrder(OrderAnnotation.class)
 class UninstallIT {
   private final TestCluster herald;

@@ -14,7 +14,6 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -22,7 +21,6 @@ import org.junit.jupiter.api.Test;
  * while and must understand each other. The first of all, on a cluster that never had a later one.
  */
 @OnCluster(installed = false)
-@Order(1)
 class UpgradeIT {
   /** Its commit. */
   private static final String RELEASE = "60071ebb";

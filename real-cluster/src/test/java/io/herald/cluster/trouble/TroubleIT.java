@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.herald.cluster.OnCluster;
 import io.herald.cluster.TestCluster;
+import io.herald.lab.Checkout;
 import io.herald.lab.Lab;
 import java.time.Duration;
 import java.util.List;
@@ -15,7 +16,7 @@ import org.junit.jupiter.api.Test;
 
 /** A few minutes of {@code bin/bench trouble}, and whether it would find what it looks for. */
 @OnCluster
-class TroubleIT {
+public class TroubleIT {
   private static final long SEED = 1;
   private static final int STEPS = 5;
   private static final int LAB_STEPS = 9;
@@ -44,6 +45,9 @@ class TroubleIT {
             .as("on the real cluster")
             .isEmpty();
         assertThat(onLab.get()).as("on the lab").isEmpty();
+      } catch (Exception | AssertionError e) {
+        lab.keepLogs(Checkout.file("real-cluster/target/logs/TroubleIT.lab"));
+        throw e;
       } finally {
         beside.shutdownNow();
       }

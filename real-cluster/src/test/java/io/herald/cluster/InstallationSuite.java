@@ -1,0 +1,20 @@
+package io.herald.cluster;
+
+import org.junit.platform.suite.api.SelectClasses;
+import org.junit.platform.suite.api.Suite;
+
+/** Installing, using and removing Herald: these classes, in this order, on two nodes. */
+@Suite
+@SelectClasses({
+  SecurityIT.class,
+  ManifestsIT.class,
+  ToolsIT.class,
+  OperatorIT.class,
+  RightsIT.class,
+  ManualIT.class,
+  UninstallIT.class,
+  ChartIT.class,
+  MigrationIT.class,
+  OlderKubernetesIT.class
+})
+class InstallationSuite {}
