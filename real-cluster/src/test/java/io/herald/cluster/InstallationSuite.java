@@ -14,7 +14,7 @@ import org.junit.platform.suite.api.Suite;
   ManualIT.class,
   UninstallIT.class,
   ChartIT.class,
-  MigrationIT.class,
-  OlderKubernetesIT.class
+  OlderKubernetesIT.class,
+  MigrationIT.class
 })
 class InstallationSuite {}

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.herald.lab.Checkout;
+import io.herald.lab.Lab;
 import io.herald.lab.apiserver.Json;
 import io.herald.lab.bench.cluster.LightServices;
 import io.herald.lab.probe.RollCall;
@@ -170,8 +171,10 @@ class MigrationIT {
 
   /** Of each Service, and none of what is gone or was announced over BGP. */
   private void assertStatusObjects(Set<String> services) {
-    TestCluster.poll(
+    // They are written the more slowly the busier the API server is.
+    Lab.poll(
         "ServiceL2Statuses of every Service, and of no other",
+        PATIENCE,
         () ->
             Optional.of(
                     statuses("servicel2statuses")
