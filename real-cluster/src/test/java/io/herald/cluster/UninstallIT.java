@@ -2,6 +2,7 @@ package io.herald.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.MethodOrderer.OrderAnnotation;
 import org.junit.jupiter.api.Order;
@@ -42,15 +43,10 @@ class UninstallIT {
     assertThat(herald.addresses("web")).containsExactly(address);
     assertThat(herald.kubectl("get clusterroles,clusterrolebindings -o name"))
         .doesNotContain("herald");
+    awaitNoPods();
     var left =
-        TestCluster.poll(
-            "the speakers' pods to end",
-            () ->
-                Optional.of(
-                        herald.kubectl(
-                            "-n herald-system get all,roles,rolebindings,serviceaccounts,"
-                                + "ipaddresspools -o name"))
-                    .filter(names -> !names.contains("pod/")));
+        herald.kubectl(
+            "-n herald-system get all,roles,rolebindings,serviceaccounts,ipaddresspools -o name");
     assertThat(left).contains("ipaddresspool.metallb.io/lan").doesNotContain("speaker", "herald-");
 
     herald.install();
@@ -83,11 +79,21 @@ class UninstallIT {
     assertThat(herald.kubectl("-n herald-system get ipaddresspools,l2advertisements -o name"))
         .contains("ipaddresspool.metallb.io/lan", "l2advertisement.metallb.io/lan");
 
+    // Kubernetes looks at a namespace that still had pods again after half their grace period.
+    awaitNoPods();
     new Manual("docs/upgrade.md").kubectl("With every pool").forEach(herald::kubectl);
 
     assertThat(
             herald.kubectl(
                 "get namespaces,customresourcedefinitions,clusterroles,clusterrolebindings -o name"))
         .doesNotContain("herald", "metallb");
+  }
+
+  private void awaitNoPods() {
+    TestCluster.poll(
+        "the speakers' pods to end",
+        () ->
+            Optional.of(herald.api().list("/api/v1/namespaces/herald-system/pods"))
+                .filter(List::isEmpty));
   }
 }
