@@ -107,8 +107,8 @@ public class SpeakerExpectations {
   }
 
   /**
-   * Waits until every speaker has a plan with all nodes for {@code address} and receives hellos
-   * from all others. From then on any node may fail.
+   * Waits until every speaker has a plan with all nodes for {@code address}, and hears and watches
+   * all others. From then on any node may fail.
    */
   public void awaitStandbys(String address) {
     awaitStandbys(List.of(address));
@@ -143,7 +143,9 @@ public class SpeakerExpectations {
   private static long alivePeers(JsonNode state) {
     long alive = 0;
     for (var peer : state.path("peers")) {
-      alive += peer.path("status").asText().equalsIgnoreCase("alive") ? 1 : 0;
+      // A speaker that has just joined hears its peers before it would miss them.
+      boolean watched = peer.path("watched").asBoolean();
+      alive += watched && peer.path("status").asText().equalsIgnoreCase("alive") ? 1 : 0;
     }
     return alive;
   }
