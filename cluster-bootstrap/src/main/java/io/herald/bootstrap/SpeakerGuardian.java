@@ -220,11 +220,20 @@ public final class SpeakerGuardian {
     }
     bringPlan();
     ActorRef<Command> self = context.getSelf();
-    PlanReader reader = new PlanReader(context.getSystem());
+    ActorSystem<?> system = context.getSystem();
     context.spawn(
-        MajorityRead.create(reader::readMost, plan -> self.tell(new PlanRead(plan.version()))),
+        MajorityRead.create(
+            () -> readFirstPlan(system), plan -> self.tell(new PlanRead(plan.version()))),
         "first-plan");
     return Behaviors.same();
+  }
+
+  /** With the reports of its nodes: this speaker cannot watch a node until it has its report. */
+  private static CompletionStage<Plan> readFirstPlan(ActorSystem<?> system) {
+    return new PlanReader(system)
+        .readMost()
+        .thenCompose(
+            plan -> ReplicatedReports.SPEAKERS.fetch(system, plan.nodes()).thenApply(done -> plan));
   }
 
   private void agreeOnSecret() {

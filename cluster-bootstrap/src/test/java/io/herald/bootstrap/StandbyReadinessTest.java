@@ -5,11 +5,17 @@ import static org.awaitility.Awaitility.await;
 
 import akka.actor.typed.ActorSystem;
 import akka.cluster.ddata.typed.javadsl.Replicator;
+import com.google.gson.JsonParser;
+import io.herald.actors.net.IpAddress;
+import io.herald.actors.plan.Assignment;
+import io.herald.actors.plan.Candidate;
 import io.herald.actors.plan.Lane;
+import io.herald.actors.plan.LinkSelection;
 import io.herald.actors.plan.Plan;
 import io.herald.actors.plan.PlanVersion;
 import io.herald.actors.plan.SpeakerReport;
 import io.herald.actors.replication.PlanParts;
+import io.herald.actors.snapshot.ServiceKey;
 import io.herald.bootstrap.http.StateRegistry;
 import io.herald.bootstrap.metrics.SpeakerState;
 import java.io.IOException;
@@ -21,6 +27,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
 class StandbyReadinessTest {
@@ -82,6 +89,37 @@ class StandbyReadinessTest {
         assertThat(two.process().context().state().notReady()).isEmpty();
       }
     }
+  }
+
+  /** Without that it would not notice the owner's death. */
+  @Test
+  void joined_withoutAnyGossip_hasTheReportsOfThePlansNodes() {
+    var noGossip = "akka.cluster.distributed-data.gossip-interval = 1h";
+    try (var one = new SpeakerThread(network.settings(noGossip, 1, 1, 2))) {
+      await().atMost(LONG).until(() -> get(1, "ready").startsWith("200"));
+      var owned =
+          new Assignment(
+              IpAddress.parse("192.0.2.1"),
+              new TreeSet<>(List.of(new ServiceKey("default", "web"))),
+              List.of(new Candidate("node-1", LinkSelection.ALL)),
+              2);
+      var plan = Plan.of(new PlanVersion(1, 17), List.of(owned), List.of());
+      PlanParts.bring(one.system().orElseThrow(), plan, Replicator.writeLocal());
+
+      try (var two = new SpeakerThread(network.settings(noGossip, 2, 1, 2))) {
+        await().atMost(LONG).until(() -> get(2, "ready").startsWith("200"));
+
+        // Less than the minute after which node 1 repeats its report.
+        await().atMost(Duration.ofSeconds(15)).until(() -> reported(2).contains("node-1"));
+      }
+    }
+  }
+
+  private List<String> reported(int number) {
+    var state = JsonParser.parseString(get(number, "state").substring("200 ".length()));
+    return state.getAsJsonObject().getAsJsonArray("speakers").asList().stream()
+        .map(report -> report.getAsJsonObject().get("node").getAsString())
+        .toList();
   }
 
   private static SpeakerReport report(Lane lane) {

@@ -6,8 +6,10 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /**
  * The whole plan of the cluster.
@@ -48,6 +50,14 @@ public record Plan(
 
   public Optional<Assignment> assignment(IpAddress address) {
     return Optional.ofNullable(assignments.get(address));
+  }
+
+  /** The nodes that announce an address or stand by for one. */
+  public Set<String> nodes() {
+    return assignments.values().stream()
+        .flatMap(assignment -> assignment.candidates().stream())
+        .map(Candidate::node)
+        .collect(Collectors.toSet());
   }
 
   /** Whether both plans are equal except for their versions. */

@@ -1,11 +1,13 @@
 package io.herald.actors.replication;
 
 import akka.actor.typed.ActorRef;
+import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.TimerScheduler;
 import akka.cluster.ddata.LWWRegister;
 import akka.cluster.ddata.SelfUniqueAddress;
+import akka.cluster.ddata.typed.javadsl.DistributedData;
 import akka.cluster.ddata.typed.javadsl.Replicator;
 import io.herald.actors.plan.SpeakerReport;
 import io.herald.actors.routing.RouterReport;
@@ -16,6 +18,9 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
 /**
@@ -58,6 +63,21 @@ public record ReplicatedReports<R>(ReplicatedTable table, Codec<R> reports) {
       Replicator.WriteConsistency consistency,
       ActorRef<Replicator.UpdateResponse<LWWRegister<byte[]>>> replyTo) {
     return table.write(self, node, ReplicatedTable.NOTHING, consistency, replyTo);
+  }
+
+  /**
+   * Asks one other member for the reports of these nodes, which gossip takes seconds to bring to a
+   * new member. The stage never fails: what is not answered in time is left to gossip.
+   */
+  public CompletionStage<Void> fetch(ActorSystem<?> system, Set<String> nodes) {
+    Replicator.ReadConsistency oneOther = new Replicator.ReadFrom(2, ReplicatedTable.TIMEOUT);
+    return CompletableFuture.allOf(
+            nodes.stream()
+                .map(node -> ReplicatedTable.read(system, table.key(node), oneOther))
+                .map(CompletionStage::toCompletableFuture)
+                .toArray(CompletableFuture<?>[]::new))
+        .exceptionally(unanswered -> null)
+        .thenRun(() -> DistributedData.get(system).replicator().tell(Replicator.flushChanges()));
   }
 
   /**
