@@ -245,10 +245,12 @@ public final class TestCluster implements AutoCloseable {
     awaitSpeakers();
   }
 
+  /** Waits until they are gone: before that the DaemonSet still counts them as ready. */
   private void deleteSpeakers() {
     kubectl(
         "-n herald-system delete pods -l app.kubernetes.io/name=herald"
-            + " --field-selector=status.phase=Running --wait=false");
+            + " --field-selector=status.phase=Running"
+            + LIMIT);
   }
 
   /** The events about an object, their reasons in order. */
