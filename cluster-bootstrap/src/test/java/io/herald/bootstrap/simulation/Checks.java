@@ -22,6 +22,9 @@ final class Checks {
 
   private final World world;
 
+  /** Who answers in this look, by address and machine. */
+  private final boolean[][] answers;
+
   /** Since when, by address and machine, or by address and two machines. */
   private final long[][] darkSince;
 
@@ -39,6 +42,7 @@ final class Checks {
     this.world = world;
     int addresses = world.addresses.size();
     int machines = world.machines.size();
+    answers = new boolean[addresses][machines];
     darkSince = new long[addresses][machines];
     twoSince = new long[addresses][machines][machines];
     twoApartSince = new long[addresses][machines][machines];
@@ -61,12 +65,17 @@ final class Checks {
   private void look() {
     world.after(EVERY, this::look);
     world.epochs.look();
+    for (int address = 0; address < answers.length; address++) {
+      for (Machine machine : world.machines) {
+        answers[address][machine.index] = machine.answers(world.addresses.get(address));
+      }
+    }
     for (Machine machine : world.machines) {
       List<Machine> heard = machine.awake() ? heardBy(machine) : List.of();
-      for (int address = 0; address < world.addresses.size(); address++) {
+      for (int address = 0; address < answers.length; address++) {
         lookForDarkness(address, machine, heard);
-        for (Machine other : world.machines.subList(machine.index + 1, world.machines.size())) {
-          lookForTwo(address, machine, other);
+        for (int other = machine.index + 1; other < world.machines.size(); other++) {
+          lookForTwo(address, machine, world.machines.get(other));
         }
       }
     }
@@ -74,12 +83,13 @@ final class Checks {
 
   private void lookForTwo(int number, Machine one, Machine other) {
     IpAddress address = world.addresses.get(number);
-    boolean both = one.answers(address) && other.answers(address) && world.share(one, other);
-    boolean whole = world.loss == 0 && world.connected(one, other);
-    long lasted = lasted(twoSince[number][one.index], other.index, both && whole);
+    boolean both =
+        answers[number][one.index] && answers[number][other.index] && world.share(one, other);
+    boolean whole = both && world.loss == 0 && world.connected(one, other);
+    long lasted = lasted(twoSince[number][one.index], other.index, whole);
     worstTwoAnswerers = Math.max(worstTwoAnswerers, lasted);
-    boolean apart = world.meetOnTheLanOnly(one, other);
-    long lastedApart = lasted(twoApartSince[number][one.index], other.index, both && apart);
+    boolean apart = both && world.meetOnTheLanOnly(one, other);
+    long lastedApart = lasted(twoApartSince[number][one.index], other.index, apart);
     if (lasted > TWO_ANSWERERS || lastedApart > TWO_APART) {
       throw new Violation(one + " and " + other + " both answer for " + address);
     }
@@ -92,7 +102,7 @@ final class Checks {
    */
   private void lookForDarkness(int number, Machine machine, List<Machine> heard) {
     IpAddress address = world.addresses.get(number);
-    boolean dark = !heard.isEmpty() && !anyAnswers(heard, address) && mayAnswer(machine, address);
+    boolean dark = !heard.isEmpty() && !anyAnswers(heard, number) && mayAnswer(machine, address);
     long lasted = lasted(darkSince[number], machine.index, dark);
     long quiet = Math.min(lasted, world.now - disturbedAt);
     worstDark[latest.ordinal()] = Math.max(worstDark[latest.ordinal()], quiet);
@@ -103,10 +113,15 @@ final class Checks {
     }
   }
 
-  /** A plain loop: it runs millions of times. */
-  private static boolean anyAnswers(List<Machine> machines, IpAddress address) {
+  /** Plain loops, the cheap question first: it runs millions of times. */
+  private boolean anyAnswers(List<Machine> machines, int number) {
     for (Machine machine : machines) {
-      if (machine.answers(address) || machine.answersForAnother(address)) {
+      if (answers[number][machine.index]) {
+        return true;
+      }
+    }
+    for (Machine machine : machines) {
+      if (machine.answersForAnother(world.addresses.get(number))) {
         return true;
       }
     }

@@ -4,6 +4,7 @@ import io.herald.actors.net.IpAddress;
 import io.herald.actors.plan.Assignment;
 import io.herald.actors.plan.Claim;
 import io.herald.actors.plan.Plan;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -29,6 +30,11 @@ final class Epochs {
   /** The least that a speaker may announce an address with. */
   private final Map<Speaker, Map<IpAddress, Long>> least = new HashMap<>();
 
+  // What is settled by one plan among the same speakers stays so: a look need not find it again.
+  private Plan lastPlan = Plan.EMPTY;
+  private List<Speaker> lastSpeakers = List.of();
+  private final List<Assignment> unsettled = new ArrayList<>();
+
   Epochs(World world) {
     this.world = world;
   }
@@ -53,26 +59,41 @@ final class Epochs {
 
   /** Finds out what is settled now. */
   void look() {
-    List<Speaker> speakers =
-        world.machines.stream().filter(m -> m.running).map(m -> m.speaker).toList();
-    if (!speakers.isEmpty()) {
-      Plan plan = speakers.get(0).plan();
-      if (speakers.stream().allMatch(s -> s.plan().version().equals(plan.version()))) {
-        plan.assignments().values().forEach(assignment -> settle(assignment, speakers));
+    List<Speaker> speakers = new ArrayList<>();
+    for (Machine machine : world.machines) {
+      if (machine.running) {
+        speakers.add(machine.speaker);
       }
+    }
+    if (speakers.isEmpty()) {
+      return;
+    }
+    Plan plan = speakers.get(0).plan();
+    if (!plan.equals(lastPlan) || !speakers.equals(lastSpeakers)) {
+      lastPlan = plan;
+      lastSpeakers = speakers;
+      unsettled.clear();
+      unsettled.addAll(plan.assignments().values());
+    }
+    if (!unsettled.isEmpty()
+        && speakers.stream().allMatch(s -> s.plan().version().equals(plan.version()))) {
+      unsettled.removeIf(assignment -> settle(assignment, speakers));
     }
   }
 
-  private void settle(Assignment assignment, List<Speaker> speakers) {
+  /** Whether it is settled. */
+  private boolean settle(Assignment assignment, List<Speaker> speakers) {
     IpAddress address = assignment.address();
     List<Speaker> answering =
         speakers.stream().filter(s -> s.machine.wire.containsKey(address)).toList();
-    if (answering.size() == 1 && isAsPlanned(answering.get(0), assignment)) {
+    boolean settled = answering.size() == 1 && isAsPlanned(answering.get(0), assignment);
+    if (settled) {
       for (Speaker speaker : speakers) {
         long next = assignment.epoch() + (answering.contains(speaker) ? 0 : 1);
         least.computeIfAbsent(speaker, any -> new HashMap<>()).merge(address, next, Math::max);
       }
     }
+    return settled;
   }
 
   private static boolean isAsPlanned(Speaker speaker, Assignment assignment) {
