@@ -84,7 +84,10 @@
     <test.jvm>
       -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote
     </test.jvm>
+    <!-- Each costs seconds to warm up: a module whose tests seldom wait sets fewer. -->
     <test.forks>5</test.forks>
+    <!-- A module's longest class must not come last, when the other processor has nothing left. -->
+    <test.order>alphabetical</test.order>
     <!-- No test waits for ever, not even for something that cannot be interrupted. -->
     <test.junit>
       junit.jupiter.execution.timeout.default = 20 m
@@ -508,6 +511,7 @@
           <configuration>
             <!-- Tests of clusters mostly wait for timers: many at a time, each with a JVM for itself. -->
             <forkCount>${test.forks}</forkCount>
+            <runOrder>${test.order}</runOrder>
             <!-- What a busy machine was too slow for is tried again, and reported as a flake. -->
             <rerunFailingTestsCount>2</rerunFailingTestsCount>
             <argLine>${test.jvm}</argLine>

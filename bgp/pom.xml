@@ -12,6 +12,10 @@
   <artifactId>herald-bgp</artifactId>
   <description>BGP on a node: what FRR is told, and what its sessions say.</description>
 
+  <properties>
+    <test.forks>2</test.forks>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.herald</groupId>

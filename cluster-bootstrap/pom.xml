@@ -13,6 +13,7 @@
   <description>One speaker process: settings, keys, forming the cluster, health, HTTP routes.</description>
 
   <properties>
+    <test.order>reversealphabetical</test.order>
     <test.forks>8</test.forks>
   </properties>
 

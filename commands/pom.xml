@@ -12,6 +12,10 @@
   <artifactId>herald-commands</artifactId>
   <description>The command line, what operators ask with it, and the image that holds it all.</description>
 
+  <properties>
+    <test.forks>2</test.forks>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.herald</groupId>

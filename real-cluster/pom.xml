@@ -12,6 +12,10 @@
   <artifactId>herald-real-cluster</artifactId>
   <description>A real Kubernetes on one machine, and the acceptance tests of the image on it.</description>
 
+  <properties>
+    <test.forks>2</test.forks>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.herald</groupId>

@@ -90,7 +90,8 @@ class ForeignTextTest {
       slice.getAsJsonArray("endpoints").add(endpoint);
     }
     try (FakeApiServer server = new FakeApiServer()) {
-      for (int i = 0; i < 200; i++) {
+      // The labels alone would take more than the heap has.
+      for (int i = 0; i < 100; i++) {
         JsonObject service = JsonParser.parseString(Objects.service("s" + i)).getAsJsonObject();
         service.getAsJsonObject("metadata").add("labels", labels);
         service.getAsJsonObject("spec").add("selector", labels);
@@ -103,7 +104,7 @@ class ForeignTextTest {
         one.add("endpoints", slice.get("endpoints"));
         server.put(Objects.SLICES + "s" + i, one);
       }
-      assertThat(seen(server, directory)).contains("seen 200 200 0");
+      assertThat(seen(server, directory)).contains("seen 100 100 0");
     }
   }
 

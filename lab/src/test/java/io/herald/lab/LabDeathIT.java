@@ -96,6 +96,8 @@ class LabDeathIT {
   private static ProcessBuilder builder(Class<?> command, String... arguments) {
     var line = new ArrayList<>(List.of("/usr/bin/env", "--default-signal=INT"));
     line.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+    // As the scripts in bin/ start it.
+    line.addAll(List.of("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"));
     line.add("-Dlogback.configurationFile=io/herald/lab/logback.xml");
     line.addAll(List.of("-cp", System.getProperty("java.class.path"), command.getName()));
     line.addAll(List.of(arguments));

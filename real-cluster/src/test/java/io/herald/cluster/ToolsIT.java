@@ -26,6 +26,8 @@ class ToolsIT {
   private static List<String> java(Class<?> command, String... arguments) {
     var line = new ArrayList<>(List.of("/usr/bin/env", "--default-signal=INT"));
     line.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+    // As the scripts in bin/ start it.
+    line.addAll(List.of("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"));
     line.add("-Dlogback.configurationFile=io/herald/lab/logback.xml");
     line.addAll(List.of("-cp", System.getProperty("java.class.path"), command.getName()));
     line.addAll(List.of(arguments));

@@ -29,6 +29,9 @@ public final class Keys {
 
   private static final String PASSWORD = "password";
 
+  /** An option of keytool: it ends before the better compiler pays off. */
+  static final String QUICK = "-J-XX:TieredStopAtLevel=1";
+
   private Keys() {}
 
   private static Map<String, byte[]> make(Instant since) {
@@ -79,8 +82,8 @@ public final class Keys {
 
   private static void keytool(Path store, String name, String more) throws IOException {
     String command =
-        "%s/bin/keytool -genkeypair -alias %s -dname CN=%s -keyalg EC -storepass %s -keystore %s %s"
-            .formatted(System.getProperty("java.home"), name, name, PASSWORD, store, more);
+        "%s/bin/keytool %s -genkeypair -alias %s -dname CN=%s -keyalg EC -storepass %s -keystore %s %s"
+            .formatted(System.getProperty("java.home"), QUICK, name, name, PASSWORD, store, more);
     Process process = new ProcessBuilder(command.split(" ")).redirectErrorStream(true).start();
     String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     if (process.onExit().join().exitValue() != 0) {

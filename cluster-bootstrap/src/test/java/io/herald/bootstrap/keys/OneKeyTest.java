@@ -66,6 +66,7 @@ class OneKeyTest {
     var line =
         List.of(
             keytool,
+            Keys.QUICK,
             "-genkeypair",
             "-alias",
             "own",
