@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Test;
  * while and must understand each other. The first of all, on a cluster that never had a later one.
  */
 @OnCluster(installed = false)
+@OnlyInAll
 class UpgradeIT {
   /** Its commit. */
   private static final String RELEASE = "60071ebb";
