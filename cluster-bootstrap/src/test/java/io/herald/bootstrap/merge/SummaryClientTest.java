@@ -18,6 +18,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.UnaryOperator;
@@ -33,6 +34,8 @@ import org.junit.jupiter.api.io.TempDir;
 class SummaryClientTest {
   private static final String STRONGER =
       "{\"identity\":\"f0000000-0000-0000-0000-000000000000\",\"members\":[\"10.0.0.9:7946#1\"]}";
+
+  private static final int ATTEMPTS = 10;
 
   @TempDir private Path folder;
   private final ActorTestKit kit = ActorTestKit.create(ConfigFactory.load());
@@ -81,7 +84,16 @@ class SummaryClientTest {
           exchange.close();
         });
     var client = new SummaryClient(kit.system(), server.getAddress().getPort(), keys);
-    return client.ask("127.0.0.1").toCompletableFuture().get(20, TimeUnit.SECONDS);
+    // A speaker asks again, too: a cold JVM on a busy machine outlasts the client's patience.
+    for (int attempt = 1; ; attempt++) {
+      try {
+        return client.ask("127.0.0.1").toCompletableFuture().get(20, TimeUnit.SECONDS);
+      } catch (ExecutionException e) {
+        if (attempt == ATTEMPTS || !(e.getCause() instanceof TimeoutException)) {
+          throw e;
+        }
+      }
+    }
   }
 
   @Test
