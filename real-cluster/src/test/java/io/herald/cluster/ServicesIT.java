@@ -24,7 +24,7 @@ class ServicesIT {
 
     assertThat(herald.awaitAddress("nginx")).isEqualTo("192.168.1.210");
     assertThat(herald.awaitPage("192.168.1.210", 8080)).startsWith("nginx-");
-    assertThat(herald.events("default", "nginx")).contains("IPAllocated", "nodeAssigned");
+    herald.awaitEvents("nginx", "IPAllocated", "nodeAssigned");
   }
 
   @Test

@@ -261,6 +261,15 @@ public final class TestCluster implements AutoCloseable {
         .toList();
   }
 
+  /** Events are written after what they tell of. */
+  void awaitEvents(String service, String... reasons) {
+    poll(
+        "the events " + List.of(reasons) + " of " + service,
+        () ->
+            Optional.of(events("default", service))
+                .filter(seen -> seen.containsAll(List.of(reasons))));
+  }
+
   static <T> T poll(String what, java.util.function.Supplier<Optional<T>> question) {
     return Lab.poll(what, PATIENCE, question);
   }
