@@ -12,9 +12,9 @@ import org.junit.platform.suite.api.Suite;
   OperatorIT.class,
   RightsIT.class,
   ManualIT.class,
+  RoutedServicesIT.class,
   UninstallIT.class,
   ChartIT.class,
-  OlderKubernetesIT.class,
   MigrationIT.class
 })
 class InstallationSuite {}

@@ -7,8 +7,8 @@ import java.lang.annotation.Target;
 import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
 
 /**
- * A test of the way from or to something else: the last release, Helm, an older Kubernetes,
- * MetalLB. {@code bin/test} without arguments skips it; {@code bin/test all}, and so CI, runs it.
+ * A test of the way to Herald or away from it: upgrades, Helm, an older Kubernetes, MetalLB,
+ * removal. {@code bin/test} without arguments skips it; {@code bin/test all}, and so CI, runs it.
  */
 @Target(ElementType.TYPE)
 @Retention(RetentionPolicy.RUNTIME)

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
 /** Herald with FRR, as docs/bgp.md has it in both ways, and routers next to the nodes. */
-@OnCluster(installed = false)
+@OnCluster(installed = false, nodes = 2)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class RoutedServicesIT {
   private static final Path FRR = Checkout.file("cluster-bootstrap/target/herald-frr-image.tar");
@@ -71,7 +71,7 @@ class RoutedServicesIT {
     herald.cluster().load(FRR);
     install("target/manifests/overlays/bgp");
     assertRouted();
-    assertThat(herald.events("default", "routed")).contains("nodeAssigned");
+    herald.awaitEvents("routed", "nodeAssigned");
     assertThat(vtysh("show bgp summary")).contains(router.host().addresses().ipv4());
   }
 

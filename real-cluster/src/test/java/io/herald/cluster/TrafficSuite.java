@@ -8,10 +8,11 @@ import org.junit.platform.suite.api.Suite;
 @Suite
 @SelectClasses({
   UpgradeIT.class,
-  RoutedServicesIT.class,
   ServicesIT.class,
   RightsIT.class,
   FailuresIT.class,
-  TroubleIT.class
+  TroubleIT.class,
+  // It has a cluster of its own, and stands here so that both suites end together.
+  OlderKubernetesIT.class
 })
 class TrafficSuite {}

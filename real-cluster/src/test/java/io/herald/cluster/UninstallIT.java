@@ -12,6 +12,7 @@ import org.junit.jupiter.api.TestMethodOrder;
 /** Herald is removed, and installed again. */
 @OnCluster(nodes = 2)
 @TestMethodOrder(OrderAnnotation.class)
+@OnlyInAll
 class UninstallIT {
   private final TestCluster herald;
 
