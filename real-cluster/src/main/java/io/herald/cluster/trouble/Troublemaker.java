@@ -33,14 +33,6 @@ final class Troublemaker {
           Duration.ofDays(-9000),
           Duration.ofDays(400));
 
-  /**
-   * Begins a loop over a speaker's small disks. After a power failure such a folder may be there
-   * with nothing mounted on it: what is written to it then lands on the machine's own disk.
-   */
-  private static final String STATE =
-      "for disk in /var/lib/kubelet/pods/*/volumes/kubernetes.io~empty-dir/state; do"
-          + " mountpoint -q $disk || continue; ";
-
   private final TroubledCluster cluster;
   private final Owners owners;
   private final String earlierImage;
@@ -191,8 +183,8 @@ final class Troublemaker {
       }
       case KEYS -> herald("delete", "secret", "herald-speakers", "--ignore-not-found");
       case DISK -> {
-        cluster.shell(node, STATE + "head -c 64M /dev/zero > $disk/full; done");
-        return () -> cluster.shell(node, STATE + "rm -f $disk/full; done");
+        cluster.shell(node, SpeakerDisks.OF_A_NODE.fill());
+        return () -> cluster.shell(node, SpeakerDisks.OF_A_NODE.free());
       }
     }
     return nothing;
