@@ -52,7 +52,8 @@ public record Parting(Step step, long since) {
         }
         yield isFirstToLeave(node, others) ? new Parting(Step.STAYS, now) : this;
       }
-      case STAYS -> answered || alone ? new Parting(Step.LEAVES, now) : this;
+      // Also when it hears nobody: its own link may be at fault, and no other speaker has the plan.
+      case STAYS -> answered ? new Parting(Step.LEAVES, now) : this;
       case GOES -> this;
     };
   }

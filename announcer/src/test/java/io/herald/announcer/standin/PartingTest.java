@@ -30,6 +30,8 @@ class PartingTest {
           it stays, and nobody is back        | STAYS  | AWAY      | -3000  | LEAVING   | 50     | 9000 | STAYS
           it stays, and one is just back      | STAYS  | ALIVE     | 8000   | AWAY      | 50     | 9900 | STAYS
           it stays until one is back          | STAYS  | ALIVE     | 8000   | AWAY      | 50     | 10000 | LEAVES
+          it stays, and is cut off            | STAYS  | SUSPECTED | 3000   | SUSPECTED | 3000   | 9000 | STAYS
+          it stays, and hears of nobody       | STAYS  | UNKNOWN   | 3000   | UNKNOWN   | 3000   | 9000 | STAYS
           the others are dead                 | LEAVES | SUSPECTED | -3000  | SUSPECTED | -3000  | 1000 | GOES
           there are no others                 | LEAVES | UNKNOWN   | 0      | UNKNOWN   | 0      | 1000 | GOES
           """)
