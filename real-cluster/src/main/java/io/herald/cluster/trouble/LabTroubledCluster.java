@@ -105,6 +105,11 @@ record LabTroubledCluster(Lab lab, WrongClocks clocks) implements TroubledCluste
   }
 
   @Override
+  public Duration catchingUp() {
+    return Duration.ZERO;
+  }
+
+  @Override
   public void restart(Node node, String program) {
     throw new LabException("the lab has no " + program);
   }

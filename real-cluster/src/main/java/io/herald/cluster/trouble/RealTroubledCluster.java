@@ -143,6 +143,15 @@ record RealTroubledCluster(RealCluster cluster, Map<String, WrongClocks> clocks)
     cluster.controlPlane().start();
   }
 
+  /**
+   * client-go waits up to a minute before it watches again, and once more before it lists anew if
+   * that watch is too old. The rest is for a busy machine.
+   */
+  @Override
+  public Duration catchingUp() {
+    return Duration.ofSeconds(150);
+  }
+
   @Override
   public void restart(Node node, String program) {
     cluster.machine(node).restart(program);

@@ -15,7 +15,7 @@ import java.util.concurrent.locks.LockSupport;
 final class Trial implements AutoCloseable {
   private static final Duration BETWEEN_LOOKS = Duration.ofSeconds(5);
 
-  private final Duration limit;
+  private final Bound bound;
   private final ClusterApi api;
   private final Ledger ledger = new Ledger();
   private final Troublemaker troublemaker;
@@ -39,7 +39,7 @@ final class Trial implements AutoCloseable {
    * @param limit how long after the last trouble all must be well
    */
   Trial(TroubledCluster cluster, Duration limit, String earlierImage) {
-    this.limit = limit;
+    bound = new Bound(limit, cluster.catchingUp());
     api = ClusterApi.open(Optional.of(cluster.kubeconfig()));
     var owners = new Owners(cluster, ledger);
     troublemaker = new Troublemaker(cluster, owners, earlierImage);
@@ -67,7 +67,8 @@ final class Trial implements AutoCloseable {
   }
 
   Outcome play(Step step) {
-    return recover(limit, step.calm(), troublemaker.carryOut(step));
+    var impossible = troublemaker.carryOut(step);
+    return recover(bound.after(step, System.nanoTime()), step.calm(), impossible);
   }
 
   private Outcome recover(Duration patience, Duration calm, List<String> impossible) {

@@ -91,7 +91,9 @@ public final class TroubleCommand implements Callable<Integer> {
       names = "--limit",
       defaultValue = "90",
       paramLabel = "SECONDS",
-      description = "how soon all must be well again (default: ${DEFAULT-VALUE})")
+      description =
+          "how soon all must be well again (default: ${DEFAULT-VALUE}); a real Kubernetes has 150"
+              + " to catch up with an API server that was away")
   private int limit;
 
   private final Machine machine = Machine.now();

@@ -44,6 +44,9 @@ interface TroubledCluster extends AutoCloseable {
 
   void startApi();
 
+  /** How long Kubernetes' own programs may lag behind an API server that is back. */
+  Duration catchingUp();
+
   /** Kills one of the node's programs, which is started again by itself. */
   void restart(Node node, String program);
 
