@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * The speakers' key, and for a while the one before it. Pure: what holds follows from the time.
@@ -44,6 +45,9 @@ public record Keyring(
    * until somebody sees that the Secret was deleted, that makes half an hour.
    */
   private static final Duration GRACE = Duration.ofMinutes(9);
+
+  /** The least that is left of the grace: the speakers do not all change in the same second. */
+  private static final Duration LEAST_GRACE = Duration.ofMinutes(1);
 
   /** Most speakers read it again within this time; the others do when they are not understood. */
   private static final Duration LEAST_SPREAD = Duration.ofMinutes(6);
@@ -141,8 +145,8 @@ public record Keyring(
     Instant until = since.plus(GRACE);
     if (!current(now).equals(newest)) {
       until = min(this.until, until);
-      since = max(min(since, until), now.plus(LEAST_SPREAD));
-      until = max(since, until);
+      since = max(min(since, until.minus(LEAST_GRACE)), now.plus(LEAST_SPREAD));
+      until = max(since.plus(LEAST_GRACE), until);
     }
     return new Keyring(next.newest, Optional.of(current(now)), since, until, next.authorities);
   }
@@ -183,6 +187,17 @@ public record Keyring(
   /** Whether it is time for another key. A key for the far future was made by a wrong clock. */
   boolean isOld(Instant now) {
     return since.plus(RENEW_AFTER).isBefore(now) || since.isAfter(now.plus(CLOCKS));
+  }
+
+  /**
+   * How long the keys that are used and accepted stay the same, up to {@code most}. A change of the
+   * last second counts as one to come: whoever looked a moment ago may have missed it.
+   */
+  Duration unchangedFor(Instant now, Duration most) {
+    return Stream.of(since, until)
+        .filter(change -> previous.isPresent() && change.isAfter(now.minusSeconds(1)))
+        .map(change -> Duration.between(now, max(now, change)))
+        .reduce(most, (one, other) -> one.compareTo(other) < 0 ? one : other);
   }
 
   public SpeakerKey current(Instant now) {

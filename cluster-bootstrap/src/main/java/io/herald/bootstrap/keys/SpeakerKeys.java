@@ -165,10 +165,15 @@ public final class SpeakerKeys implements AutoCloseable {
     listener.run();
   }
 
+  /**
+   * Waits no longer than the keys in force stay the same. The hello hears of keys only after a
+   * read, and a speaker that signs with one that the others refuse seems dead to them.
+   */
   private void awaitNextRead() throws InterruptedException {
-    TimeUnit.MILLISECONDS.sleep(BETWEEN_ASKED_READS.toMillis());
     long nanos = BETWEEN_READS.toNanos();
-    long end = System.nanoTime() + ThreadLocalRandom.current().nextLong(nanos / 2, nanos);
+    Duration usual = Duration.ofNanos(ThreadLocalRandom.current().nextLong(nanos / 2, nanos));
+    long end = System.nanoTime() + known().unchangedFor(now(), usual).toNanos();
+    TimeUnit.MILLISECONDS.sleep(BETWEEN_ASKED_READS.toMillis());
     while (!asked && System.nanoTime() - end < 0) {
       LockSupport.parkNanos(this, end - System.nanoTime());
       if (Thread.interrupted()) {

@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThatIOException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
@@ -74,6 +75,30 @@ class KeyringTest {
       files = Keyring.next(minute % 8 == 0 ? SECOND : THIRD, files, now);
       assertThat(Keyring.read(files).current(now.plusSeconds(300))).isEqualTo(before);
     }
+  }
+
+  /** The speakers change a few seconds apart, and must understand each other meanwhile. */
+  @ParameterizedTest
+  @CsvSource({"1", "6", "14", "5 10", "6 12 18", "6 12 18 22"})
+  void takenBackAgain_theOldKeyIsStillAccepted_whenTheNewOneIsUsedFirst(String minutes)
+      throws IOException {
+    Map<String, byte[]> files = Keyring.next(SECOND, FIRST, THEN);
+    for (String again : minutes.split(" ", -1)) {
+      files = Keyring.next(THIRD, files, THEN.plusSeconds(60L * Integer.parseInt(again)));
+    }
+    Keyring last = Keyring.read(files);
+
+    assertThat(last.accepted(last.since().plusSeconds(59))).contains(key(FIRST));
+  }
+
+  /** Seconds since the second key was made: it is used from 900, and alone from 1440. */
+  @ParameterizedTest
+  @CsvSource({"0, 300", "800, 100", "900, 0", "901, 300", "1400, 40", "1441, 300"})
+  void unchangedFor_endsWithTheNextChange(int now, int seconds) throws IOException {
+    Keyring keyring = Keyring.read(Keyring.next(SECOND, FIRST, THEN));
+
+    assertThat(keyring.unchangedFor(THEN.plusSeconds(now), Duration.ofMinutes(5)))
+        .hasSeconds(seconds);
   }
 
   /** By a node whose clock was months ahead. */

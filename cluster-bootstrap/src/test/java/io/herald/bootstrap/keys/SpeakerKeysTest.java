@@ -1,0 +1,36 @@
+package io.herald.bootstrap.keys;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.herald.announcer.hello.MeshKey;
+import io.herald.bootstrap.Loopback;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class SpeakerKeysTest {
+
+  /** The usual read comes after two and a half minutes at the earliest. */
+  @Test
+  void timeOfTheNextKeyComes_theHelloIsToldSoon(@TempDir Path folder) throws Exception {
+    MeshKey next = Keyring.read(Keys.SECOND).newest().hello();
+    var variables = Map.of("HERALD_ENCRYPTION_FOLDER", folder.toString());
+    try (var keys = new SpeakerKeys(new Loopback().settings(variables, 1, 1))) {
+      var told = new CompletableFuture<List<MeshKey>>();
+      keys.listen(() -> told.complete(keys.forHello()));
+      Instant made = Instant.now().plusSeconds(8).minus(Keyring.SPREAD);
+      Keys.write(folder, Keyring.next(Keys.SECOND, Keys.FIRST, made));
+
+      keys.open(() -> false);
+
+      assertThat(told.thenApply(all -> all.get(0)))
+          .succeedsWithin(Duration.ofSeconds(60))
+          .isEqualTo(next);
+    }
+  }
+}
