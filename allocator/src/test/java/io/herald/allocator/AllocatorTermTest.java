@@ -46,12 +46,14 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * One term after another on one member of a real cluster, which stands for the speakers of two
  * nodes. The plan outlives each test, as it outlives terms.
  */
+@Tag("actors")
 class AllocatorTermTest {
 
   private static final IpAddress FIRST = IpAddress.parse("192.0.2.10");

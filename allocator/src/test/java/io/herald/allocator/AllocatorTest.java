@@ -15,9 +15,11 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Gains and losses of the Lease that follow each other closely. */
+@Tag("actors")
 class AllocatorTest {
 
   /** Whoever is started does not run before its parent has done what waits for it. */

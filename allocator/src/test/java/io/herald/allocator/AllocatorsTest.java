@@ -22,6 +22,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.TestMethodOrder;
  * The allocators of three members, one set for all tests: each goes on where the last one ended.
  */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag("actors")
 class AllocatorsTest {
 
   private static final IpAddress FIRST = IpAddress.parse("192.0.2.10");

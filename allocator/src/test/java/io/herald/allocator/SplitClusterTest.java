@@ -15,9 +15,11 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Two clusters of one member each, as the sides of a split one: both elect an allocator. */
+@Tag("actors")
 class SplitClusterTest {
 
   private static final IpAddress FIRST = IpAddress.parse("192.0.2.10");

@@ -5,9 +5,11 @@ import static org.awaitility.Awaitility.await;
 
 import io.herald.actors.nodes.HelloStatus;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A speaker is away, and the others know whether its node lives. */
+@Tag("actors")
 class AbsentSpeakerTest extends ThreeSpeakers {
 
   private void ownerIsKilled() {

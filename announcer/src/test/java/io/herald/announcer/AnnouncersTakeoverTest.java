@@ -12,9 +12,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Who answers for an address when its owner is silent, and when it is back. */
+@Tag("actors")
 class AnnouncersTakeoverTest extends ThreeSpeakers {
   @Test
   void ownerSuspected_onlyFirstLivingStandbyTakesOver_withNextEpoch() {

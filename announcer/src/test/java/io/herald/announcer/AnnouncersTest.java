@@ -18,9 +18,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Who answers for an address as plans come and speakers leave. */
+@Tag("actors")
 class AnnouncersTest extends ThreeSpeakers {
   @Test
   void newAddress_probedThenAnnouncedByItsOwner() {

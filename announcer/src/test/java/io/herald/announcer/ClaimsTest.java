@@ -28,9 +28,11 @@ import java.util.Map;
 import java.util.TreeSet;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Node "b" took an address over from "a", which is seen on the LAN announcing it. */
+@Tag("actors")
 class ClaimsTest {
   private static final ActorTestKit KIT = ActorTestKit.create();
   private static final IpAddress VIP = IpAddress.parse("192.0.2.10");

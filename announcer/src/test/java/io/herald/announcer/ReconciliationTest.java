@@ -31,9 +31,11 @@ import java.util.Map;
 import java.util.TreeSet;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Node "a" finds an address on its wire that an earlier actor system left; the plan says "b". */
+@Tag("actors")
 class ReconciliationTest {
   private static final ActorTestKit KIT = ActorTestKit.create();
   private static final IpAddress VIP = IpAddress.parse("192.0.2.10");

@@ -27,12 +27,14 @@ import java.util.concurrent.CountDownLatch;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * The announcers of a new actor system of node "a", whose wire has gone on answering for an
  * address. It is in no cluster yet when a test begins.
  */
+@Tag("actors")
 class ResumedAnnouncersTest {
   private static final IpAddress VIP = IpAddress.parse("192.0.2.10");
   private static final Claim OWN = new Claim(VIP, "a", 5, false);

@@ -16,10 +16,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Without an FRR that answers. */
+@Tag("io")
 class FrrRouterTest {
 
   private static final NodeRouting ROUTING = RoutingCases.ALL.get("plain");

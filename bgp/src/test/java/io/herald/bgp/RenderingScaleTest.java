@@ -9,10 +9,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A node with two routers and thousands of routes, of which one is new. */
+@Tag("scale")
 class RenderingScaleTest {
 
   private static final int ROUTES = 10_000;

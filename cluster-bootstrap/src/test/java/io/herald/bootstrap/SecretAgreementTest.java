@@ -10,10 +10,12 @@ import akka.cluster.ddata.typed.javadsl.DistributedData;
 import akka.cluster.ddata.typed.javadsl.Replicator;
 import io.herald.actors.replication.MeshSecret;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Where the speakers have no keys, whoever can connect can write the secret of their hello. */
+@Tag("actors")
 class SecretAgreementTest {
   private static final Duration LONG = Duration.ofSeconds(40);
 

@@ -28,8 +28,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("actors")
 class StandbyReadinessTest {
   private static final Duration LONG = Duration.ofMinutes(1);
   private static final HttpClient HTTP = HttpClient.newHttpClient();

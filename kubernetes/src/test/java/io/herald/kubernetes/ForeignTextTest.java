@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
  * What other tools write into objects costs the allocator no memory: read by a process with the
  * image's options, whose heap is 128 MB and which ends when that is full.
  */
+@Tag("io")
 class ForeignTextTest {
 
   private static final Path FLAGS = Path.of("..", "commands", "image", "flags");

@@ -27,10 +27,12 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Watch, status, events and Lease together, over real HTTP. */
+@Tag("io")
 class KubernetesConnectionTest {
 
   private static final String LEASES = "/apis/coordination.k8s.io/";

@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -23,6 +24,7 @@ import org.junit.jupiter.params.aggregator.ArgumentsAccessor;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** What Helm makes of the chart; no cluster is asked. */
+@Tag("io")
 final class ChartTest {
   private static final String FOLDER = Checkout.file("real-cluster/target").toString();
   private static final String FILE = FOLDER + "/herald-0.1.0.tgz";

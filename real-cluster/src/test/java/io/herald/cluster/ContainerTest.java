@@ -5,11 +5,13 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.herald.actors.testing.NeedsRoot;
 import io.herald.lab.Checkout;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The README's first commands in a container as most people start it: root, with few rights. */
 @NeedsRoot
+@Tag("io")
 final class ContainerTest {
   /** No more name spaces in here, of users or others. */
   private static final String CONTAINER =

@@ -3,11 +3,13 @@ package io.herald.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.platform.commons.support.ReflectionSupport;
 import org.junit.platform.suite.api.SelectClasses;
 
 /** The build runs the suites, so a class that is in neither would never run. */
+@Tag("io")
 class SuitesTest {
   @Test
   void everyAcceptanceTest_isInASuite() {

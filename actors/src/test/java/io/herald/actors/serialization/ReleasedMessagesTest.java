@@ -38,11 +38,13 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Speakers of this version and of each release understand each other during a rolling update. */
+@Tag("actors")
 class ReleasedMessagesTest {
 
   private static final ActorTestKit KIT = ActorTestKit.create();

@@ -5,10 +5,12 @@ import static io.herald.allocator.ServiceBuilder.service;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.herald.actors.snapshot.ClusterSnapshot;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Ten thousand Services. The timeouts are there to end a quadratic pass, not to measure. */
+@Tag("scale")
 class AllocationScaleTest {
 
   private static final int SERVICES = 10_000;

@@ -21,9 +21,11 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.StreamSupport;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Of two members one dies without a word, and the cluster has not removed it yet. */
+@Tag("actors")
 class SpeakerWatchTest {
 
   private static final Config QUICK =

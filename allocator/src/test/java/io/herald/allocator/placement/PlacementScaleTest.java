@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.herald.allocator.Pools;
 import io.herald.allocator.ServiceBuilder;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Ten thousand addresses on fifty nodes. The timeout is there to end a quadratic pass. */
+@Tag("scale")
 class PlacementScaleTest {
 
   @Test

@@ -23,9 +23,11 @@ import java.util.Random;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Real clusters on the loopback interface, with the largest message that speakers have. */
+@Tag("actors")
 class PlanPublisherTest {
   private static final Duration LONG = Duration.ofSeconds(180);
   private static final Config FRAME =

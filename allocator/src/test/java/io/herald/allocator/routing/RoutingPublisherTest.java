@@ -26,9 +26,11 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Real clusters on the loopback interface, with the largest message that speakers have. */
+@Tag("actors")
 class RoutingPublisherTest {
   private static final Duration LONG = Duration.ofSeconds(60);
   private static final Config LATER =

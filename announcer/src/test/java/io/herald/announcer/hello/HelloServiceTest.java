@@ -27,9 +27,11 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Real datagrams and real ICMP between addresses of the loopback network. */
+@Tag("io")
 class HelloServiceTest {
   /** Each test has a port of its own: nothing that is still on its way to an earlier one counts. */
   private static final AtomicInteger PORTS = new AtomicInteger(17946);

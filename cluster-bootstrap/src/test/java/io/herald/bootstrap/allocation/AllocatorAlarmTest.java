@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
  * The first of two speakers cannot read its credentials, so its allocator fails every time. The
  * second one can.
  */
+@Tag("actors")
 class AllocatorAlarmTest {
   private static final Duration PATIENCE = Duration.ofSeconds(90);
 

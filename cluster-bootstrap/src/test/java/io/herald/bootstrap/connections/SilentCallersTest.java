@@ -24,10 +24,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What a pod can do to a speaker by connecting to its ports and saying nothing. */
+@Tag("actors")
 class SilentCallersTest {
 
   /** More than Akka HTTP takes at a time. */

@@ -39,8 +39,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("actors")
 class DeadNodesTest {
 
   private static final ObjectRef POD = new ObjectRef("v1", "Pod", "default", "web-1", "uid-1");

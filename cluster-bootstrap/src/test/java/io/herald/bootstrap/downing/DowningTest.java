@@ -20,11 +20,13 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Real actor systems that die without a word; the survivors stay and go on. */
+@Tag("actors")
 class DowningTest {
   private static final Duration LONG = Duration.ofMinutes(1);
 

@@ -27,10 +27,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** One speaker after the other in the same folder, as a container that restarts. */
+@Tag("actors")
 class FileDurableStoreTest {
   private static final Duration LONG = Duration.ofMinutes(1);
   private static final String DAMAGED = "no plan";

@@ -27,11 +27,13 @@ import java.time.Duration;
 import java.util.Base64;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The state folder that a speaker of each release leaves to the next container. */
+@Tag("actors")
 class ReleasedStateFolderTest {
 
   private static final ActorTestKit KIT = ActorTestKit.create(ConfigFactory.defaultReference());

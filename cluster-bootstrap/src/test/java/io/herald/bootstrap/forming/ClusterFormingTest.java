@@ -15,9 +15,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Speakers find each other through a list, also when not all of the list is there. */
+@Tag("actors")
 class ClusterFormingTest {
   /** The quick settings' grace is 3 s; the rest is for starting actor systems on a busy machine. */
   private static final Duration LONG = Duration.ofSeconds(60);

@@ -18,11 +18,13 @@ import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a running speaker serves over HTTP. */
+@Tag("actors")
 class RoutesTest {
   private static final HttpClient HTTP = HttpClient.newHttpClient();
   private static final Loopback NETWORK = new Loopback();

@@ -22,11 +22,13 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
 /** Who becomes a member of a cluster that encrypts. */
+@Tag("actors")
 class EncryptionTest {
   private static final Duration LONG = Duration.ofSeconds(40);
   private static final Duration QUIET = Duration.ofSeconds(6);

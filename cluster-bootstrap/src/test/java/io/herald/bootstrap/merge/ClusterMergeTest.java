@@ -32,10 +32,12 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import scala.jdk.javaapi.FutureConverters;
 
 /** What becomes of speakers that could not hear each other: one cluster, without anybody's help. */
+@Tag("actors")
 class ClusterMergeTest {
   private static final Duration LONG = Duration.ofMinutes(1);
 

@@ -3,6 +3,7 @@ package io.herald.bootstrap.merge;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.herald.actors.testing.FixedSeeds;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -10,6 +11,7 @@ import org.junit.jupiter.api.Test;
  * and slowness have left, the speakers become one cluster, with or without an API server. {@code
  * -Dconvergence.seeds=100000} runs more seeds.
  */
+@Tag("simulation")
 class ConvergenceTest {
   /** Seconds. The longest way out is that of a speaker which is never admitted and starts over. */
   private static final int LIMIT = 240;

@@ -21,6 +21,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 import scala.Option;
@@ -30,6 +31,7 @@ import scala.jdk.javaapi.CollectionConverters;
 import scala.jdk.javaapi.FutureConverters;
 
 /** What an operator hears of a discovery that fails. */
+@Tag("actors")
 class OutsiderWatchTest {
   private static final Duration LONG = Duration.ofMinutes(1);
   private static final Loopback NETWORK = new Loopback();

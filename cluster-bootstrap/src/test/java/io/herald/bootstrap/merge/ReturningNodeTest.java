@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import scala.jdk.javaapi.FutureConverters;
@@ -30,6 +31,7 @@ import scala.jdk.javaapi.FutureConverters;
  * cleaned up after it by the time it is back, and it remembers everybody, for what is replicated
  * outlives its actor system.
  */
+@Tag("actors")
 class ReturningNodeTest {
   private static final Duration LONG = Duration.ofSeconds(120);
 

@@ -17,12 +17,14 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * The states that overload leaves behind, produced without it: plain actor systems play the members
  * that disappear. There is no API server, so no Lease decides anything.
  */
+@Tag("actors")
 class StuckGroupTest {
   private static final Duration LONG = Duration.ofMinutes(2);
   private static final String NEVER_REMOVES =

@@ -24,6 +24,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -31,6 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Whoever answers on a speaker's port could lead a whole cluster away, if its word were enough: a
  * pod on the node's network, or somebody who answers ARP for the node.
  */
+@Tag("actors")
 class SummaryClientTest {
   private static final String STRONGER =
       "{\"identity\":\"f0000000-0000-0000-0000-000000000000\",\"members\":[\"10.0.0.9:7946#1\"]}";

@@ -26,9 +26,11 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What two running speakers show of themselves over HTTP. */
+@Tag("actors")
 class SpeakerMetricsTest {
   private static final Duration LONG = Duration.ofSeconds(30);
   private static final IpAddress VIP = IpAddress.parse("192.0.2.10");

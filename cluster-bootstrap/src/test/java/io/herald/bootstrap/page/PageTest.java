@@ -12,6 +12,7 @@ import java.time.Duration;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -20,6 +21,7 @@ import org.openqa.selenium.Keys;
 
 /** The page of a running speaker, in a real browser. */
 @EnabledIf("io.herald.bootstrap.page.Browser#isInstalled")
+@Tag("actors")
 class PageTest {
   private static final Duration LONG = Duration.ofSeconds(40);
   private static final Path PICTURES = Path.of("target/page");

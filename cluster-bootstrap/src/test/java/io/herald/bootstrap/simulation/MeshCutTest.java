@@ -6,12 +6,14 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import io.herald.actors.net.IpAddress;
 import java.util.Map;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * The network between the speakers fails, and the LAN that addresses are answered on does not: as
  * when the switch of a management network is restarted.
  */
+@Tag("simulation")
 class MeshCutTest {
   private static final long SETTLED = 20_000 * World.MS;
 

@@ -16,6 +16,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -24,6 +25,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * Many seeds, fixed ones unless others are asked for ({@link FixedSeeds}); {@code
  * -Dsimulation.seeds=N} runs more, or one alone. A failure prints its seed and the timeline.
  */
+@Tag("simulation")
 class SimulationTest {
   private static final int DISTURBANCES = 25;
 

@@ -20,6 +20,7 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -29,6 +30,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * HTTPS with every way to say who we are, without the dependencies of the client library that are
  * left out (BouncyCastle, Jackson, protobuf and others).
  */
+@Tag("io")
 class ApiConnectionTlsTest {
 
   private static final char[] PASSWORD = "secret".toCharArray();

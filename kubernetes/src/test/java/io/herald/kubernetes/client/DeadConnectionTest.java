@@ -26,6 +26,7 @@ import mockwebserver3.MockWebServer;
 import mockwebserver3.RecordedRequest;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -33,6 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
  * One of several API servers loses power while the allocator's connection goes there: over HTTP/2,
  * as API servers speak it, every further request would go the same way.
  */
+@Tag("io")
 class DeadConnectionTest {
 
   private static final Duration PATIENCE = Duration.ofSeconds(20);

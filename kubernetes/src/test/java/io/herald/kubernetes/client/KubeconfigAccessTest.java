@@ -18,10 +18,12 @@ import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Ways to a cluster that kubectl knows and the client library does not. */
+@Tag("io")
 class KubeconfigAccessTest {
   private static final String VERSION = "client.authentication.k8s.io/v1";
 

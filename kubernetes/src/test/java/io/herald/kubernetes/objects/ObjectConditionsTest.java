@@ -25,10 +25,12 @@ import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The condition of objects that are wrong. */
+@Tag("io")
 class ObjectConditionsTest {
 
   private static final Instant NOW = Instant.parse("2026-11-23T10:00:00Z");

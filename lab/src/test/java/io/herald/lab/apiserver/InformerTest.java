@@ -32,12 +32,14 @@ import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What the official Java client does with the server, when all is well and when it is not. */
 @Timeout(60)
+@Tag("actors")
 class InformerTest {
   private static final Duration SOON = Duration.ofSeconds(20);
 

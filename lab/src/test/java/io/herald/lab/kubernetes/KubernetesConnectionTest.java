@@ -40,12 +40,14 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Herald's side of the Kubernetes API against the lab's server: HTTPS, its rules, its faults. */
 @Timeout(120)
+@Tag("actors")
 class KubernetesConnectionTest {
 
   private static final String NAMESPACE = "herald-system";

@@ -22,10 +22,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** How a speaker finds the others' pods, over HTTPS, with what is mounted into its own pod. */
+@Tag("actors")
 class SpeakerPodsTest {
   private static final String SELECTOR = "app.kubernetes.io/name=herald,component in (speaker)";
 

@@ -23,12 +23,14 @@ import java.util.Set;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** ServiceL2Status objects and the status of pools, against a server that knows their schemas. */
 @Timeout(120)
+@Tag("actors")
 class StatusObjectsTest {
   private static final String NAMESPACE = "herald-system";
   private static final String GROUP = "metallb.io/v1beta1";
