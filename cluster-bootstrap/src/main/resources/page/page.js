@@ -6,7 +6,7 @@
  */
 
 const PAUSE = 2000;
-const MOST_ROWS = 300;
+const MAX_ROWS = 300;
 
 /** Every takeover seen while the page is open; the allocator keeps the last one of each address. */
 const takeovers = new Map();
@@ -31,7 +31,7 @@ function fill(id, rows) {
   const section = document.getElementById(id);
   const labels = [...section.querySelectorAll('th')].map(th => th.textContent);
   const body = document.createElement('tbody');
-  for (const row of rows.slice(0, MOST_ROWS)) {
+  for (const row of rows.slice(0, MAX_ROWS)) {
     const line = body.insertRow();
     row.forEach((content, i) => {
       const cell = line.insertCell();
@@ -45,7 +45,7 @@ function fill(id, rows) {
   }
   const note = section.querySelector('.note');
   if (note) {
-    note.textContent = rows.length > MOST_ROWS ? `${rows.length - MOST_ROWS} more are not shown.`
+    note.textContent = rows.length > MAX_ROWS ? `${rows.length - MAX_ROWS} more are not shown.`
       : rows.length === 0 ? 'None.' : '';
   }
 }

@@ -21,7 +21,7 @@ public final class AllocatorRelay {
       ServiceKey.create(AllocatorCommand.class, "allocator");
 
   /** The oldest are dropped first, as claims are repeated. */
-  private static final int MOST_WAITING = 1000;
+  private static final int MAX_QUEUED_MESSAGES = 1000;
 
   private record Listed(Set<ActorRef<AllocatorCommand>> acting) implements AllocatorCommand {}
 
@@ -69,7 +69,7 @@ public final class AllocatorRelay {
     if (!acting.isEmpty()) {
       tell(message);
     } else {
-      if (waiting.size() == MOST_WAITING) {
+      if (waiting.size() == MAX_QUEUED_MESSAGES) {
         waiting.removeFirst();
       }
       waiting.addLast(message);

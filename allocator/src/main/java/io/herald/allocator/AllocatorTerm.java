@@ -28,8 +28,8 @@ import io.herald.actors.protocol.AllocatorCommand.Conflict;
 import io.herald.actors.replication.Members;
 import io.herald.actors.snapshot.ClusterSnapshot;
 import io.herald.allocator.allocation.Allocation;
+import io.herald.allocator.allocation.MultiAddressGate;
 import io.herald.allocator.allocation.Occupant;
-import io.herald.allocator.allocation.Several;
 import io.herald.allocator.observation.LocalTraffic;
 import io.herald.allocator.observation.ObservedNodes;
 import io.herald.allocator.observation.Quarantine;
@@ -37,9 +37,9 @@ import io.herald.allocator.observation.SpeakerWatch;
 import io.herald.allocator.plan.PlacementStart;
 import io.herald.allocator.plan.PlanPublisher;
 import io.herald.allocator.plan.Planner;
-import io.herald.allocator.report.Announcements;
 import io.herald.allocator.report.NodeReports;
 import io.herald.allocator.report.ProblemReports;
+import io.herald.allocator.report.ReportedClaims;
 import io.herald.allocator.report.StatusReports;
 import io.herald.allocator.report.Unconfigured;
 import io.herald.allocator.routing.RoutingTerm;
@@ -75,9 +75,8 @@ final class AllocatorTerm {
   /** How soon to ask a kube-proxy again that does not send traffic to a new pod yet. */
   private static final Duration ASK_AGAIN = Duration.ofMillis(100);
 
-  private enum News implements AllocatorCommand {
-    /** There is a new snapshot. */
-    SNAPSHOT
+  private enum SnapshotChanged implements AllocatorCommand {
+    INSTANCE
   }
 
   private record Reachable(boolean reachable) implements AllocatorCommand {}
@@ -90,12 +89,12 @@ final class AllocatorTerm {
 
   private record Ask(LocalTraffic.Question question) implements AllocatorCommand {}
 
-  private record Serves(LocalTraffic.Question question, boolean serves)
+  private record ProxyChecked(LocalTraffic.Question question, boolean serves)
       implements AllocatorCommand {}
 
   private record Routed(RoutingTerm.News news) implements AllocatorCommand {}
 
-  private record Filled(double share) implements AllocatorCommand {}
+  private record PlanSizeMeasured(double share) implements AllocatorCommand {}
 
   private record Wrote(StatusUpdate update, StatusResult result) implements AllocatorCommand {}
 
@@ -121,7 +120,7 @@ final class AllocatorTerm {
   private final ActorRef<PlanPublisher.Command> publisher;
   private final ActorRef<RoutingTerm.Command> routing;
   private final Quarantine quarantine;
-  private final Announcements announcements;
+  private final ReportedClaims announcements;
   private final LocalTraffic localTraffic = new LocalTraffic();
   private final ObservedNodes observed = new ObservedNodes();
   private final Decisions decisions;
@@ -163,7 +162,7 @@ final class AllocatorTerm {
     this.term = term;
     quarantine = new Quarantine(System::nanoTime, settings.quarantine());
     status = AllocatorStatus.waiting(term);
-    announcements = new Announcements(api::publish);
+    announcements = new ReportedClaims(api::publish);
     reports = new StatusReports(api::report, System.nanoTime());
     nodes = new NodeReports(api::publish);
     problems = new ProblemReports(api::publish, settings.node());
@@ -174,7 +173,7 @@ final class AllocatorTerm {
           @Override
           public void onSnapshot(ClusterSnapshot seen) {
             if (newest.getAndSet(seen) == null) {
-              self.tell(News.SNAPSHOT);
+              self.tell(SnapshotChanged.INSTANCE);
             }
           }
 
@@ -207,7 +206,8 @@ final class AllocatorTerm {
     publisher =
         spawn(
             PlanPublisher.create(
-                plan -> self.tell(new Previous(plan)), share -> self.tell(new Filled(share))),
+                plan -> self.tell(new Previous(plan)),
+                share -> self.tell(new PlanSizeMeasured(share))),
             "plan");
     context.getSystem().receptionist().tell(Receptionist.register(AllocatorRelay.ACTING, self));
     timers.startTimerWithFixedDelay(Pass.PERIODIC, PERIOD);
@@ -224,13 +224,14 @@ final class AllocatorTerm {
   }
 
   /** What the releases of the members allow for Services that want several addresses. */
-  private static Several several(Cluster cluster) {
+  private static MultiAddressGate several(Cluster cluster) {
     List<Member> members =
         Members.byAge(cluster.state()).stream()
             .filter(member -> member.status().equals(MemberStatus.up()))
             .toList();
-    return Several.with(
-        members.size(), members.stream().filter(member -> member.hasRole(Several.ROLE)).count());
+    return MultiAddressGate.with(
+        members.size(),
+        members.stream().filter(member -> member.hasRole(MultiAddressGate.ROLE)).count());
   }
 
   /** The behaviour; {@code api} holds the Lease and is not watched yet. */
@@ -245,15 +246,15 @@ final class AllocatorTerm {
 
   private Behavior<AllocatorCommand> receive() {
     return Behaviors.receive(AllocatorCommand.class)
-        .onMessageEquals(News.SNAPSHOT, this::onSnapshot)
+        .onMessageEquals(SnapshotChanged.INSTANCE, this::onSnapshot)
         .onMessage(Reachable.class, this::onReachable)
         .onMessage(Speakers.class, this::onSpeakers)
         .onMessage(Nodes.class, this::onNodes)
         .onMessage(Previous.class, this::onPrevious)
-        .onMessage(Filled.class, this::onFilled)
+        .onMessage(PlanSizeMeasured.class, this::onPlanSizeMeasured)
         .onMessage(Routed.class, this::onRouted)
         .onMessage(Ask.class, asked -> ask(asked.question()))
-        .onMessage(Serves.class, this::onServes)
+        .onMessage(ProxyChecked.class, this::onProxyChecked)
         .onMessage(Wrote.class, this::onWrote)
         .onMessage(Announced.class, this::onAnnounced)
         .onMessage(Conflict.class, this::onConflict)
@@ -293,11 +294,11 @@ final class AllocatorTerm {
   private Behavior<AllocatorCommand> ask(LocalTraffic.Question question) {
     context.pipeToSelf(
         ports.proxies().serves(question.host(), question.port()),
-        (serves, failure) -> new Serves(question, Boolean.TRUE.equals(serves)));
+        (serves, failure) -> new ProxyChecked(question, Boolean.TRUE.equals(serves)));
     return Behaviors.same();
   }
 
-  private Behavior<AllocatorCommand> onServes(Serves answer) {
+  private Behavior<AllocatorCommand> onProxyChecked(ProxyChecked answer) {
     if (localTraffic.answered(answer.question(), answer.serves(), System.nanoTime())) {
       return soon();
     }
@@ -369,7 +370,7 @@ final class AllocatorTerm {
     return soon();
   }
 
-  private Behavior<AllocatorCommand> onFilled(Filled filled) {
+  private Behavior<AllocatorCommand> onPlanSizeMeasured(PlanSizeMeasured filled) {
     planMessageShare = filled.share();
     return Behaviors.same();
   }

@@ -12,16 +12,16 @@ import io.herald.allocator.allocation.Allocation;
 import io.herald.allocator.allocation.AllocationResult;
 import io.herald.allocator.allocation.AllocationSettings;
 import io.herald.allocator.allocation.Ledger;
+import io.herald.allocator.allocation.MultiAddressGate;
 import io.herald.allocator.allocation.Occupant;
 import io.herald.allocator.allocation.PoolUsage;
-import io.herald.allocator.allocation.Several;
 import io.herald.allocator.placement.PlacementInput;
 import io.herald.allocator.placement.PlacementResult;
 import io.herald.allocator.placement.Unannounced;
 import io.herald.allocator.plan.Planner;
-import io.herald.allocator.report.Announcements;
 import io.herald.allocator.report.FailedWrites;
 import io.herald.allocator.report.RefusedStatuses;
+import io.herald.allocator.report.ReportedClaims;
 import io.herald.allocator.report.ServiceConditions;
 import io.herald.allocator.routing.Routes;
 import io.herald.allocator.routing.RoutingResult;
@@ -50,8 +50,8 @@ final class Decisions {
   private final Consumer<StatusUpdate> write;
   private final Consumer<Event> publish;
   private final Consumer<RoutingTerm.Decided> announce;
-  private final Supplier<Several> several;
-  private final Announcements announcements;
+  private final Supplier<MultiAddressGate> several;
+  private final ReportedClaims announcements;
   private final ServiceConditions conditions;
   private final Routes routes;
 
@@ -80,8 +80,8 @@ final class Decisions {
       Consumer<StatusUpdate> write,
       Consumer<Event> publish,
       Consumer<RoutingTerm.Decided> announce,
-      Supplier<Several> several,
-      Announcements announcements) {
+      Supplier<MultiAddressGate> several,
+      ReportedClaims announcements) {
     this.settings = settings;
     this.write = write;
     this.publish = publish;

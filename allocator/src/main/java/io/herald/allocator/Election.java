@@ -15,7 +15,7 @@ final class Election {
   static final Duration TURN = Duration.ofSeconds(10);
 
   /** More at once would burden an API server that is in trouble. */
-  static final int MOST = 3;
+  static final int MAX_CANDIDATES = 3;
 
   private Election() {}
 
@@ -36,6 +36,6 @@ final class Election {
     }
     boolean anotherActs = alive.stream().anyMatch(acting::contains);
     int place = alive.indexOf(self);
-    return !anotherActs && place < MOST && idle.compareTo(TURN.multipliedBy(place)) >= 0;
+    return !anotherActs && place < MAX_CANDIDATES && idle.compareTo(TURN.multipliedBy(place)) >= 0;
   }
 }

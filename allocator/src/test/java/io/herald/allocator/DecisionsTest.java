@@ -19,10 +19,10 @@ import io.herald.actors.snapshot.ClusterSnapshot;
 import io.herald.actors.snapshot.Endpoints;
 import io.herald.actors.snapshot.Node;
 import io.herald.actors.snapshot.Service;
-import io.herald.allocator.allocation.Several;
+import io.herald.allocator.allocation.MultiAddressGate;
 import io.herald.allocator.placement.PlacementSettings;
 import io.herald.allocator.plan.Planner;
-import io.herald.allocator.report.Announcements;
+import io.herald.allocator.report.ReportedClaims;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -52,8 +52,8 @@ class DecisionsTest {
           update -> {},
           event -> {},
           routes -> {},
-          () -> Several.GIVEN,
-          new Announcements(event -> {}));
+          () -> MultiAddressGate.GIVEN,
+          new ReportedClaims(event -> {}));
 
   @Test
   void lastPodOfTheOwnersNodeGoes_addressFollowsTheOthers_afterTenSeconds() {

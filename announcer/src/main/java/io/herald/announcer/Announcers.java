@@ -170,7 +170,7 @@ public final class Announcers {
   private final Knowledge knowledge;
   private final Reconciliation reconcile;
   private final Claims claims;
-  private final Draining draining;
+  private final NodeShutdown draining;
   private final NodeStates nodes;
   private final NodeFeed feed;
   private final StandInTargets standInTargets;
@@ -196,7 +196,7 @@ public final class Announcers {
     this.kubelets = kubelets;
     knowledge = new Knowledge(speaker.node(), speaker.wire().announced(), System::nanoTime);
     reconcile = new Reconciliation(speaker, knowledge, this::awaitAnswer, () -> ready);
-    draining = new Draining(knowledge, System::nanoTime);
+    draining = new NodeShutdown(knowledge, System::nanoTime);
     AddressWire wire = speaker.wire();
     nodes = new NodeStates(speaker.node(), wire.canStandIn(), System::nanoTime);
     feed = NodeFeed.of(context.getSystem());
@@ -368,7 +368,7 @@ public final class Announcers {
     if (speaker.wire().canStandIn()) {
       standInTargets.update(knowledge.plan(), reports, knowledge::isWithItsOwner);
     }
-    speaker.wire().welcome(knowledge.welcomed());
+    speaker.wire().answerNewClients(knowledge.welcomed());
   }
 
   /** Decides again for the nodes that have changed, and publishes the new view. */

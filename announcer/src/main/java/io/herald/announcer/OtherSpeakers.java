@@ -31,7 +31,7 @@ final class OtherSpeakers {
       ServiceKey.create(TakeoverCommand.class, "takeover");
 
   /** A message must fit into a frame of the cluster's connection, 128 KiB. */
-  private static final int MOST_IN_A_MESSAGE = 500;
+  private static final int MAX_CLAIMS_PER_MESSAGE = 500;
 
   private volatile Set<ActorRef<AnnouncerCommand>> announcers = Set.of();
   private volatile Set<ActorRef<TakeoverCommand>> takeovers = Set.of();
@@ -106,8 +106,8 @@ final class OtherSpeakers {
   /** Splits claims into parts that fit into a message. */
   static List<List<Claim>> messages(List<Claim> claims) {
     List<List<Claim>> parts = new ArrayList<>();
-    for (int from = 0; from < claims.size(); from += MOST_IN_A_MESSAGE) {
-      parts.add(claims.subList(from, Math.min(claims.size(), from + MOST_IN_A_MESSAGE)));
+    for (int from = 0; from < claims.size(); from += MAX_CLAIMS_PER_MESSAGE) {
+      parts.add(claims.subList(from, Math.min(claims.size(), from + MAX_CLAIMS_PER_MESSAGE)));
     }
     return parts;
   }

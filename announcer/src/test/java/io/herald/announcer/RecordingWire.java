@@ -4,7 +4,7 @@ import io.herald.actors.net.IpAddress;
 import io.herald.actors.net.IpRange;
 import io.herald.actors.net.MacAddress;
 import io.herald.actors.plan.LinkSelection;
-import io.herald.announcer.standin.Absent;
+import io.herald.announcer.standin.StandInTarget;
 import io.herald.announcer.takeover.AnnouncedAddress;
 import io.herald.announcer.wire.AddressWire;
 import io.herald.announcer.wire.Evidence;
@@ -85,7 +85,7 @@ final class RecordingWire implements AddressWire {
   }
 
   @Override
-  public void standIn(Collection<Absent> absentees) {
+  public void standIn(Collection<StandInTarget> absentees) {
     absentees.forEach(
         absent ->
             timeline.add(
@@ -93,7 +93,7 @@ final class RecordingWire implements AddressWire {
   }
 
   @Override
-  public void welcome(Map<IpAddress, LinkSelection> addresses) {
+  public void answerNewClients(Map<IpAddress, LinkSelection> addresses) {
     if (!addresses.keySet().equals(welcomed)) {
       welcomed = Set.copyOf(addresses.keySet());
       timeline.add(node + " welcomes " + welcomed);

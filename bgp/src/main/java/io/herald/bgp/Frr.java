@@ -40,14 +40,14 @@ final class Frr implements AutoCloseable {
   /** On a busy machine each wait for an answer costs milliseconds, and there are thousands. */
   static final int TOGETHER = 200;
 
-  private final int mostTogether;
+  private final int maxBatchSize;
   private final Path bfdd;
   private final Path supervisor;
   private final Duration timeout;
   private Map<String, Instance> others = Map.of();
 
-  private Frr(Path sockets, Duration timeout, int mostTogether) {
-    this.mostTogether = mostTogether;
+  private Frr(Path sockets, Duration timeout, int maxBatchSize) {
+    this.maxBatchSize = maxBatchSize;
     this.bfdd = sockets.resolve("bfdd.vty");
     this.supervisor = sockets.resolve("watchfrr.vty");
     this.timeout = timeout;
@@ -61,10 +61,10 @@ final class Frr implements AutoCloseable {
   /**
    * The same.
    *
-   * @param mostTogether how many networks are told before the first answer
+   * @param maxBatchSize how many networks are told before the first answer
    */
-  static Frr connect(Path sockets, Duration timeout, int mostTogether) throws IOException {
-    Frr frr = new Frr(sockets, timeout, mostTogether);
+  static Frr connect(Path sockets, Duration timeout, int maxBatchSize) throws IOException {
+    Frr frr = new Frr(sockets, timeout, maxBatchSize);
     try {
       frr.daemons.put(Daemon.BGPD, VtyClient.connect(sockets.resolve("bgpd.vty"), timeout));
       frr.connectBfdd();
@@ -226,7 +226,7 @@ final class Frr implements AutoCloseable {
     for (Change change : changes) {
       List<Change> last = all.isEmpty() ? List.of() : all.get(all.size() - 1);
       if (!last.isEmpty()
-          && last.size() < mostTogether
+          && last.size() < maxBatchSize
           && isNetwork(change)
           && part(last.get(0)).path().equals(part(change).path())) {
         last.add(change);
@@ -245,7 +245,7 @@ final class Frr implements AutoCloseable {
       lines.addAll(change.wanted().map(Part::lines).orElseGet(() -> part(change).removal()));
     }
     List<Answer> answers = new ArrayList<>();
-    if (mostTogether > 1) {
+    if (maxBatchSize > 1) {
       answers.addAll(client(Daemon.BGPD).ask(lines));
     } else {
       for (String line : lines) {

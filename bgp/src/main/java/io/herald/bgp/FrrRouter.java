@@ -167,8 +167,8 @@ public final class FrrRouter implements Router {
       connectedAt = now;
       applied = null;
     }
-    Duration patience = settings.exclusive() ? SETTLING : READING;
-    boolean mayRead = frr.isBlank() && now - connectedAt < patience.toNanos();
+    Duration startupTimeout = settings.exclusive() ? SETTLING : READING;
+    boolean mayRead = frr.isBlank() && now - connectedAt < startupTimeout.toNanos();
     if (mayRead || (applied == null && frr.isStarting())) {
       frr.read();
       return;

@@ -77,7 +77,7 @@ record Rendering(
         .filter(profile -> peers.stream().anyMatch(peer -> uses(peer, profile)))
         .map(Rendering::bfdProfile)
         .forEach(parts::add);
-    Announcements announcements = new Announcements(peers, routing.routes());
+    RouteMaps announcements = new RouteMaps(peers, routing.routes());
     if (!peers.isEmpty()) {
       parts.add(Part.policy("route-map " + Marks.INBOUND + " deny 1", List.of()));
     }

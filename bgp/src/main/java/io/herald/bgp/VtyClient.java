@@ -22,7 +22,7 @@ import java.util.List;
 final class VtyClient implements AutoCloseable {
 
   /** More than any answer that is asked for. */
-  private static final int MOST_BYTES = 64 << 20;
+  private static final int MAX_RESPONSE_BYTES = 64 << 20;
 
   /**
    * An answer.
@@ -111,7 +111,7 @@ final class VtyClient implements AutoCloseable {
           text.write(next);
         }
       }
-      if (text.size() > MOST_BYTES) {
+      if (text.size() > MAX_RESPONSE_BYTES) {
         throw new IOException(name + " answers without end");
       }
     }

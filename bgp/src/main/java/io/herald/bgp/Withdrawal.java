@@ -23,7 +23,7 @@ final class Withdrawal {
   private static final Logger log = LoggerFactory.getLogger(Withdrawal.class);
 
   /** One that is slower is left with what it has: others wait for their changes meanwhile. */
-  private static final Duration PATIENCE = Duration.ofSeconds(3);
+  private static final Duration WITHDRAWAL_TIMEOUT = Duration.ofSeconds(3);
 
   private static final Duration PAUSE = Duration.ofMillis(20);
   private static final Pattern PLACE =
@@ -50,7 +50,7 @@ final class Withdrawal {
         tellNothing(neighbour);
       }
     }
-    long deadline = System.nanoTime() + PATIENCE.toNanos();
+    long deadline = System.nanoTime() + WITHDRAWAL_TIMEOUT.toNanos();
     Set<Part> waiting = new HashSet<>(neighbours);
     waiting.removeIf(neighbour -> !told.containsKey(neighbour.key()));
     while (!waiting.isEmpty()) {

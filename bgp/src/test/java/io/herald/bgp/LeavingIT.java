@@ -122,9 +122,9 @@ class LeavingIT {
         "");
   }
 
-  private void awaitRoute(boolean there, Duration patience) {
+  private void awaitRoute(boolean there, Duration waitTimeout) {
     await()
-        .atMost(patience)
+        .atMost(waitTimeout)
         .pollInterval(Duration.ofMillis(50))
         .untilAsserted(
             () ->

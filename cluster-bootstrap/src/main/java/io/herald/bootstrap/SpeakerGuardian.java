@@ -172,7 +172,7 @@ public final class SpeakerGuardian {
         .tell(Subscribe.create(context.messageAdapter(SelfUp.class, up -> new Up()), SelfUp.class));
     parts.wireEvents().listen(new FromWire(self));
     self.tell(new LinksChanged(parts.wire().map(Wire::links).orElse(LabWire.LINKS)));
-    new Departure(system, speaker, parts, announcers, () -> self.tell(new Leaving())).prepare();
+    new Shutdown(system, speaker, parts, announcers, () -> self.tell(new Leaving())).prepare();
   }
 
   /** Goes on from what an earlier actor system of this process knew. */

@@ -23,7 +23,7 @@ final class StopCause {
   private static final Logger LOG = LoggerFactory.getLogger(StopCause.class);
 
   /** Waiting does no harm, as this speaker goes on answering. */
-  private static final long PATIENCE_MILLIS = 2000;
+  private static final long LOOKUP_TIMEOUT_MILLIS = 2000;
 
   /** Between two questions. By the first one most speakers have gone, as others are there. */
   private static final long REMOVAL_SECONDS = 2;
@@ -44,7 +44,7 @@ final class StopCause {
     }
     return CompletableFuture.supplyAsync(
             () -> ask(account, settings), task -> Threads.start("herald-farewell", task))
-        .completeOnTimeout(StopReason.POD_ENDS, PATIENCE_MILLIS, TimeUnit.MILLISECONDS);
+        .completeOnTimeout(StopReason.POD_ENDS, LOOKUP_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
   }
 
   /**

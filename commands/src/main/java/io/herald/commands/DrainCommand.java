@@ -69,7 +69,7 @@ final class DrainCommand extends OperatorCommand {
       description =
           "How long connections may go on before the addresses leave, as in --wait=1h30m"
               + " (without a value: ${FALLBACK-VALUE}).")
-  private @Nullable Duration patience;
+  private @Nullable Duration retireTimeout;
 
   @Option(
       names = "--timeout",
@@ -80,7 +80,7 @@ final class DrainCommand extends OperatorCommand {
 
   @Override
   int run(Survey survey, Progress progress) throws IOException {
-    if (undo && patience != null) {
+    if (undo && retireTimeout != null) {
       throw new IOException("--undo is done at once: leave out --wait");
     }
     Map<String, DrainMarks> nodes = new HashMap<>();
@@ -113,12 +113,12 @@ final class DrainCommand extends OperatorCommand {
     Map<String, String> staying = staying(without);
     List<Shift> shifts = Balance.away(node, before.plan(), targets(without, nodes));
     shifts.forEach(shift -> shift.addresses().forEach(at -> staying.remove(at.toString())));
-    if (patience != null) {
+    if (retireTimeout != null) {
       patch(survey, marks.retire());
-      retire(survey, before, staying.keySet(), patience, progress);
+      retire(survey, before, staying.keySet(), retireTimeout, progress);
     }
     // By then its speaker may have been replaced.
-    Speakers speakers = patience == null ? before : survey.speakers();
+    Speakers speakers = retireTimeout == null ? before : survey.speakers();
     patch(survey, marks.drain());
     move(shifts, speakers, new Mover(survey, progress, seconds));
     boolean done =

@@ -18,7 +18,8 @@ final class LabelChecks {
 
   private static final String FIELD = "metadata.labels";
   private static final String LIMIT =
-      "more than %d labels or %d characters of labels".formatted(Labels.MOST, Labels.LONGEST);
+      "more than %d labels or %d characters of labels"
+          .formatted(Labels.MAX_LABELS, Labels.MAX_CHARACTERS);
   private static final String NODE_LIMIT = "more than 1000 labels or 65536 characters of labels";
 
   private LabelChecks() {}

@@ -12,7 +12,7 @@ import java.util.concurrent.TimeUnit;
  * standard error is not a terminal, there is no such line.
  */
 final class Progress implements AutoCloseable {
-  private static final long PATIENCE_MILLIS = 1000;
+  private static final long DISPLAY_DELAY_MILLIS = 1000;
   private static final long PAUSE_MILLIS = 300;
   private static final long LONGEST_PAUSE_MILLIS = 5000;
   private static final String CLEAR_LINE = "\r\033[K";
@@ -38,7 +38,7 @@ final class Progress implements AutoCloseable {
               show();
             }
           },
-          PATIENCE_MILLIS);
+          DISPLAY_DELAY_MILLIS);
     }
   }
 

@@ -40,7 +40,7 @@ import org.slf4j.LoggerFactory;
 public final class KubernetesConnection implements KubernetesApi {
 
   private static final Logger LOG = LoggerFactory.getLogger(KubernetesConnection.class);
-  private static final Duration PATIENCE = Duration.ofSeconds(15);
+  private static final Duration EVENT_TIMEOUT = Duration.ofSeconds(15);
 
   /** Notes in the Lease that tell the next allocator where the configuration came from. */
   private static final String FROM_RESOURCES = "custom-resources";
@@ -88,7 +88,7 @@ public final class KubernetesConnection implements KubernetesApi {
    */
   public static void publish(KubernetesSettings settings, Event event) {
     try (ApiConnection connection = ApiConnection.open(settings.kubeconfig())) {
-      EventWriter.publish(connection, event, PATIENCE);
+      EventWriter.publish(connection, event, EVENT_TIMEOUT);
     } catch (IOException e) {
       LOG.atWarn()
           .addKeyValue("event", event.reason())

@@ -10,10 +10,10 @@ public final class Expectations extends SpeakerExpectations {
 
   /**
    * @param lab the lab to look at
-   * @param patience how long each method waits
+   * @param waitTimeout how long each method waits
    */
-  public Expectations(Lab lab, Duration patience) {
-    super(lab.nodes(), lab.clientHost(), patience);
+  public Expectations(Lab lab, Duration waitTimeout) {
+    super(lab.nodes(), lab.clientHost(), waitTimeout);
     this.lab = lab;
   }
 
@@ -26,7 +26,7 @@ public final class Expectations extends SpeakerExpectations {
   public ObjectNode awaitEvent(String namespace, String object, String reason) {
     return Lab.poll(
         "the event " + reason + " about " + object,
-        patience(),
+        waitTimeout(),
         () ->
             lab.api().list("v1", "Event", namespace).stream()
                 .filter(e -> Json.text(e, "involvedObject", "name").equals(object))

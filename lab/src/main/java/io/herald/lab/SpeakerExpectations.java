@@ -23,22 +23,22 @@ public class SpeakerExpectations {
 
   private final List<Node> nodes;
   private final Host client;
-  private final Duration patience;
+  private final Duration waitTimeout;
 
   /**
    * @param nodes whose speakers are asked
    * @param client the host that asks
-   * @param patience how long each method waits
+   * @param waitTimeout how long each method waits
    */
-  public SpeakerExpectations(List<Node> nodes, Host client, Duration patience) {
+  public SpeakerExpectations(List<Node> nodes, Host client, Duration waitTimeout) {
     this.nodes = List.copyOf(nodes);
     this.client = client;
-    this.patience = patience;
+    this.waitTimeout = waitTimeout;
   }
 
   /** How long each method waits. */
-  protected final Duration patience() {
-    return patience;
+  protected final Duration waitTimeout() {
+    return waitTimeout;
   }
 
   /** Waits until this many speakers are members and in reach, as seen from each node. */
@@ -50,7 +50,7 @@ public class SpeakerExpectations {
   public void awaitMembersSeenFrom(Node node, int number) {
     Lab.poll(
         number + " members, seen from " + node,
-        patience,
+        waitTimeout,
         () -> Optional.of(members(node)).filter(members -> members.size() == number));
   }
 
@@ -102,7 +102,7 @@ public class SpeakerExpectations {
     for (var node : nodes) {
       Lab.poll(
           node + " ready",
-          patience,
+          waitTimeout,
           () -> Optional.of(get(node, "/ready")).filter(text -> !text.isBlank()));
     }
   }
@@ -120,7 +120,7 @@ public class SpeakerExpectations {
     for (var node : nodes) {
       Lab.poll(
           node + " ready to take over " + addresses,
-          patience,
+          waitTimeout,
           () ->
               Optional.of(ask(node, "/state"))
                   .filter(text -> !text.isBlank())
@@ -155,7 +155,7 @@ public class SpeakerExpectations {
   public void awaitPools(Set<String> names) {
     Lab.poll(
         "the pools " + names + " in force",
-        patience,
+        waitTimeout,
         () ->
             nodes.stream()
                 .map(node -> ask(node, "/state"))
@@ -170,7 +170,7 @@ public class SpeakerExpectations {
     var url = "http://" + Addresses.inUrl(address) + ":" + port;
     return Lab.poll(
         "a page from " + url,
-        patience,
+        waitTimeout,
         () -> Optional.of(get(url)).filter(text -> !text.isBlank()));
   }
 
@@ -178,7 +178,7 @@ public class SpeakerExpectations {
   public void awaitMetric(String line) {
     Lab.poll(
         "the metric " + line,
-        patience,
+        waitTimeout,
         () ->
             nodes.stream()
                 .map(node -> get(node, "/metrics"))

@@ -121,7 +121,7 @@ class FailuresIT {
               awaitAnotherThan(owner);
             });
     assertThat(result.longestGapMillis()).isLessThan(OUTAGE_MILLIS);
-    ServiceUsers.awaitNoLoss(client, ADDRESS, 80, TestCluster.PATIENCE);
+    ServiceUsers.awaitNoLoss(client, ADDRESS, 80, TestCluster.WAIT_TIMEOUT);
     assertThat(Duration.ofNanos(System.nanoTime() - begun))
         .as("until no request met the dead node's pod")
         .isLessThan(USERS_BOUND);
@@ -153,7 +153,7 @@ class FailuresIT {
                 cluster.controlPlane().start();
                 Lab.poll(
                     "the API server",
-                    TestCluster.PATIENCE,
+                    TestCluster.WAIT_TIMEOUT,
                     () ->
                         Optional.of(cluster.kubectl("get", "--raw", "/readyz"))
                             .filter(ProgramResult::succeeded));
@@ -171,7 +171,7 @@ class FailuresIT {
   private void awaitAnotherThan(Node owner) {
     Lab.poll(
         "another node than " + owner,
-        TestCluster.PATIENCE,
+        TestCluster.WAIT_TIMEOUT,
         () -> herald.cluster().answerers().of(ADDRESS).filter(node -> node != owner));
   }
 }

@@ -36,7 +36,7 @@ class MigrationIT {
   /** Beside the eight that tell the kinds apart; 5,000 take minutes to make. */
   private static final int MANY = Integer.getInteger("herald.migration.services", 200);
 
-  private static final Duration PATIENCE = Duration.ofMinutes(5);
+  private static final Duration WAIT_TIMEOUT = Duration.ofMinutes(5);
 
   private static final String OTHER_SERVICES = "/api/v1/namespaces/many/services";
 
@@ -131,7 +131,7 @@ class MigrationIT {
 
     long ready = System.nanoTime();
     var held = before.values().stream().flatMap(List::stream).distinct().toList();
-    var answered = herald.cluster().client().hold(new RollCall(held, "", PATIENCE.toMillis()));
+    var answered = herald.cluster().client().hold(new RollCall(held, "", WAIT_TIMEOUT.toMillis()));
     assertThat(answered).hasSameSizeAs(held);
     reporter.publishEntry(
         held.size() + " addresses answered",
@@ -175,7 +175,7 @@ class MigrationIT {
     // They are written the more slowly the busier the API server is.
     Lab.poll(
         "ServiceL2Statuses of every Service, and of no other",
-        PATIENCE,
+        WAIT_TIMEOUT,
         () ->
             Optional.of(
                     statuses("servicel2statuses")

@@ -181,7 +181,7 @@ class OperatorIT {
     assertExplained("early", "there is no configuration");
     Lab.poll(
         "an event that says so",
-        TestCluster.PATIENCE,
+        TestCluster.WAIT_TIMEOUT,
         () ->
             Optional.of(herald.events("default", "early"))
                 .filter(events -> events.contains("AllocationFailed")));

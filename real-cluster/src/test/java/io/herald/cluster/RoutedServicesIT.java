@@ -85,7 +85,7 @@ class RoutedServicesIT {
     try {
       Lab.poll(
           "the route of the node without rules to be withdrawn",
-          TestCluster.PATIENCE,
+          TestCluster.WAIT_TIMEOUT,
           () -> Optional.of(router.nextHops(prefix)).filter(healthy::equals));
     } finally {
       undo.run();
@@ -135,7 +135,7 @@ class RoutedServicesIT {
             .collect(Collectors.toSet());
     Lab.poll(
         "every node to be a next hop of " + prefix,
-        TestCluster.PATIENCE,
+        TestCluster.WAIT_TIMEOUT,
         () -> Optional.of(router.nextHops(prefix)).filter(nodes::equals));
   }
 

@@ -58,14 +58,14 @@ class ServicesIT {
     var other =
         Lab.poll(
             "a page from the other pod",
-            TestCluster.PATIENCE,
+            TestCluster.WAIT_TIMEOUT,
             () -> herald.page(address, 80).filter(page -> !page.equals(pod)));
     assertThat(herald.awaitAnnouncer(address).name()).isEqualTo(nodeOf(other));
 
     herald.kubectl("scale deployment/local --replicas=0");
     Lab.poll(
         "nobody to answer",
-        TestCluster.PATIENCE,
+        TestCluster.WAIT_TIMEOUT,
         () -> Optional.of(0).filter(none -> herald.cluster().answerers().of(address).isEmpty()));
     assertThat(herald.addresses("local")).as("it stays the Service's").containsExactly(address);
   }
@@ -85,7 +85,7 @@ class ServicesIT {
     rollOut(before.name());
     Lab.poll(
         "the old pods to be gone",
-        TestCluster.PATIENCE,
+        TestCluster.WAIT_TIMEOUT,
         () ->
             Optional.of(herald.api().list("/api/v1/namespaces/default/pods").size())
                 .filter(pods -> pods == 2));
@@ -148,7 +148,7 @@ class ServicesIT {
     herald.pool("192.168.1.213/32");
     Lab.poll(
         "the only address to be somebody's",
-        TestCluster.PATIENCE,
+        TestCluster.WAIT_TIMEOUT,
         () ->
             Optional.of(0)
                 .filter(
@@ -159,7 +159,7 @@ class ServicesIT {
   private void awaitAddresses(String service, List<String> expected) {
     Lab.poll(
         service + " to have " + expected,
-        TestCluster.PATIENCE,
+        TestCluster.WAIT_TIMEOUT,
         () -> Optional.of(herald.addresses(service)).filter(expected::equals));
   }
 
@@ -190,7 +190,7 @@ class ServicesIT {
     var event =
         Lab.poll(
             "the reason why there is no address",
-            TestCluster.PATIENCE,
+            TestCluster.WAIT_TIMEOUT,
             () ->
                 herald.api().list("/api/v1/namespaces/default/events").stream()
                     .filter(e -> Json.text(e, "involvedObject", "name").equals("poor"))

@@ -25,7 +25,7 @@ public final class TestCluster implements AutoCloseable {
   /** The manifests that install it. */
   static final String BASE = "target/manifests/base";
 
-  static final Duration PATIENCE = Duration.ofSeconds(90);
+  static final Duration WAIT_TIMEOUT = Duration.ofSeconds(90);
   private static final String LIMIT = " --timeout=240s";
 
   /** Before kube-proxy knows a Service there is no answer at all: the next try is what counts. */
@@ -226,12 +226,13 @@ public final class TestCluster implements AutoCloseable {
 
   /** Waits until one node answers for an address. */
   Node awaitAnnouncer(String address) {
-    return cluster.answerers().await(address, PATIENCE);
+    return cluster.answerers().await(address, WAIT_TIMEOUT);
   }
 
   /** Waits until any node may die: every speaker can take over the address. */
   void awaitStandbys(String address) {
-    new SpeakerExpectations(cluster.nodes(), cluster.clientHost(), PATIENCE).awaitStandbys(address);
+    new SpeakerExpectations(cluster.nodes(), cluster.clientHost(), WAIT_TIMEOUT)
+        .awaitStandbys(address);
   }
 
   /** Waits until every speaker is ready. */
@@ -271,7 +272,7 @@ public final class TestCluster implements AutoCloseable {
   }
 
   static <T> T poll(String what, java.util.function.Supplier<Optional<T>> question) {
-    return Lab.poll(what, PATIENCE, question);
+    return Lab.poll(what, WAIT_TIMEOUT, question);
   }
 
   @Override

@@ -88,7 +88,7 @@ class UpgradeIT {
       assertThat(result.lost() - result.cut()).as("to %s: %s", image, result).isZero();
       herald.kubectl("delete service later");
       assertThat(addresses()).as(image).isEqualTo(before);
-      herald.cluster().answerers().await(before.values(), TestCluster.PATIENCE);
+      herald.cluster().answerers().await(before.values(), TestCluster.WAIT_TIMEOUT);
       if (!image.endsWith(RELEASE)) {
         // What the release does not know: going back leaves the first address.
         herald.kubectl("annotate service s0 herald.io/addresses=2");

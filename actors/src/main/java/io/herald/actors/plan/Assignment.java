@@ -35,7 +35,7 @@ public record Assignment(
 
   /** Copies the collections. An epoch beyond those of claims becomes the nearest valid one. */
   public Assignment {
-    epoch = Math.max(0, Math.min(epoch, Claim.MOST_EPOCHS));
+    epoch = Math.max(0, Math.min(epoch, Claim.MAX_EPOCH));
     services = Collections.unmodifiableSortedSet(new TreeSet<>(services));
     candidates = candidates.stream().map(Candidate::shared).toList();
   }

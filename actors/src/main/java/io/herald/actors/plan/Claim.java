@@ -13,10 +13,10 @@ public record Claim(
     IpAddress address, String node, long epoch, boolean provisional, boolean doubtful) {
 
   /** No cluster ever counts this far. */
-  static final long MOST_EPOCHS = Long.MAX_VALUE / 2;
+  static final long MAX_EPOCH = Long.MAX_VALUE / 2;
 
   public Claim {
-    if (epoch < 0 || epoch > MOST_EPOCHS) {
+    if (epoch < 0 || epoch > MAX_EPOCH) {
       throw new IllegalArgumentException("no claim of " + address + " has the epoch " + epoch);
     }
   }
@@ -30,7 +30,7 @@ public record Claim(
    * the nodes' names decide, so that somebody always keeps the address.
    */
   public static long epochAfter(long epoch) {
-    return Math.min(epoch, MOST_EPOCHS - 1) + 1;
+    return Math.min(epoch, MAX_EPOCH - 1) + 1;
   }
 
   public Claim doubted(boolean doubted) {

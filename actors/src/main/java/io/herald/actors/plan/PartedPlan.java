@@ -55,7 +55,7 @@ public record PartedPlan(Head head, List<Part> parts) {
   }
 
   /** The size of an average part: about 10 KB, a tenth of what a message may have. */
-  static final int MOST_ASSIGNMENTS = 256;
+  static final int MAX_ASSIGNMENTS = 256;
 
   /**
    * How many characters the names of a part's Services may have. Thousands may share one address,
@@ -121,10 +121,10 @@ public record PartedPlan(Head head, List<Part> parts) {
   /** A power of two, which seldom changes: when it does, every part is new. */
   private static int count(int assignments, int before) {
     int count = before;
-    while (assignments > count * MOST_ASSIGNMENTS) {
+    while (assignments > count * MAX_ASSIGNMENTS) {
       count *= 2;
     }
-    while (count > 1 && assignments < count * MOST_ASSIGNMENTS / 4) {
+    while (count > 1 && assignments < count * MAX_ASSIGNMENTS / 4) {
       count /= 2;
     }
     return count;

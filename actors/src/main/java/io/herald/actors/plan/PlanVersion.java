@@ -17,19 +17,21 @@ public record PlanVersion(long term, long sequence) implements Comparable<PlanVe
       Comparator.comparingLong(PlanVersion::term).thenComparingLong(PlanVersion::sequence);
 
   /** Replicas keep both numbers in 64 bits. */
-  private static final long MOST = 1L << 30;
+  private static final long MAX_NUMBER = 1L << 30;
 
-  public static final long LAST_TERM = MOST;
+  public static final long LAST_TERM = MAX_NUMBER;
 
   public PlanVersion {
-    if (term < 0 || term > MOST || sequence < 0 || sequence > MOST) {
+    if (term < 0 || term > MAX_NUMBER || sequence < 0 || sequence > MAX_NUMBER) {
       throw new IllegalArgumentException("no plan has the version " + term + "." + sequence);
     }
   }
 
   /** The version of the next plan, in the same term while that has numbers left. */
   public PlanVersion next() {
-    return sequence < MOST ? new PlanVersion(term, sequence + 1) : new PlanVersion(term + 1, 1);
+    return sequence < MAX_NUMBER
+        ? new PlanVersion(term, sequence + 1)
+        : new PlanVersion(term + 1, 1);
   }
 
   public boolean isAfter(PlanVersion other) {

@@ -9,7 +9,7 @@ import java.util.zip.GZIPOutputStream;
 /** Compresses values: addresses of one pool have most of their bytes in common. */
 final class Gzip {
   /** A plan of 10,000 Services in one piece takes a tenth of this. */
-  private static final int MOST_BYTES = 32 << 20;
+  private static final int MAX_BYTES = 32 << 20;
 
   private Gzip() {}
 
@@ -25,9 +25,9 @@ final class Gzip {
 
   static byte[] unpack(byte[] bytes) throws IOException {
     try (GZIPInputStream gzip = new GZIPInputStream(new ByteArrayInputStream(bytes))) {
-      byte[] unpacked = gzip.readNBytes(MOST_BYTES + 1);
-      if (unpacked.length > MOST_BYTES) {
-        throw new IOException("more than " + MOST_BYTES + " bytes, once unpacked");
+      byte[] unpacked = gzip.readNBytes(MAX_BYTES + 1);
+      if (unpacked.length > MAX_BYTES) {
+        throw new IOException("more than " + MAX_BYTES + " bytes, once unpacked");
       }
       return unpacked;
     }

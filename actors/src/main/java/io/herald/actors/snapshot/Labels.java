@@ -9,10 +9,10 @@ import java.util.Map;
 public final class Labels {
 
   /** The most labels that are kept of one object. */
-  public static final int MOST = 100;
+  public static final int MAX_LABELS = 100;
 
   /** The most characters that they may have together. */
-  public static final int LONGEST = 4096;
+  public static final int MAX_CHARACTERS = 4096;
 
   /** Stands for labels that were not kept. No label has a blank in its name. */
   private static final String UNREAD = "too many";
@@ -21,7 +21,7 @@ public final class Labels {
 
   /** These labels, or a stand-in if there are too many. */
   public static Map<String, String> kept(Map<String, String> labels) {
-    return kept(labels, MOST, LONGEST);
+    return kept(labels, MAX_LABELS, MAX_CHARACTERS);
   }
 
   public static Map<String, String> kept(Map<String, String> labels, int most, int longest) {

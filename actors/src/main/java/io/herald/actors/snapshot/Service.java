@@ -56,7 +56,7 @@ public record Service(
     int probePort) {
 
   /** The most {@code externalIPs} of a Service that are announced. */
-  public static final int MOST_EXTERNAL_IPS = 16;
+  public static final int MAX_EXTERNAL_IPS = 16;
 
   public Service {
     labels = Map.copyOf(labels);

@@ -14,15 +14,15 @@ import org.junit.jupiter.params.provider.ValueSource;
 class GreatestNumbersTest {
 
   private static final IpAddress ADDRESS = IpAddress.parse("192.0.2.10");
-  private static final long MOST = PlanVersion.LAST_TERM;
+  private static final long MAX_NUMBER = PlanVersion.LAST_TERM;
 
   @Test
   void planVersion_lastOfItsTerm_isFollowedByAnother() {
-    PlanVersion last = new PlanVersion(7, MOST);
+    PlanVersion last = new PlanVersion(7, MAX_NUMBER);
 
     assertThat(last.next()).isEqualTo(new PlanVersion(8, 1));
     assertThat(last.next().isAfter(last)).isTrue();
-    assertThat(new PlanVersion(MOST, 1).next()).isEqualTo(new PlanVersion(MOST, 2));
+    assertThat(new PlanVersion(MAX_NUMBER, 1).next()).isEqualTo(new PlanVersion(MAX_NUMBER, 2));
   }
 
   @ParameterizedTest

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 class LoopTest {
 
   private static final Duration LONG = Duration.ofMinutes(1);
-  private static final Duration PATIENCE = Duration.ofSeconds(20);
+  private static final Duration WAIT_TIMEOUT = Duration.ofSeconds(20);
 
   private final AtomicInteger rounds = new AtomicInteger();
   private Loop loop = new Loop("unused", progress -> {});
@@ -53,8 +53,8 @@ class LoopTest {
           }
           hang(progress);
         });
-    await().atMost(PATIENCE).until(() -> rounds.get() == thrown.length + 1);
-    await().atMost(PATIENCE).until(() -> loop.problem(Duration.ZERO).isEmpty());
+    await().atMost(WAIT_TIMEOUT).until(() -> rounds.get() == thrown.length + 1);
+    await().atMost(WAIT_TIMEOUT).until(() -> loop.problem(Duration.ZERO).isEmpty());
   }
 
   @SuppressWarnings("unchecked")
@@ -69,7 +69,7 @@ class LoopTest {
           throw new IllegalStateException("no such thing");
         });
     await()
-        .atMost(PATIENCE)
+        .atMost(WAIT_TIMEOUT)
         .untilAsserted(
             () ->
                 assertThat(loop.problem(Duration.ofMillis(300)))
@@ -83,31 +83,31 @@ class LoopTest {
   void problem_roundThatHangs_isNamedAndOneThatWaitsIsNot() {
     start(progress -> new CountDownLatch(1).await());
     await()
-        .atMost(PATIENCE)
+        .atMost(WAIT_TIMEOUT)
         .untilAsserted(
             () ->
                 assertThat(loop.problem(Duration.ofMillis(20)))
                     .startsWith("worker has been at one thing for "));
     loop.close();
     start(LoopTest::hang);
-    await().atMost(PATIENCE).until(() -> loop.problem(Duration.ZERO).isEmpty());
+    await().atMost(WAIT_TIMEOUT).until(() -> loop.problem(Duration.ZERO).isEmpty());
   }
 
   @Test
   void interrupt_fromSomebodyElse_doesNotEndIt() {
     start(LoopTest::hang);
-    await().atMost(PATIENCE).until(() -> rounds.get() == 1);
+    await().atMost(WAIT_TIMEOUT).until(() -> rounds.get() == 1);
     Thread.getAllStackTraces().keySet().stream()
         .filter(thread -> thread.getName().equals("worker"))
         .forEach(Thread::interrupt);
-    await().atMost(PATIENCE).until(() -> rounds.get() > 1);
+    await().atMost(WAIT_TIMEOUT).until(() -> rounds.get() > 1);
   }
 
   @Test
   void close_whileItWaits_endsIt() {
     start(LoopTest::hang);
     loop.close();
-    assertThat(loop.join(PATIENCE)).isTrue();
+    assertThat(loop.join(WAIT_TIMEOUT)).isTrue();
     assertThat(loop.problem(Duration.ZERO)).as("as asked").isEmpty();
   }
 }

@@ -23,13 +23,13 @@ import java.util.stream.Collectors;
 final class AdditionalAddresses {
 
   /** Each is to be on another node, so nobody needs more. */
-  static final int MOST = 16;
+  static final int MAX_ADDRESSES = 16;
 
-  private final Several several;
+  private final MultiAddressGate several;
   private final Chooser chooser;
   private final EventBook events;
 
-  AdditionalAddresses(Several several, Chooser chooser, EventBook events) {
+  AdditionalAddresses(MultiAddressGate several, Chooser chooser, EventBook events) {
     this.several = several;
     this.chooser = chooser;
     this.events = events;
@@ -91,11 +91,11 @@ final class AdditionalAddresses {
 
   /** How many of each family the Service may keep. */
   private int most(Service service) {
-    if (several == Several.TAKEN_BACK) {
+    if (several == MultiAddressGate.TAKEN_BACK) {
       return 1;
     }
     // Who asks for nonsense loses nothing.
-    return Annotations.addresses(service).isEmpty() ? 1 : wanted(service).orElse(MOST);
+    return Annotations.addresses(service).isEmpty() ? 1 : wanted(service).orElse(MAX_ADDRESSES);
   }
 
   /** The number requested; empty if it cannot be read. */
@@ -103,7 +103,7 @@ final class AdditionalAddresses {
     return Annotations.addresses(service)
         .filter(text -> text.matches("[0-9]{1,3}"))
         .map(Integer::valueOf)
-        .filter(number -> number >= 1 && number <= MOST);
+        .filter(number -> number >= 1 && number <= MAX_ADDRESSES);
   }
 
   /**
@@ -134,7 +134,7 @@ final class AdditionalAddresses {
   }
 
   private Optional<IpAddress> next(Subject subject, IpFamily family, String pool) {
-    return several == Several.GIVEN
+    return several == MultiAddressGate.GIVEN
             && chooser.chooseAdditional(subject.service(), subject.request(), family, pool)
                 instanceof Choice.Found found
         ? Optional.of(found.addresses().get(0))
@@ -145,7 +145,7 @@ final class AdditionalAddresses {
     warn(
         service,
         "metadata.annotations.%s is %s; write how many addresses the Service is to have, 1 to %d"
-            .formatted(Annotations.ADDRESSES, Texts.quoted(text), MOST));
+            .formatted(Annotations.ADDRESSES, Texts.quoted(text), MAX_ADDRESSES));
   }
 
   private void warnOfShortage(
@@ -158,7 +158,7 @@ final class AdditionalAddresses {
                 wanted,
                 present,
                 family,
-                several == Several.GIVEN
+                several == MultiAddressGate.GIVEN
                     ? "add addresses to pool " + Texts.quoted(pool) + ", or ask for fewer"
                     : "update the speakers of an earlier release, then it gets the others"));
   }

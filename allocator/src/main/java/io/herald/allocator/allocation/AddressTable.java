@@ -146,7 +146,8 @@ final class AddressTable {
         new Choice.None(
             Unassigned.Cause.PORT_IN_USE,
             "%s cannot be shared".formatted(Texts.quoted(address)),
-            "%s has more than %d ports, too many to compare".formatted(whose, ServicePort.MOST),
+            "%s has more than %d ports, too many to compare"
+                .formatted(whose, ServicePort.MAX_PORTS),
             "use fewer ports or ask for another address"));
   }
 

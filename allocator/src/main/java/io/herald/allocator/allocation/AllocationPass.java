@@ -190,7 +190,7 @@ final class AllocationPass {
           ("metadata.labels has more than %d labels or %d characters, too many to read: the Service"
                   + " keeps the address that it has, and gets none of a pool that selects Services;"
                   + " remove some")
-              .formatted(Labels.MOST, Labels.LONGEST));
+              .formatted(Labels.MAX_LABELS, Labels.MAX_CHARACTERS));
     }
     if (service.ports().contains(ServicePort.UNREAD)) {
       warn(
@@ -198,7 +198,7 @@ final class AllocationPass {
           "ServiceNotRead",
           ("spec.ports has more than %d ports, too many to compare: the Service keeps the address"
                   + " that it has, and no other comes to share one with it; use fewer")
-              .formatted(ServicePort.MOST));
+              .formatted(ServicePort.MAX_PORTS));
     }
   }
 

@@ -16,11 +16,11 @@ public record AllocationSettings(
     Optional<String> loadBalancerClass,
     String node,
     Map<IpAddress, Occupant> quarantined,
-    Several several) {
+    MultiAddressGate several) {
 
   /** For clusters in which every speaker knows Services with several addresses. */
   public AllocationSettings(
       Optional<String> loadBalancerClass, String node, Map<IpAddress, Occupant> quarantined) {
-    this(loadBalancerClass, node, quarantined, Several.GIVEN);
+    this(loadBalancerClass, node, quarantined, MultiAddressGate.GIVEN);
   }
 }

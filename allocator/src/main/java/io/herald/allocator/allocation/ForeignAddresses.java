@@ -67,12 +67,12 @@ final class ForeignAddresses {
     if (service.loadBalancer() && !Allocation.isOurs(service, settings.loadBalancerClass())) {
       addresses.addAll(service.ingress());
     }
-    service.externalIps().stream().limit(Service.MOST_EXTERNAL_IPS).forEach(addresses::add);
-    if (service.externalIps().size() > Service.MOST_EXTERNAL_IPS) {
+    service.externalIps().stream().limit(Service.MAX_EXTERNAL_IPS).forEach(addresses::add);
+    if (service.externalIps().size() > Service.MAX_EXTERNAL_IPS) {
       refuse(
           service,
           "spec.externalIPs has more than %d addresses, and only these are announced; use fewer"
-              .formatted(Service.MOST_EXTERNAL_IPS));
+              .formatted(Service.MAX_EXTERNAL_IPS));
     }
     return addresses;
   }

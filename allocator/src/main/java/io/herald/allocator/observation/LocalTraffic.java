@@ -23,7 +23,7 @@ import java.util.TreeSet;
 public final class LocalTraffic {
 
   /** A node whose kube-proxy has not answered by then has none, or a firewall in front of it. */
-  static final Duration PATIENCE = Duration.ofSeconds(3);
+  static final Duration PROXY_TIMEOUT = Duration.ofSeconds(3);
 
   /** A question to a node's kube-proxy, at the Service's {@code healthCheckNodePort}. */
   public record Question(ServiceKey service, String node, String host, int port) {}
@@ -71,7 +71,7 @@ public final class LocalTraffic {
     if (since == null) {
       return true;
     }
-    if (!serves && nanos - since < PATIENCE.toNanos()) {
+    if (!serves && nanos - since < PROXY_TIMEOUT.toNanos()) {
       return false;
     }
     settle(question);

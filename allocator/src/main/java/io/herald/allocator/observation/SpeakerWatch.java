@@ -39,8 +39,8 @@ import org.slf4j.LoggerFactory;
  * cluster. That somebody cannot reach a member is no reason to take its addresses away: it may be
  * the one who looks that stood still or is cut off, ownership is sticky, and a speaker that is
  * really dead has been replaced by its standby long before anybody plans anew. See {@link
- * io.herald.allocator.placement.Absentees}. Tells its owner at start and on each change, and
- * removes the reports of those who are gone for good.
+ * io.herald.allocator.placement.UnreachableOwners}. Tells its owner at start and on each change,
+ * and removes the reports of those who are gone for good.
  */
 public final class SpeakerWatch {
 

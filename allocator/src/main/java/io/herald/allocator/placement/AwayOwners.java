@@ -16,10 +16,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Corrects what {@link Absentees} decided for owners whose speakers are only away. Others answer in
- * their name, so their addresses count as announced. And no standby takes over from them, so the
- * plan has to move an address that they may no longer have, for example because its last pod there
- * is gone, or its Node is not Ready. Pure.
+ * Corrects what {@link UnreachableOwners} decided for owners whose speakers are only away. Others
+ * answer in their name, so their addresses count as announced. And no standby takes over from them,
+ * so the plan has to move an address that they may no longer have, for example because its last pod
+ * there is gone, or its Node is not Ready. Pure.
  *
  * @param result the plan that counts, and what is not announced
  * @param inSight who announces, as far as the allocator can see
@@ -28,7 +28,7 @@ public record AwayOwners(PlacementResult result, Plan inSight) {
 
   /**
    * @param made what {@link Placement} made of {@code input}, as if those out of sight were dead
-   * @param kept what {@link Absentees} made of that
+   * @param kept what {@link UnreachableOwners} made of that
    * @param away the last reports of the speakers out of sight whose nodes live
    */
   public static AwayOwners judge(

@@ -9,13 +9,13 @@ import io.herald.actors.plan.PlanVersion;
 import io.herald.actors.plan.SpeakerReport;
 import io.herald.actors.routing.RoutedAddress;
 import io.herald.actors.snapshot.ServiceKey;
-import io.herald.allocator.placement.Absentees;
 import io.herald.allocator.placement.AwayOwners;
 import io.herald.allocator.placement.Placement;
 import io.herald.allocator.placement.PlacementInput;
 import io.herald.allocator.placement.PlacementResult;
 import io.herald.allocator.placement.PlacementSettings;
 import io.herald.allocator.placement.Unannounced;
+import io.herald.allocator.placement.UnreachableOwners;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -98,7 +98,7 @@ public final class Planner {
    */
   public PlacementResult place(PlacementInput input, List<RoutedAddress> routed, long nanos) {
     PlacementResult made = Placement.place(input, settings, nextVersion());
-    PlacementResult kept = Absentees.keep(made, input, outOfSight.get(), settings);
+    PlacementResult kept = UnreachableOwners.keep(made, input, outOfSight.get(), settings);
     AwayOwners judged = AwayOwners.judge(made, kept, input, away.get(), settings);
     PlacementResult placement = judged.result();
     steadyPods.see(placement.nearer(), nanos);

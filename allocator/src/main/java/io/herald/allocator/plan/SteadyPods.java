@@ -14,7 +14,7 @@ import java.util.stream.Collectors;
 final class SteadyPods {
 
   /** Longer than most pods need to restart, and than it takes to notice a dead node. */
-  static final Duration PATIENCE = Duration.ofSeconds(10);
+  static final Duration STABILIZATION_TIMEOUT = Duration.ofSeconds(10);
 
   private Map<IpAddress, Map<String, Long>> since = Map.of();
 
@@ -41,7 +41,7 @@ final class SteadyPods {
             steady.put(
                 address,
                 nodes.entrySet().stream()
-                    .filter(node -> nanos - node.getValue() >= PATIENCE.toNanos())
+                    .filter(node -> nanos - node.getValue() >= STABILIZATION_TIMEOUT.toNanos())
                     .map(Map.Entry::getKey)
                     .collect(Collectors.toSet())));
     return steady;

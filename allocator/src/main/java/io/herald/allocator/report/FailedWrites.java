@@ -16,7 +16,7 @@ public final class FailedWrites {
   static final Duration KNOWN = Duration.ofMinutes(10);
 
   /** Nobody reads more different reasons than this. */
-  private static final int MOST = 100;
+  private static final int MAX_REASONS = 100;
 
   private final Map<String, Said> reasons = new HashMap<>();
 
@@ -42,7 +42,7 @@ public final class FailedWrites {
       before.silent++;
       return OptionalInt.empty();
     }
-    if (reasons.size() >= MOST) {
+    if (reasons.size() >= MAX_REASONS) {
       reasons.clear();
     }
     reasons.put(essence, new Said(nanos));

@@ -27,7 +27,7 @@ class AdditionalAddressesTest {
     return service(name).annotation("herald.io/addresses", number.toString());
   }
 
-  private void settings(Several several, String... occupied) {
+  private void settings(MultiAddressGate several, String... occupied) {
     Map<IpAddress, Occupant> quarantined = new HashMap<>();
     for (String address : occupied) {
       quarantined.put(IpAddress.parse(address), new Occupant(new MacAddress(1), Optional.of("n2")));
@@ -110,25 +110,26 @@ class AdditionalAddressesTest {
     return List.of(
         Arguments.of(
             wanting("s", 9),
-            Several.GIVEN,
+            MultiAddressGate.GIVEN,
             field
                 + "asks for 9 addresses, and the Service has 6 of IPv4; add addresses to pool"
                 + " \"lan\", or ask for fewer"),
         Arguments.of(
             wanting("s", 2),
-            Several.KEPT,
+            MultiAddressGate.KEPT,
             field
                 + "asks for 2 addresses, and the Service has 1 of IPv4; update the speakers of an"
                 + " earlier release, then it gets the others"),
         Arguments.of(
             wanting("s", "two"),
-            Several.GIVEN,
+            MultiAddressGate.GIVEN,
             field + "is \"two\"; write how many addresses the Service is to have, 1 to 16"));
   }
 
   @ParameterizedTest
   @MethodSource("messages")
-  void wishThatIsNotMet_isSaidOnceWithTheFix(ServiceBuilder service, Several several, String why) {
+  void wishThatIsNotMet_isSaidOnceWithTheFix(
+      ServiceBuilder service, MultiAddressGate several, String why) {
     settings(several);
     api.apply(service).reconcile();
     assertThat(api.status("s")).isNotEmpty();
@@ -150,7 +151,7 @@ class AdditionalAddressesTest {
   void oneIsLost_theOthersStay(String lost, String addresses) {
     api.apply(wanting("s", 3)).reconcile();
     api.said();
-    settings(Several.GIVEN, lost);
+    settings(MultiAddressGate.GIVEN, lost);
     api.reconcile();
     assertThat(String.join(" ", api.status("s"))).isEqualTo(addresses);
     assertThat(api.said())
@@ -211,7 +212,7 @@ class AdditionalAddressesTest {
       int speakers, int knowing, String addresses) {
     api.apply(wanting("s", 2)).reconcile();
     api.apply(api.edit("s").annotation("herald.io/addresses", "3"));
-    settings(Several.with(speakers, knowing));
+    settings(MultiAddressGate.with(speakers, knowing));
     api.reconcile();
     assertThat(String.join(" ", api.status("s"))).isEqualTo(addresses);
     assertThat(api.reconcile()).isZero();

@@ -99,7 +99,8 @@ class AllocationPropertiesTest {
       }
       case 1 -> api.pools(somePools(random));
       case 2 -> {
-        Several several = Several.values()[random.nextInt(Several.values().length)];
+        MultiAddressGate several =
+            MultiAddressGate.values()[random.nextInt(MultiAddressGate.values().length)];
         api.settings = new AllocationSettings(Optional.empty(), "n1", Map.of(), several);
         api.restart();
       }

@@ -79,7 +79,7 @@ class LocalTrafficTest {
     see(cluster(List.of("a"), List.of("a")));
     var rollout = cluster(List.of("a", "b"), List.of("a", "b"));
     var question = see(rollout).get(0);
-    assertThat(traffic.answered(question, false, LocalTraffic.PATIENCE.toNanos())).isTrue();
+    assertThat(traffic.answered(question, false, LocalTraffic.PROXY_TIMEOUT.toNanos())).isTrue();
     assertThat(arriving(rollout).servingNodes()).containsExactly("a", "b");
   }
 
@@ -92,10 +92,12 @@ class LocalTrafficTest {
     assertThat(questions).hasSize(2);
     assertThat(arriving(first).servingNodes()).containsExactly("a", "b");
 
-    assertThat(traffic.answered(questions.get(1), false, LocalTraffic.PATIENCE.toNanos())).isTrue();
+    assertThat(traffic.answered(questions.get(1), false, LocalTraffic.PROXY_TIMEOUT.toNanos()))
+        .isTrue();
 
     assertThat(arriving(first).servingNodes()).containsExactly("a", "b");
-    assertThat(traffic.answered(questions.get(0), false, LocalTraffic.PATIENCE.toNanos())).isTrue();
+    assertThat(traffic.answered(questions.get(0), false, LocalTraffic.PROXY_TIMEOUT.toNanos()))
+        .isTrue();
   }
 
   @Test

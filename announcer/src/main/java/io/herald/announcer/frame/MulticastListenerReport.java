@@ -22,13 +22,13 @@ import java.util.List;
  * </pre>
  *
  * @param source the sender's link-local address
- * @param groups at most {@link #MOST_GROUPS} groups
+ * @param groups at most {@link #MAX_GROUPS} groups
  */
 public record MulticastListenerReport(IpAddress source, List<IpAddress> groups)
     implements EthernetFrame.Payload {
 
   /** This many fit into a frame of 1,500 octets, with room to spare. */
-  public static final int MOST_GROUPS = 64;
+  public static final int MAX_GROUPS = 64;
 
   private static final IpAddress ALL_MLDV2_ROUTERS =
       new IpAddress(IpFamily.IPV6, 0xff02_0000_0000_0000L, 0x16);
@@ -42,7 +42,7 @@ public record MulticastListenerReport(IpAddress source, List<IpAddress> groups)
 
   public MulticastListenerReport {
     groups = List.copyOf(groups);
-    if (groups.size() > MOST_GROUPS) {
+    if (groups.size() > MAX_GROUPS) {
       throw new IllegalArgumentException("too many groups for one report: " + groups.size());
     }
   }

@@ -33,7 +33,7 @@ public final class HelloService implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(HelloService.class);
 
   /** The most bytes that {@link #tell} takes. */
-  public static final int MOST_TOLD = NoteCodec.MAX_CONTENT;
+  public static final int MAX_NOTE_BYTES = NoteCodec.MAX_CONTENT;
 
   /** Datagrams read from one socket in a round, so that a flood on one starves nothing else. */
   private static final int BATCH = 64;
@@ -171,10 +171,10 @@ public final class HelloService implements AutoCloseable {
    * hears {@link Observation.Noted}. Lost without a trace when no process has proved itself there,
    * and whenever the network loses it: a sender that needs an answer repeats it.
    *
-   * @param content at most {@link #MOST_TOLD} bytes, not to be changed afterwards
+   * @param content at most {@link #MAX_NOTE_BYTES} bytes, not to be changed afterwards
    */
   public void tell(InetSocketAddress peer, byte[] content) {
-    if (content.length > MOST_TOLD) {
+    if (content.length > MAX_NOTE_BYTES) {
       throw new IllegalArgumentException("a note of %d bytes".formatted(content.length));
     }
     command(() -> table.noteFor(peer, content, now()).ifPresent(note -> send(peer, note)));

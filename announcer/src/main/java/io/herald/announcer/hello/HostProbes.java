@@ -17,10 +17,10 @@ import java.util.function.Supplier;
  */
 final class HostProbes implements AutoCloseable {
   /** A node that has not answered by then will not. */
-  private static final long PATIENCE_NANOS = 500_000_000;
+  private static final long CONNECT_TIMEOUT_NANOS = 500_000_000;
 
   /** The most connections tried at once. */
-  private static final int MOST = 256;
+  private static final int MAX_ATTEMPTS = 256;
 
   private final InetSocketAddress local;
   private final Supplier<Selector> selector;
@@ -38,8 +38,8 @@ final class HostProbes implements AutoCloseable {
 
   /** Begins to connect, and returns the answer if the node has given it already. */
   Result begin(InetSocketAddress peer, long now) {
-    forgetOlderThan(now - PATIENCE_NANOS);
-    if (attempts.size() >= MOST) {
+    forgetOlderThan(now - CONNECT_TIMEOUT_NANOS);
+    if (attempts.size() >= MAX_ATTEMPTS) {
       return Result.NONE;
     }
     tried.increment();

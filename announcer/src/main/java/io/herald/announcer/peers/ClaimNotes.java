@@ -35,11 +35,11 @@ final class ClaimNotes {
    * Writes claims of one node, in as many notes as it takes.
    *
    * @param claims all of the same node
-   * @param mostBytes what a note holds
+   * @param maxBytes what a note holds
    */
-  static List<byte[]> write(List<Claim> claims, int mostBytes) {
+  static List<byte[]> write(List<Claim> claims, int maxBytes) {
     List<byte[]> notes = new ArrayList<>();
-    ByteBuffer note = ByteBuffer.allocate(mostBytes);
+    ByteBuffer note = ByteBuffer.allocate(maxBytes);
     for (Claim claim : claims) {
       if (note.position() == 0) {
         begin(note, claim.node());

@@ -37,7 +37,7 @@ public final class HelloCourier implements ClaimCourier {
   public void tell(String node, List<Claim> claims) {
     InetSocketAddress peer = addresses.getOrDefault(node, learned.get(node));
     if (peer != null) {
-      ClaimNotes.write(claims, HelloService.MOST_TOLD).forEach(note -> hello.tell(peer, note));
+      ClaimNotes.write(claims, HelloService.MAX_NOTE_BYTES).forEach(note -> hello.tell(peer, note));
     }
   }
 }

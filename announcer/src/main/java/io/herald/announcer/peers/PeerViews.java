@@ -14,7 +14,7 @@ import java.util.function.Supplier;
  * Thread-safe.
  */
 public final class PeerViews implements Supplier<List<PeerView>> {
-  private static final long PATIENCE_MILLIS = 100;
+  private static final long QUERY_TIMEOUT_MILLIS = 100;
 
   private final HelloService hello;
   private volatile List<PeerView> last = List.of();
@@ -26,7 +26,7 @@ public final class PeerViews implements Supplier<List<PeerView>> {
   @Override
   public List<PeerView> get() {
     try {
-      last = hello.peers().toCompletableFuture().get(PATIENCE_MILLIS, TimeUnit.MILLISECONDS);
+      last = hello.peers().toCompletableFuture().get(QUERY_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
     } catch (TimeoutException | ExecutionException e) {
       return last;
     } catch (InterruptedException e) {

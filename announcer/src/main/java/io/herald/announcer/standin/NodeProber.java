@@ -47,7 +47,7 @@ final class NodeProber {
 
   /** A probed node. Capture threads read its volatile fields. */
   static final class Node {
-    volatile Absent absent;
+    volatile StandInTarget absent;
     volatile Optional<StandInSelfTest> selfTest = Optional.empty();
     private volatile List<NeighborProbe> probes = List.of();
     private volatile boolean silent;
@@ -58,7 +58,7 @@ final class NodeProber {
     private int rounds;
     private boolean reported;
 
-    private Node(Absent absent, long now) {
+    private Node(StandInTarget absent, long now) {
       this.absent = absent;
       this.due = now;
       this.probedAt = now;
@@ -104,9 +104,9 @@ final class NodeProber {
   }
 
   /** Replaces the probed nodes, and returns them in the given order. */
-  List<Node> update(Collection<Absent> all, long now) {
+  List<Node> update(Collection<StandInTarget> all, long now) {
     Map<String, Node> next = new HashMap<>();
-    for (Absent absent : all) {
+    for (StandInTarget absent : all) {
       Node node = nodes.getOrDefault(absent.node(), new Node(absent, now));
       node.absent = absent;
       next.put(absent.node(), node);
@@ -213,7 +213,7 @@ final class NodeProber {
     return List.copyOf(all);
   }
 
-  private static boolean announces(Absent absent, String link) {
+  private static boolean announces(StandInTarget absent, String link) {
     return absent.addresses().isEmpty()
         || absent.addresses().values().stream().anyMatch(links -> links.includes(link));
   }

@@ -60,7 +60,7 @@ public final class StandIn {
   }
 
   /** Replaces the set of nodes whose speaker is down. */
-  public void update(Collection<Absent> absent, long now) {
+  public void update(Collection<StandInTarget> absent, long now) {
     responder.update(prober.update(absent, now));
   }
 

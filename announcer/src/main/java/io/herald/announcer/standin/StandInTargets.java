@@ -25,11 +25,12 @@ public final class StandInTargets {
 
   private final NodeStates nodes;
   private final LongSupplier nanoTime;
-  private final Consumer<List<Absent>> wire;
-  private Optional<List<Absent>> current = Optional.empty();
+  private final Consumer<List<StandInTarget>> wire;
+  private Optional<List<StandInTarget>> current = Optional.empty();
 
   /** {@code wire} answers for the given nodes from then on, and for no others. */
-  public StandInTargets(NodeStates nodes, LongSupplier nanoTime, Consumer<List<Absent>> wire) {
+  public StandInTargets(
+      NodeStates nodes, LongSupplier nanoTime, Consumer<List<StandInTarget>> wire) {
     this.nodes = nodes;
     this.nanoTime = nanoTime;
     this.wire = wire;
@@ -62,7 +63,7 @@ public final class StandInTargets {
       Plan plan, Map<String, SpeakerReport> reports, Predicate<Assignment> isWithItsOwner) {
     long now = nanoTime.getAsLong();
     Map<String, NodeState> states = nodes.states();
-    List<Absent> next =
+    List<StandInTarget> next =
         states.keySet().stream()
             .filter(node -> states.get(node).standsIn(now) && reports.containsKey(node))
             .map(node -> target(node, states, reports, plan, isWithItsOwner))
@@ -73,7 +74,7 @@ public final class StandInTargets {
     }
   }
 
-  private Absent target(
+  private StandInTarget target(
       String node,
       Map<String, NodeState> states,
       Map<String, SpeakerReport> reports,
@@ -102,7 +103,7 @@ public final class StandInTargets {
             .flatMap(report -> report.links().stream())
             .toList();
     SpeakerReport report = reports.get(node);
-    return new Absent(
+    return new StandInTarget(
         node, report.links(), addresses, othersStandIn ? others : List.of(), report.lane().port());
   }
 }

@@ -4,7 +4,7 @@ import io.herald.actors.net.IpAddress;
 import io.herald.actors.net.IpRange;
 import io.herald.actors.net.MacAddress;
 import io.herald.actors.plan.LinkSelection;
-import io.herald.announcer.standin.Absent;
+import io.herald.announcer.standin.StandInTarget;
 import io.herald.announcer.takeover.AnnouncedAddress;
 import java.util.Collection;
 import java.util.Map;
@@ -67,7 +67,7 @@ public interface AddressWire {
    * Stands in for exactly these nodes, as long as their kernels answer. {@link
    * WireListener#nodeAnswers} hears whether they do.
    */
-  default void standIn(Collection<Absent> absentees) {}
+  default void standIn(Collection<StandInTarget> absentees) {}
 
   /**
    * Answers new clients for exactly these addresses, whose owners are retiring. This claims nothing
@@ -75,7 +75,7 @@ public interface AddressWire {
    *
    * @param addresses each with the interfaces to answer on
    */
-  default void welcome(Map<IpAddress, LinkSelection> addresses) {}
+  default void answerNewClients(Map<IpAddress, LinkSelection> addresses) {}
 
   /**
    * Looks for another station that has {@code address} or is about to take it, with ARP probes or

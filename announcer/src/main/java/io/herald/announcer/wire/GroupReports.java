@@ -83,7 +83,7 @@ final class GroupReports {
     List<IpAddress> batch = new ArrayList<>();
     for (IpAddress group : groups) {
       batch.add(group);
-      if (batch.size() == MulticastListenerReport.MOST_GROUPS) {
+      if (batch.size() == MulticastListenerReport.MAX_GROUPS) {
         port.send(MulticastListenerReport.of(port.mac(), source, batch).encode());
         batch.clear();
       }

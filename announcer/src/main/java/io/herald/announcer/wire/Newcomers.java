@@ -17,7 +17,7 @@ final class Newcomers {
   private static final long WAITED = Duration.ofMillis(300).toNanos();
 
   private static final long FORGOTTEN = Duration.ofSeconds(3).toNanos();
-  private static final int MOST = 1024;
+  private static final int MAX_CLIENTS = 1024;
 
   private record Question(String port, IpAddress address, MacAddress client) {}
 
@@ -25,7 +25,7 @@ final class Newcomers {
       new LinkedHashMap<>() {
         @Override
         protected boolean removeEldestEntry(Map.Entry<Question, Long> eldest) {
-          return size() > MOST;
+          return size() > MAX_CLIENTS;
         }
       };
 

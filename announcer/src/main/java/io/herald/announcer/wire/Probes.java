@@ -37,7 +37,7 @@ final class Probes {
   private static final long RECENT_NANOS = Duration.ofSeconds(2).toNanos();
 
   /** The longest wait for an answer, however many others come in. */
-  private static final long PATIENCE_NANOS = Duration.ofMillis(300).toNanos();
+  private static final long REPLY_TIMEOUT_NANOS = Duration.ofMillis(300).toNanos();
 
   /** A probe without a result yet. */
   private static final class Running {
@@ -68,7 +68,7 @@ final class Probes {
     }
 
     boolean isWaiting(long now) {
-      return (sent > 0 || !askedAlone.isEmpty()) && now - start < PATIENCE_NANOS;
+      return (sent > 0 || !askedAlone.isEmpty()) && now - start < REPLY_TIMEOUT_NANOS;
     }
   }
 

@@ -12,7 +12,7 @@ import java.util.function.LongConsumer;
 final class StallGuard {
 
   private final LongConsumer stalled;
-  private volatile long mostNanos = Long.MAX_VALUE;
+  private volatile long maxStallNanos = Long.MAX_VALUE;
   private volatile long lastBeat;
   private volatile boolean beating;
 
@@ -28,7 +28,7 @@ final class StallGuard {
 
   /** Sets the longest time between two beats that is no stall. */
   void expect(long nanos) {
-    mostNanos = nanos;
+    maxStallNanos = nanos;
   }
 
   /** A sign of life. */
@@ -40,14 +40,14 @@ final class StallGuard {
 
   /** Looks for a stall, and returns when it has been handled. */
   void check(long now) {
-    if (beating && now - lastBeat > mostNanos) {
+    if (beating && now - lastBeat > maxStallNanos) {
       tell(now);
     }
   }
 
   private synchronized void tell(long now) {
     long silence = now - lastBeat;
-    if (silence > mostNanos) {
+    if (silence > maxStallNanos) {
       stalled.accept(silence);
       lastBeat = now;
     }

@@ -28,7 +28,7 @@ final class WarmUp {
 
   private static final Logger LOG = LoggerFactory.getLogger(WarmUp.class);
   private static final int ROUNDS = 300;
-  private static final long PATIENCE_NANOS = 1_000_000_000;
+  private static final long WARM_UP_TIMEOUT_NANOS = 1_000_000_000;
   private static final long ANSWER_NANOS = 2_000_000;
   private static final int BUFFER_BYTES = 1 << 20;
 
@@ -86,7 +86,7 @@ final class WarmUp {
     byte[] arp = ArpPacket.unicastRequest(ASKER, IpAddress.parse("192.0.2.2"), OURS, V4).encode();
     EthernetFrame solicitation =
         NeighborSolicitation.unicastRequest(ASKER, IpAddress.parse("fe80::2"), OURS, V6);
-    for (int i = 0; i < ROUNDS && System.nanoTime() - start < PATIENCE_NANOS; i++) {
+    for (int i = 0; i < ROUNDS && System.nanoTime() - start < WARM_UP_TIMEOUT_NANOS; i++) {
       send(port, arp, v4);
       send(port, solicitation.encode(), v6);
     }
@@ -103,8 +103,8 @@ final class WarmUp {
 
   /** Runs whole series in virtual time. */
   private static void announce(FramePort port, Answer v4, Answer v6, long start) {
-    Announcements announcements =
-        new Announcements(Duration.ofMinutes(1), new PacketCeiling(0, start), start);
+    GratuitousSender announcements =
+        new GratuitousSender(Duration.ofMinutes(1), new PacketCeiling(0, start), start);
     long now = start;
     for (int i = 0; i < ROUNDS / 10; i++) {
       for (Answer answer : List.of(v4, v6)) {

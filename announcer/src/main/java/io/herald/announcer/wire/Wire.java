@@ -6,8 +6,8 @@ import io.herald.actors.net.Link;
 import io.herald.actors.net.MacAddress;
 import io.herald.actors.plan.LinkSelection;
 import io.herald.announcer.hello.TcpProbe;
-import io.herald.announcer.standin.Absent;
 import io.herald.announcer.standin.StandIn;
+import io.herald.announcer.standin.StandInTarget;
 import io.herald.announcer.takeover.AnnouncedAddress;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -49,7 +49,7 @@ public final class Wire implements AddressWire, AutoCloseable {
   private final Probes probes;
   private final StallGuard guard = new StallGuard(this::silence);
   private final SpeakerMacs speakers = new SpeakerMacs();
-  private final Announcements announcements;
+  private final GratuitousSender announcements;
   private final GroupReports reports;
   private final WireThread thread;
   private final Problems problems = new Problems();
@@ -74,7 +74,7 @@ public final class Wire implements AddressWire, AutoCloseable {
     mayStandIn = settings.standIn();
     PacketCeiling ceiling = new PacketCeiling(settings.packetsPerSecond(), System.nanoTime());
     probes = new Probes(ceiling);
-    announcements = new Announcements(settings.refreshInterval(), ceiling, System.nanoTime());
+    announcements = new GratuitousSender(settings.refreshInterval(), ceiling, System.nanoTime());
     Responder responder =
         new Responder(
             answers,
@@ -292,8 +292,8 @@ public final class Wire implements AddressWire, AutoCloseable {
   }
 
   @Override
-  public void standIn(Collection<Absent> absentees) {
-    List<Absent> all = List.copyOf(absentees);
+  public void standIn(Collection<StandInTarget> absentees) {
+    List<StandInTarget> all = List.copyOf(absentees);
     thread.execute(() -> standIn.update(all, System.nanoTime()));
     monitor.execute(
         () -> {
@@ -308,7 +308,7 @@ public final class Wire implements AddressWire, AutoCloseable {
   }
 
   @Override
-  public void welcome(Map<IpAddress, LinkSelection> addresses) {
+  public void answerNewClients(Map<IpAddress, LinkSelection> addresses) {
     standIn.answerNewClients(addresses);
   }
 

@@ -9,9 +9,9 @@
  * <ul>
  *   <li>{@code wire-ETH}, one for each open interface ({@code LinkResponder}), owns its libpcap
  *       handle: loop, filter, close. It wakes for frames that pass the kernel's filter.
- *   <li>{@code wire-announcer} ({@code WireThread}) owns {@code Announcements}, {@code Probes} and
- *       {@code GroupReports}, and calls the listener. It wakes for commands, and when something is
- *       due.
+ *   <li>{@code wire-announcer} ({@code WireThread}) owns {@code GratuitousSender}, {@code Probes}
+ *       and {@code GroupReports}, and calls the listener. It wakes for commands, and when something
+ *       is due.
  *   <li>{@code wire-links} ({@code LinkMonitor}) owns the list of open interfaces, the groups and
  *       the choice of filter ({@code LinkPorts}). It wakes for rtnetlink events and tasks.
  * </ul>
@@ -26,7 +26,7 @@
  * own, so a takeover does not touch it. While the pools are unknown or too many, or an address
  * outside them is announced, it lets everything through.
  *
- * <p><b>Announcing</b> ({@code AnnouncementSchedule}, {@code Announcements}): of thousands of
+ * <p><b>Announcing</b> ({@code AnnouncementSchedule}, {@code GratuitousSender}): of thousands of
  * addresses every first frame goes out before any repeat, 3,000 in about 100 ms; repeats draw on a
  * budget of 10,000 frames a second. Each refresh also asks who has the address: a station that has
  * it too and never speaks unasked is found by its answer.

@@ -36,7 +36,7 @@ class StandInTargetsTest {
       Plan.of(new PlanVersion(1, 1), List.of(assignment(FIRST), assignment(SECOND)), List.of());
 
   private long now;
-  private final List<Absent> told = new ArrayList<>();
+  private final List<StandInTarget> told = new ArrayList<>();
   private final NodeStates nodes = new NodeStates("b", true, () -> now);
   private final StandInTargets targets = new StandInTargets(nodes, () -> now, told::addAll);
 
@@ -68,7 +68,7 @@ class StandInTargetsTest {
     nodes.hello("a", HelloStatus.NO_PROCESS, 0);
   }
 
-  private Absent follow(Set<IpAddress> elsewhere) {
+  private StandInTarget follow(Set<IpAddress> elsewhere) {
     told.clear();
     targets.update(PLAN, REPORTS, planned -> !elsewhere.contains(planned.address()));
     assertThat(told).hasSize(1);
@@ -79,7 +79,7 @@ class StandInTargetsTest {
   void ownerIsAway_othersAnswerAsWell() {
     assertThat(follow(Set.of()))
         .isEqualTo(
-            new Absent(
+            new StandInTarget(
                 "a",
                 REPORTS.get("a").links(),
                 Map.of(FIRST, LinkSelection.ALL, SECOND, LinkSelection.ALL),
@@ -90,7 +90,7 @@ class StandInTargetsTest {
   /** "c" took it over: it does not answer in the owner's name, so nobody waits to hear that. */
   @Test
   void oneAddressIsElsewhere_isLeftOut_andNobodyElseIsKnownToAnswer() {
-    Absent absent = follow(Set.of(SECOND));
+    StandInTarget absent = follow(Set.of(SECOND));
     assertThat(absent.addresses()).containsOnlyKeys(FIRST);
     assertThat(absent.others()).isEmpty();
   }
@@ -98,7 +98,7 @@ class StandInTargetsTest {
   @Test
   void ownerIsBack_isAnsweredForALittleLonger_andNobodyElseIsKnownTo() {
     nodes.hello("a", HelloStatus.HEARD, 0);
-    Absent absent = follow(Set.of());
+    StandInTarget absent = follow(Set.of());
     assertThat(absent.addresses()).containsOnlyKeys(FIRST, SECOND);
     assertThat(absent.others()).isEmpty();
   }

@@ -147,7 +147,8 @@ class StandInTest {
   private void away(Link... links) {
     Map<IpAddress, LinkSelection> addresses =
         Map.of(ADDRESS, LinkSelection.ALL, ADDRESS_V6, LinkSelection.ALL);
-    standIn.update(List.of(new Absent("owner", List.of(links), addresses, others, 7946)), now);
+    standIn.update(
+        List.of(new StandInTarget("owner", List.of(links), addresses, others, 7946)), now);
     pass(10);
   }
 

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Assertions;
  */
 final class Agent implements AutoCloseable {
 
-  private static final long PATIENCE_SECONDS = 30;
+  private static final long WAIT_TIMEOUT_SECONDS = 30;
 
   private final Process process;
   private final PrintWriter commands;
@@ -94,7 +94,7 @@ final class Agent implements AutoCloseable {
 
   private String reply() {
     try {
-      String reply = replies.poll(PATIENCE_SECONDS, TimeUnit.SECONDS);
+      String reply = replies.poll(WAIT_TIMEOUT_SECONDS, TimeUnit.SECONDS);
       return reply != null ? reply : Assertions.fail("the agent is silent; events: " + events);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

@@ -24,8 +24,8 @@ class KnownWireBugsTest {
   private final RecordingPort eth0 = new RecordingPort("eth0");
   private final RecordingPort eth1 = new RecordingPort("eth1");
   private final List<RecordingPort> ports = List.of(eth0, eth1);
-  private final Announcements announcements =
-      new Announcements(Duration.ofSeconds(60), new PacketCeiling(0, 0), 0);
+  private final GratuitousSender announcements =
+      new GratuitousSender(Duration.ofSeconds(60), new PacketCeiling(0, 0), 0);
 
   private Answer announce(IpAddress address, long now) {
     Answer answer = new Answer(address, LinkSelection.ALL);

@@ -6,7 +6,7 @@ import io.herald.actors.net.IpRange;
 import io.herald.actors.net.Link;
 import io.herald.actors.net.MacAddress;
 import io.herald.actors.plan.LinkSelection;
-import io.herald.announcer.standin.Absent;
+import io.herald.announcer.standin.StandInTarget;
 import io.herald.announcer.takeover.AnnouncedAddress;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -57,7 +57,7 @@ public final class WireAgent implements WireListener {
       case "retire" -> retire(wire, address(words), true);
       case "unretire" -> retire(wire, address(words), false);
       case "welcome" ->
-          wire.welcome(
+          wire.answerNewClients(
               Arrays.stream(words)
                   .skip(1)
                   .collect(Collectors.toMap(IpAddress::parse, any -> LinkSelection.ALL)));
@@ -141,7 +141,7 @@ public final class WireAgent implements WireListener {
         Arrays.stream(words)
             .skip(3)
             .collect(Collectors.toMap(IpAddress::parse, any -> LinkSelection.ALL));
-    wire.standIn(List.of(new Absent("absent", List.of(link), addresses, List.of(), 7946)));
+    wire.standIn(List.of(new StandInTarget("absent", List.of(link), addresses, List.of(), 7946)));
   }
 
   private static IpAddress address(String[] words) {

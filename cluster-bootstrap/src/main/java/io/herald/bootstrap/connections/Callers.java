@@ -16,11 +16,11 @@ import java.util.function.Consumer;
 public final class Callers {
 
   /** A caller's first words take a few packets, on a starved node a second or two. */
-  public static final Duration PATIENCE = Duration.ofSeconds(5);
+  public static final Duration GRACE_PERIOD = Duration.ofSeconds(5);
 
   /**
    * For one that has begun a TLS handshake. On a starved node many at once take longer than {@link
-   * #PATIENCE}, and closing them would only make them start over.
+   * #GRACE_PERIOD}, and closing them would only make them start over.
    */
   private static final int EXTENSIONS = 3;
 
@@ -30,7 +30,7 @@ public final class Callers {
   /** The one that has been silent for longest is first. */
   private final Set<Caller> callers = new LinkedHashSet<>();
 
-  /** {@code later} runs a task once, after {@link #PATIENCE}. */
+  /** {@code later} runs a task once, after {@link #GRACE_PERIOD}. */
   Callers(int most, Consumer<Runnable> later) {
     this.most = most;
     this.later = later;
@@ -38,7 +38,7 @@ public final class Callers {
 
   public static Callers of(ActorSystem system, int most) {
     return new Callers(
-        most, task -> system.scheduler().scheduleOnce(PATIENCE, task, system.dispatcher()));
+        most, task -> system.scheduler().scheduleOnce(GRACE_PERIOD, task, system.dispatcher()));
   }
 
   /** One connection. */

@@ -44,11 +44,11 @@ final class Downing {
 
   private Downing(
       ActorSystem<?> system,
-      DowningRule.Patience patience,
+      DowningRule.Timeouts timeouts,
       Supplier<Set<Address>> allocators,
       Supplier<Set<Lane>> lanes) {
     this.cluster = Cluster.get(system);
-    this.rule = new DowningRule<>(patience, LATE, now());
+    this.rule = new DowningRule<>(timeouts, LATE, now());
     this.liveMembers = LiveMembers.of(system);
     this.allocators = allocators;
     this.lanes = lanes;
@@ -59,13 +59,13 @@ final class Downing {
    * @param lanes gives the lanes of all speakers that can announce; empty where nobody reports them
    */
   static Behavior<?> create(
-      DowningRule.Patience patience, Supplier<Set<Address>> allocators, Supplier<Set<Lane>> lanes) {
+      DowningRule.Timeouts timeouts, Supplier<Set<Address>> allocators, Supplier<Set<Lane>> lanes) {
     return Behaviors.<Command>setup(
         context ->
             Behaviors.withTimers(
                 timers -> {
                   timers.startTimerWithFixedDelay(Command.LOOK, TICK);
-                  var downing = new Downing(context.getSystem(), patience, allocators, lanes);
+                  var downing = new Downing(context.getSystem(), timeouts, allocators, lanes);
                   return Behaviors.receive(Command.class)
                       .onMessageEquals(Command.LOOK, downing::onLook)
                       .build();

@@ -26,12 +26,12 @@ import org.jspecify.annotations.Nullable;
  * whose allocator holds the Lease. Where nobody's has for a while, without an API server above all,
  * by the oldest speaker in reach of the larger part; of equal parts the one with the oldest of all
  * counts as the larger. A smaller part cannot tell a cut from the death of all others, so it does
- * not wait for ever: once somebody has waited for {@link Patience#unreachable()} plus {@link
+ * not wait for ever: once somebody has waited for {@link Timeouts#unreachable()} plus {@link
  * #HEAD_START}, its oldest speaker decides, full member or not, and after each further timeout the
  * next one too. If both sides of a cut remove each other in this way, they merge when it heals.
  *
- * <p><b>When.</b> After {@link Patience#unreachable()} without a break, or {@link
- * Patience#silent()} if the hello holds it to be dead as well: two detectors that share neither
+ * <p><b>When.</b> After {@link Timeouts#unreachable()} without a break, or {@link
+ * Timeouts#silent()} if the hello holds it to be dead as well: two detectors that share neither
  * threads nor sockets agree. A member that somebody calls unreachable, but which has nevertheless
  * seen the newest gossip, is alive and only badly connected: it stays, whatever is reported of it.
  * A full member never removes itself. A speaker that has been on its way in or out for {@link
@@ -56,7 +56,7 @@ public final class DowningRule<M> {
   /** Far more than joining or leaving takes when nobody is in the way. */
   private static final Duration GIVE_UP = Duration.ofSeconds(90);
 
-  private final Patience patience;
+  private final Timeouts timeouts;
   private final Duration lateAfter;
   private final Map<M, Duration> unreachableSince = new HashMap<>();
   private final Map<M, Duration> silentSince = new HashMap<>();
@@ -67,12 +67,12 @@ public final class DowningRule<M> {
   private @Nullable Duration selfWaitsSince;
 
   /**
-   * @param patience how long a member must be unreachable before it is removed
+   * @param timeouts how long a member must be unreachable before it is removed
    * @param lateAfter time between two looks from which on this process counts as having stalled
    * @param start the present, on a clock that never goes back
    */
-  public DowningRule(Patience patience, Duration lateAfter, Duration start) {
-    this.patience = patience;
+  public DowningRule(Timeouts timeouts, Duration lateAfter, Duration start) {
+    this.timeouts = timeouts;
     this.lateAfter = lateAfter;
     this.lastLook = start;
   }
@@ -84,7 +84,7 @@ public final class DowningRule<M> {
    *     nobody must have allocated before the larger part decides
    * @param silent when the hello holds them to be dead, too
    */
-  public record Patience(Duration unreachable, Duration silent) {}
+  public record Timeouts(Duration unreachable, Duration silent) {}
 
   /** Where an allocator in reach holds the Lease. */
   public enum Allocator {
@@ -160,7 +160,7 @@ public final class DowningRule<M> {
     nobodyAllocatesSince = since(nobodyAllocatesSince, allocator == Allocator.NOWHERE, now);
     blockedSince = since(blockedSince, somebodyWaits && members.stream().anyMatch(Seen::lost), now);
     selfWaitsSince = since(selfWaitsSince, selfWaiting.isPresent(), now);
-    if (hasLasted(selfWaitsSince, patience.unreachable().plus(GIVE_UP), now)) {
+    if (hasLasted(selfWaitsSince, timeouts.unreachable().plus(GIVE_UP), now)) {
       return Set.of(selfWaiting.orElseThrow().id());
     }
     var unreachable = new LinkedHashSet<M>();
@@ -171,10 +171,10 @@ public final class DowningRule<M> {
         silent.add(member.id());
       }
     }
-    var byTheCluster = lasting(unreachableSince, unreachable, patience.unreachable(), now);
-    var byBoth = lasting(silentSince, silent, patience.silent(), now);
+    var byTheCluster = lasting(unreachableSince, unreachable, timeouts.unreachable(), now);
+    var byBoth = lasting(silentSince, silent, timeouts.silent(), now);
     var accusing = accusing(members);
-    var forLong = lasting(accusingSince, accusing, patience.unreachable(), now);
+    var forLong = lasting(accusingSince, accusing, timeouts.unreachable(), now);
     var forAWhile = lasting(accusingSince, accusing, LAST_WORD, now);
     if (!decides(members, allocator, now)) {
       return Set.of();
@@ -197,7 +197,7 @@ public final class DowningRule<M> {
   }
 
   private boolean decides(List<Seen<M>> members, Allocator allocator, Duration now) {
-    if (!hasLasted(nobodyAllocatesSince, patience.unreachable(), now)) {
+    if (!hasLasted(nobodyAllocatesSince, timeouts.unreachable(), now)) {
       return allocator == Allocator.HERE;
     }
     long olderInReach =
@@ -208,7 +208,7 @@ public final class DowningRule<M> {
     return leadsLargerPart(members)
         || hasLasted(
             blockedSince,
-            patience.unreachable().multipliedBy(olderInReach + 1).plus(HEAD_START),
+            timeouts.unreachable().multipliedBy(olderInReach + 1).plus(HEAD_START),
             now);
   }
 

@@ -17,14 +17,14 @@ import scala.jdk.javaapi.DurationConverters;
 
 /** Akka's plug-in around {@link DowningRule}; named in {@code herald-akka.conf}. */
 public final class SurvivorDowningProvider extends DowningProvider {
-  private final DowningRule.Patience patience;
+  private final DowningRule.Timeouts timeouts;
   private final Supplier<Optional<ClusterView>> clusterView;
   private final Duration margin;
 
   public SurvivorDowningProvider(ActorSystem system) {
     var config = system.settings().config();
-    this.patience =
-        new DowningRule.Patience(
+    this.timeouts =
+        new DowningRule.Timeouts(
             config.getDuration("herald.cluster.remove-after"),
             config.getDuration("herald.cluster.remove-silent-after"));
     this.clusterView = () -> SpeakerSetup.find(system).map(SpeakerContext::cluster);
@@ -42,7 +42,7 @@ public final class SurvivorDowningProvider extends DowningProvider {
         Adapter.props(
             () ->
                 Downing.create(
-                    patience,
+                    timeouts,
                     () -> clusterView.get().map(ClusterView::allocators).orElse(Set.of()),
                     () -> clusterView.get().map(ClusterView::lanes).orElse(Set.of()))));
   }

@@ -3,7 +3,7 @@ package io.herald.bootstrap.forming;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.herald.actors.net.Hosts;
-import io.herald.allocator.allocation.Several;
+import io.herald.allocator.allocation.MultiAddressGate;
 import io.herald.bootstrap.durable.FileDurableStore;
 import io.herald.bootstrap.settings.LogLevel;
 import io.herald.bootstrap.settings.Settings;
@@ -25,7 +25,7 @@ public final class AkkaConfig {
   private static final Duration BEFORE_THE_NEXT = Duration.ofSeconds(1);
 
   /** Enough for some 200 speakers, and less than the heap has room for. */
-  private static final int MOST_CONNECTIONS = 1000;
+  private static final int MAX_CONNECTIONS = 1000;
 
   private AkkaConfig() {}
 
@@ -48,11 +48,11 @@ public final class AkkaConfig {
     if (settings.encryption().isOn()) {
       // SpeakerTls does it.
       values.put("akka.remote.artery.transport", "tls-tcp");
-      values.put("akka.cluster.roles", List.of(ENCRYPTS, Several.ROLE));
+      values.put("akka.cluster.roles", List.of(ENCRYPTS, MultiAddressGate.ROLE));
     } else {
-      values.put("akka.cluster.roles", List.of(Several.ROLE));
+      values.put("akka.cluster.roles", List.of(MultiAddressGate.ROLE));
       // Without certificates the only defence is to limit the number.
-      values.put("akka.io.tcp.max-channels", MOST_CONNECTIONS);
+      values.put("akka.io.tcp.max-channels", MAX_CONNECTIONS);
     }
   }
 

@@ -85,7 +85,9 @@ public final class FormingRule<A> {
     if (!view.present().contains(view.self()) || view.silent().contains(view.self())) {
       return Decision.WAIT;
     }
-    return now.minus(unchangedSince).compareTo(patience(view)) >= 0 ? Decision.FORM : Decision.WAIT;
+    return now.minus(unchangedSince).compareTo(formingDelay(view)) >= 0
+        ? Decision.FORM
+        : Decision.WAIT;
   }
 
   /** A speaker counts as a new first one only once, or one that keeps crashing would block all. */
@@ -98,7 +100,7 @@ public final class FormingRule<A> {
     return newFirst || !listed.equals(before);
   }
 
-  private Duration patience(View<A> view) {
+  private Duration formingDelay(View<A> view) {
     int ahead = view.present().headSet(view.self()).size();
     if (ahead > 0 || !view.silent().isEmpty()) {
       return missingNodeGrace.multipliedBy(GRACES_PER_TURN * (ahead + 1L));

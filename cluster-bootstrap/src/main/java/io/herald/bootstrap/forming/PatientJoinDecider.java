@@ -38,7 +38,7 @@ public final class PatientJoinDecider implements JoinDecider {
   private static final Logger LOG = LoggerFactory.getLogger(PatientJoinDecider.class);
 
   /** Cluster Bootstrap joins through any of these; more than a few add nothing. */
-  private static final int MOST_SEEDS = 5;
+  private static final int MAX_SEEDS = 5;
 
   /** Between two port checks that end in waiting; each connects to every silent speaker. */
   private static final Duration PORT_CHECK_PAUSE = Duration.ofSeconds(2);
@@ -76,7 +76,7 @@ public final class PatientJoinDecider implements JoinDecider {
     return switch (rule.decide(view, now())) {
       case WAIT -> keepProbing(view).asCompletedFuture();
       case JOIN ->
-          join(view.clusterMembers().stream().limit(MOST_SEEDS).collect(Collectors.toSet()));
+          join(view.clusterMembers().stream().limit(MAX_SEEDS).collect(Collectors.toSet()));
       case FORM ->
           System.nanoTime() - nextPortCheck < 0
               ? KeepProbing.getInstance().asCompletedFuture()

@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class Health {
   private static final Logger LOG = LoggerFactory.getLogger(Health.class);
-  private static final Duration PATIENCE = Duration.ofMillis(1500);
+  private static final Duration PING_TIMEOUT = Duration.ofMillis(1500);
 
   private Health() {}
 
@@ -67,6 +67,6 @@ public final class Health {
   private static <T> CompletionStage<Boolean> answers(
       akka.actor.ActorSystem classic, Function<ActorRef<Boolean>, T> ping) {
     var system = (ActorSystem<T>) akka.actor.typed.javadsl.Adapter.toTyped(classic);
-    return AskPattern.ask(system, ping::apply, PATIENCE, system.scheduler());
+    return AskPattern.ask(system, ping::apply, PING_TIMEOUT, system.scheduler());
   }
 }

@@ -25,7 +25,7 @@ import java.util.function.UnaryOperator;
 final class HttpPort {
 
   /** Enough for scrapers and the speakers of a large cluster, which all ask while they start. */
-  private static final int MOST = 256;
+  private static final int MAX_CONNECTIONS = 256;
 
   private final ActorSystem<?> system;
   private final Callers callers;
@@ -33,7 +33,7 @@ final class HttpPort {
 
   private HttpPort(ActorSystem<?> system, Route route) {
     this.system = system;
-    this.callers = Callers.of(system.classicSystem(), MOST);
+    this.callers = Callers.of(system.classicSystem(), MAX_CONNECTIONS);
     this.answer = route.function(system);
   }
 

@@ -26,12 +26,12 @@ final class Handshakes {
    * A handshake takes some 10 ms, so a speaker gets through whatever comes in meanwhile. When a key
    * ends, every other speaker opens its two connections anew within a second: this is room for 128.
    */
-  private static final int MOST = 256;
+  private static final int MAX_HANDSHAKES = 256;
 
   private final Callers callers;
 
   Handshakes(ActorSystem system) {
-    callers = Callers.of(system, MOST);
+    callers = Callers.of(system, MAX_HANDSHAKES);
   }
 
   /** Call it where the engine of a new connection is made, which may stay after its handshake. */

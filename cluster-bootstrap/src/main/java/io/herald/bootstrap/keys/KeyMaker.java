@@ -26,7 +26,7 @@ public final class KeyMaker {
   /** Long enough: a key is replaced before, and one that was not goes on working. */
   private static final String DAYS = "3650";
 
-  private static final long PATIENCE_SECONDS = 60;
+  private static final long KEYTOOL_TIMEOUT_SECONDS = 60;
 
   private KeyMaker() {}
 
@@ -86,7 +86,7 @@ public final class KeyMaker {
     keytool.getOutputStream().close();
     String said = new String(keytool.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     try {
-      if (!keytool.waitFor(PATIENCE_SECONDS, TimeUnit.SECONDS) || keytool.exitValue() != 0) {
+      if (!keytool.waitFor(KEYTOOL_TIMEOUT_SECONDS, TimeUnit.SECONDS) || keytool.exitValue() != 0) {
         keytool.destroyForcibly();
         throw new IOException("keytool has made no key: " + said.strip());
       }

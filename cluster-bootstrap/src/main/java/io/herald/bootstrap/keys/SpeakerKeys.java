@@ -44,7 +44,7 @@ public final class SpeakerKeys implements AutoCloseable {
   private static final Duration STUCK = Duration.ofMinutes(3);
 
   /** The kubelet waits longer for a speaker to start. */
-  private static final Duration PATIENCE = Duration.ofSeconds(90);
+  private static final Duration STARTUP_TIMEOUT = Duration.ofSeconds(90);
 
   private final Settings settings;
   private final Loop loop = new Loop("herald-keys", this::round);
@@ -81,7 +81,7 @@ public final class SpeakerKeys implements AutoCloseable {
       try {
         keyring = opened.read();
       } catch (IOException e) {
-        if (System.nanoTime() - since > PATIENCE.toNanos()) {
+        if (System.nanoTime() - since > STARTUP_TIMEOUT.toNanos()) {
           throw new StartException(ExitCode.UNAVAILABLE, "no keys: " + e.getMessage(), e);
         }
         if (!complaint.equals(e.getMessage())) {

@@ -13,7 +13,7 @@ import java.util.function.Consumer;
  * Outlives the actor systems. Thread-safe.
  */
 public final class ClusterView {
-  private static final int MOST_ASKING = 64;
+  private static final int MAX_FOREIGN_HOSTS = 64;
 
   private volatile ClusterSummary own = ClusterSummary.NONE;
   private volatile Consumer<Optional<UUID>> identityListener = identity -> {};
@@ -39,7 +39,7 @@ public final class ClusterView {
    * some are kept.
    */
   public void asked(String host) {
-    if (foreignHosts.size() < MOST_ASKING) {
+    if (foreignHosts.size() < MAX_FOREIGN_HOSTS) {
       foreignHosts.add(Membership.normalize(host));
     }
   }

@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class OutsiderWatch {
   private static final Logger LOG = LoggerFactory.getLogger(OutsiderWatch.class);
-  private static final Duration PATIENCE = Duration.ofSeconds(3);
+  private static final Duration LOOKUP_TIMEOUT = Duration.ofSeconds(3);
 
   /** Messages that this actor sends itself. */
   public sealed interface Command {}
@@ -83,7 +83,7 @@ public final class OutsiderWatch {
 
   private Behavior<Command> onCheck() {
     if (membership().isOldestReachable()) {
-      context.pipeToSelf(discovery.lookup(lookup, PATIENCE), Found::new);
+      context.pipeToSelf(discovery.lookup(lookup, LOOKUP_TIMEOUT), Found::new);
     }
     return Behaviors.same();
   }

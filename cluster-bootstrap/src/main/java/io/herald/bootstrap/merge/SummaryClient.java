@@ -26,10 +26,10 @@ public final class SummaryClient {
   /** The answer's header with the signature. */
   public static final String SIGNATURE = "Herald-Signature";
 
-  private static final long MOST_MILLIS = 2000;
+  private static final long REQUEST_TIMEOUT_MILLIS = 2000;
 
   /** Enough for some 10,000 members. */
-  private static final long MOST_BYTES = 1 << 20;
+  private static final long MAX_RESPONSE_BYTES = 1 << 20;
 
   private static final int NONCE_BYTES = 16;
   private static final Pattern NUMBER = Pattern.compile("[0-9a-f]{" + 2 * NONCE_BYTES + "}");
@@ -57,7 +57,7 @@ public final class SummaryClient {
         .singleRequest(request)
         .thenCompose(answer -> read(answer, nonce))
         .toCompletableFuture()
-        .orTimeout(MOST_MILLIS, TimeUnit.MILLISECONDS);
+        .orTimeout(REQUEST_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
   }
 
   /** Whether it is such a number, and so cannot change the meaning of what is signed after it. */
@@ -74,8 +74,8 @@ public final class SummaryClient {
     var signature = response.getHeader(SIGNATURE).map(HttpHeader::value).orElse("");
     return response
         .entity()
-        .withSizeLimit(MOST_BYTES)
-        .toStrict(MOST_MILLIS, system)
+        .withSizeLimit(MAX_RESPONSE_BYTES)
+        .toStrict(REQUEST_TIMEOUT_MILLIS, system)
         .thenApply(
             entity -> {
               var body = entity.getData().utf8String();

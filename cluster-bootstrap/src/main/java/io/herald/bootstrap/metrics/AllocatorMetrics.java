@@ -18,7 +18,7 @@ import java.util.stream.Stream;
  */
 final class AllocatorMetrics {
   /** A host that answers for every address would make as many series as the pools are large. */
-  private static final int MOST_QUARANTINED = 100;
+  private static final int MAX_QUARANTINED = 100;
 
   private final Registrar registrar;
   private final Supplier<AllocatorStatus> status;
@@ -63,7 +63,7 @@ final class AllocatorMetrics {
         () ->
             status.get().quarantined().entrySet().stream()
                 .sorted(Map.Entry.comparingByKey())
-                .limit(MOST_QUARANTINED)
+                .limit(MAX_QUARANTINED)
                 .toList(),
         one -> 1,
         Map.Entry::getKey,

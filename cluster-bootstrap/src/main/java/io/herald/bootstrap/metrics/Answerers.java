@@ -14,7 +14,7 @@ final class Answerers {
   static final Duration REMEMBERED = Duration.ofSeconds(150);
 
   /** For each address: forged frames have a new hardware address each. */
-  static final int MOST = 4;
+  static final int MAX_STATIONS = 4;
 
   private final Map<IpAddress, Map<MacAddress, Long>> seen = new HashMap<>();
 
@@ -22,7 +22,7 @@ final class Answerers {
   synchronized void saw(IpAddress address, MacAddress mac, long nanos) {
     Map<MacAddress, Long> stations = seen.computeIfAbsent(address, unused -> new HashMap<>());
     forgetBefore(stations, nanos - REMEMBERED.toNanos());
-    if (stations.size() < MOST || stations.containsKey(mac)) {
+    if (stations.size() < MAX_STATIONS || stations.containsKey(mac)) {
       stations.put(mac, nanos);
     }
   }

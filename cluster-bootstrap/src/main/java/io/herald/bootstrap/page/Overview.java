@@ -34,11 +34,11 @@ final class Overview {
   /** The sections that are the same on all speakers, taken from this one. */
   private static final Set<String> SHARED = Set.of("plan", "speakers", "deadNodes");
 
-  private static final Duration PATIENCE = Duration.ofSeconds(2);
+  private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(2);
   private static final long FRESH_NANOS = Duration.ofSeconds(1).toNanos();
 
   /** Enough for some 50,000 addresses of one node. */
-  private static final long MOST_BYTES = 16 << 20;
+  private static final long MAX_RESPONSE_BYTES = 16 << 20;
 
   private static final String SILENT = "it does not answer";
 
@@ -117,7 +117,7 @@ final class Overview {
         .whenComplete((response, failure) -> open.remove(host))
         .thenCompose(this::read)
         .toCompletableFuture()
-        .orTimeout(PATIENCE.toMillis(), TimeUnit.MILLISECONDS)
+        .orTimeout(REQUEST_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
         .handle(
             (state, failure) ->
                 failure == null
@@ -146,8 +146,8 @@ final class Overview {
     }
     return response
         .entity()
-        .withSizeLimit(MOST_BYTES)
-        .toStrict(PATIENCE.toMillis(), system)
+        .withSizeLimit(MAX_RESPONSE_BYTES)
+        .toStrict(REQUEST_TIMEOUT.toMillis(), system)
         .thenApply(entity -> Json.parse(entity.getData().utf8String()));
   }
 

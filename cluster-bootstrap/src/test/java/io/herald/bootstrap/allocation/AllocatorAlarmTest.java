@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("actors")
 class AllocatorAlarmTest {
-  private static final Duration PATIENCE = Duration.ofSeconds(90);
+  private static final Duration WAIT_TIMEOUT = Duration.ofSeconds(90);
 
   private final Loopback network = new Loopback();
 
@@ -70,17 +70,17 @@ class AllocatorAlarmTest {
             """
                 .formatted(io.herald.actors.testing.FreePorts.next()));
     try (var first = speaker(1, missing)) {
-      await().atMost(PATIENCE).until(() -> first.up().equals(Set.of(Loopback.host(1))));
-      await().atMost(PATIENCE).until(() -> notReady(first).containsKey("allocator"));
+      await().atMost(WAIT_TIMEOUT).until(() -> first.up().equals(Set.of(Loopback.host(1))));
+      await().atMost(WAIT_TIMEOUT).until(() -> notReady(first).containsKey("allocator"));
       assertThat(notReady(first).get("allocator")).contains("missing");
       assertThat(first.process().context().state().notAlive())
           .as("a restart would take its addresses away")
           .isEmpty();
       assertThat(metric(first, "herald_allocator_failures")).isGreaterThanOrEqualTo(3);
       try (var second = speaker(2, good)) {
-        await().atMost(PATIENCE).until(() -> metric(second, "herald_allocator_waiting") == 1);
+        await().atMost(WAIT_TIMEOUT).until(() -> metric(second, "herald_allocator_waiting") == 1);
         await()
-            .atMost(PATIENCE)
+            .atMost(WAIT_TIMEOUT)
             .until(() -> first.up().equals(Set.of(Loopback.host(1), Loopback.host(2))));
         assertThat(metric(second, "herald_allocator_failures")).isZero();
         assertThat(notReady(second)).doesNotContainKey("allocator");

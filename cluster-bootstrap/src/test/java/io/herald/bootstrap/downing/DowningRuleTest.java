@@ -18,13 +18,13 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Members are numbered by age; 100 is on its way into the cluster. */
 class DowningRuleTest {
-  private static final DowningRule.Patience PATIENCE =
-      new DowningRule.Patience(Duration.ofSeconds(5), Duration.ofSeconds(2));
+  private static final DowningRule.Timeouts TIMEOUTS =
+      new DowningRule.Timeouts(Duration.ofSeconds(5), Duration.ofSeconds(2));
   private static final Seen<Integer> NEWCOMER =
       new Seen<>(100, false, true, false, true, Stage.WAITS, Set.of());
 
   private DowningRule<Integer> rule =
-      new DowningRule<>(PATIENCE, Duration.ofSeconds(2), Duration.ZERO);
+      new DowningRule<>(TIMEOUTS, Duration.ofSeconds(2), Duration.ZERO);
 
   @ParameterizedTest
   @EnumSource(Allocator.class)
@@ -256,8 +256,8 @@ class DowningRuleTest {
   })
   void look_lostMemberCallsALivingOneUnreachable_itAloneIsRemoved(
       int accused, int from, boolean silent, boolean seesGossip, int removed) {
-    var patience = new DowningRule.Patience(Duration.ofSeconds(30), Duration.ofSeconds(2));
-    rule = new DowningRule<>(patience, Duration.ofSeconds(2), Duration.ZERO);
+    var waitTimeout = new DowningRule.Timeouts(Duration.ofSeconds(30), Duration.ofSeconds(2));
+    rule = new DowningRule<>(waitTimeout, Duration.ofSeconds(2), Duration.ZERO);
     var living = new Seen<>(2, false, accused != 2, false, true, Stage.UP, Set.of());
     var dead = new Seen<>(3, false, false, true, false, Stage.UP, Set.of());
     int seen = 99;
@@ -276,7 +276,7 @@ class DowningRuleTest {
   /** From the first second on; {@link #rule} knows afterwards what it saw. */
   private Set<Integer> lookEverySecond(
       int seconds, Allocator allocator, List<Seen<Integer>> members) {
-    rule = new DowningRule<>(PATIENCE, Duration.ofSeconds(2), Duration.ZERO);
+    rule = new DowningRule<>(TIMEOUTS, Duration.ofSeconds(2), Duration.ZERO);
     var removed = new HashSet<Integer>();
     for (int second = 1; second <= seconds; second++) {
       removed.addAll(rule.look(members, allocator, Duration.ofSeconds(second)));

@@ -20,8 +20,8 @@ import java.util.TreeSet;
  * the default settings, on a model of Akka's membership. Times are in seconds.
  */
 final class ModelSpeaker {
-  private static final DowningRule.Patience PATIENCE =
-      new DowningRule.Patience(seconds(30), seconds(2));
+  private static final DowningRule.Timeouts TIMEOUTS =
+      new DowningRule.Timeouts(seconds(30), seconds(2));
   private static final int UNREACHABLE_AFTER = 3;
   private static final int MERGE_AFTER = 3;
   private static final int OUTSIDER_CHECK = 30;
@@ -58,7 +58,7 @@ final class ModelSpeaker {
     this.view = view;
     this.seeds = seeds;
     this.probes = new MergeProbes(view);
-    this.downing = new DowningRule<>(PATIENCE, seconds(2), seconds(network.now));
+    this.downing = new DowningRule<>(TIMEOUTS, seconds(2), seconds(network.now));
     this.since = network.now;
   }
 

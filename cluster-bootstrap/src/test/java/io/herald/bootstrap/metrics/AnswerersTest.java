@@ -29,7 +29,7 @@ class AnswerersTest {
     }
     answerers.saw(ADDRESS, OTHER_HOST, 2);
 
-    assertThat(answerers.others(ADDRESS, 2)).hasSize(Answerers.MOST).contains(OTHER_HOST);
+    assertThat(answerers.others(ADDRESS, 2)).hasSize(Answerers.MAX_STATIONS).contains(OTHER_HOST);
     assertThat(answerers.others(ADDRESS, REMEMBERED + 2)).containsExactly(OTHER_HOST);
   }
 

@@ -6,10 +6,10 @@ import io.herald.actors.plan.Claim;
 import io.herald.actors.plan.Plan;
 import io.herald.actors.plan.PlanVersion;
 import io.herald.actors.plan.SpeakerReport;
-import io.herald.allocator.placement.Absentees;
 import io.herald.allocator.placement.Placement;
 import io.herald.allocator.placement.PlacementInput;
 import io.herald.allocator.placement.PlacementSettings;
+import io.herald.allocator.placement.UnreachableOwners;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -77,7 +77,7 @@ final class Allocator {
     outOfSight.removeIf(this::present);
     reports.keySet().removeAll(outOfSight);
     PlacementInput input = world.services.input(reports.values(), before, takeovers(before));
-    return Absentees.keep(
+    return UnreachableOwners.keep(
             Placement.place(input, SETTINGS, version),
             input,
             world.bug == Bug.BURIES ? Set.of() : outOfSight,

@@ -11,8 +11,8 @@ import io.herald.actors.plan.Plan;
 import io.herald.actors.plan.PlanVersion;
 import io.herald.actors.plan.SpeakerReport;
 import io.herald.announcer.liveness.NodeStates;
-import io.herald.announcer.standin.Absent;
 import io.herald.announcer.standin.PodShutdownState;
+import io.herald.announcer.standin.StandInTarget;
 import io.herald.announcer.standin.StandInTargets;
 import io.herald.announcer.takeover.AnnouncedAddress;
 import io.herald.announcer.takeover.ClaimOrder;
@@ -59,7 +59,7 @@ final class Speaker {
   private final NodeStates nodes;
   private final StandInTargets targets;
   private final Map<String, Long> kernelHeard = new HashMap<>();
-  private List<Absent> absent = List.of();
+  private List<StandInTarget> absent = List.of();
   private Plan firstPlan = Plan.EMPTY;
 
   Speaker(Machine machine) {
@@ -168,7 +168,7 @@ final class Speaker {
   private void watch() {
     later(WATCH, this::watch);
     Set<String> asked = new HashSet<>();
-    for (Absent node : absent) {
+    for (StandInTarget node : absent) {
       asked.add(node.node());
       Machine peer = world.machine(node.node());
       if (world.share(machine, peer)) {
@@ -187,7 +187,7 @@ final class Speaker {
 
   /** Whether clients that ask here for {@code address} are sent to its owner, and get there. */
   boolean standsInFor(IpAddress address) {
-    for (Absent node : absent) {
+    for (StandInTarget node : absent) {
       if (node.addresses().containsKey(address)) {
         Machine owner = world.machine(node.node());
         return owner.forwards() && world.share(machine, owner);

@@ -21,7 +21,7 @@ public final class Bundle {
   private static final Map<String, String> LOG =
       Map.of("container", "speaker", "limitBytes", "10000000", "tailLines", "50000");
 
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
+  private static final Duration LOG_TIMEOUT = Duration.ofSeconds(30);
   private static final String RESOURCES = "/apis/metallb.io/";
 
   /** In characters: tenants may fill a cluster with objects. */
@@ -167,10 +167,10 @@ public final class Bundle {
     String path = "/api/v1/namespaces/%s/pods/%s/log".formatted(pod.namespace(), pod.name());
     String name = folder(pod) + "log";
     try {
-      files.put(name + ".txt", redaction.log(cluster.text(path, LOG, Map.of(), PATIENCE)));
+      files.put(name + ".txt", redaction.log(cluster.text(path, LOG, Map.of(), LOG_TIMEOUT)));
       Map<String, String> previous = new HashMap<>(LOG);
       previous.put("previous", "true");
-      String before = cluster.text(path, previous, Map.of(), PATIENCE);
+      String before = cluster.text(path, previous, Map.of(), LOG_TIMEOUT);
       files.put(name + "-before.txt", redaction.log(before));
     } catch (AccessException e) {
       // Usually there is no previous container.

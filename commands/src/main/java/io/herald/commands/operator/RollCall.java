@@ -21,18 +21,18 @@ import java.util.function.Predicate;
 final class RollCall {
 
   private final ExecutorService threads;
-  private final Duration patience;
+  private final Duration timeout;
   private final Duration linger;
 
   /**
    * Prepares questions.
    *
-   * @param patience how long to wait for the first answer
+   * @param timeout how long to wait for the first answer
    * @param linger how long to wait for the next one
    */
-  RollCall(ExecutorService threads, Duration patience, Duration linger) {
+  RollCall(ExecutorService threads, Duration timeout, Duration linger) {
     this.threads = threads;
-    this.patience = patience;
+    this.timeout = timeout;
     this.linger = linger;
   }
 
@@ -50,7 +50,7 @@ final class RollCall {
             .map(one -> running.submit(() -> Map.entry(one, question.apply(one))))
             .toList();
     Map<A, B> results = new HashMap<>();
-    long deadline = System.nanoTime() + patience.toNanos();
+    long deadline = System.nanoTime() + timeout.toNanos();
     try {
       while (results.size() < all.size()) {
         var next = running.poll(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);

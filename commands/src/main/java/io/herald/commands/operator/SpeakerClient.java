@@ -21,7 +21,7 @@ import java.util.concurrent.ConcurrentHashMap;
 final class SpeakerClient {
 
   /** Enough for a slow line; {@link RollCall} gives up on a dead node sooner. */
-  static final Duration PATIENCE = Duration.ofSeconds(10);
+  static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(10);
 
   private static final String ACCEPTED = "application/json, text/*";
 
@@ -74,7 +74,7 @@ final class SpeakerClient {
         token.isEmpty()
             ? Map.of("Accept", ACCEPTED)
             : Map.of("Accept", ACCEPTED, SpeakerKey.TOKEN_HEADER, token);
-    return cluster.text(pod.proxyPath() + path, Map.of(), headers, PATIENCE);
+    return cluster.text(pod.proxyPath() + path, Map.of(), headers, REQUEST_TIMEOUT);
   }
 
   /** Speakers without a key need no token. */

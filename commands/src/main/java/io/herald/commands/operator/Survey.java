@@ -65,7 +65,7 @@ public final class Survey implements AutoCloseable {
     found = given.isPresent() ? List.of() : everywhere();
     namespace = given.orElseGet(() -> namespaceOf(found));
     threads = Executors.newFixedThreadPool(THREADS, task -> Threads.daemon("survey", task));
-    rollCall = new RollCall(threads, SpeakerClient.PATIENCE, LINGER);
+    rollCall = new RollCall(threads, SpeakerClient.REQUEST_TIMEOUT, LINGER);
   }
 
   /**

@@ -27,9 +27,9 @@ class RollCallTest {
     threads.shutdownNow();
   }
 
-  private Map<String, String> ask(Duration patience, Duration linger, String... nodes)
+  private Map<String, String> ask(Duration timeout, Duration linger, String... nodes)
       throws IOException {
-    return new RollCall(threads, patience, linger)
+    return new RollCall(threads, timeout, linger)
         .ask(List.of(nodes), RollCallTest::answer, text -> !text.equals("refused"));
   }
 

@@ -9,8 +9,8 @@ final class PageSize {
   /** Small, so that the first page is short even where objects are long. */
   private static final int FIRST = 20;
 
-  private static final int LEAST = 10;
-  private static final int MOST = 500;
+  private static final int MIN_OBJECTS = 10;
+  private static final int MAX_OBJECTS = 500;
 
   /** In characters. */
   private static final long WANTED = 2 << 20;
@@ -27,7 +27,7 @@ final class PageSize {
    * @param length of all objects, in characters
    */
   void was(int objects, long length) {
-    long fitting = objects == 0 ? MOST : WANTED * objects / Math.max(1, length);
-    size = (int) Math.max(LEAST, Math.min(MOST, fitting));
+    long fitting = objects == 0 ? MAX_OBJECTS : WANTED * objects / Math.max(1, length);
+    size = (int) Math.max(MIN_OBJECTS, Math.min(MAX_OBJECTS, fitting));
   }
 }

@@ -13,7 +13,7 @@ import java.util.Set;
 /** Reads the custom resources BGPAdvertisement and BFDProfile. */
 final class BgpAdvertisementReader {
 
-  private static final int MOST_COMMUNITIES = 63;
+  private static final int MAX_COMMUNITIES = 63;
 
   private BgpAdvertisementReader() {}
 
@@ -43,9 +43,9 @@ final class BgpAdvertisementReader {
 
   private static Set<BgpCommunity> communities(Fields spec, CommunityAliases aliases) {
     List<String> given = spec.distinctTexts("communities");
-    if (given.size() > MOST_COMMUNITIES) {
+    if (given.size() > MAX_COMMUNITIES) {
       spec.problem(
-          "communities", "has " + given.size() + " entries", "give at most " + MOST_COMMUNITIES);
+          "communities", "has " + given.size() + " entries", "give at most " + MAX_COMMUNITIES);
     }
     Map<String, BgpCommunity> known = aliases.values();
     Set<BgpCommunity> communities = new HashSet<>();

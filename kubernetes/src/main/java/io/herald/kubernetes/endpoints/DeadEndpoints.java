@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
 public final class DeadEndpoints implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(DeadEndpoints.class);
   private static final Duration TIMEOUT = Duration.ofSeconds(3);
-  private static final Duration PATIENCE = Duration.ofSeconds(5);
+  private static final Duration EVENT_TIMEOUT = Duration.ofSeconds(5);
   private static final Selection NOTHING = Selection.of("kind");
   private static final String SLICES = "/apis/discovery.k8s.io/v1/endpointslices";
   private static final int IN_FLIGHT = 8;
@@ -122,7 +122,7 @@ public final class DeadEndpoints implements AutoCloseable {
   }
 
   public void tell(Event event) {
-    EventWriter.publish(connection, event, PATIENCE);
+    EventWriter.publish(connection, event, EVENT_TIMEOUT);
   }
 
   private EndpointSurvey read() throws IOException {

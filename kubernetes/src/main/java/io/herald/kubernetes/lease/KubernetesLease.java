@@ -47,7 +47,7 @@ public final class KubernetesLease implements AllocatorLease {
   private static final Logger LOG = LoggerFactory.getLogger(KubernetesLease.class);
 
   /** Longer than passing trouble, or any single step, lasts. */
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
+  private static final Duration PROBLEM_TIMEOUT = Duration.ofSeconds(30);
 
   /**
    * So many durations after its end a lapsed term may still go on. If it takes longer, the
@@ -164,11 +164,11 @@ public final class KubernetesLease implements AllocatorLease {
     String known = obstacle;
     return !known.isEmpty() && System.nanoTime() - obstacleSince >= 0
         ? known
-        : over ? "" : loop.problem(PATIENCE);
+        : over ? "" : loop.problem(PROBLEM_TIMEOUT);
   }
 
-  private void obstacle(String what, Duration patience) {
-    obstacleSince = System.nanoTime() + patience.toNanos();
+  private void obstacle(String what, Duration timeout) {
+    obstacleSince = System.nanoTime() + timeout.toNanos();
     obstacle = what;
   }
 
@@ -217,11 +217,11 @@ public final class KubernetesLease implements AllocatorLease {
       LeaseRecord renewed = renewed();
       long floor = surpass;
       if (floor >= now.term) {
-        record = lease.replace(renewed.numbered(floor), patience(left));
+        record = lease.replace(renewed.numbered(floor), timeout(left));
         lose("its number was not above %d, the last term's".formatted(floor));
         return 0;
       }
-      record = lease.replace(renewed, patience(left));
+      record = lease.replace(renewed, timeout(left));
       if (standing == Standing.UNREACHABLE) {
         LOG.atInfo()
             .addKeyValue("lease", lease)
@@ -254,11 +254,11 @@ public final class KubernetesLease implements AllocatorLease {
    * How long to wait for an answer. A busy server may take seconds, but a second request needs its
    * chance before the end.
    */
-  private Duration patience(Duration left) {
+  private Duration timeout(Duration left) {
     boolean lapsed = left.toMillis() < 1;
     Duration half = (lapsed ? settings.duration() : left).dividedBy(2);
-    Duration patience = half.compareTo(LeaseObject.TIMEOUT) > 0 ? half : LeaseObject.TIMEOUT;
-    return lapsed || patience.compareTo(left) < 0 ? patience : left;
+    Duration timeout = half.compareTo(LeaseObject.TIMEOUT) > 0 ? half : LeaseObject.TIMEOUT;
+    return lapsed || timeout.compareTo(left) < 0 ? timeout : left;
   }
 
   private long onRenewalRefused(Tenure now, ApiProblem problem) {
@@ -286,7 +286,7 @@ public final class KubernetesLease implements AllocatorLease {
   /** An operator edited it, our own lost request got through, or somebody took it. */
   private long lookAgain(Tenure now) {
     try {
-      record = lease.get(patience(Duration.ofNanos(now.until - System.nanoTime())));
+      record = lease.get(timeout(Duration.ofNanos(now.until - System.nanoTime())));
       if (!record.holder().equals(settings.identity()) || record.transitions() != now.term) {
         lose("it was taken by " + (record.holder().isEmpty() ? "nobody" : record.holder()));
       }
@@ -406,7 +406,7 @@ public final class KubernetesLease implements AllocatorLease {
       case HELD_BY_ANOTHER -> tell(LOG.atInfo(), why, "waiting for the Lease");
       case REFUSED -> {
         tell(LOG.atError(), why, "the API refuses the Lease");
-        obstacle("the API refuses the Lease " + lease + ": " + why, PATIENCE);
+        obstacle("the API refuses the Lease " + lease + ": " + why, PROBLEM_TIMEOUT);
       }
       default -> tell(LOG.atWarn(), why, "nobody knows who holds the Lease");
     }

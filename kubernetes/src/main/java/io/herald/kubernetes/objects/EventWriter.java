@@ -63,11 +63,11 @@ public final class EventWriter implements AutoCloseable {
     }
   }
 
-  /** Publishes one event and waits until it is written, for {@code patience} at most. */
-  public static void publish(ApiConnection connection, Event event, Duration patience) {
+  /** Publishes one event and waits until it is written, for {@code timeout} at most. */
+  public static void publish(ApiConnection connection, Event event, Duration timeout) {
     EventWriter events = new EventWriter(connection);
     events.publish(event);
-    events.close(patience);
+    events.close(timeout);
   }
 
   private void write(Event event, Instant when, long due) {
@@ -183,11 +183,11 @@ public final class EventWriter implements AutoCloseable {
     close(Duration.ofSeconds(1));
   }
 
-  /** The same, with {@code patience} for queued events. */
-  public void close(Duration patience) {
+  /** The same, with {@code timeout} for queued events. */
+  public void close(Duration timeout) {
     thread.shutdown();
     try {
-      if (!thread.awaitTermination(patience.toMillis(), TimeUnit.MILLISECONDS)) {
+      if (!thread.awaitTermination(timeout.toMillis(), TimeUnit.MILLISECONDS)) {
         thread.shutdownNow();
       }
     } catch (InterruptedException e) {

@@ -28,12 +28,12 @@ final class ObjectCache<V> implements Sink<Stored<String, V>> {
   private boolean listed;
 
   private static final class Lately extends LinkedHashMap<String, Boolean> {
-    private static final int MOST = 1000;
+    private static final int MAX_ENTRIES = 1000;
     private static final long serialVersionUID = 1;
 
     @Override
     protected boolean removeEldestEntry(Map.Entry<String, Boolean> eldest) {
-      return size() > MOST;
+      return size() > MAX_ENTRIES;
     }
   }
 

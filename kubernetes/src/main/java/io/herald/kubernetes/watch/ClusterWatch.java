@@ -25,7 +25,7 @@ public final class ClusterWatch implements AutoCloseable {
   private static final long IDLE_MILLIS = 60_000;
 
   /** Longer than it takes to list ten thousand Services, or to deliver a snapshot. */
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration STALL_TIMEOUT = Duration.ofSeconds(60);
 
   private final ApiConnection connection;
   private final ClusterListener listener;
@@ -128,7 +128,7 @@ public final class ClusterWatch implements AutoCloseable {
   public String problem() {
     return Stream.concat(
             Stream.concat(
-                Stream.of(loop.problem(PATIENCE), services.problem()),
+                Stream.of(loop.problem(STALL_TIMEOUT), services.problem()),
                 watches.stream().map(ListWatch::problem)),
             beginsLate() ? watches.stream().map(ListWatch::complaint) : Stream.empty())
         .filter(problem -> !problem.isEmpty())
@@ -137,7 +137,7 @@ public final class ClusterWatch implements AutoCloseable {
   }
 
   private boolean beginsLate() {
-    return !store.isComplete() && System.nanoTime() - started > PATIENCE.toNanos();
+    return !store.isComplete() && System.nanoTime() - started > STALL_TIMEOUT.toNanos();
   }
 
   /** The listener may still be in its last call afterwards. */

@@ -45,10 +45,10 @@ public final class ListWatch<T> implements AutoCloseable {
   private static final Duration SHORT = Duration.ofSeconds(1);
 
   /** After so many refusals in a row everything is listed again. */
-  private static final int MOST_REFUSALS = 10;
+  private static final int MAX_REFUSALS = 10;
 
   /** Longer than passing trouble, or any single step, lasts. */
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
+  private static final Duration STALL_TIMEOUT = Duration.ofSeconds(30);
 
   private final ApiConnection connection;
   private final Kind<T> kind;
@@ -217,7 +217,7 @@ public final class ListWatch<T> implements AutoCloseable {
               .log("the watch ended");
       case BUSY -> {
         complain(problem);
-        if (problem.retryAfter().isEmpty() && ++refusals >= MOST_REFUSALS) {
+        if (problem.retryAfter().isEmpty() && ++refusals >= MAX_REFUSALS) {
           refusals = 0;
           version = null;
         }
@@ -289,7 +289,7 @@ public final class ListWatch<T> implements AutoCloseable {
 
   /** Why this watch cannot go on; empty when it can. */
   String problem() {
-    return loop.problem(PATIENCE);
+    return loop.problem(STALL_TIMEOUT);
   }
 
   String complaint() {

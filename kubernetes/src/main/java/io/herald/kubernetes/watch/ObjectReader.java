@@ -30,7 +30,7 @@ public final class ObjectReader {
   private static final Set<String> LEAVING_TAINTS =
       Set.of("node.kubernetes.io/out-of-service", "node.cloudprovider.kubernetes.io/shutdown");
 
-  private static final int MOST_NODE_LABELS = 1000;
+  private static final int MAX_NODE_LABELS = 1000;
   private static final int LONGEST_NODE_LABELS = 1 << 16;
 
   static final Selection LABELS = Selection.of("metadata labels");
@@ -111,7 +111,7 @@ public final class ObjectReader {
 
   /** Tools that describe a node's hardware add hundreds. */
   private static Map<String, String> nodeLabels(Map<String, String> all) {
-    Map<String, String> kept = Labels.kept(all, MOST_NODE_LABELS, LONGEST_NODE_LABELS);
+    Map<String, String> kept = Labels.kept(all, MAX_NODE_LABELS, LONGEST_NODE_LABELS);
     if (kept == all) {
       return kept;
     }

@@ -40,7 +40,7 @@ final class ServiceReader {
       "service.beta.kubernetes.io/load-balancer-source-ranges";
 
   /** One more than are announced, so that the excess can be reported. */
-  private static final int MOST_EXTERNAL_IPS = Service.MOST_EXTERNAL_IPS + 1;
+  private static final int MAX_EXTERNAL_IPS = Service.MAX_EXTERNAL_IPS + 1;
 
   /** Longer than any message of ours. */
   private static final int MESSAGE = 1024;
@@ -143,7 +143,7 @@ final class ServiceReader {
   private static List<IpAddress> externalIps(JsonObject spec) {
     return addresses(Json.texts(spec, "externalIPs")).stream()
         .distinct()
-        .limit(MOST_EXTERNAL_IPS)
+        .limit(MAX_EXTERNAL_IPS)
         .toList();
   }
 

@@ -37,7 +37,7 @@ final class ServicesInOrder implements Sink<Stored<ServiceKey, Service>>, AutoCl
   private static final int SHARE = 10;
 
   /** Longer than any request takes. */
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration STALL_TIMEOUT = Duration.ofSeconds(60);
 
   /** Annotations that Herald writes together with the address. */
   private static final Set<String> WRITTEN =
@@ -185,7 +185,7 @@ final class ServicesInOrder implements Sink<Stored<ServiceKey, Service>>, AutoCl
 
   /** Why waiting Services cannot go on; empty when they can. */
   String problem() {
-    return loop.problem(PATIENCE);
+    return loop.problem(STALL_TIMEOUT);
   }
 
   @Override

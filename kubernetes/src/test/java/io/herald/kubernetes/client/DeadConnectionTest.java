@@ -37,7 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("io")
 class DeadConnectionTest {
 
-  private static final Duration PATIENCE = Duration.ofSeconds(20);
+  private static final Duration WAIT_TIMEOUT = Duration.ofSeconds(20);
 
   /** Answers as a server with one Lease does; notes when. */
   private static final class Leases extends Dispatcher {
@@ -123,9 +123,9 @@ class DeadConnectionTest {
           }
         });
     try (ApiConnection far = ApiConnection.openFromAfar(file)) {
-      assertThat(far.get("/api/v1/nodes", Map.of(), PATIENCE).has("items")).isTrue();
+      assertThat(far.get("/api/v1/nodes", Map.of(), WAIT_TIMEOUT).has("items")).isTrue();
     }
-    assertThatThrownBy(() -> connection.get("/api/v1/nodes", Map.of(), PATIENCE))
+    assertThatThrownBy(() -> connection.get("/api/v1/nodes", Map.of(), WAIT_TIMEOUT))
         .isInstanceOf(ApiException.class);
   }
 
@@ -142,14 +142,14 @@ class DeadConnectionTest {
             losses.add(reason);
           }
         });
-    await().atMost(PATIENCE).until(() -> leases.renewals.size() >= 3);
+    await().atMost(WAIT_TIMEOUT).until(() -> leases.renewals.size() >= 3);
     int connections = wires.connections();
 
     wires.cut();
     long cut = System.nanoTime();
     int before = leases.renewals.size();
 
-    await().atMost(PATIENCE).until(() -> leases.renewals.size() > before);
+    await().atMost(WAIT_TIMEOUT).until(() -> leases.renewals.size() > before);
     long next = leases.renewals.get(before);
     // Due within a second, and through the new connection within another.
     assertThat(Duration.ofNanos(next - cut)).isLessThan(Duration.ofMillis(2500));

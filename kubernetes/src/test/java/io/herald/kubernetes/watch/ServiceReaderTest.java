@@ -186,8 +186,8 @@ class ServiceReaderTest {
             "{'metadata':{'name':'a','namespace':'b',"
                 + "'annotations':{'metallb.io/allow-shared-ip':'k'}},"
                 + "'spec':{'type':'LoadBalancer','ports':[]}}");
-    service.getAsJsonObject("metadata").add("labels", many(Labels.MOST + 1));
-    for (int i = 0; i <= ServicePort.MOST; i++) {
+    service.getAsJsonObject("metadata").add("labels", many(Labels.MAX_LABELS + 1));
+    for (int i = 0; i <= ServicePort.MAX_PORTS; i++) {
       service.getAsJsonObject("spec").getAsJsonArray("ports").add(parse("{'port':" + i + "}"));
     }
     Service read = ServiceReader.read(service);

@@ -25,16 +25,16 @@ public final class ManyServices {
 
   private final Lab lab;
   private final Workload workload;
-  private final Duration patience;
+  private final Duration waitTimeout;
   private int made;
 
   /**
-   * @param patience how long anything is waited for
+   * @param waitTimeout how long anything is waited for
    */
-  public ManyServices(Lab lab, Workload workload, Duration patience) {
+  public ManyServices(Lab lab, Workload workload, Duration waitTimeout) {
     this.lab = lab;
     this.workload = workload;
-    this.patience = patience;
+    this.waitTimeout = waitTimeout;
   }
 
   /**
@@ -64,7 +64,7 @@ public final class ManyServices {
     var owners =
         Lab.poll(
             "a plan of " + made + " addresses",
-            patience,
+            waitTimeout,
             () -> {
               var planned = plannedOwners(seenBy);
               if (planned.size() != made) {
@@ -86,7 +86,7 @@ public final class ManyServices {
     var claims =
         Lab.poll(
             addresses.size() + " addresses on the wire",
-            patience,
+            waitTimeout,
             () -> {
               var seen = claims(addresses, since, notBy);
               if (seen.size() != addresses.size()) {

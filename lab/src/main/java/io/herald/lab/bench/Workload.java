@@ -57,15 +57,15 @@ public final class Workload {
   /**
    * Puts a pod on each node and waits until all are ready.
    *
-   * @param patience how long to wait
+   * @param waitTimeout how long to wait
    */
-  public void pods(Duration patience) {
+  public void pods(Duration waitTimeout) {
     for (var node : lab.nodes()) {
       lab.api().apply(pod(node));
     }
     Lab.poll(
         "a ready pod on each node",
-        patience,
+        waitTimeout,
         () ->
             Optional.of(
                     lab.api().list("v1", "Pod", NAMESPACE).stream()
@@ -151,8 +151,8 @@ public final class Workload {
   }
 
   /** Waits until a Service of this workload has an address. */
-  public String awaitAddress(String service, Duration patience) {
-    return lab.awaitAddress(NAMESPACE, service, patience);
+  public String awaitAddress(String service, Duration waitTimeout) {
+    return lab.awaitAddress(NAMESPACE, service, waitTimeout);
   }
 
   /**
@@ -160,10 +160,10 @@ public final class Workload {
    *
    * @throws LabException when nobody takes it in time
    */
-  public Node awaitAllocator(Duration patience) {
+  public Node awaitAllocator(Duration waitTimeout) {
     return Lab.poll(
         "a holder of the Lease",
-        patience,
+        waitTimeout,
         () ->
             lab.api()
                 .get("coordination.k8s.io/v1", "Lease", HERALD_NAMESPACE, "herald-allocator")

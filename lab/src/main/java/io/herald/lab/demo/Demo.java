@@ -17,7 +17,7 @@ import java.util.concurrent.locks.LockSupport;
 /** The steps of the demo. A step that fails ends it with an error. */
 final class Demo {
   private static final String SAMPLES = "manifests/samples/article/";
-  private static final Duration PATIENCE = Duration.ofMinutes(3);
+  private static final Duration WAIT_TIMEOUT = Duration.ofMinutes(3);
   private static final int PORT = 8080;
 
   /** Longest outage that still counts as a success: far above the target, far below any peer's. */
@@ -36,7 +36,7 @@ final class Demo {
   Demo(Lab lab, Narrator narrator) {
     this.lab = lab;
     this.narrator = narrator;
-    this.expect = new Expectations(lab, PATIENCE);
+    this.expect = new Expectations(lab, WAIT_TIMEOUT);
   }
 
   void play() {
@@ -83,14 +83,14 @@ final class Demo {
     var url = "http://" + Addresses.inUrl(address) + ":" + PORT;
     narrator.expect(narrator.on(client, "curl", "-sg", "-m", "5", url), List.of("nginx"));
     var neighbour = narrator.on(client, "ip", "neigh", "show", address);
-    var announcer = lab.awaitAnnouncer(address, PATIENCE);
+    var announcer = lab.awaitAnnouncer(address, WAIT_TIMEOUT);
     narrator.expect(neighbour, List.of(announcer.host().addresses().mac()));
     narrator.say("%s is the MAC address of %s.", announcer.host().addresses().mac(), announcer);
   }
 
   private void failover(String address) {
     expect.awaitStandbys(address);
-    var victim = lab.awaitAnnouncer(address, PATIENCE);
+    var victim = lab.awaitAnnouncer(address, WAIT_TIMEOUT);
     narrator.step(
         "Power off " + victim + ", which answers for " + address + " and has one of its pods");
     long since = System.nanoTime();
@@ -101,7 +101,7 @@ final class Demo {
     var newOwner =
         Lab.poll(
             "another node that answers for " + address,
-            PATIENCE,
+            WAIT_TIMEOUT,
             () -> lab.announcer(address).filter(node -> node != victim));
     LockSupport.parkNanos(off + AFTERWARDS.toNanos() - System.nanoTime());
     report(newOwner, questions.stop(), requests.stop(), off, lab.client().answers(address, since));
@@ -154,18 +154,18 @@ final class Demo {
   private void dualStack() {
     narrator.step("A Service with both families, configured by custom resources");
     narrator.kubectl(lab, "apply", "-f", SAMPLES + "dual-stack/");
-    var addresses = lab.awaitAddresses("default", "nginx-dual", 2, PATIENCE);
+    var addresses = lab.awaitAddresses("default", "nginx-dual", 2, WAIT_TIMEOUT);
     addresses.forEach(address -> expect.awaitPage(address, PORT));
     narrator.kubectl(lab, "get", "svc");
     addresses.forEach(this::page);
   }
 
   private void awaitServed(String service, String expected) {
-    var address = lab.awaitAddress("default", service, PATIENCE);
+    var address = lab.awaitAddress("default", service, WAIT_TIMEOUT);
     if (!address.equals(expected)) {
       throw new LabException("Service " + service + " got " + address + ", not " + expected);
     }
-    lab.awaitAnnouncer(address, PATIENCE);
+    lab.awaitAnnouncer(address, WAIT_TIMEOUT);
     expect.awaitPage(address, PORT);
   }
 
@@ -173,13 +173,13 @@ final class Demo {
   private void awaitSettled(String address, Node newOwner) {
     Lab.poll(
         "two ready pods",
-        PATIENCE,
+        WAIT_TIMEOUT,
         () ->
             Optional.of(lab.kubectl("get", "deploy", "nginx").output())
                 .filter(text -> text.contains("2/2")));
     Lab.poll(
         newOwner + " alone answering for " + address,
-        PATIENCE,
+        WAIT_TIMEOUT,
         () -> lab.announcer(address).filter(node -> node == newOwner));
   }
 }

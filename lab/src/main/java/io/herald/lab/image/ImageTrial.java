@@ -30,7 +30,7 @@ public final class ImageTrial {
 
   private static final Path ARCHIVED_CLASSES = Checkout.file("commands/image/classes.lst");
   private static final Path LOGS = Checkout.file("lab/target/image-logs");
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration WAIT_TIMEOUT = Duration.ofSeconds(60);
 
   /**
    * Mounts into the image ($1) what the DaemonSet's container has, with the service account ($2)
@@ -107,7 +107,7 @@ public final class ImageTrial {
       environment.put("KUBERNETES_SERVICE_PORT", "6443");
       node.daemon("speaker", command(node, environment), Map.of()).start();
     }
-    var expect = new Expectations(lab, PATIENCE);
+    var expect = new Expectations(lab, WAIT_TIMEOUT);
     expect.awaitMembers(lab.nodes().size());
     expect.awaitReady();
   }
@@ -133,8 +133,8 @@ public final class ImageTrial {
       lab.kubectl("apply", "-f", Checkout.file("manifests/samples/article/" + file).toString())
           .orThrow(file);
     }
-    var address = lab.awaitAddress("default", "nginx", PATIENCE);
-    var announcer = lab.awaitAnnouncer(address, PATIENCE);
+    var address = lab.awaitAddress("default", "nginx", WAIT_TIMEOUT);
+    var announcer = lab.awaitAnnouncer(address, WAIT_TIMEOUT);
     var others =
         RuntimeCheck.notFromArchive(
             Files.readAllLines(ARCHIVED_CLASSES),

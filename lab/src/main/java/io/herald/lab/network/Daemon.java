@@ -107,13 +107,13 @@ public final class Daemon {
    *
    * @return whether it ended by itself
    */
-  public synchronized boolean terminate(Duration patience) {
+  public synchronized boolean terminate(Duration waitTimeout) {
     if (!alive()) {
       return true;
     }
     var victim = running();
     victim.destroy();
-    if (await(victim, patience)) {
+    if (await(victim, waitTimeout)) {
       return true;
     }
     kill();
@@ -145,9 +145,9 @@ public final class Daemon {
     return process;
   }
 
-  private static boolean await(Process process, Duration patience) {
+  private static boolean await(Process process, Duration waitTimeout) {
     try {
-      return process.waitFor(patience.toMillis(), TimeUnit.MILLISECONDS);
+      return process.waitFor(waitTimeout.toMillis(), TimeUnit.MILLISECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       return false;

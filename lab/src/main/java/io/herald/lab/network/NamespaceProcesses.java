@@ -13,7 +13,7 @@ import java.util.List;
  */
 final class NamespaceProcesses {
   /** The kernel takes its time to give a gigabyte back where others have the processor. */
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
+  private static final Duration EXIT_TIMEOUT = Duration.ofSeconds(30);
 
   private static final long PAUSE_MILLIS = 5;
 
@@ -30,7 +30,7 @@ final class NamespaceProcesses {
     long start = System.nanoTime();
     var left = in(inode);
     while (!left.isEmpty()) {
-      if (System.nanoTime() - start > PATIENCE.toNanos()) {
+      if (System.nanoTime() - start > EXIT_TIMEOUT.toNanos()) {
         throw new LabException("processes of a namespace survive SIGKILL: " + left);
       }
       left.forEach(process -> signal(process.pid(), Libc.SIGKILL));

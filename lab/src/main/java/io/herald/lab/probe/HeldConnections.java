@@ -13,7 +13,7 @@ import java.util.List;
  */
 public final class HeldConnections implements AutoCloseable {
   private static final int NUMBER = 40;
-  private static final int PATIENCE_MILLIS = 10_000;
+  private static final int SOCKET_TIMEOUT_MILLIS = 10_000;
 
   private final List<Socket> sockets = new ArrayList<>();
 
@@ -29,8 +29,8 @@ public final class HeldConnections implements AutoCloseable {
               for (int i = 0; i < NUMBER; i++) {
                 Socket socket = new Socket();
                 held.sockets.add(socket);
-                socket.connect(new InetSocketAddress(address, port), PATIENCE_MILLIS);
-                socket.setSoTimeout(PATIENCE_MILLIS);
+                socket.connect(new InetSocketAddress(address, port), SOCKET_TIMEOUT_MILLIS);
+                socket.setSoTimeout(SOCKET_TIMEOUT_MILLIS);
                 send(socket, "GET / HTTP/1.0\r\n");
               }
               return held;

@@ -59,11 +59,11 @@ class TestSourcesTest {
 
   @Test
   void modulesOf_twoClassesOfOneName_areBoth() {
-    assertThat(new TestSources().modulesOf("AnnouncementsTest"))
-        .containsExactlyInAnyOrder("allocator", "announcer");
-    assertThat(new TestSources().testsOf("announcer", "AnnouncementsTest"))
-        .contains("announced_followsTheSchedule");
-    assertThat(new TestSources().testsOf("allocator", "AnnouncementsTest"))
-        .doesNotContain("announced_followsTheSchedule");
+    assertThat(new TestSources().modulesOf("ClaimsTest"))
+        .containsExactlyInAnyOrder("lab", "announcer");
+    assertThat(new TestSources().testsOf("announcer", "ClaimsTest"))
+        .contains("ownerOutOfReach_isToldAllTheSame_thenGivenItsAddressBack");
+    assertThat(new TestSources().testsOf("lab", "ClaimsTest"))
+        .doesNotContain("ownerOutOfReach_isToldAllTheSame_thenGivenItsAddressBack");
   }
 }

@@ -84,7 +84,7 @@ class BadInputIT {
     cluster.configure(pool("first", "10.9.0.0/24") + "---\n" + pool("second", "10.9.0.128/25"));
     assertThat(problemWith("second"))
         .contains("overlaps", "spec.addresses[0] of", "first", "leave the shared addresses");
-    await().atMost(Cluster.PATIENCE).until(() -> condition("second").contains("first"));
+    await().atMost(Cluster.WAIT_TIMEOUT).until(() -> condition("second").contains("first"));
     assertThat(condition("second")).startsWith("False IPAddressPool herald-system/second: spec");
     assertThat(condition("first")).as("nothing is wrong with it").isBlank();
     assertThat(cluster.serveNew("after-overlap")).startsWith("192.168.1.2");
@@ -123,17 +123,17 @@ class BadInputIT {
     daemon.start();
     try {
       await()
-          .atMost(Cluster.PATIENCE)
+          .atMost(Cluster.WAIT_TIMEOUT)
           .untilAsserted(
               () ->
                   assertThat(Cluster.read(daemon.log()))
                       .contains(
                           "no interface of this node can be used", "eth0 (excluded by ^eth0$)")
                       .contains("herald.network.excluded-interfaces"));
-      await().atMost(Cluster.PATIENCE).until(() -> ready(host).startsWith("5"));
+      await().atMost(Cluster.WAIT_TIMEOUT).until(() -> ready(host).startsWith("5"));
       host.namespace().ip("link add spare type veth peer name other", "link set spare up");
       host.namespace().ip("link set other up");
-      await().atMost(Cluster.PATIENCE).until(() -> ready(host).equals("200"));
+      await().atMost(Cluster.WAIT_TIMEOUT).until(() -> ready(host).equals("200"));
     } finally {
       daemon.kill();
     }

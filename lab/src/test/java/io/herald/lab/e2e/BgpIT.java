@@ -36,7 +36,7 @@ import org.junit.jupiter.api.TestMethodOrder;
 @Tag("timed")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class BgpIT {
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration WAIT_TIMEOUT = Duration.ofSeconds(60);
 
   /** What a busy machine takes beyond the 300 ms of BFD. */
   private static final double POWER_OFF_BOUND = 3000;
@@ -53,14 +53,14 @@ class BgpIT {
     routed = RoutedLab.start(LabOptions.article().withNodes(3));
     lab = routed.lab();
     nodes = lab.nodes();
-    new Expectations(lab, PATIENCE).awaitMembers(3);
+    new Expectations(lab, WAIT_TIMEOUT).awaitMembers(3);
     lab.kubectl(
             "apply",
             "-f",
             Checkout.file("manifests/samples/article/nginx-deployment.yaml").toString())
         .orThrow("kubectl apply");
     lab.api().applyYaml(Cluster.service("web", "ipFamilyPolicy: RequireDualStack"));
-    addresses = lab.awaitAddresses("default", "web", 2, PATIENCE);
+    addresses = lab.awaitAddresses("default", "web", 2, WAIT_TIMEOUT);
   }
 
   @AfterAll
@@ -73,7 +73,7 @@ class BgpIT {
 
   private static void await(List<Node> wanted, BgpRouter... routers) {
     for (var router : routers) {
-      addresses.forEach(address -> routed.awaitNextHops(router, address, wanted, PATIENCE));
+      addresses.forEach(address -> routed.awaitNextHops(router, address, wanted, WAIT_TIMEOUT));
     }
   }
 
@@ -86,11 +86,11 @@ class BgpIT {
       assertThat(result.answered()).as("answers from %s", address).isGreaterThan(50);
       assertThat(result.lost()).as("requests lost at %s", address).isZero();
     }
-    new Expectations(lab, PATIENCE).awaitEvent("default", "web", "nodeAssigned");
+    new Expectations(lab, WAIT_TIMEOUT).awaitEvent("default", "web", "nodeAssigned");
     assertThat(announced()).isEqualTo("True");
     Lab.poll(
         "a ServiceBGPStatus for each node",
-        PATIENCE,
+        WAIT_TIMEOUT,
         () ->
             Optional.of(lab.api().list("metallb.io/v1beta1", "ServiceBGPStatus", Cluster.HERALD))
                 .filter(statuses -> statuses.size() == 3));
@@ -162,8 +162,8 @@ class BgpIT {
     var probe = lab.client().start(ProbeSpec.tcp(addresses.get(0), Cluster.PORT));
     lab.speaker(nodes.get(1)).kill();
     lab.speaker(nodes.get(1)).start();
-    new Expectations(lab, PATIENCE).awaitMembers(3);
-    new Expectations(lab, PATIENCE).awaitReady();
+    new Expectations(lab, WAIT_TIMEOUT).awaitMembers(3);
+    new Expectations(lab, WAIT_TIMEOUT).awaitReady();
     await(nodes, routed.frr());
     assertThat(probe.stop().lost()).isZero();
   }
@@ -179,13 +179,13 @@ class BgpIT {
             metadata: {name: both, namespace: herald-system}
             spec: {ipAddressPools: [routed]}
             """);
-    addresses.forEach(address -> lab.awaitAnnouncer(address, PATIENCE));
+    addresses.forEach(address -> lab.awaitAnnouncer(address, WAIT_TIMEOUT));
     await(nodes, routed.frr(), routed.bird());
     assertThat(announced()).isEqualTo("True");
     lab.kubectl("-n", "herald-system", "delete", "l2advertisement", "both").orThrow("kubectl");
     Lab.poll(
         "nobody to answer on the LAN",
-        PATIENCE,
+        WAIT_TIMEOUT,
         () -> Optional.of(addresses).filter(all -> lab.announcers(all).isEmpty()));
     await(nodes, routed.frr(), routed.bird());
   }
@@ -205,7 +205,8 @@ class BgpIT {
                 ip prefix-list extras seq 5 permit 203.0.113.0/24
             """);
     awaitExtras(true);
-    new Expectations(lab, PATIENCE).awaitEvent(Cluster.HERALD, "bgpextras", "InvalidConfiguration");
+    new Expectations(lab, WAIT_TIMEOUT)
+        .awaitEvent(Cluster.HERALD, "bgpextras", "InvalidConfiguration");
     await(nodes, routed.frr(), routed.bird());
     lab.kubectl("-n", Cluster.HERALD, "delete", "configmap", "bgpextras").orThrow("kubectl");
     awaitExtras(false);
@@ -216,7 +217,7 @@ class BgpIT {
     for (var node : nodes) {
       Lab.poll(
           "the extra line in the FRR of " + node + ": " + there,
-          PATIENCE,
+          WAIT_TIMEOUT,
           () ->
               Optional.of(routed.configuration(node))
                   .filter(text -> text.contains("ip prefix-list extras") == there));
@@ -227,11 +228,11 @@ class BgpIT {
   @Order(7)
   void badPassword_isNamedOnTheBgpPeer_andTheSessionStays() {
     changePassword("has a space");
-    new Expectations(lab, PATIENCE).awaitEvent(Cluster.HERALD, "bird4", "ConfigurationWarning");
+    new Expectations(lab, WAIT_TIMEOUT).awaitEvent(Cluster.HERALD, "bird4", "ConfigurationWarning");
     // Its route comes by the session that the BGPPeer describes.
     lab.api().applyYaml(Cluster.service("later"));
-    var address = lab.awaitAddress("default", "later", PATIENCE);
-    routed.awaitNextHops(routed.bird(), address, nodes, PATIENCE);
+    var address = lab.awaitAddress("default", "later", WAIT_TIMEOUT);
+    routed.awaitNextHops(routed.bird(), address, nodes, WAIT_TIMEOUT);
     changePassword("");
   }
 
@@ -259,10 +260,10 @@ class BgpIT {
   void nodePowersOff_theRouterLeavesIt_andTakesItBack() {
     var victim = nodes.get(2);
     var address = addresses.get(1);
-    routed.awaitBfd(PATIENCE);
+    routed.awaitBfd(WAIT_TIMEOUT);
     var probe = lab.client().start(ProbeSpec.tcp(address, Cluster.PORT));
     long off = lab.powerOff(victim);
-    long gone = routed.awaitNextHops(routed.frr(), address, nodes.subList(0, 2), PATIENCE);
+    long gone = routed.awaitNextHops(routed.frr(), address, nodes.subList(0, 2), WAIT_TIMEOUT);
     assertThat((gone - off) / 1e6).as("ms until the route is gone").isLessThan(POWER_OFF_BOUND);
     probe.stop();
     await(nodes.subList(0, 2), routed.bird());

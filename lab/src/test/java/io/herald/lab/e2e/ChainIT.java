@@ -60,7 +60,7 @@ class ChainIT {
   void dualStackService_bothAddressesAreServed_andAreTakenWhenThePoolGoes() {
     kubectl("apply", "-f", SAMPLES + "dual-stack/");
 
-    var addresses = cluster.lab().awaitAddresses("default", "nginx-dual", 2, Cluster.PATIENCE);
+    var addresses = cluster.lab().awaitAddresses("default", "nginx-dual", 2, Cluster.WAIT_TIMEOUT);
     assertThat(addresses).hasSize(2).anyMatch(a -> a.contains(":")).anyMatch(a -> a.contains("."));
     for (var address : addresses) {
       cluster.assertOneAnswerer(address);
@@ -166,7 +166,7 @@ class ChainIT {
     cluster.expect().awaitPools(Set.of("routed"));
     cluster.configure(Cluster.service("routed"));
 
-    assertThat(cluster.lab().awaitAddress("default", "routed", Cluster.PATIENCE))
+    assertThat(cluster.lab().awaitAddress("default", "routed", Cluster.WAIT_TIMEOUT))
         .isEqualTo("192.168.1.250");
     assertThat(cluster.client().whoHas("192.168.1.250", Duration.ofSeconds(2)).answerers())
         .isZero();
@@ -205,7 +205,7 @@ class ChainIT {
   @Test
   void address_thatAProgramPutsOnANode_staysWithItsService_andAnEventNamesTheNode() {
     var address = cluster.serveNew("borrowed");
-    var announcer = cluster.lab().awaitAnnouncer(address, Cluster.PATIENCE);
+    var announcer = cluster.lab().awaitAnnouncer(address, Cluster.WAIT_TIMEOUT);
     var other =
         cluster.lab().nodes().stream()
             .filter(node -> !node.name().equals(announcer.name()))
@@ -248,7 +248,7 @@ class ChainIT {
   @Test
   void address_pinged_doesNotAnswer_thoughItsNodeDoes() {
     var address = cluster.serveNew("pinged");
-    var node = cluster.lab().awaitAnnouncer(address, Cluster.PATIENCE);
+    var node = cluster.lab().awaitAnnouncer(address, Cluster.WAIT_TIMEOUT);
 
     assertThat(answersPing(node.host().addresses().ipv4())).isTrue();
     assertThat(answersPing(address)).isFalse();

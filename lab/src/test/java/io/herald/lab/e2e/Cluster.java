@@ -30,7 +30,7 @@ final class Cluster implements AutoCloseable {
   static final int PORT = 8080;
 
   /** For what is not timed: a loaded machine may be slow, but it gets there. */
-  static final Duration PATIENCE = Duration.ofSeconds(60);
+  static final Duration WAIT_TIMEOUT = Duration.ofSeconds(60);
 
   /** How long the client asks who has an address, to see everybody who answers. */
   static final Duration GLANCE = Duration.ofMillis(300);
@@ -70,7 +70,7 @@ final class Cluster implements AutoCloseable {
 
   private Cluster(Lab lab) {
     this.lab = lab;
-    this.expect = new Expectations(lab, PATIENCE);
+    this.expect = new Expectations(lab, WAIT_TIMEOUT);
   }
 
   /** Starts a lab and waits until its speakers are one cluster. */
@@ -158,8 +158,8 @@ final class Cluster implements AutoCloseable {
 
   /** Waits until a Service has an address that one node answers for, and gives it. */
   String serve(String service) {
-    var address = lab.awaitAddress("default", service, PATIENCE);
-    lab.awaitAnnouncer(address, PATIENCE);
+    var address = lab.awaitAddress("default", service, WAIT_TIMEOUT);
+    lab.awaitAnnouncer(address, WAIT_TIMEOUT);
     return address;
   }
 
@@ -173,7 +173,7 @@ final class Cluster implements AutoCloseable {
   void awaitSilence(String address) {
     Lab.poll(
         "nobody to answer for " + address,
-        PATIENCE,
+        WAIT_TIMEOUT,
         () ->
             Optional.of(client().whoHas(address, GLANCE))
                 .filter(report -> report.answerers() == 0));
@@ -202,7 +202,7 @@ final class Cluster implements AutoCloseable {
 
   /** One node answers for the address, and only one, for a while. */
   Node assertOneAnswerer(String address) {
-    var node = lab.awaitAnnouncer(address, PATIENCE);
+    var node = lab.awaitAnnouncer(address, WAIT_TIMEOUT);
     var report = client().whoHas(address, GLANCE.multipliedBy(3));
     assertThat(report.stretches()).as("who answers for %s", address).hasSizeGreaterThan(0);
     assertThat(report.answerers()).as("who answers for %s: %s", address, report).isEqualTo(1);
@@ -213,11 +213,11 @@ final class Cluster implements AutoCloseable {
   Node awaitOneAnswerer(String address) {
     Lab.poll(
         "one answerer for " + address,
-        PATIENCE,
+        WAIT_TIMEOUT,
         () ->
             Optional.of(client().whoHas(address, GLANCE.multipliedBy(3)))
                 .filter(report -> report.answerers() == 1));
-    return lab.awaitAnnouncer(address, PATIENCE);
+    return lab.awaitAnnouncer(address, WAIT_TIMEOUT);
   }
 
   static String read(Path file) {

@@ -28,7 +28,7 @@ final class Failover {
   Failover(Cluster cluster, String address) {
     this.cluster = cluster;
     this.address = address;
-    owner = cluster.lab().awaitAnnouncer(address, Cluster.PATIENCE);
+    owner = cluster.lab().awaitAnnouncer(address, Cluster.WAIT_TIMEOUT);
     questions = cluster.client().start(ProbeSpec.neighbor(address));
     requests = cluster.client().start(ProbeSpec.tcp(address, Cluster.PORT).every(20));
     cluster.client().whoHas(address, RUN_UP);
@@ -53,7 +53,7 @@ final class Failover {
   Node awaitNewOwner(Node former) {
     return Lab.poll(
         "another node than " + former + " that answers for " + address,
-        Cluster.PATIENCE,
+        Cluster.WAIT_TIMEOUT,
         () -> cluster.lab().announcer(address).filter(node -> node != former));
   }
 

@@ -170,10 +170,10 @@ class FailoverIT {
     var shared =
         Stream.of("f9-one", "f9-two")
             .map(cluster::serveNew)
-            .filter(address -> others.contains(lab.awaitAnnouncer(address, Cluster.PATIENCE)))
+            .filter(address -> others.contains(lab.awaitAnnouncer(address, Cluster.WAIT_TIMEOUT)))
             .findFirst()
             .orElseThrow();
-    var owner = lab.awaitAnnouncer(shared, Cluster.PATIENCE);
+    var owner = lab.awaitAnnouncer(shared, Cluster.WAIT_TIMEOUT);
     var failover = new Failover(cluster, address("f9-local"));
     lab.lan()
         .partition(
@@ -181,7 +181,7 @@ class FailoverIT {
     try {
       cluster.expect().awaitMembersSeenFrom(alone, 1);
       var planned = cluster.serveNew("f9-apart");
-      assertThat(lab.awaitAnnouncer(planned, Cluster.PATIENCE)).isEqualTo(alone);
+      assertThat(lab.awaitAnnouncer(planned, Cluster.WAIT_TIMEOUT)).isEqualTo(alone);
       lab.controlPlane().stop();
       lab.lan().heal();
       others.forEach(node -> awaitPlanned(node, planned));
@@ -203,7 +203,7 @@ class FailoverIT {
       cluster.configure(Cluster.annotated("f12", "metallb.io/address-pool: contested"));
       Lab.poll(
           "another address",
-          Cluster.PATIENCE,
+          Cluster.WAIT_TIMEOUT,
           () -> cluster.ingress("f12").stream().filter("192.168.1.231"::equals).findFirst());
       assertThat(cluster.eventMessage("f12", "AddressConflict"))
           .contains("192.168.1.230", otherHost.addresses().mac());
@@ -250,7 +250,7 @@ class FailoverIT {
   private static void awaitPlanned(Node node, String address) {
     Lab.poll(
         node + " to know of " + address,
-        Cluster.PATIENCE,
+        Cluster.WAIT_TIMEOUT,
         () ->
             Optional.of(SpeakerExpectations.ask(node, "/state"))
                 .filter(state -> state.contains('"' + address + '"')));

@@ -44,7 +44,7 @@ class MigrationIT {
   /** A Service whose address another host goes on answering for. */
   private static final String HELD = "held";
 
-  private static final Duration PATIENCE = Cluster.PATIENCE;
+  private static final Duration WAIT_TIMEOUT = Cluster.WAIT_TIMEOUT;
 
   private static final String CONFIG_MAP =
       """
@@ -91,7 +91,7 @@ class MigrationIT {
   private void awaitEndpoints(int services) {
     Lab.poll(
         "endpoints that serve",
-        PATIENCE,
+        WAIT_TIMEOUT,
         () ->
             Optional.of(
                     lab.api().list("discovery.k8s.io/v1", "EndpointSlice", "default").stream()
@@ -140,13 +140,13 @@ class MigrationIT {
             herald("plan", "-f", file(converted.toString()), "-n", NAMESPACE, "--lb-class=metallb"))
         .isZero();
     kubectl("apply -f " + file(converted.toString()));
-    new Expectations(lab, PATIENCE).awaitEvent(NAMESPACE, "config", "ConfigurationIgnored");
+    new Expectations(lab, WAIT_TIMEOUT).awaitEvent(NAMESPACE, "config", "ConfigurationIgnored");
     assertThat(services()).isEqualTo(written);
     assertThat(herald("check", "-n", NAMESPACE, "--lb-class=metallb")).isZero();
   }
 
   private void assertIsDefended(String address, String mac) {
-    var expect = new Expectations(lab, PATIENCE);
+    var expect = new Expectations(lab, WAIT_TIMEOUT);
     var conflict = expect.awaitEvent("default", HELD, "AddressConflict");
     assertThat(Json.text(conflict, "message")).contains(mac, "it is defended");
     expect.awaitMetric("herald_address_conflict{ip=\"%s\",mac=\"%s\"} 1.0".formatted(address, mac));
@@ -177,8 +177,8 @@ class MigrationIT {
     // The command line, which has a user's rights, has asked before.
     lab.api().calls().clear();
     lab.nodes().forEach(node -> lab.speaker(node).start());
-    assertThat(given).doesNotContain(lab.awaitAddress("default", "waiting", PATIENCE));
-    given.forEach(address -> lab.awaitAnnouncer(address, PATIENCE));
+    assertThat(given).doesNotContain(lab.awaitAddress("default", "waiting", WAIT_TIMEOUT));
+    given.forEach(address -> lab.awaitAnnouncer(address, WAIT_TIMEOUT));
     lab.api().delete("v1", "Service", "default", "waiting");
     assertThat(Grant.calls(lab))
         .as("called, but not granted")

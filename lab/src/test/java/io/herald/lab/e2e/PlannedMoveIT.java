@@ -98,14 +98,14 @@ class PlannedMoveIT {
   void nodeRetires_whoKnowsItStays_whoAsksAnewGoesElsewhere_untilItIsExcluded() throws IOException {
     cluster.configure(Cluster.service("retiring", "externalTrafficPolicy: Cluster"));
     var address = cluster.serve("retiring");
-    var owner = lab.awaitAnnouncer(address, Cluster.PATIENCE);
+    var owner = lab.awaitAnnouncer(address, Cluster.WAIT_TIMEOUT);
     Node next;
     try (var held = HeldConnections.open(lab.clientHost(), address, Cluster.PORT)) {
       label(owner, RETIRING + "=");
       next =
           Lab.poll(
               "another node for new clients",
-              Cluster.PATIENCE,
+              Cluster.WAIT_TIMEOUT,
               () -> lab.announcer(address).filter(node -> node != owner));
 
       // The client's kernel asks the owner alone whether it is still there.
@@ -117,7 +117,7 @@ class PlannedMoveIT {
     try (var held = HeldConnections.open(lab.clientHost(), address, Cluster.PORT)) {
       awaitEntry(address, next, "");
       label(owner, EXCLUDED + "=", RETIRING + "-");
-      assertThat(lab.awaitAnnouncer(address, Cluster.PATIENCE)).isEqualTo(next);
+      assertThat(lab.awaitAnnouncer(address, Cluster.WAIT_TIMEOUT)).isEqualTo(next);
       assertThat(held.cut()).as("connections cut when the time is up").isZero();
     }
   }
@@ -126,7 +126,7 @@ class PlannedMoveIT {
     var mac = node.host().addresses().mac();
     Lab.poll(
         "the client to send to " + node,
-        Cluster.PATIENCE,
+        Cluster.WAIT_TIMEOUT,
         () ->
             Optional.of(lab.clientHost().namespace().run("ip", "neigh", "show", address).output())
                 .filter(entry -> entry.contains(mac) && entry.contains(state)));
@@ -140,7 +140,7 @@ class PlannedMoveIT {
   private void awaitOwner(Failover move, Node node) {
     Lab.poll(
         node + " to answer for " + move.address(),
-        Cluster.PATIENCE,
+        Cluster.WAIT_TIMEOUT,
         () -> lab.announcer(move.address()).filter(node::equals));
   }
 

@@ -40,7 +40,7 @@ class QuietWritesIT {
 
     await()
         .during(QUIET)
-        .atMost(Cluster.PATIENCE)
+        .atMost(Cluster.WAIT_TIMEOUT)
         .untilAsserted(() -> assertThat(statusWrites("quiet")).isEqualTo(1));
     assertThat(cluster.ingress("quiet")).containsExactly(address);
     assertThat(service("quiet").at("/status/loadBalancer/ingress/0/ipMode").asText())
@@ -66,7 +66,7 @@ class QuietWritesIT {
         """);
     // Growth of the configuration counts at once, and a pool of one's own replaces the ConfigMap's.
     await()
-        .atMost(Cluster.PATIENCE)
+        .atMost(Cluster.WAIT_TIMEOUT)
         .untilAsserted(
             () -> assertThat(pool("silent").at("/status/availableIPv4").asLong()).isEqualTo(11));
     cluster.configure(Cluster.service("unheard"));
@@ -75,13 +75,13 @@ class QuietWritesIT {
         .contains("no L2Advertisement covers pool silent");
     // The event and the status are written by different threads.
     await()
-        .atMost(Cluster.PATIENCE)
+        .atMost(Cluster.WAIT_TIMEOUT)
         .until(() -> condition("unheard", "Announced").path("status").asText().equals("False"));
     var announced = condition("unheard", "Announced");
     assertThat(announced.path("reason").asText()).isEqualTo("NoMatchingAdvertisement");
     assertThat(announced.path("lastTransitionTime").asText()).isNotEmpty();
     await()
-        .atMost(Cluster.PATIENCE)
+        .atMost(Cluster.WAIT_TIMEOUT)
         .untilAsserted(
             () -> {
               assertThat(pool("silent").at("/status/assignedIPv4").asLong()).isEqualTo(1);
@@ -97,7 +97,7 @@ class QuietWritesIT {
         """);
     cluster.serve("unheard");
     await()
-        .atMost(Cluster.PATIENCE)
+        .atMost(Cluster.WAIT_TIMEOUT)
         .untilAsserted(
             () ->
                 assertThat(condition("unheard", "Announced").path("status").asText())
@@ -134,7 +134,7 @@ class QuietWritesIT {
 
   private void awaitL2Status(String service, int count) {
     await()
-        .atMost(Cluster.PATIENCE)
+        .atMost(Cluster.WAIT_TIMEOUT)
         .untilAsserted(
             () ->
                 assertThat(

@@ -90,13 +90,13 @@ class RbacIT {
     for (int i = 0; i < 2; i++) {
       cluster.configure(Cluster.annotated("refused", "metallb.io/address-pool: nowhere"));
       cluster.eventMessage("refused", "AllocationFailed");
-      await().atMost(Cluster.PATIENCE).until(() -> cluster.ingress("refused").isEmpty());
+      await().atMost(Cluster.WAIT_TIMEOUT).until(() -> cluster.ingress("refused").isEmpty());
       cluster.configure(Cluster.service("refused"));
       cluster.serve("refused");
     }
     // Its ServiceL2Status goes with it, once there is one.
     await()
-        .atMost(Cluster.PATIENCE)
+        .atMost(Cluster.WAIT_TIMEOUT)
         .until(
             () ->
                 !cluster
@@ -115,7 +115,7 @@ class RbacIT {
     cluster.configure(STALE);
 
     await()
-        .atMost(Cluster.PATIENCE)
+        .atMost(Cluster.WAIT_TIMEOUT)
         .untilAsserted(() -> assertThat(unused(grants)).as("granted, never called").isEmpty());
   }
 

@@ -35,7 +35,7 @@ class TwoNodesIT {
     var victim = cluster.lab().node(victimName);
     var first = cluster.serveNew("first-" + victimName);
     var second = cluster.serveNew("second-" + victimName);
-    var mine = cluster.lab().awaitAnnouncer(first, Cluster.PATIENCE) == victim ? first : second;
+    var mine = cluster.lab().awaitAnnouncer(first, Cluster.WAIT_TIMEOUT) == victim ? first : second;
     var failover = new Failover(cluster, mine);
     assertThat(failover.owner()).as("addresses are spread over the nodes").isEqualTo(victim);
     var survivor =
@@ -45,7 +45,7 @@ class TwoNodesIT {
     long off = cluster.lab().powerOff(victim);
     assertThat(failover.awaitNewOwner()).isEqualTo(survivor);
     failover.assertOutageBelow(FailoverIT.POWER_OFF_BOUND);
-    ServiceUsers.awaitNoLoss(cluster.client(), mine, Cluster.PORT, Cluster.PATIENCE);
+    ServiceUsers.awaitNoLoss(cluster.client(), mine, Cluster.PORT, Cluster.WAIT_TIMEOUT);
     assertThat(Duration.ofNanos(System.nanoTime() - off))
         .as("until no request met the dead node's pod")
         .isLessThan(USERS_BOUND);

@@ -60,7 +60,7 @@ class UnfitNodeIT {
   void announcingNodeLosesItsNetwork_anotherAnswers_andKeepsTheAddress(String name, String command)
       throws IOException {
     var address = cluster.serveNew(name);
-    var owner = lab.awaitAnnouncer(address, Cluster.PATIENCE);
+    var owner = lab.awaitAnnouncer(address, Cluster.WAIT_TIMEOUT);
     lose(address, owner, command);
   }
 
@@ -74,7 +74,7 @@ class UnfitNodeIT {
       throws IOException {
     cluster.configure(Cluster.service(name, "ipFamilyPolicy: SingleStack", "ipFamilies: [IPv6]"));
     var address = cluster.serve(name);
-    lose(address, lab.awaitAnnouncer(address, Cluster.PATIENCE), command);
+    lose(address, lab.awaitAnnouncer(address, Cluster.WAIT_TIMEOUT), command);
   }
 
   private void lose(String address, Node owner, String command) throws IOException {
@@ -86,7 +86,7 @@ class UnfitNodeIT {
       var newOwner =
           Lab.poll(
               "another node than " + owner + " that answers for " + address,
-              Cluster.PATIENCE,
+              Cluster.WAIT_TIMEOUT,
               () -> lab.announcer(address).filter(node -> node != owner));
       questions.stop();
       var answers = cluster.client().answers(address, since);
@@ -114,7 +114,7 @@ class UnfitNodeIT {
   @Test
   void everyNodeLosesItsNetworkForAMoment_nothingMoves() throws IOException {
     var addresses = List.of("one", "two", "three").stream().map(cluster::serveNew).toList();
-    var before = lab.awaitAnnouncers(addresses, Cluster.PATIENCE);
+    var before = lab.awaitAnnouncers(addresses, Cluster.WAIT_TIMEOUT);
     var commands =
         List.of("ip addr flush dev eth0", "ip route flush dev eth0", "ip link set eth0 down");
     assertThat(lab.nodes()).hasSameSizeAs(commands);
@@ -122,14 +122,14 @@ class UnfitNodeIT {
       run(lab.nodes().get(i).host(), SAVE + commands.get(i) + "; sleep 0.1; " + RESTORE);
       cluster.client().whoHas(addresses.get(0), QUIET);
     }
-    assertThat(lab.awaitAnnouncers(addresses, Cluster.PATIENCE)).isEqualTo(before);
+    assertThat(lab.awaitAnnouncers(addresses, Cluster.WAIT_TIMEOUT)).isEqualTo(before);
   }
 
   /** Nobody is better than the others: who answers goes on. */
   @Test
   void everyNodeLosesItsAddress_eachAddressIsStillAnswered() throws IOException {
     var addresses = List.of("one", "two", "three").stream().map(cluster::serveNew).toList();
-    lab.awaitAnnouncers(addresses, Cluster.PATIENCE);
+    lab.awaitAnnouncers(addresses, Cluster.WAIT_TIMEOUT);
     var hosts = lab.nodes().stream().map(Node::host).toList();
     var folders =
         hosts.stream().collect(Collectors.toMap(Function.identity(), host -> folder(host)));

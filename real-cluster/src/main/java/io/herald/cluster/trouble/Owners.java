@@ -15,7 +15,7 @@ final class Owners {
   private static final int FIRST_SERVICES = 12;
 
   /** While the API server is away, and until it is itself again. */
-  private static final Duration PATIENCE = Duration.ofMinutes(3);
+  private static final Duration WAIT_TIMEOUT = Duration.ofMinutes(3);
 
   /** Addresses from here on are in no pool of the beginning. */
   private static final int FIRST_WISH = 240;
@@ -59,20 +59,20 @@ final class Owners {
 
   private final TroubledCluster cluster;
   private final Ledger ledger;
-  private final Duration patience;
+  private final Duration waitTimeout;
   private int made;
 
   Owners(TroubledCluster cluster, Ledger ledger) {
-    this(cluster, ledger, PATIENCE);
+    this(cluster, ledger, WAIT_TIMEOUT);
   }
 
   /**
-   * @param patience how long they wait for the API server, and to be told why something is wrong
+   * @param waitTimeout how long they wait for the API server, and to be told why something is wrong
    */
-  Owners(TroubledCluster cluster, Ledger ledger, Duration patience) {
+  Owners(TroubledCluster cluster, Ledger ledger, Duration waitTimeout) {
     this.cluster = cluster;
     this.ledger = ledger;
-    this.patience = patience;
+    this.waitTimeout = waitTimeout;
   }
 
   /** Makes what is there before the first trouble. */
@@ -184,7 +184,7 @@ final class Owners {
     try {
       Lab.poll(
           "the reason",
-          patience,
+          waitTimeout,
           () -> Optional.of(reason(name)).filter(said -> said.contains(wished(step))));
     } catch (LabException e) {
       ledger.complain(name, "has no address, and its owner is not told why");
@@ -221,7 +221,7 @@ final class Owners {
     try {
       Lab.poll(
           "kubectl " + String.join(" ", arguments),
-          patience,
+          waitTimeout,
           () -> {
             last[0] = cluster.kubectl(input, arguments);
             return Optional.of(last[0]).filter(ProgramResult::succeeded);

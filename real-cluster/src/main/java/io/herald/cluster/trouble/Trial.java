@@ -88,7 +88,7 @@ final class Trial implements AutoCloseable {
     return () -> {};
   }
 
-  private Outcome recover(Duration patience, Duration calm, List<String> impossible) {
+  private Outcome recover(Duration waitTimeout, Duration calm, List<String> impossible) {
     long since = System.nanoTime();
     List<String> last = List.of();
     Duration wellSince = null;
@@ -97,7 +97,7 @@ final class Trial implements AutoCloseable {
       var passed = Duration.ofNanos(System.nanoTime() - since);
       var wrongs = look.wrongs();
       var broken = new ArrayList<>(ledger.takeBroken());
-      boolean late = passed.compareTo(patience) > 0;
+      boolean late = passed.compareTo(waitTimeout) > 0;
       if (late) {
         broken.addAll(wrongs);
       }

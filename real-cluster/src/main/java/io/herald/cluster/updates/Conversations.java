@@ -18,7 +18,7 @@ public final class Conversations {
   private static final Duration PAUSE = Duration.ofMillis(50);
 
   /** A connection that is silent for so long counts as cut. */
-  private static final int PATIENCE_MILLIS = 10_000;
+  private static final int SOCKET_TIMEOUT_MILLIS = 10_000;
 
   private final List<CompletableFuture<Boolean>> survived = new ArrayList<>();
   private final AtomicLong longestNanos = new AtomicLong();
@@ -53,8 +53,8 @@ public final class Conversations {
     var socket = new Socket();
     try {
       socket.setTcpNoDelay(true);
-      socket.setSoTimeout(PATIENCE_MILLIS);
-      socket.connect(server, PATIENCE_MILLIS);
+      socket.setSoTimeout(SOCKET_TIMEOUT_MILLIS);
+      socket.connect(server, SOCKET_TIMEOUT_MILLIS);
       // The server's queue is short: it has to take this one before the next comes.
       echo(socket);
       return socket;

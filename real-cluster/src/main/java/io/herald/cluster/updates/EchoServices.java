@@ -20,7 +20,7 @@ final class EchoServices {
 
   private static final int ECHO_PORT = 7;
   private static final int NODE_PORT = 30007;
-  private static final Duration PATIENCE = Duration.ofMinutes(4);
+  private static final Duration WAIT_TIMEOUT = Duration.ofMinutes(4);
   private static final Duration PAGE_LIMIT = Duration.ofSeconds(1);
 
   private static final String POOL =
@@ -93,7 +93,7 @@ final class EchoServices {
     var url = "http://" + Addresses.inUrl(address);
     Lab.poll(
         "a page from " + address,
-        PATIENCE,
+        WAIT_TIMEOUT,
         () ->
             Optional.of(Pages.get(cluster.clientHost().namespace(), url, PAGE_LIMIT))
                 .filter(page -> !page.isBlank()));

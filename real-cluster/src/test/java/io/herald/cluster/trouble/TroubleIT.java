@@ -99,8 +99,8 @@ public class TroubleIT {
   /** One problem that nobody tells of, and one that is told for ever. */
   @Test
   void plantedSilenceAndPlantedNoise_areFound() throws Exception {
-    var patience = Duration.ofSeconds(5);
-    try (var trial = new Trial(cluster, patience, "")) {
+    var waitTimeout = Duration.ofSeconds(5);
+    try (var trial = new Trial(cluster, waitTimeout, "")) {
       assertThat(trial.begin().broken()).isEmpty();
 
       patch("s3", "{\"conditions\": [{\"type\": \"example.com/Old\", \"status\": \"False\"}]}");
@@ -111,7 +111,7 @@ public class TroubleIT {
     cluster
         .kubectl("", "create", "service", "clusterip", "wish1", "--tcp=80")
         .orThrow("making a Service that Herald has no business with");
-    new Owners(cluster, ledger, patience).fulfil(1);
+    new Owners(cluster, ledger, waitTimeout).fulfil(1);
     assertThat(ledger.takeBroken())
         .containsExactly("wish1 has no address, and its owner is not told why");
   }

@@ -25,7 +25,7 @@ import java.util.stream.IntStream;
  */
 final class BgpBench {
   /** What fits into the pool beside a few others. */
-  static final int MOST_SERVICES = 60_000;
+  static final int MAX_SERVICES = 60_000;
 
   private static final String EXCLUDED = "node.kubernetes.io/exclude-from-external-load-balancers";
   private static final int PORT = 8080;
@@ -36,13 +36,13 @@ final class BgpBench {
   private final RoutedLab routed;
   private final Lab lab;
   private final List<Node> nodes;
-  private final Duration patience;
+  private final Duration waitTimeout;
 
-  BgpBench(RoutedLab routed, Duration patience) {
+  BgpBench(RoutedLab routed, Duration waitTimeout) {
     this.routed = routed;
     this.lab = routed.lab();
     this.nodes = lab.nodes();
-    this.patience = patience;
+    this.waitTimeout = waitTimeout;
   }
 
   BgpPage run(int rounds, int services) {
@@ -52,7 +52,7 @@ final class BgpBench {
             Checkout.file("manifests/samples/article/nginx-deployment.yaml").toString())
         .orThrow("kubectl apply");
     apply(service("first"));
-    var address = lab.awaitAddress("default", "first", patience);
+    var address = lab.awaitAddress("default", "first", waitTimeout);
     await(address, nodes);
     var created = IntStream.range(0, rounds).mapToObj(this::create).toList();
     var labels = rounds(rounds, address, this::exclude, nodes.subList(0, 2));
@@ -79,7 +79,7 @@ final class BgpBench {
   }
 
   private long await(String address, List<Node> wanted) {
-    return routed.awaitNextHops(routed.frr(), address, wanted, patience);
+    return routed.awaitNextHops(routed.frr(), address, wanted, waitTimeout);
   }
 
   private static void pause() {
@@ -92,8 +92,8 @@ final class BgpBench {
     long since = System.nanoTime();
     apply(service(name));
     // By then it has an address; to ask for it all the time would keep the API server busy.
-    routed.frr().awaitRouteChange(routes, patience);
-    var address = lab.awaitAddress("default", name, patience);
+    routed.frr().awaitRouteChange(routes, waitTimeout);
+    var address = lab.awaitAddress("default", name, waitTimeout);
     double millis = (await(address, nodes) - since) / 1e6;
     pause();
     return millis;
@@ -175,11 +175,11 @@ final class BgpBench {
     for (int i = 0; i < rounds; i++) {
       scale(1);
       var left =
-          Lab.poll("one pod", patience, () -> Optional.of(serving()).filter(n -> n.size() == 1));
+          Lab.poll("one pod", waitTimeout, () -> Optional.of(serving()).filter(n -> n.size() == 1));
       long since = System.nanoTime();
       millis.add((await(address, left) - since) / 1e6);
       scale(2);
-      Lab.poll("two pods", patience, () -> Optional.of(serving()).filter(n -> n.size() == 2));
+      Lab.poll("two pods", waitTimeout, () -> Optional.of(serving()).filter(n -> n.size() == 2));
       await(address, serving());
       pause();
     }
@@ -216,8 +216,8 @@ final class BgpBench {
     var probe = lab.client().start(ProbeSpec.tcp(address, PORT));
     lab.speaker(nodes.get(1)).kill();
     lab.speaker(nodes.get(1)).start();
-    new Expectations(lab, patience).awaitMembers(3);
-    new Expectations(lab, patience).awaitReady();
+    new Expectations(lab, waitTimeout).awaitMembers(3);
+    new Expectations(lab, waitTimeout).awaitReady();
     return probe.stop().lost();
   }
 
@@ -226,7 +226,7 @@ final class BgpBench {
     long off = lab.powerOff(victim);
     double millis = (await(address, nodes.subList(0, 2)) - off) / 1e6;
     lab.powerOn(victim);
-    new Expectations(lab, patience).awaitMembers(3);
+    new Expectations(lab, waitTimeout).awaitMembers(3);
     await(address, nodes);
     return millis;
   }
@@ -247,7 +247,7 @@ final class BgpBench {
     double made = (System.nanoTime() - since) / 1e9;
     Lab.poll(
         services + " routes",
-        patience.multipliedBy(5),
+        waitTimeout.multipliedBy(5),
         () -> Optional.of(routes()).filter(count -> count >= before + services));
     double seconds = (System.nanoTime() - since) / 1e9;
     pause();

@@ -19,7 +19,7 @@ import picocli.CommandLine.Option;
         "How soon a router follows what happens in the cluster, what a restart and a power-off cost"
             + " the client, and how long many Services take to reach two routers.")
 public final class BgpCommand implements Callable<Integer> {
-  private static final Duration PATIENCE = Duration.ofSeconds(120);
+  private static final Duration WAIT_TIMEOUT = Duration.ofSeconds(120);
 
   @Option(
       names = "--rounds",
@@ -37,17 +37,17 @@ public final class BgpCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    if (rounds < 1 || services < 1 || services > BgpBench.MOST_SERVICES) {
+    if (rounds < 1 || services < 1 || services > BgpBench.MAX_SERVICES) {
       throw new LabException(
           "--rounds and --services: must be from 1, at most "
-              + BgpBench.MOST_SERVICES
+              + BgpBench.MAX_SERVICES
               + " Services");
     }
     var machine = Machine.now();
     BgpPage page;
     try (var routed = RoutedLab.start(LabOptions.article().withNodes(3))) {
-      new Expectations(routed.lab(), PATIENCE).awaitMembers(3);
-      page = new BgpBench(routed, PATIENCE).run(rounds, services);
+      new Expectations(routed.lab(), WAIT_TIMEOUT).awaitMembers(3);
+      page = new BgpBench(routed, WAIT_TIMEOUT).run(rounds, services);
     }
     System.out.println(Report.of("bgp", machine, page.markdown(), page.data()).write());
     return 0;

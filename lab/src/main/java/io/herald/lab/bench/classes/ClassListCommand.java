@@ -29,7 +29,7 @@ import picocli.CommandLine.Command;
             + " commands/image/classes.lst, from which the archive of preloaded classes is"
             + " made. Run it when dependencies change or the footprint grew without a reason.")
 public final class ClassListCommand implements Callable<Integer> {
-  private static final Duration PATIENCE = Duration.ofSeconds(120);
+  private static final Duration WAIT_TIMEOUT = Duration.ofSeconds(120);
   private static final String SAMPLES = "manifests/samples/article/";
   private static final Path LIST = Path.of("commands", "image", "classes.lst");
 
@@ -56,31 +56,31 @@ public final class ClassListCommand implements Callable<Integer> {
 
   private static void live(Lab lab) {
     var workload = new Workload(lab);
-    var expect = new Expectations(lab, PATIENCE);
+    var expect = new Expectations(lab, WAIT_TIMEOUT);
     expect.awaitMembers(3);
-    var allocator = workload.awaitAllocator(PATIENCE);
+    var allocator = workload.awaitAllocator(WAIT_TIMEOUT);
     for (var sample : List.of("config.yaml", "nginx-deployment.yaml", "nginx-service.yaml")) {
       lab.kubectl("apply", "-f", SAMPLES + sample).orThrow(sample);
     }
     lab.kubectl("apply", "-f", SAMPLES + "dual-stack/").orThrow("dual-stack");
-    lab.awaitAddresses("default", "nginx-dual", 2, PATIENCE)
-        .forEach(address -> lab.awaitAnnouncer(address, PATIENCE));
-    var address = lab.awaitAddress("default", "nginx", PATIENCE);
-    var owner = lab.awaitAnnouncer(address, PATIENCE);
+    lab.awaitAddresses("default", "nginx-dual", 2, WAIT_TIMEOUT)
+        .forEach(address -> lab.awaitAnnouncer(address, WAIT_TIMEOUT));
+    var address = lab.awaitAddress("default", "nginx", WAIT_TIMEOUT);
+    var owner = lab.awaitAnnouncer(address, WAIT_TIMEOUT);
     expect.awaitStandbys(address);
     ask(lab);
     var victim =
         lab.nodes().stream().filter(n -> n != allocator && n != owner).findFirst().orElseThrow();
     var dying = owner == allocator ? victim : owner;
     lab.speaker(dying).kill();
-    lab.awaitAnnouncer(address, PATIENCE);
+    lab.awaitAnnouncer(address, WAIT_TIMEOUT);
     lab.powerOff(dying);
-    lab.awaitAnnouncer(address, PATIENCE);
+    lab.awaitAnnouncer(address, WAIT_TIMEOUT);
     lab.powerOn(dying);
     expect.awaitMembers(3);
     lab.kubectl("delete", "svc", "nginx").orThrow("delete");
     ask(lab);
-    lab.nodes().forEach(node -> lab.speaker(node).terminate(PATIENCE));
+    lab.nodes().forEach(node -> lab.speaker(node).terminate(WAIT_TIMEOUT));
   }
 
   /** Every route that an operator or Kubernetes asks for. */

@@ -189,11 +189,11 @@ public final class ClusterBenchCommand implements Callable<Integer> {
     try (var given = bench.watch()) {
       long begun = System.nanoTime();
       bench.service(name);
-      var grant = given.await(List.of(name), Workbench.PATIENCE).values().iterator().next();
+      var grant = given.await(List.of(name), Workbench.WAIT_TIMEOUT).values().iterator().next();
       var probe = nodes.client().start(ProbeSpec.tcp(grant.address(), 80));
       long answered =
           probe
-              .awaitAnswer(begun, Workbench.PATIENCE)
+              .awaitAnswer(begun, Workbench.WAIT_TIMEOUT)
               .orElseThrow(() -> new LabException(name + ": no page from " + grant.address()));
       probe.stop();
       toAddress.add((grant.at() - begun) / 1e6);

@@ -15,7 +15,7 @@ import java.util.concurrent.CompletableFuture;
  * Thousands of Services at once: how long until all have an address, and until all are answered.
  */
 final class ManyAddresses {
-  private static final Duration PATIENCE = Duration.ofMinutes(15);
+  private static final Duration WAIT_TIMEOUT = Duration.ofMinutes(15);
   private static final double INTERVAL_MILLIS = 10;
 
   private final Workbench bench;
@@ -54,7 +54,7 @@ final class ManyAddresses {
       long begun = System.nanoTime();
       bench.lightServices().create(names);
       long created = System.nanoTime();
-      var grants = given.await(names, PATIENCE);
+      var grants = given.await(names, WAIT_TIMEOUT);
       addresses = grants.values().stream().map(Grant::address).toList();
       long assigned = grants.values().stream().mapToLong(Grant::at).max().orElse(created);
       long answered = last(hold(addresses, ""));
@@ -90,7 +90,7 @@ final class ManyAddresses {
   }
 
   private Map<String, Long> hold(Collection<String> asked, String notBy) {
-    var answered = nodes.client().hold(new RollCall(asked, notBy, PATIENCE.toMillis()));
+    var answered = nodes.client().hold(new RollCall(asked, notBy, WAIT_TIMEOUT.toMillis()));
     if (answered.size() != asked.size()) {
       throw new LabException(
           "nobody answers for %d of %d addresses"

@@ -28,7 +28,7 @@ final class Outages {
   /** Kubernetes itself gives up a dead node's pods after 50 s. */
   private static final Duration USERS_WATCH = Duration.ofMinutes(1);
 
-  private static final Duration PATIENCE = Duration.ofMinutes(2);
+  private static final Duration WAIT_TIMEOUT = Duration.ofMinutes(2);
 
   /** So long it is watched whether the address stays where it went. */
   private static final Duration AFTERWARDS = Duration.ofSeconds(5);
@@ -111,7 +111,7 @@ final class Outages {
   private ProbeResult during(ProbeSpec spec, Runnable event) {
     var probe = nodes.client().start(spec.every(INTERVAL_MILLIS).timeout(TIMEOUT_MILLIS));
     event.run();
-    probe.awaitAnswer(System.nanoTime(), PATIENCE);
+    probe.awaitAnswer(System.nanoTime(), WAIT_TIMEOUT);
     LockSupport.parkNanos(AFTERWARDS.toNanos());
     return probe.stop();
   }
@@ -125,7 +125,7 @@ final class Outages {
     bench.awaitWebServers();
     LockSupport.parkNanos(settle.toNanos());
     return Lab.poll(
-        "one node that answers for " + address, Workbench.PATIENCE, this::leadElsewhere);
+        "one node that answers for " + address, Workbench.WAIT_TIMEOUT, this::leadElsewhere);
   }
 
   private Optional<String> leadElsewhere() {

@@ -18,7 +18,7 @@ import java.util.stream.Collectors;
 /** A namespace with a web server on each node and Services before them; gone when it is closed. */
 final class Workbench implements AutoCloseable {
   static final String NAMESPACE = "load-balancer-bench";
-  static final Duration PATIENCE = Duration.ofMinutes(3);
+  static final Duration WAIT_TIMEOUT = Duration.ofMinutes(3);
 
   /** The port of {@link #serviceWithChoice} that leads to chosen web servers only. */
   static final int CHOSEN = 81;
@@ -52,7 +52,7 @@ final class Workbench implements AutoCloseable {
   void awaitWebServers() {
     Lab.poll(
         "web servers with the image " + image,
-        PATIENCE,
+        WAIT_TIMEOUT,
         () ->
             api.get("/apis/apps/v1/namespaces/" + NAMESPACE + "/daemonsets/web")
                 .map(set -> set.path("status"))
@@ -146,7 +146,7 @@ final class Workbench implements AutoCloseable {
   String awaitAddress(String name) {
     return Lab.poll(
         "an address for Service " + NAMESPACE + "/" + name,
-        PATIENCE,
+        WAIT_TIMEOUT,
         () -> api.get(SERVICES + "/" + name).flatMap(Workbench::address));
   }
 

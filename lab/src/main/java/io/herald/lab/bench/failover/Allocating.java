@@ -14,7 +14,7 @@ final class Allocating {
    */
   static double millisUntilAgain(Stage stage, long since) {
     stage.workload().service(SERVICE);
-    stage.workload().awaitAddress(SERVICE, Stage.PATIENCE);
+    stage.workload().awaitAddress(SERVICE, Stage.WAIT_TIMEOUT);
     double millis = (System.nanoTime() - since) / 1e6;
     stage.workload().delete(SERVICE);
     return millis;

@@ -13,7 +13,7 @@ import java.util.Map;
 final class HeraldReplacesAnother implements Scenario {
   private static final int ADDRESSES = 5000;
 
-  private static final Duration PATIENCE = Duration.ofMinutes(5);
+  private static final Duration WAIT_TIMEOUT = Duration.ofMinutes(5);
 
   @Override
   public String id() {
@@ -48,7 +48,7 @@ final class HeraldReplacesAnother implements Scenario {
   @Override
   public Outcome run(Stage stage, int number) {
     var lab = stage.lab();
-    var services = stage.many(PATIENCE);
+    var services = stage.many(WAIT_TIMEOUT);
     var addresses = services.grow(ADDRESSES, stage.allocator()).keySet();
 
     lab.nodes().forEach(node -> lab.speaker(node).kill());

@@ -14,7 +14,7 @@ final class ManyAddresses implements Scenario {
   private static final Duration AFTERMATH = Duration.ofSeconds(6);
 
   /** Thousands of Services take the API server, the allocator and kube-proxy a while. */
-  private static final Duration PATIENCE = Duration.ofMinutes(5);
+  private static final Duration WAIT_TIMEOUT = Duration.ofMinutes(5);
 
   @Override
   public String id() {
@@ -50,7 +50,7 @@ final class ManyAddresses implements Scenario {
   @Override
   public Outcome run(Stage stage, int number) {
     var lab = stage.lab();
-    var services = stage.many(PATIENCE);
+    var services = stage.many(WAIT_TIMEOUT);
     var allocator = stage.allocator();
     var owners = services.grow(ADDRESSES, allocator);
     var victim = services.mostLoaded(owners, allocator);

@@ -52,7 +52,7 @@ final class OtherHostHoldsAddress implements Scenario {
     try (var questions = lab.client().start(ProbeSpec.neighbor(taken))) {
       stage.workload().service(SERVICE);
       var other = awaitOther(stage, taken);
-      lab.awaitAnnouncer(other, Stage.PATIENCE);
+      lab.awaitAnnouncer(other, Stage.WAIT_TIMEOUT);
       double millis = (System.nanoTime() - since) / 1e6;
       boolean told = stage.workload().hasEvent(SERVICE, "AddressConflict");
       var seen = questions.stop();
@@ -80,9 +80,9 @@ final class OtherHostHoldsAddress implements Scenario {
   private static String awaitOther(Stage stage, String taken) {
     return Lab.poll(
         "another address than " + taken,
-        Stage.PATIENCE,
+        Stage.WAIT_TIMEOUT,
         () ->
-            Optional.of(stage.workload().awaitAddress(SERVICE, Stage.PATIENCE))
+            Optional.of(stage.workload().awaitAddress(SERVICE, Stage.WAIT_TIMEOUT))
                 .filter(address -> !address.equals(taken)));
   }
 }

@@ -27,7 +27,7 @@ final class Partition implements Scenario {
   /**
    * The client's stopwatch remembers every answer, and so cannot watch for a quarter of an hour.
    */
-  private static final Duration MOST_WATCHED = Duration.ofMinutes(2);
+  private static final Duration MAX_OBSERVATION = Duration.ofMinutes(2);
 
   private final String id;
   private final Duration length;
@@ -75,10 +75,10 @@ final class Partition implements Scenario {
     Outcome outcome;
     try {
       Runnable cut = () -> lab.lan().partition(majority, minority);
-      if (length.compareTo(MOST_WATCHED) > 0) {
+      if (length.compareTo(MAX_OBSERVATION) > 0) {
         cut.run();
-        Watch.sleepUntil(System.nanoTime() + length.minus(MOST_WATCHED).toNanos());
-        outcome = cutAndHeal(stage, victim, majority, minority, () -> {}, MOST_WATCHED);
+        Watch.sleepUntil(System.nanoTime() + length.minus(MAX_OBSERVATION).toNanos());
+        outcome = cutAndHeal(stage, victim, majority, minority, () -> {}, MAX_OBSERVATION);
       } else {
         outcome = cutAndHeal(stage, victim, majority, minority, cut, length);
       }

@@ -70,6 +70,6 @@ final class RollingRestart implements Scenario {
   }
 
   private static boolean owns(Stage stage, String address, Node node) {
-    return stage.lab().awaitAnnouncer(address, Stage.PATIENCE) == node;
+    return stage.lab().awaitAnnouncer(address, Stage.WAIT_TIMEOUT) == node;
   }
 }

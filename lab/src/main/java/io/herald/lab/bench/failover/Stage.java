@@ -29,13 +29,13 @@ import org.jspecify.annotations.Nullable;
  */
 final class Stage implements AutoCloseable {
   /** For anything that takes the cluster's slow ways: forming, removing, joining again. */
-  static final Duration PATIENCE = Duration.ofSeconds(90);
+  static final Duration WAIT_TIMEOUT = Duration.ofSeconds(90);
 
   /** How long Kubernetes takes to notice that a node is dead, at its defaults. */
   static final Duration NODE_GRACE = Duration.ofSeconds(40);
 
   /** Of the pool; the LAN is wide enough. */
-  private static final int MOST_ADDRESSES = 10_500;
+  private static final int MAX_ADDRESSES = 10_500;
 
   private final Lab lab;
   private final Workload workload;
@@ -49,7 +49,7 @@ final class Stage implements AutoCloseable {
     this.lab = lab;
     this.services = services;
     workload = new Workload(lab);
-    expect = new Expectations(lab, PATIENCE);
+    expect = new Expectations(lab, WAIT_TIMEOUT);
   }
 
   /** Brings a cluster up. */
@@ -62,10 +62,10 @@ final class Stage implements AutoCloseable {
                 .withNodeGrace(NODE_GRACE));
     try {
       var stage = new Stage(lab, services);
-      stage.workload.pool(address(0) + "-" + address(MOST_ADDRESSES));
-      stage.workload.pods(PATIENCE);
+      stage.workload.pool(address(0) + "-" + address(MAX_ADDRESSES));
+      stage.workload.pods(WAIT_TIMEOUT);
       stage.expect.awaitMembers(nodes);
-      stage.workload.awaitAllocator(PATIENCE);
+      stage.workload.awaitAllocator(WAIT_TIMEOUT);
       return stage;
     } catch (RuntimeException e) {
       lab.close();
@@ -112,7 +112,7 @@ final class Stage implements AutoCloseable {
       workload.service("service-" + i);
       made.put("service-" + i, "");
     }
-    made.replaceAll((service, none) -> workload.awaitAddress(service, PATIENCE));
+    made.replaceAll((service, none) -> workload.awaitAddress(service, WAIT_TIMEOUT));
     addresses = made;
     settle();
   }
@@ -121,9 +121,9 @@ final class Stage implements AutoCloseable {
   void settle() {
     expect.awaitMembers(lab.nodes().size());
     expect.awaitReady();
-    lab.awaitAnnouncers(addresses.values(), PATIENCE);
+    lab.awaitAnnouncers(addresses.values(), WAIT_TIMEOUT);
     expect.awaitStandbys(addresses.values());
-    workload.awaitAllocator(PATIENCE);
+    workload.awaitAllocator(WAIT_TIMEOUT);
   }
 
   /**
@@ -138,7 +138,7 @@ final class Stage implements AutoCloseable {
   private void awaitSilence(Collection<String> silent) {
     Lab.poll(
         "nobody announcing " + silent,
-        PATIENCE,
+        WAIT_TIMEOUT,
         () ->
             lab.client().whoHas(silent, Duration.ofMillis(40)).values().stream()
                     .allMatch(report -> report.answerers() == 0)
@@ -153,12 +153,12 @@ final class Stage implements AutoCloseable {
 
   /** The address that a Service has now. */
   String currentAddress(String service) {
-    return workload.awaitAddress(service, PATIENCE);
+    return workload.awaitAddress(service, WAIT_TIMEOUT);
   }
 
   /** Who announces what now, by address. */
   Map<String, Node> owners() {
-    return lab.awaitAnnouncers(addresses.values(), PATIENCE);
+    return lab.awaitAnnouncers(addresses.values(), WAIT_TIMEOUT);
   }
 
   /**
@@ -173,7 +173,7 @@ final class Stage implements AutoCloseable {
 
   /** The node where the allocator acts. */
   Node allocator() {
-    return workload.awaitAllocator(PATIENCE);
+    return workload.awaitAllocator(WAIT_TIMEOUT);
   }
 
   /**
@@ -205,7 +205,7 @@ final class Stage implements AutoCloseable {
     var pod = Workload.podName(survivor);
     Lab.poll(
         address + " served by " + pod + " alone",
-        PATIENCE,
+        WAIT_TIMEOUT,
         () -> {
           var probe = lab.client().start(ProbeSpec.tcp(address, Workload.TCP_PORT).timeout(300));
           LockSupport.parkNanos(Duration.ofMillis(60).toNanos());
@@ -227,14 +227,14 @@ final class Stage implements AutoCloseable {
   Node awaitNewOwner(String address, Node victim) {
     return Lab.poll(
         "another node than " + victim + " answering for " + address,
-        PATIENCE,
+        WAIT_TIMEOUT,
         () -> lab.announcer(address).filter(node -> node != victim));
   }
 
   /** The thousands of Services of this stage, the same at each call. */
-  ManyServices many(Duration patience) {
+  ManyServices many(Duration waitTimeout) {
     if (many == null) {
-      many = new ManyServices(lab, workload, patience);
+      many = new ManyServices(lab, workload, waitTimeout);
     }
     return many;
   }

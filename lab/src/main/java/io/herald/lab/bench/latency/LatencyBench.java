@@ -22,7 +22,7 @@ import java.util.concurrent.locks.LockSupport;
  * thread-safe.
  */
 final class LatencyBench {
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
+  private static final Duration WAIT_TIMEOUT = Duration.ofSeconds(30);
   private static final double QUESTION_INTERVAL_MILLIS = 2;
 
   /** Lets kubectl's end, events and kube-proxy's update pass before the next Service. */
@@ -64,7 +64,7 @@ final class LatencyBench {
       long apply = System.nanoTime();
       lab.kubectl("apply", "-f", manifest.toString()).orThrow("kubectl apply");
       long answered =
-          Lab.poll("an answer for " + expected, PATIENCE, () -> firstAnswer(expected, since));
+          Lab.poll("an answer for " + expected, WAIT_TIMEOUT, () -> firstAnswer(expected, since));
       return timeline(name, expected, apply, answered);
     } finally {
       LockSupport.parkNanos(PAUSE.toNanos());
@@ -79,7 +79,7 @@ final class LatencyBench {
   private Timeline timeline(String name, String address, long apply, long answered) {
     return Lab.poll(
         "the log lines about " + address,
-        PATIENCE,
+        WAIT_TIMEOUT,
         () -> {
           var log = SpeakerLog.read(workload.speakerLogs());
           var at = new EnumMap<Moment, Long>(Moment.class);

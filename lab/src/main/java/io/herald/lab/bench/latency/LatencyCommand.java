@@ -22,9 +22,9 @@ import picocli.CommandLine.Option;
         "From 'kubectl apply' of a Service to the first answer for its address, and where the time"
             + " goes. The target is a median below 500 ms over 20 Services.")
 public final class LatencyCommand implements Callable<Integer> {
-  private static final Duration PATIENCE = Duration.ofSeconds(90);
+  private static final Duration WAIT_TIMEOUT = Duration.ofSeconds(90);
   private static final int FIRST_HOST = 20;
-  private static final int MOST_SERVICES = 200;
+  private static final int MAX_SERVICES = 200;
 
   @Option(
       names = "--services",
@@ -42,17 +42,17 @@ public final class LatencyCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    if (services < 1 || services > MOST_SERVICES) {
-      throw new LabException("--services: must be from 1 to " + MOST_SERVICES);
+    if (services < 1 || services > MAX_SERVICES) {
+      throw new LabException("--services: must be from 1 to " + MAX_SERVICES);
     }
     var machine = Machine.now();
     var timelines = new ArrayList<Timeline>();
     try (var lab = Lab.start(LabOptions.article().withNodes(nodes))) {
       var workload = new Workload(lab);
       workload.pool(address(0) + "-" + address(services - 1));
-      workload.pods(PATIENCE);
-      new Expectations(lab, PATIENCE).awaitMembers(nodes);
-      workload.awaitAllocator(PATIENCE);
+      workload.pods(WAIT_TIMEOUT);
+      new Expectations(lab, WAIT_TIMEOUT).awaitMembers(nodes);
+      workload.awaitAllocator(WAIT_TIMEOUT);
       var bench = new LatencyBench(lab, workload);
       for (int i = 0; i < services; i++) {
         timelines.add(bench.measure("service-" + (i + 1), address(i)));

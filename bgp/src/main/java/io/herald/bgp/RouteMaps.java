@@ -24,7 +24,7 @@ import java.util.TreeSet;
  * do with a tag. So a route comes, changes or goes by one line, at once: a route map or a prefix
  * list that changes is looked at seconds later.
  */
-final class Announcements {
+final class RouteMaps {
 
   /** The last entry of a route map is 65535; it denies. */
   private static final int NUMBERS = 65534;
@@ -76,7 +76,7 @@ final class Announcements {
   private final List<Part> networks = new ArrayList<>();
 
   /** For these peers and no other. */
-  Announcements(Collection<BgpPeer> peers, Collection<Route> routes) {
+  RouteMaps(Collection<BgpPeer> peers, Collection<Route> routes) {
     Map<String, Map<Cidr, Map<String, Attributes>>> byInstance = new TreeMap<>();
     for (BgpPeer peer : peers) {
       Map<Cidr, Map<String, Attributes>> told =

@@ -26,13 +26,13 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Node "a" is to stop, and answers for an address. In virtual time. */
-class DrainingTest {
+class NodeShutdownTest {
   private static final IpAddress VIP = IpAddress.parse("192.0.2.10");
 
   private long now;
   private final Map<IpAddress, AnnouncedAddress> wire = new HashMap<>();
   private final Knowledge knowledge = new Knowledge("a", wire, () -> now);
-  private final Draining draining = new Draining(knowledge, () -> now);
+  private final NodeShutdown draining = new NodeShutdown(knowledge, () -> now);
   private boolean done;
   private int plans;
 

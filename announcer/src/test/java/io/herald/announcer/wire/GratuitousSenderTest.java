@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** In virtual time. */
-class AnnouncementsTest {
+class GratuitousSenderTest {
 
   private static final long MILLI = 1_000_000;
   private static final IpAddress V4 = IpAddress.parse("192.168.1.210");
@@ -30,8 +30,8 @@ class AnnouncementsTest {
 
   private final RecordingPort port = new RecordingPort("eth0");
   private final List<Long> sentAt = new ArrayList<>();
-  private Announcements announcements =
-      new Announcements(Duration.ofSeconds(60), new PacketCeiling(0, 0), 0);
+  private GratuitousSender announcements =
+      new GratuitousSender(Duration.ofSeconds(60), new PacketCeiling(0, 0), 0);
   private long now;
 
   /** Lets time pass up to {@code millis}, and notes when each frame was sent. */
@@ -123,7 +123,7 @@ class AnnouncementsTest {
 
   @Test
   void refreshNever_isSilentAfterTheSchedule() {
-    announcements = new Announcements(Duration.ZERO, new PacketCeiling(0, 0), 0);
+    announcements = new GratuitousSender(Duration.ZERO, new PacketCeiling(0, 0), 0);
     announce(V4);
     runUntil(10_000);
     port.sent.clear();

@@ -23,13 +23,13 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
-class AnnouncementsTest {
+class ReportedClaimsTest {
 
   private static final IpAddress V4 = IpAddress.parse("192.0.2.10");
   private static final IpAddress V6 = IpAddress.parse("2001:db8::10");
 
   private final List<Event> events = new ArrayList<>();
-  private final Announcements announcements = new Announcements(events::add);
+  private final ReportedClaims announcements = new ReportedClaims(events::add);
   private final Service web = service("web").build();
 
   private static ClusterSnapshot snapshot(Service service) {

@@ -18,8 +18,8 @@ import org.slf4j.LoggerFactory;
  * hands them over, or leaves them to stand-ins when only its pod ends. If another actor system
  * follows, the wire goes on answering.
  */
-final class Departure {
-  private static final Logger LOG = LoggerFactory.getLogger(Departure.class);
+final class Shutdown {
+  private static final Logger LOG = LoggerFactory.getLogger(Shutdown.class);
 
   private final ActorSystem<?> system;
   private final SpeakerContext speaker;
@@ -30,7 +30,7 @@ final class Departure {
   /**
    * @param handedOver called when the addresses were handed over, or the time for it is over
    */
-  Departure(
+  Shutdown(
       ActorSystem<?> system,
       SpeakerContext speaker,
       ProcessParts parts,
@@ -73,14 +73,14 @@ final class Departure {
             announcers,
             replyTo ->
                 new Announcers.StepAside(since, parts.hello().service()::setLeaving, replyTo),
-            patience(),
+            shutdownTimeout(),
             system.scheduler())
         .whenComplete((gone, failure) -> over.complete(Done.getInstance()));
     return over;
   }
 
   private CompletionStage<Done> handOver() {
-    Duration timeout = patience();
+    Duration timeout = shutdownTimeout();
     return AskPattern.ask(announcers, Announcers.Drain::new, timeout, system.scheduler())
         .handle(
             (drained, failure) -> {
@@ -93,7 +93,7 @@ final class Departure {
   }
 
   /** The time to stop in, without what finding the cause may have taken. */
-  private Duration patience() {
+  private Duration shutdownTimeout() {
     return speaker.settings().cluster().leaveTimeout().multipliedBy(3).dividedBy(4);
   }
 }

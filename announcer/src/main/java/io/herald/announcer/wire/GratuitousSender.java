@@ -31,10 +31,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Not thread-safe; the caller tells the time.
  */
-final class Announcements {
+final class GratuitousSender {
 
   private static final long MILLI = 1_000_000;
-  private static final int MOST_CLIENTS = 32;
+  private static final int MAX_CLIENTS = 32;
   private static final int CLIENTS_IN_ALL = 2048;
 
   /** Between two defences of an address (RFC 5227, 2.4). */
@@ -84,7 +84,7 @@ final class Announcements {
    * @param refresh mean time between two refreshes, zero for none
    * @param ceiling shared with the probes
    */
-  Announcements(Duration refresh, PacketCeiling ceiling, long now) {
+  GratuitousSender(Duration refresh, PacketCeiling ceiling, long now) {
     this.ceiling = ceiling;
     refreshNanos = refresh.toNanos();
     budget = new FrameBudget(REPEATS_PER_SECOND, now);
@@ -294,7 +294,7 @@ final class Announcements {
   private int askClients(Series series, int room) {
     List<ClientMemory.Client> silent = series.silent;
     if (silent == null) {
-      int limit = Math.max(1, Math.min(MOST_CLIENTS, CLIENTS_IN_ALL / Math.max(1, bursting)));
+      int limit = Math.max(1, Math.min(MAX_CLIENTS, CLIENTS_IN_ALL / Math.max(1, bursting)));
       silent = new ArrayList<>(series.port.clients().clientsOf(series.answer.address, limit));
       series.silent = silent;
       if (!silent.isEmpty()) {

@@ -11,21 +11,21 @@ import java.util.function.LongSupplier;
  * Tells when a speaker that hands over its addresses may stop: when it answers for none that
  * another node can take. Part of {@link Announcers}, on its thread.
  */
-final class Draining {
+final class NodeShutdown {
 
   /**
    * How long to wait for a standby that is out of reach. Most are back at once, and can take the
    * address without having to notice our death. Much less than {@code
    * herald.cluster.leave-timeout}.
    */
-  private static final Duration PATIENCE = Duration.ofSeconds(2);
+  private static final Duration HANDOVER_TIMEOUT = Duration.ofSeconds(2);
 
   private final Knowledge knowledge;
   private final LongSupplier nanoTime;
   private Optional<Runnable> whenDone = Optional.empty();
   private long patientSince;
 
-  Draining(Knowledge knowledge, LongSupplier nanoTime) {
+  NodeShutdown(Knowledge knowledge, LongSupplier nanoTime) {
     this.knowledge = knowledge;
     this.nanoTime = nanoTime;
   }
@@ -47,7 +47,7 @@ final class Draining {
 
   private boolean isDone() {
     long now = nanoTime.getAsLong();
-    boolean patient = now - patientSince < PATIENCE.toNanos();
+    boolean patient = now - patientSince < HANDOVER_TIMEOUT.toNanos();
     return knowledge.claims().stream()
         .map(claim -> knowledge.situation(claim.address()))
         .noneMatch(

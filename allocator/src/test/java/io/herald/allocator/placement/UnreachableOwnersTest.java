@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-class AbsenteesTest {
+class UnreachableOwnersTest {
 
   private static final String VIP = "192.168.1.210";
 
@@ -126,7 +126,7 @@ class AbsenteesTest {
     Stream.of(outOfSight).forEach(site::dies);
     PlacementInput input = site.input();
     PlacementResult made = Placement.place(input, site.settings, site.plan.version().next());
-    site.result = Absentees.keep(made, input, Set.of(outOfSight), site.settings);
+    site.result = UnreachableOwners.keep(made, input, Set.of(outOfSight), site.settings);
     site.plan = site.result.plan();
     return site;
   }

@@ -16,7 +16,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /** The speakers' claims, and the events that tell users about them. Not thread-safe. */
-public final class Announcements {
+public final class ReportedClaims {
 
   private final Consumer<Event> publish;
   private final Map<IpAddress, Claim> claims = new HashMap<>();
@@ -30,7 +30,7 @@ public final class Announcements {
     }
   }
 
-  public Announcements(Consumer<Event> publish) {
+  public ReportedClaims(Consumer<Event> publish) {
     this.publish = publish;
   }
 

@@ -5,7 +5,7 @@ package io.herald.allocator.allocation;
  * 60071ebb would take all of them away and give the Service a new one, so it must not find any when
  * it takes over.
  */
-public enum Several {
+public enum MultiAddressGate {
   GIVEN,
   /** It keeps what it has. */
   KEPT,
@@ -21,7 +21,7 @@ public enum Several {
    *
    * @param knowing how many of the speakers have the {@link #ROLE}
    */
-  public static Several with(long speakers, long knowing) {
+  public static MultiAddressGate with(long speakers, long knowing) {
     if (knowing >= speakers) {
       return GIVEN;
     }

@@ -14,14 +14,14 @@ import java.util.Map;
  * @param others the interfaces of other speakers that are known to stand in for it too
  * @param port the TCP port that its speaker listened on
  */
-public record Absent(
+public record StandInTarget(
     String node,
     List<Link> links,
     Map<IpAddress, LinkSelection> addresses,
     List<Link> others,
     int port) {
 
-  public Absent {
+  public StandInTarget {
     links = List.copyOf(links);
     addresses = Map.copyOf(addresses);
     others = List.copyOf(others);

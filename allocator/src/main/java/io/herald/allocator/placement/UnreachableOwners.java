@@ -38,7 +38,7 @@ import java.util.stream.Stream;
  * <p>A plan without it would be the newest one when a cut heals. Made on the smaller side, it would
  * draw every address there by its epochs, and have nobody announce what that side may not.
  */
-public final class Absentees {
+public final class UnreachableOwners {
 
   private final PlacementInput input;
   private final Set<String> absent;
@@ -46,7 +46,7 @@ public final class Absentees {
   private final NodeHealth health;
   private final Map<IpAddress, Long> claimed = new HashMap<>();
 
-  private Absentees(PlacementInput input, Set<String> outOfSight, int maxCandidates) {
+  private UnreachableOwners(PlacementInput input, Set<String> outOfSight, int maxCandidates) {
     this.input = input;
     this.maxCandidates = maxCandidates;
     Map<String, Node> nodes = input.snapshot().nodes();
@@ -70,7 +70,8 @@ public final class Absentees {
       PlacementInput input,
       Set<String> outOfSight,
       PlacementSettings settings) {
-    Absentees absentees = new Absentees(input, outOfSight, settings.maxCandidates());
+    UnreachableOwners absentees =
+        new UnreachableOwners(input, outOfSight, settings.maxCandidates());
     return absentees.absent.isEmpty() ? made : absentees.keep(made);
   }
 
