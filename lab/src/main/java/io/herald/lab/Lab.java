@@ -16,6 +16,7 @@ import io.herald.lab.network.Namespaces;
 import io.herald.lab.network.Patience;
 import io.herald.lab.network.ProgramResult;
 import io.herald.lab.node.Node;
+import io.herald.lab.node.RealisticNetwork;
 import io.herald.lab.probe.Client;
 import io.herald.lab.probe.Observer;
 import io.herald.lab.router.BgpRouter;
@@ -92,6 +93,7 @@ public final class Lab implements Rig, AutoCloseable {
       lan.addClusterNetwork(HostNames.onClusterNetwork(options.nodes(), !controlPlaneOnMaster));
     }
     nodes = nodes(options);
+    RealisticNetwork.install(nodes, plan.floating());
     var clientStarts = CompletableFuture.supplyAsync(() -> client(options));
     opened.add(() -> await(clientStarts.thenAccept(Lab::closeClient)));
     controlPlane = await(serverStarts);
@@ -283,8 +285,13 @@ public final class Lab implements Rig, AutoCloseable {
 
   /** Powers a node on: its network, its pods and its speaker come back. */
   public void powerOn(Node node) {
-    node.powerOn();
-    controllers.nodeIsBack(node);
+    try {
+      node.powerOn();
+    } finally {
+      if (node.host().powered()) {
+        controllers.nodeIsBack(node);
+      }
+    }
   }
 
   /** Runs the machine's kubectl against the lab's API server, by the loopback interface. */
@@ -375,7 +382,7 @@ public final class Lab implements Rig, AutoCloseable {
    * it.
    *
    * @param name the name of its host
-   * @param number 1 to 5, which decides its address
+   * @param number 1 to 4, which decides its address
    * @param make {@code BgpRouter::frr} or {@code BgpRouter::bird}
    * @param networks such as {@code 10.99.0.0/24}
    */

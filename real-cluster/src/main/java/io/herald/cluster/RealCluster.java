@@ -18,6 +18,7 @@ import io.herald.lab.network.Lan.Multicast;
 import io.herald.lab.network.Namespaces;
 import io.herald.lab.network.ProgramResult;
 import io.herald.lab.node.Node;
+import io.herald.lab.node.RealisticNetwork;
 import io.herald.lab.probe.Client;
 import io.herald.lab.probe.Observer;
 import java.io.IOException;
@@ -48,6 +49,7 @@ public final class RealCluster implements Rig, AutoCloseable {
   private final LabDirectory directory;
   private final Lan lan;
   private final List<Node> nodes;
+  private final RealisticNetwork realisticNetwork;
   private final List<Machine> machines = new ArrayList<>();
   private final List<Path> images = new CopyOnWriteArrayList<>();
   private final Credentials credentials = new Credentials();
@@ -84,6 +86,7 @@ public final class RealCluster implements Rig, AutoCloseable {
                 programs,
                 credentials));
     nodes = nodes(options.nodes(), logs);
+    realisticNetwork = RealisticNetwork.install(nodes, plan.floating());
     images.add(programs.resolve("box.tar"));
     images.add(programs.resolve("nginx.tar"));
     images.addAll(options.images());
@@ -228,6 +231,11 @@ public final class RealCluster implements Rig, AutoCloseable {
         .filter(node -> node.name().equals(name))
         .findFirst()
         .orElseThrow(() -> new LabException("no node " + name + "; there are " + nodes));
+  }
+
+  /** The devices and addresses that the nodes have beside their own. */
+  public RealisticNetwork realisticNetwork() {
+    return realisticNetwork;
   }
 
   /** What runs on a node. */

@@ -6,10 +6,10 @@ import java.net.UnknownHostException;
 
 /**
  * Who has which address on the lab's LAN: host number 1 is the router (the switch itself), 2 the
- * API server, 3 the client, 4 another host, 6 onwards routers that speak BGP, and 11 onwards the
- * nodes. The same number stands in the IPv4 address, in the IPv6 address (its digits read as
- * hexadecimal, so that {@code 192.168.1.11} is {@code fd00:…::11}) and in the MAC address ({@code
- * 02:00:00:00:00:11}).
+ * API server, 3 the client, 4 another host, 6 to 9 routers that speak BGP, 10 the floating address,
+ * and 11 onwards the nodes. The same number stands in the IPv4 address, in the IPv6 address (its
+ * digits read as hexadecimal, so that {@code 192.168.1.11} is {@code fd00:…::11}) and in the MAC
+ * address ({@code 02:00:00:00:00:11}).
  *
  * <p>Pods live in {@code 10.244.N.0/24} and {@code fd00:10:244:N::/64} of the node with number N,
  * as kubeadm with its usual pod network would have it.
@@ -21,6 +21,7 @@ public final class AddressPlan {
   private static final int OTHER_HOST = 4;
   private static final int OBSERVER = 5;
   private static final int FIRST_BGP_ROUTER = 6;
+  private static final int FLOATING = 10;
   private static final int FIRST_NODE = 11;
 
   private final InetAddress base4;
@@ -79,14 +80,19 @@ public final class AddressPlan {
     return host(OBSERVER);
   }
 
+  /** The addresses that move between the nodes. They are lower than those of every node. */
+  public HostAddresses floating() {
+    return host(FLOATING);
+  }
+
   /**
    * A router that speaks BGP with the nodes.
    *
-   * @param number from 1 to 5
+   * @param number from 1 to 4
    */
   public HostAddresses bgpRouter(int number) {
-    if (number < 1 || number > FIRST_NODE - FIRST_BGP_ROUTER) {
-      throw new LabException("a lab has at most 5 routers, not " + number);
+    if (number < 1 || number > FLOATING - FIRST_BGP_ROUTER) {
+      throw new LabException("a lab has at most 4 routers, not " + number);
     }
     return host(FIRST_BGP_ROUTER + number - 1);
   }

@@ -18,6 +18,7 @@ public final class Host {
   private volatile @Nullable HostAddresses clusterAddresses;
   private volatile Namespace namespace;
   private volatile boolean powered = true;
+  private volatile boolean detectsDuplicates;
 
   Host(Lan lan, String name, HostAddresses addresses, Namespace namespace) {
     this.lan = lan;
@@ -81,7 +82,8 @@ public final class Host {
 
   /**
    * Powers the host on with nothing running. It gets a fresh namespace: connections, neighbour
-   * entries and packet filters of its earlier life are gone.
+   * entries and packet filters of its earlier life are gone. It returns when duplicate address
+   * detection has ended.
    */
   public synchronized void powerOn() {
     if (powered) {
@@ -94,7 +96,32 @@ public final class Host {
     if (hasClusterNetwork()) {
       joinClusterNetwork(clusterAddresses());
     }
+    duplicateAddressDetection().awaitChecks();
     powered = true;
+  }
+
+  /**
+   * Turns IPv6 duplicate address detection on, now and for every later power-on. The addresses that
+   * the host already has are not checked, so this takes no time.
+   */
+  public synchronized void detectDuplicates() {
+    var detection = duplicateAddressDetection();
+    detection.awaitChecks();
+    detection.setEnabled(true);
+    detectsDuplicates = true;
+  }
+
+  /** The addresses that it cannot use because duplicate address detection has failed. */
+  public synchronized List<String> failedAddresses() {
+    return powered ? duplicateAddressDetection().failed() : List.of();
+  }
+
+  private DuplicateAddressDetection duplicateAddressDetection() {
+    return new DuplicateAddressDetection(
+        namespace,
+        hasClusterNetwork()
+            ? List.of(Lan.INTERFACE, Lan.CLUSTER_INTERFACE)
+            : List.of(Lan.INTERFACE));
   }
 
   /**
@@ -178,21 +205,20 @@ public final class Host {
   }
 
   private void configure(String device, HostAddresses own, List<String> further) {
-    // Addresses are usable at once: a lab has no duplicates to detect.
+    // Addresses on virtual devices, such as those of pods, are usable at once.
     namespace.sysctl(
         "ipv6/conf/all/accept_dad",
         "0",
         "ipv6/conf/default/accept_dad",
         "0",
-        "ipv6/conf/" + device + "/accept_dad",
-        "0",
         "ipv6/conf/" + device + "/accept_ra",
         "0");
+    new DuplicateAddressDetection(namespace, List.of(device)).setEnabled(detectsDuplicates);
     var commands = new ArrayList<String>();
     commands.add("link set lo up");
     commands.add("link set " + device + " up");
     commands.add("addr add " + own.ipv4() + "/" + own.prefix4() + " brd + dev " + device);
-    commands.add("addr add " + own.ipv6() + "/" + own.prefix6() + " dev " + device + " nodad");
+    commands.add("addr add " + own.ipv6() + "/" + own.prefix6() + " dev " + device);
     commands.addAll(further);
     namespace.ip(commands);
   }

@@ -3,6 +3,7 @@ package io.herald.lab.node;
 import io.herald.lab.network.AddressPlan;
 import io.herald.lab.network.Daemon;
 import io.herald.lab.network.Host;
+import io.herald.lab.network.LabException;
 import io.herald.lab.network.Namespace;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -32,6 +33,7 @@ public final class Node {
   private final Map<Integer, Host> peers = new ConcurrentHashMap<>();
   private final List<Daemon> daemons = new CopyOnWriteArrayList<>();
   private final List<Runnable> bootHooks = new CopyOnWriteArrayList<>();
+  private final List<Runnable> powerOffHooks = new CopyOnWriteArrayList<>();
   private volatile boolean paused;
 
   /**
@@ -46,9 +48,13 @@ public final class Node {
     this.memory = logs.resolveSibling("memory").resolve(host.name());
   }
 
-  /** Sets up forwarding, the pod network and the routes to the other nodes' pods. */
+  /**
+   * Turns on duplicate address detection, and sets up forwarding, the pod network and the routes to
+   * the other nodes' pods.
+   */
   public void boot(Collection<Node> all) {
     all.stream().filter(node -> node != this).forEach(n -> peers.put(n.number, n.host));
+    host.detectDuplicates();
     configure();
   }
 
@@ -88,6 +94,11 @@ public final class Node {
   /** Called after each power-on, when the network is up, before the daemons start. */
   public void onBoot(Runnable hook) {
     bootHooks.add(hook);
+  }
+
+  /** Called after each power-off. */
+  void onPowerOff(Runnable hook) {
+    powerOffHooks.add(hook);
   }
 
   /**
@@ -133,16 +144,28 @@ public final class Node {
    * @return when the link went down, {@link System#nanoTime()}
    */
   public long powerOff() {
-    return host.powerOff();
+    long at = host.powerOff();
+    powerOffHooks.forEach(Runnable::run);
+    return at;
   }
 
-  /** Powers the node on: network, then the hooks, then its daemons. */
+  /**
+   * Powers the node on: network, then the hooks, then its daemons.
+   *
+   * @throws LabException if duplicate address detection has failed; the node then runs without
+   *     those addresses
+   */
   public void powerOn() {
     host.powerOn();
     paused = false;
     configure();
     bootHooks.forEach(Runnable::run);
     startProcesses();
+    var failed = host.failedAddresses();
+    if (!failed.isEmpty()) {
+      throw new LabException(
+          name() + " is on, but duplicate address detection failed for " + failed);
+    }
   }
 
   /** Kills everything that runs on the node and empties its memory. Kernel and links stay up. */

@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import io.herald.actors.testing.NeedsRoot;
 import io.herald.lab.node.Node;
 import io.herald.lab.node.PodServer;
+import io.herald.lab.node.RealisticNetwork;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
@@ -71,6 +72,41 @@ class LanIT {
     assertThat(reachable(plan.node(2).ipv4())).isTrue();
     assertThat(reachable(plan.node(2).ipv6())).isTrue();
     assertThat(pod.alive()).isTrue();
+  }
+
+  @Test
+  void powerOn_whileAnotherHostHasTheAddress_reportsThatDetectionFailed() {
+    var address = plan.node(2).ipv6();
+    second.powerOff();
+    first.namespace().ip("addr add " + address + "/128 dev eth0 nodad");
+
+    assertThatThrownBy(second::powerOn).hasMessageContaining("detection failed for [" + address);
+    assertThat(second.host().failedAddresses()).containsExactly(address);
+    assertThat(first.host().failedAddresses()).isEmpty();
+  }
+
+  @Test
+  void realisticNetwork_comesBackAfterPowerOn_andItsFloatingAddressMoves() {
+    var network = RealisticNetwork.install(List.of(first, second), plan.floating());
+    var floating = new String[] {plan.floating().ipv4() + "/32", plan.floating().ipv6() + "/128"};
+    var everywhere = new String[] {"cilium_vxlan", "172.18.0.1/16", "169.254.0.2/17"};
+    assertThat(addresses(first)).contains(everywhere).contains(floating);
+    assertThat(addresses(second)).contains(everywhere).doesNotContain(floating);
+    await().untilAsserted(() -> assertThat(addresses(second)).containsPattern("br-\\w+ +UP "));
+
+    first.powerOff();
+    assertThat(addresses(second)).contains(floating);
+    first.powerOn();
+    assertThat(addresses(first)).contains(everywhere).doesNotContain(floating);
+
+    network.disable();
+    assertThat(addresses(second)).doesNotContain(everywhere).doesNotContain(floating);
+    network.enable();
+    assertThat(addresses(first)).contains(everywhere).contains(floating);
+  }
+
+  private static String addresses(Node node) {
+    return node.namespace().run("ip", "-brief", "address").output();
   }
 
   @Test

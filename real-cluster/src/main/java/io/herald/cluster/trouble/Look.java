@@ -41,6 +41,19 @@ record Look(TroubledCluster cluster, ClusterApi api, Ledger ledger) {
     }
   }
 
+  /** The nodes' own addresses for which duplicate address detection has failed. */
+  List<String> lostNodeAddresses() {
+    return cluster.nodes().stream()
+        .flatMap(
+            node ->
+                node.host().failedAddresses().stream()
+                    .map(
+                        address ->
+                            "%s lost its address %s to duplicate address detection"
+                                .formatted(node, address)))
+        .toList();
+  }
+
   /** Without one no address is announced, and the reader should look at the pods first. */
   private boolean anyServerIsReady() {
     return anyServerIsReady(node -> true);

@@ -97,6 +97,7 @@ final class Trial implements AutoCloseable {
       var passed = Duration.ofNanos(System.nanoTime() - since);
       var wrongs = look.wrongs();
       var broken = new ArrayList<>(ledger.takeBroken());
+      broken.addAll(look.lostNodeAddresses());
       boolean late = passed.compareTo(waitTimeout) > 0;
       if (late) {
         broken.addAll(wrongs);

@@ -96,6 +96,25 @@ public class TroubleIT {
     }
   }
 
+  @Test
+  void nodeThatLosesAnAddressToDuplicateAddressDetection_isFound() throws Exception {
+    var contested = "fd00:192:168:1::99";
+    var node = cluster.nodes().get(0);
+    var rival = cluster.nodes().get(1);
+    try (var trial = new Trial(cluster, LIMIT, "")) {
+      rival.namespace().ip("addr add " + contested + "/128 dev eth0 nodad preferred_lft 0");
+      node.namespace().ip("addr add " + contested + "/128 dev eth0");
+      Lab.poll("the conflict", LIMIT, () -> node.host().failedAddresses().stream().findAny());
+      assertThat(trial.begin().broken())
+          .containsExactly(
+              node + " lost its address " + contested + " to duplicate address detection");
+    } finally {
+      List.of(node, rival)
+          .forEach(
+              each -> each.namespace().run("ip", "addr", "del", contested + "/128", "dev", "eth0"));
+    }
+  }
+
   /** One problem that nobody tells of, and one that is told for ever. */
   @Test
   void plantedSilenceAndPlantedNoise_areFound() throws Exception {

@@ -1,0 +1,125 @@
+package io.herald.lab.node;
+
+import io.herald.lab.network.HostAddresses;
+import io.herald.lab.network.Lan;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The devices and addresses that other software puts on real nodes, and that Herald must not
+ * mistake for a node's own: a VXLAN device, a private bridge, an address that all nodes share, and
+ * a floating address. Thread-safe.
+ */
+public final class RealisticNetwork {
+  private static final String VXLAN = "cilium_vxlan";
+
+  /** The bridge of a Docker Compose project. */
+  private static final String BRIDGE = "br-5f2c81d0a3e7";
+
+  private static final String BRIDGE_PORT = "veth5f2c81d";
+  private static final String CONTAINER_PORT = "veth0a3e7b4";
+
+  /** OVN-Kubernetes gives this address to the LAN interface of every node. */
+  private static final String SHARED_ADDRESS = "169.254.0.2/17 dev " + Lan.INTERFACE;
+
+  private static final List<String> ADD =
+      List.of(
+          "link add name " + VXLAN + " up type vxlan external dstport 8472",
+          "link add name " + BRIDGE + " up type bridge",
+          // A port gives the bridge its carrier. The other end stands for a container, so it must
+          // not answer for the node's addresses.
+          "link add name " + BRIDGE_PORT + " type veth peer name " + CONTAINER_PORT,
+          "link set dev " + CONTAINER_PORT + " arp off up",
+          "link set dev " + BRIDGE_PORT + " master " + BRIDGE + " up",
+          "addr add 172.18.0.1/16 brd + dev " + BRIDGE,
+          "addr replace " + SHARED_ADDRESS);
+
+  private static final List<String> REMOVE =
+      List.of(
+          "link del dev " + VXLAN,
+          "link del dev " + BRIDGE_PORT,
+          "link del dev " + BRIDGE,
+          "addr del " + SHARED_ADDRESS);
+
+  private final List<Node> nodes;
+  private final String floating4;
+  private final String floating6;
+  private @Nullable Node holder;
+  private boolean enabled = true;
+
+  private RealisticNetwork(List<Node> nodes, HostAddresses floating) {
+    this.nodes = List.copyOf(nodes);
+    floating4 = floating.ipv4() + "/32 dev " + Lan.INTERFACE;
+    floating6 = floating.ipv6() + "/128 dev " + Lan.INTERFACE;
+  }
+
+  /**
+   * Adds everything to nodes that have booted, now and after each power-on.
+   *
+   * @param floating the addresses that one node has at a time, as with kube-vip or keepalived
+   */
+  public static RealisticNetwork install(List<Node> nodes, HostAddresses floating) {
+    var network = new RealisticNetwork(nodes, floating);
+    network.addToAll();
+    for (var node : nodes) {
+      node.onBoot(() -> network.booted(node));
+      node.onPowerOff(() -> network.lostPower(node));
+    }
+    return network;
+  }
+
+  /** Removes everything until {@link #enable}, for releases that do not work on such nodes. */
+  public synchronized void disable() {
+    if (enabled) {
+      enabled = false;
+      powered().forEach(node -> node.namespace().ip(REMOVE));
+      if (holder != null) {
+        holder.namespace().ip("addr del " + floating4, "addr del " + floating6);
+        holder = null;
+      }
+    }
+  }
+
+  /** Ends {@link #disable}. */
+  public synchronized void enable() {
+    if (!enabled) {
+      enabled = true;
+      addToAll();
+    }
+  }
+
+  private synchronized void addToAll() {
+    powered().parallelStream().forEach(node -> node.namespace().ip(ADD));
+    assignFloatingAddress();
+  }
+
+  private synchronized void booted(Node node) {
+    if (enabled) {
+      node.namespace().ip(ADD);
+      assignFloatingAddress();
+    }
+  }
+
+  /** The address moves at once, so that it already answers when the dead node is probed. */
+  private synchronized void lostPower(Node node) {
+    if (node == holder) {
+      holder = null;
+      assignFloatingAddress();
+    }
+  }
+
+  private void assignFloatingAddress() {
+    var candidates = powered();
+    if (holder == null && !candidates.isEmpty()) {
+      holder = candidates.get(0);
+      // As with kube-vip, the IPv6 address is deprecated so that it is never chosen as a source.
+      holder
+          .namespace()
+          .ip("addr replace " + floating4, "addr replace " + floating6 + " nodad preferred_lft 0");
+    }
+  }
+
+  private List<Node> powered() {
+    return nodes.stream().filter(node -> node.host().powered()).toList();
+  }
+}
