@@ -111,7 +111,8 @@ final class Decisions {
     AllocationSettings allocating =
         new AllocationSettings(
             settings.loadBalancerClass(), settings.node(), quarantined, several.get());
-    AllocationResult allocation = Allocation.reconcile(now, ledger, allocating);
+    Ledger known = ledger.equals(Ledger.EMPTY) ? Ledger.after(plans.plan()) : ledger;
+    AllocationResult allocation = Allocation.reconcile(now, known, allocating);
     ledger = allocation.ledger();
     inUse.addAll(allocation.adopted());
     allocation.events().forEach(publish);

@@ -56,6 +56,10 @@ public record Node(
     return new Node(name, labels, networkUnavailable, leaving, addresses, unknown, failure, links);
   }
 
+  public Node withNetworkAvailable() {
+    return new Node(name, labels, false, leaving, addresses, readyUnknown, failure, links);
+  }
+
   /** The same with what the speakers know about it. */
   public Node observed(Optional<NodeFailure> newFailure, List<Link> newLinks) {
     return new Node(

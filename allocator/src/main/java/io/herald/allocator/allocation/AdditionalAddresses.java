@@ -25,6 +25,18 @@ final class AdditionalAddresses {
   /** Each is to be on another node, so nobody needs more. */
   static final int MAX_ADDRESSES = 16;
 
+  private static final String UPDATE =
+      "update the speakers of an earlier release, then it gets the others";
+
+  /** Finds addresses that a Service lacks. */
+  interface Search {
+    /**
+     * @param held its addresses, of {@code pool}
+     * @param take has to note each address at once, so that the next search finds another one
+     */
+    void add(Subject subject, List<IpAddress> held, String pool, Consumer<IpAddress> take);
+  }
+
   private final MultiAddressGate several;
   private final Chooser chooser;
   private final EventBook events;
@@ -74,7 +86,7 @@ final class AdditionalAddresses {
     List<IpAddress> kept = new ArrayList<>(held);
     for (IpAddress address : subject.current()) {
       if (!kept.contains(address)
-          && isRoom(kept, address.family(), most)
+          && isRoom(subject, kept, address, most)
           && pool(subject.service(), address).filter(pool::equals).isPresent()) {
         kept.add(address);
       }
@@ -99,19 +111,50 @@ final class AdditionalAddresses {
   }
 
   /** The number requested; empty if it cannot be read. */
-  private static Optional<Integer> wanted(Service service) {
+  static Optional<Integer> wanted(Service service) {
     return Annotations.addresses(service)
         .filter(text -> text.matches("[0-9]{1,3}"))
         .map(Integer::valueOf)
         .filter(number -> number >= 1 && number <= MAX_ADDRESSES);
   }
 
-  /**
-   * Finds the addresses that the Service still lacks.
-   *
-   * @param held its addresses, of {@code pool}
-   * @param take has to note each address at once, so that the next search finds another one
-   */
+  /** The {@link Search} for the additional addresses that the Service names. */
+  void addRequested(Subject subject, List<IpAddress> held, String pool, Consumer<IpAddress> take) {
+    Service service = subject.service();
+    for (IpAddress address : lacking(subject, held)) {
+      if (several != MultiAddressGate.GIVEN) {
+        warn(service, "Herald does not assign %s yet; %s".formatted(address, UPDATE));
+        continue;
+      }
+      Choice choice =
+          chooser.choose(service, subject.request().only(address), Stack.of(address.family()));
+      if (choice instanceof Choice.None none) {
+        warn(
+            service,
+            "Herald cannot assign %s: %s".formatted(address, Unassigned.of(service, none)));
+      } else if (choice instanceof Choice.Found found) {
+        if (found.pool().equals(pool)) {
+          take.accept(address);
+        } else {
+          warn(
+              service,
+              "Herald cannot assign %s: it is not in pool %s; name addresses of one pool"
+                  .formatted(address, Texts.quoted(pool)));
+        }
+      } else {
+        events.untouched(service);
+      }
+    }
+  }
+
+  /** The additional addresses that the Service names and does not have. No others replace them. */
+  private static List<IpAddress> lacking(Subject subject, List<IpAddress> held) {
+    return subject.request().additional().stream()
+        .filter(address -> !held.contains(address))
+        .toList();
+  }
+
+  /** The {@link Search} for the additional addresses that the Service leaves to Herald. */
   void add(Subject subject, List<IpAddress> held, String pool, Consumer<IpAddress> take) {
     Service service = subject.service();
     Optional<Integer> wanted = wanted(service);
@@ -121,7 +164,8 @@ final class AdditionalAddresses {
     }
     for (IpFamily family : families(held)) {
       long present = count(held, family);
-      while (present < wanted.get()) {
+      long reserved = count(lacking(subject, held), family);
+      while (present + reserved < wanted.get()) {
         Optional<IpAddress> next = next(subject, family, pool);
         if (next.isEmpty()) {
           warnOfShortage(service, family, present, wanted.get(), pool);
@@ -160,7 +204,7 @@ final class AdditionalAddresses {
                 family,
                 several == MultiAddressGate.GIVEN
                     ? "add addresses to pool " + Texts.quoted(pool) + ", or ask for fewer"
-                    : "update the speakers of an earlier release, then it gets the others"));
+                    : UPDATE));
   }
 
   private void warn(Service service, String message) {
@@ -173,12 +217,15 @@ final class AdditionalAddresses {
         : Optional.empty();
   }
 
-  private static boolean isRoom(List<IpAddress> held, IpFamily family, int most) {
-    long present = count(held, family);
-    return present > 0 && present < most;
+  private static boolean isRoom(
+      Subject subject, List<IpAddress> held, IpAddress address, int most) {
+    List<IpAddress> lacking = lacking(subject, held);
+    long present = count(held, address.family());
+    long reserved = lacking.contains(address) ? 0 : count(lacking, address.family());
+    return present > 0 && present + reserved < most;
   }
 
-  private static long count(List<IpAddress> addresses, IpFamily family) {
+  static long count(List<IpAddress> addresses, IpFamily family) {
     return addresses.stream().filter(address -> address.family() == family).count();
   }
 

@@ -71,7 +71,7 @@ final class AllocationPass {
     decide(ours, others);
     ours.forEach(this::warnOfUnread);
     ours.forEach(this::finish);
-    Ledger next = new Ledger(holdings, decisions, events.said());
+    Ledger next = new Ledger(holdings, decisions, events.said(), foreign.announced());
     return new AllocationResult(
         next,
         writes,
@@ -101,16 +101,22 @@ final class AllocationPass {
     others.stream()
         .filter(service -> !Annotations.announcesForeign(service))
         .forEach(this::reserveForeign);
-    foreign.take(snapshot.services().values(), holdings);
+    foreign.take(snapshot.services().values(), holdings, ledger.foreign());
     others.forEach(this::reserveForeign);
     kept.forEach(this::addMissingFamily);
     waiting.sort(Subject.WAITING_ORDER);
-    waiting.forEach(this::allocate);
+    waiting.stream().filter(Subject::isParticular).forEach(this::allocate);
     kept.addAll(waiting);
+    // Before anybody gets just any address, since no other will do for these.
+    kept.stream()
+        .filter(subject -> !subject.request().additional().isEmpty())
+        .sorted(Subject.WAITING_ORDER)
+        .forEach(subject -> addAdditional(subject, additional::addRequested));
+    waiting.stream().filter(subject -> !subject.isParticular()).forEach(this::allocate);
     kept.stream()
         .filter(subject -> Annotations.addresses(subject.service()).isPresent())
         .sorted(Subject.WAITING_ORDER)
-        .forEach(this::addAdditional);
+        .forEach(subject -> addAdditional(subject, additional::add));
   }
 
   private void keepAdditional(Subject subject) {
@@ -152,14 +158,14 @@ final class AllocationPass {
                 Texts.quoted(subject.key()), Unassigned.of(subject.service(), none).reason()));
   }
 
-  private void addAdditional(Subject subject) {
+  private void addAdditional(Subject subject, AdditionalAddresses.Search search) {
     keepAdditional(subject);
     Holding holding = holdings.get(subject.key());
     if (holding == null) {
       return;
     }
     List<IpAddress> all = new ArrayList<>(holding.addresses());
-    additional.add(
+    search.add(
         subject,
         holding.addresses(),
         holding.pool(),
@@ -284,18 +290,28 @@ final class AllocationPass {
     return true;
   }
 
-  /** Warns if a host on the network has an address that the Service keeps. */
+  /** Warns if a node has an address that the Service keeps. */
   private void warnOfOccupant(Subject subject, IpAddress address) {
-    table
-        .occupied(address)
-        .ifPresent(
-            occupied ->
-                warn(
-                    subject,
-                    "AddressConflict",
-                    occupied
-                        + " as well: some program has put it on an interface; the Service keeps it,"
-                        + " take it off there or out of the pool"));
+    Optional<Occupant> occupant = table.occupant(address);
+    if (occupant.isEmpty()) {
+      return;
+    }
+    String occupied = table.occupied(address).orElseThrow();
+    if (occupant.get().additional()) {
+      warn(
+          subject,
+          "AddressConflict",
+          occupied
+              + " as well: some program has put it on an interface; the Service keeps it,"
+              + " take it off there or out of the pool");
+    } else {
+      warn(
+          subject,
+          "NodeAddressInUse",
+          occupied
+              + " as its own address; the Service keeps it, but no other node can take it"
+              + " over; for failover, give the Service an address that no node has");
+    }
   }
 
   private static boolean meets(Request request, Choice.Found found) {

@@ -10,7 +10,7 @@ import java.util.Optional;
  * @param loadBalancerClass the class of the Services that are ours; empty for those without a class
  * @param node the node that events name as their source
  * @param quarantined addresses that hosts on the network have. They are never given out, and are
- *     taken from Services that have them, unless {@link Occupant#additional}
+ *     taken from Services that have them, unless the host is a node
  */
 public record AllocationSettings(
     Optional<String> loadBalancerClass,

@@ -69,7 +69,7 @@ public final class Annotations {
   }
 
   /** The number of addresses requested, as written; empty for one. */
-  static Optional<String> addresses(Service service) {
+  public static Optional<String> addresses(Service service) {
     return Optional.ofNullable(service.annotations().get(ADDRESSES))
         .map(String::strip)
         .filter(text -> !text.isEmpty());

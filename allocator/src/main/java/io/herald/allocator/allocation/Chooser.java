@@ -122,7 +122,7 @@ final class Chooser {
       Service service, IpAddress address, SharingKey key, boolean has) {
     return table
         .occupant(address)
-        .filter(occupant -> !(has && occupant.additional()))
+        .filter(occupant -> !(has && occupant.node().isPresent()))
         .flatMap(occupant -> table.occupied(address))
         .map(
             error ->

@@ -8,16 +8,21 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Announces addresses that Services have from elsewhere, on request. Herald neither gives nor takes
- * them, and announces only what its pools contain and nobody else uses. Used in one pass.
+ * them, and announces only what its pools contain and no other Service or host uses. An address on
+ * a node is announced by that node. Used in one pass.
  */
 final class ForeignAddresses {
+
+  private record Wish(Service service, IpAddress address) {}
 
   private final AllocationSettings settings;
   private final Chooser chooser;
@@ -34,22 +39,36 @@ final class ForeignAddresses {
     this.events = events;
   }
 
-  /** Takes those that may be announced, the oldest Service first. */
-  void take(Collection<Service> services, Map<ServiceKey, Holding> holdings) {
-    services.stream()
-        .filter(service -> service.annotations().containsKey(Annotations.ANNOUNCE_FOREIGN))
-        .sorted(Comparator.comparing(Service::created).thenComparing(Service::key))
-        .forEach(
-            service -> {
-              Holding holding = holdings.get(service.key());
-              for (IpAddress address : of(service)) {
-                if (holding != null && holding.addresses().contains(address)) {
-                  add(service, address);
-                } else {
-                  take(service, address);
-                }
-              }
-            });
+  /**
+   * Takes those that may be announced. A Service keeps what it had {@code before}; of the others
+   * the oldest comes first.
+   */
+  void take(
+      Collection<Service> services,
+      Map<ServiceKey, Holding> holdings,
+      Map<ServiceKey, List<IpAddress>> before) {
+    List<Wish> wishes =
+        services.stream()
+            .filter(service -> service.annotations().containsKey(Annotations.ANNOUNCE_FOREIGN))
+            .sorted(Comparator.comparing(Service::created).thenComparing(Service::key))
+            .flatMap(service -> of(service).stream().map(address -> new Wish(service, address)))
+            .toList();
+    Set<Wish> granted = new HashSet<>();
+    for (boolean had : List.of(true, false)) {
+      for (Wish wish : wishes) {
+        ServiceKey key = wish.service().key();
+        if (before.getOrDefault(key, List.of()).contains(wish.address()) == had
+            && (isHeld(holdings.get(key), wish.address())
+                || take(wish.service(), wish.address()))) {
+          granted.add(wish);
+        }
+      }
+    }
+    wishes.stream().filter(granted::contains).forEach(wish -> add(wish.service(), wish.address()));
+  }
+
+  private static boolean isHeld(@Nullable Holding holding, IpAddress address) {
+    return holding != null && holding.addresses().contains(address);
   }
 
   private Set<IpAddress> of(Service service) {
@@ -77,17 +96,17 @@ final class ForeignAddresses {
     return addresses;
   }
 
-  private void take(Service service, IpAddress address) {
+  private boolean take(Service service, IpAddress address) {
     Choice choice = chooser.judge(service, List.of(address));
     if (choice instanceof Choice.None none) {
       Unassigned why = Unassigned.of(service, none);
       refuse(
           service,
           "Herald does not announce %s: %s; %s".formatted(address, why.reason(), fix(why)));
-    } else {
-      table.take(address, service.key(), SharingKey.of(service), service.ports());
-      add(service, address);
+      return false;
     }
+    table.take(address, service.key(), SharingKey.of(service), service.ports());
+    return true;
   }
 
   private void add(Service service, IpAddress address) {

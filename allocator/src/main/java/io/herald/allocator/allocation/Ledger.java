@@ -3,9 +3,11 @@ package io.herald.allocator.allocation;
 import io.herald.actors.api.StatusResult;
 import io.herald.actors.api.StatusUpdate;
 import io.herald.actors.net.IpAddress;
+import io.herald.actors.plan.Plan;
 import io.herald.actors.snapshot.ClusterSnapshot;
 import io.herald.actors.snapshot.ObjectRef;
 import io.herald.actors.snapshot.ServiceKey;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -18,13 +20,31 @@ import java.util.Set;
  * @param holdings who has what, including decisions that are being written
  * @param decisions statuses that the watch does not show yet
  * @param said the lasting problems already published, by Service
+ * @param foreign the addresses from elsewhere that are announced for each Service
  */
 public record Ledger(
     Map<ServiceKey, Holding> holdings,
     Map<ServiceKey, Decision> decisions,
-    Map<ObjectRef, Set<Said>> said) {
+    Map<ObjectRef, Set<Said>> said,
+    Map<ServiceKey, List<IpAddress>> foreign) {
 
-  public static final Ledger EMPTY = new Ledger(Map.of(), Map.of(), Map.of());
+  public static final Ledger EMPTY = new Ledger(Map.of(), Map.of(), Map.of(), Map.of());
+
+  /** The first ledger of a term. No status says who has a foreign address, but the plan does. */
+  public static Ledger after(Plan plan) {
+    Map<ServiceKey, List<IpAddress>> planned = new HashMap<>();
+    plan.assignments()
+        .forEach(
+            (address, assignment) ->
+                assignment
+                    .services()
+                    .forEach(
+                        service ->
+                            planned
+                                .computeIfAbsent(service, unused -> new ArrayList<>())
+                                .add(address)));
+    return new Ledger(Map.of(), Map.of(), Map.of(), planned);
+  }
 
   /**
    * Notes the result of a write. Conflicts and deleted Services need no note, since the watch is
@@ -40,7 +60,7 @@ public record Ledger(
     }
     Map<ServiceKey, Decision> changed = new HashMap<>(decisions);
     changed.put(key, decision.as(written ? Decision.Write.DONE : Decision.Write.FAILED));
-    return new Ledger(holdings, changed, said);
+    return new Ledger(holdings, changed, said, foreign);
   }
 
   public Map<ServiceKey, List<IpAddress>> held() {

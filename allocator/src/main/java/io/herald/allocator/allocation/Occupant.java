@@ -4,12 +4,13 @@ import io.herald.actors.net.MacAddress;
 import java.util.Optional;
 
 /**
- * A host on the network that has an address of a pool, so that no Service is given it.
+ * A host on the network that has an address of a pool, so that no Service is given it. A Service
+ * that already has the address of a node keeps it.
  *
  * @param mac its hardware address; empty for a node whose speaker has not reported it
  * @param node the node's name; empty for another host
  * @param additional whether this is not the node's own main address, but one that a program such as
- *     keepalived has put on an interface. A Service that has such an address keeps it
+ *     keepalived has put on an interface
  */
 public record Occupant(Optional<MacAddress> mac, Optional<String> node, boolean additional) {
 

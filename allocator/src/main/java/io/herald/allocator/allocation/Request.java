@@ -1,20 +1,30 @@
 package io.herald.allocator.allocation;
 
 import io.herald.actors.net.IpAddress;
+import io.herald.actors.net.IpFamily;
 import io.herald.actors.net.SpecialAddresses;
 import io.herald.actors.snapshot.Service;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.EnumSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * What a Service's user asks for.
  *
- * @param addresses particular addresses; empty for any
+ * @param addresses particular addresses, at most one of each family; empty for any
+ * @param additional the other particular addresses of a Service that asks for several
  * @param pool a particular pool
  * @param flaw why the request cannot be met
  */
-record Request(List<IpAddress> addresses, Optional<String> pool, Optional<Choice.None> flaw) {
+record Request(
+    List<IpAddress> addresses,
+    List<IpAddress> additional,
+    Optional<String> pool,
+    Optional<Choice.None> flaw) {
 
   private static final String ANNOTATION = Annotations.PREFIX + Annotations.LOAD_BALANCER_IPS;
 
@@ -23,6 +33,12 @@ record Request(List<IpAddress> addresses, Optional<String> pool, Optional<Choice
 
   Request {
     addresses = List.copyOf(addresses);
+    additional = List.copyOf(additional);
+  }
+
+  /** The request for one of the additional addresses. */
+  Request only(IpAddress address) {
+    return new Request(List.of(address), List.of(), pool, flaw);
   }
 
   static Request of(Service service) {
@@ -36,9 +52,9 @@ record Request(List<IpAddress> addresses, Optional<String> pool, Optional<Choice
           pool);
     }
     return annotation
-        .map(text -> parseList(text, pool))
+        .map(text -> parseList(service, text, pool))
         .or(() -> field.map(text -> parseField(text.strip(), pool)))
-        .orElseGet(() -> new Request(List.of(), pool, Optional.empty()));
+        .orElseGet(() -> new Request(List.of(), List.of(), pool, Optional.empty()));
   }
 
   /** The path of the field that asks for addresses, else for a pool, else for a load balancer. */
@@ -60,7 +76,7 @@ record Request(List<IpAddress> addresses, Optional<String> pool, Optional<Choice
         .orElseGet(() -> unreadable("spec.loadBalancerIP " + Texts.quoted(text), pool));
   }
 
-  private static Request parseList(String text, Optional<String> pool) {
+  private static Request parseList(Service service, String text, Optional<String> pool) {
     List<IpAddress> addresses = new ArrayList<>();
     for (String item : text.split(",", -1)) {
       Optional<IpAddress> address = IpAddress.tryParse(item.strip());
@@ -69,9 +85,23 @@ record Request(List<IpAddress> addresses, Optional<String> pool, Optional<Choice
       }
       addresses.add(address.get());
     }
-    return Stack.of(addresses).isPresent()
-        ? possible(addresses, "the annotation " + ANNOTATION, pool)
-        : invalid(Stack.problem(addresses), ONE_OF_EACH, pool);
+    if (Stack.of(addresses).isEmpty()) {
+      if (Annotations.addresses(service).isEmpty()) {
+        return invalid(Stack.problem(addresses), ONE_OF_EACH, pool);
+      }
+      long named =
+          Arrays.stream(IpFamily.values())
+              .mapToLong(family -> AdditionalAddresses.count(addresses, family))
+              .max()
+              .orElseThrow();
+      if (named > AdditionalAddresses.wanted(service).orElse(0)) {
+        return invalid(
+            "%s names %d addresses of one family".formatted(ANNOTATION, named),
+            "ask for at least as many in " + Annotations.ADDRESSES + ", or name fewer",
+            pool);
+      }
+    }
+    return possible(addresses, "the annotation " + ANNOTATION, pool);
   }
 
   /** An address that no host can have is treated like one that cannot be read. */
@@ -86,7 +116,13 @@ record Request(List<IpAddress> addresses, Optional<String> pool, Optional<Choice
             pool);
       }
     }
-    return new Request(addresses, pool, Optional.empty());
+    Set<IpFamily> families = EnumSet.noneOf(IpFamily.class);
+    List<IpAddress> first = new ArrayList<>();
+    List<IpAddress> additional = new ArrayList<>();
+    for (IpAddress address : new LinkedHashSet<>(addresses)) {
+      (families.add(address.family()) ? first : additional).add(address);
+    }
+    return new Request(first, additional, pool, Optional.empty());
   }
 
   private static Request unreadable(String what, Optional<String> pool) {
@@ -95,6 +131,7 @@ record Request(List<IpAddress> addresses, Optional<String> pool, Optional<Choice
 
   private static Request invalid(String error, String fix, Optional<String> pool) {
     return new Request(
+        List.of(),
         List.of(),
         pool,
         Optional.of(

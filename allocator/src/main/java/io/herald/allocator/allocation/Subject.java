@@ -35,7 +35,7 @@ record Subject(Service service, Request request, List<IpAddress> current, Priori
    * other will do; then the oldest Service; then by name.
    */
   static final Comparator<Subject> WAITING_ORDER =
-      Comparator.comparing((Subject subject) -> subject.request.addresses().isEmpty())
+      Comparator.comparing((Subject subject) -> !subject.isParticular())
           .thenComparing(subject -> subject.service.created())
           .thenComparing(Subject::key);
 
@@ -81,6 +81,11 @@ record Subject(Service service, Request request, List<IpAddress> current, Priori
   /** The same Service with only {@code some} of its addresses. */
   Subject having(List<IpAddress> some) {
     return new Subject(service, request, some, priority);
+  }
+
+  /** Whether it asks for particular addresses. */
+  boolean isParticular() {
+    return !request.addresses().isEmpty();
   }
 
   ServiceKey key() {

@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.LongSupplier;
 
 /** Adds what the speakers know about each node to the snapshot. Not thread-safe. */
 public final class ObservedNodes {
@@ -15,8 +16,20 @@ public final class ObservedNodes {
   /** Kept while the Node exists, so that a subnet is not forgotten with its last speaker. */
   private final Map<String, List<Link>> links = new HashMap<>();
 
+  private final NetworkGrace grace = new NetworkGrace();
+  private final LongSupplier nanoTime;
+
+  public ObservedNodes() {
+    this(System::nanoTime);
+  }
+
+  public ObservedNodes(LongSupplier nanoTime) {
+    this.nanoTime = nanoTime;
+  }
+
   /**
-   * The snapshot with each Node's failed check and last known interfaces.
+   * The snapshot with each Node's failed check and last known interfaces, and without a brief
+   * {@code NetworkUnavailable}.
    *
    * @param reported the interfaces in the speakers' reports, by node
    */
@@ -26,11 +39,15 @@ public final class ObservedNodes {
       Map<String, NodeFailure> failures) {
     links.putAll(reported);
     links.keySet().retainAll(snapshot.nodes().keySet());
+    grace.retain(snapshot.nodes().keySet());
+    long now = nanoTime.getAsLong();
     Map<String, Node> nodes = new HashMap<>(snapshot.nodes());
     nodes.replaceAll(
         (name, node) ->
-            node.observed(
-                Optional.ofNullable(failures.get(name)), links.getOrDefault(name, List.of())));
+            grace
+                .apply(node, now)
+                .observed(
+                    Optional.ofNullable(failures.get(name)), links.getOrDefault(name, List.of())));
     return snapshot.withNodes(nodes);
   }
 }

@@ -5,6 +5,7 @@ import io.herald.actors.config.Configuration;
 import io.herald.actors.net.IpAddress;
 import io.herald.actors.plan.SpeakerReport;
 import io.herald.actors.snapshot.ClusterSnapshot;
+import io.herald.actors.snapshot.Node;
 import io.herald.allocator.allocation.Occupant;
 import java.time.Duration;
 import java.util.Collection;
@@ -55,7 +56,8 @@ public final class Quarantine {
         new HashMap<>(nodes.update(now.nodes(), speakers, nanoTime.getAsLong()));
     List<AddressPool> pools = now.configuration().map(Configuration::pools).orElse(List.of());
     present.keySet().removeIf(address -> pools.stream().noneMatch(pool -> pool.contains(address)));
-    Map<IpAddress, Occupant> next = now.nodes().size() < 2 ? Map.of() : Map.copyOf(present);
+    Map<IpAddress, Occupant> next =
+        isOneMachine(now.nodes().values()) ? Map.of() : Map.copyOf(present);
     next.forEach(
         (address, occupant) -> {
           if (!ofNodes.containsKey(address)) {
@@ -66,6 +68,13 @@ public final class Quarantine {
           }
         });
     ofNodes = next;
+  }
+
+  /** A renamed machine leaves its old Node behind, with the same addresses. */
+  private static boolean isOneMachine(Collection<Node> nodes) {
+    return nodes.size() < 2
+        || (nodes.stream().noneMatch(node -> node.addresses().isEmpty())
+            && nodes.stream().map(Node::addresses).distinct().count() == 1);
   }
 
   public Map<IpAddress, Occupant> addresses() {

@@ -49,7 +49,12 @@ final class Eligibility {
     SortedMap<String, Speaker> speakers = speakers();
     health = new NodeHealth(snapshot.nodes());
     lostSubnets = new LostSubnets(snapshot.nodes(), speakers.keySet());
-    liveNodes = new LiveNodes(speakers, health, settings.honourExcludeStrictly());
+    liveNodes =
+        new LiveNodes(
+            speakers,
+            health,
+            new AddressHolders(snapshot.nodes(), input.speakers()),
+            settings.honourExcludeStrictly());
     for (L2Advertisement advertisement : configuration.l2Advertisements()) {
       advertisements.add(new SelectedNodes(advertisement, liveNodes.speakers()));
     }

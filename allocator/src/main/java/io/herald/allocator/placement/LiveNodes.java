@@ -21,20 +21,27 @@ import java.util.stream.Collectors;
 
 /**
  * The nodes with a live speaker, and which of them can announce an address on given terms. Apart
- * from the terms, only the address's family and its subnets matter, so the answer is shared by all
- * addresses with the same ones. Not thread-safe.
+ * from the terms, only the address's family, subnets and holders matter, so the answer is shared by
+ * all addresses with the same ones. Not thread-safe.
  */
 final class LiveNodes {
 
-  private record Question(List<Terms> terms, IpFamily family, List<Cidr> subnets) {}
+  private record Question(
+      List<Terms> terms, IpFamily family, List<Cidr> subnets, Set<String> holders) {}
 
   private final SortedMap<String, Speaker> speakers;
   private final boolean honourExcludeStrictly;
   private final NodeHealth health;
+  private final AddressHolders holders;
   private final Set<Cidr> subnets;
   private final Map<Question, Contenders> answers = new HashMap<>();
 
-  LiveNodes(SortedMap<String, Speaker> speakers, NodeHealth health, boolean honourExcludeStrictly) {
+  LiveNodes(
+      SortedMap<String, Speaker> speakers,
+      NodeHealth health,
+      AddressHolders holders,
+      boolean honourExcludeStrictly) {
+    this.holders = holders;
     this.health = health;
     this.speakers = speakers;
     this.honourExcludeStrictly = honourExcludeStrictly;
@@ -54,7 +61,7 @@ final class LiveNodes {
   Contenders contenders(IpAddress address, List<Terms> terms) {
     List<Cidr> around = subnets.stream().filter(subnet -> subnet.contains(address)).toList();
     return answers.computeIfAbsent(
-        new Question(terms, address.family(), around),
+        new Question(terms, address.family(), around, holders.of(address)),
         unused -> new Contenders(elect(address, terms, (node, refusal) -> {})));
   }
 
@@ -161,6 +168,10 @@ final class LiveNodes {
       List<Terms> terms,
       LinkSelection allowed,
       boolean mustBeOnLink) {
+    Set<String> holding = holders.of(address);
+    if (!holding.isEmpty() && !holding.contains(speaker.node())) {
+      return Optional.of(Refusal.ON_ANOTHER_NODE);
+    }
     if (speaker.networkUnavailable()) {
       return Optional.of(Refusal.NETWORK_UNAVAILABLE);
     }

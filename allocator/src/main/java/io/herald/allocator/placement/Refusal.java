@@ -3,6 +3,7 @@ package io.herald.allocator.placement;
 /** Why a node may not announce an address. */
 public enum Refusal {
   NOT_SELECTED("no matching L2Advertisement selects it"),
+  ON_ANOTHER_NODE("another node has the address on an interface"),
   NETWORK_UNAVAILABLE("its condition NetworkUnavailable is true"),
   NO_LOCAL_ENDPOINT("externalTrafficPolicy is Local and no endpoint serves there"),
   FAILS_CHECK("it fails a node check that another node passes"),

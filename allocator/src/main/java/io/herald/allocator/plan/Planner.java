@@ -10,6 +10,7 @@ import io.herald.actors.plan.SpeakerReport;
 import io.herald.actors.routing.RoutedAddress;
 import io.herald.actors.snapshot.ServiceKey;
 import io.herald.allocator.placement.AwayOwners;
+import io.herald.allocator.placement.CrowdedAddresses;
 import io.herald.allocator.placement.Placement;
 import io.herald.allocator.placement.PlacementInput;
 import io.herald.allocator.placement.PlacementResult;
@@ -17,6 +18,7 @@ import io.herald.allocator.placement.PlacementSettings;
 import io.herald.allocator.placement.Unannounced;
 import io.herald.allocator.placement.UnreachableOwners;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -102,8 +104,10 @@ public final class Planner {
     AwayOwners judged = AwayOwners.judge(made, kept, input, away.get(), settings);
     PlacementResult placement = judged.result();
     steadyPods.see(placement.nearer(), nanos);
-    placement.warnings().stream().filter(each -> !warned.contains(each)).forEach(publishEvent);
-    warned = Set.copyOf(placement.warnings());
+    List<Event> warnings = new ArrayList<>(placement.warnings());
+    warnings.addAll(CrowdedAddresses.warnings(input, placement.plan(), settings.node()));
+    warnings.stream().filter(each -> !warned.contains(each)).forEach(publishEvent);
+    warned = Set.copyOf(warnings);
     if (!judged.inSight().sameContent(inSight)) {
       inSight = judged.inSight();
     }

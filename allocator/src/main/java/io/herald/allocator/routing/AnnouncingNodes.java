@@ -2,11 +2,13 @@ package io.herald.allocator.routing;
 
 import io.herald.actors.config.BgpAdvertisement;
 import io.herald.actors.config.BgpPeer;
+import io.herald.actors.net.IpAddress;
 import io.herald.actors.net.IpFamily;
 import io.herald.actors.routing.Offer;
 import io.herald.actors.snapshot.Endpoints;
 import io.herald.actors.snapshot.LabelSelector;
 import io.herald.actors.snapshot.Node;
+import io.herald.allocator.placement.AddressHolders;
 import io.herald.allocator.placement.NodeHealth;
 import io.herald.allocator.placement.PlacementSettings;
 import io.herald.allocator.placement.Unannounced;
@@ -40,12 +42,14 @@ final class AnnouncingNodes {
   private final List<BgpPeer> peers;
   private final PlacementSettings settings;
   private final NodeHealth health;
+  private final AddressHolders holders;
   private final Optional<Set<String>> routers;
   private final Map<Question, Candidates> candidates = new HashMap<>();
   private final Map<Question, Result> results = new HashMap<>();
 
   /** Advertisements are compared by name, which is quicker. */
-  private record Question(List<String> advertisements, IpFamily family, Optional<Pods> local) {}
+  private record Question(
+      List<String> advertisements, IpFamily family, Set<String> holders, Optional<Pods> local) {}
 
   /** The nodes with pods of a Service whose traffic stays on the node. */
   private record Pods(SortedSet<String> serving, SortedSet<String> ready) {}
@@ -86,22 +90,29 @@ final class AnnouncingNodes {
     this.nodes.putAll(nodes);
     this.routers = routers;
     health = new NodeHealth(nodes);
+    // Only main addresses matter: routers do not ask the LAN who has any other.
+    holders = new AddressHolders(nodes, List.of());
     this.peers = peers;
     this.settings = settings;
   }
 
   /** The nodes that announce; {@code endpoints} are given if traffic stays on the node. */
-  Result of(List<BgpAdvertisement> matching, IpFamily family, Optional<Endpoints> endpoints) {
+  Result of(List<BgpAdvertisement> matching, IpAddress address, Optional<Endpoints> endpoints) {
+    IpFamily family = address.family();
+    Set<String> holding = holders.of(address);
     List<String> names = matching.stream().map(BgpAdvertisement::name).toList();
     Optional<Pods> local = endpoints.map(all -> new Pods(all.servingNodes(), all.readyNodes()));
     Candidates all =
         candidates.computeIfAbsent(
-            new Question(names, family, Optional.empty()), unused -> candidates(matching, family));
+            new Question(names, family, holding, Optional.empty()),
+            unused -> candidates(matching, family, holding));
     return results.computeIfAbsent(
-        new Question(names, family, local), unused -> choose(matching, family, all, local));
+        new Question(names, family, holding, local),
+        unused -> choose(matching, family, all, local));
   }
 
-  private Candidates candidates(List<BgpAdvertisement> matching, IpFamily family) {
+  private Candidates candidates(
+      List<BgpAdvertisement> matching, IpFamily family, Set<String> holding) {
     SortedMap<String, Obstacle> refusals = new TreeMap<>();
     SortedMap<String, List<BgpAdvertisement>> able = new TreeMap<>();
     String conflict = null;
@@ -109,7 +120,9 @@ final class AnnouncingNodes {
       List<BgpAdvertisement> here = matching.stream().filter(ad -> selects(ad, node)).toList();
       Optional<String> contradiction = Conflicts.among(here, family);
       Optional<Obstacle> obstacle =
-          contradiction.map(unused -> Obstacle.CONFLICT).or(() -> obstacle(node, here, family));
+          contradiction
+              .map(unused -> Obstacle.CONFLICT)
+              .or(() -> obstacle(node, here, family, holding));
       if (obstacle.isPresent()) {
         refusals.put(node.name(), obstacle.get());
       } else {
@@ -169,9 +182,12 @@ final class AnnouncingNodes {
         message.isEmpty() ? "there is no node" : message);
   }
 
-  private Optional<Obstacle> obstacle(Node node, List<BgpAdvertisement> here, IpFamily family) {
+  private Optional<Obstacle> obstacle(
+      Node node, List<BgpAdvertisement> here, IpFamily family, Set<String> holding) {
     if (here.isEmpty()) {
       return Optional.of(Obstacle.NOT_SELECTED);
+    } else if (!holding.isEmpty() && !holding.contains(node.name())) {
+      return Optional.of(Obstacle.ON_ANOTHER_NODE);
     } else if (node.networkUnavailable()) {
       return Optional.of(Obstacle.NETWORK_UNAVAILABLE);
     } else if (!isHeard(node, here, family)) {

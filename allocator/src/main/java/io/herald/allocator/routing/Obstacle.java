@@ -4,6 +4,7 @@ package io.herald.allocator.routing;
 enum Obstacle {
   NOT_SELECTED("no matching BGPAdvertisement selects it"),
   CONFLICT("its BGPAdvertisements contradict each other"),
+  ON_ANOTHER_NODE("the address is that of another node"),
   NETWORK_UNAVAILABLE("its condition NetworkUnavailable is true"),
   EXCLUDED("it bears the label node.kubernetes.io/exclude-from-external-load-balancers"),
   NO_LOCAL_ENDPOINT("externalTrafficPolicy is Local and no endpoint serves there"),

@@ -92,7 +92,7 @@ public final class RoutingDecision {
     }
     Optional<Endpoints> local =
         service.localTrafficOnly() ? Optional.of(endpoints) : Optional.empty();
-    AnnouncingNodes.Result result = announcingNodes.of(matching, address.family(), local);
+    AnnouncingNodes.Result result = announcingNodes.of(matching, address, local);
     List<Offer> offers = result.offers();
     result.refusal().ifPresent(why -> refuse(service, why));
     result.unserved().ifPresent(why -> refuse(service, why.unservedAt(address)));

@@ -27,10 +27,14 @@ class AdditionalAddressesTest {
     return service(name).annotation("herald.io/addresses", number.toString());
   }
 
+  private static ServiceBuilder naming(String name, int number, String addresses) {
+    return wanting(name, number).annotation("metallb.io/loadBalancerIPs", addresses);
+  }
+
   private void settings(MultiAddressGate several, String... occupied) {
     Map<IpAddress, Occupant> quarantined = new HashMap<>();
     for (String address : occupied) {
-      quarantined.put(IpAddress.parse(address), new Occupant(new MacAddress(1), Optional.of("n2")));
+      quarantined.put(IpAddress.parse(address), new Occupant(new MacAddress(1), Optional.empty()));
     }
     api.settings = new AllocationSettings(Optional.empty(), "n1", quarantined, several);
   }
@@ -50,6 +54,11 @@ class AdditionalAddressesTest {
                 .dual(IpFamilyPolicy.PREFER_DUAL_STACK)
                 .annotation("metallb.io/loadBalancerIPs", "fd00::4,10.0.0.4"),
             "fd00::4 10.0.0.4 10.0.0.1 fd00::1"),
+        Arguments.of(naming("s", 3, "10.0.0.6,10.0.0.4,10.0.0.5"), "10.0.0.6 10.0.0.4 10.0.0.5"),
+        Arguments.of(naming("s", 3, "10.0.0.6,10.0.0.4"), "10.0.0.6 10.0.0.4 10.0.0.1"),
+        Arguments.of(
+            naming("s", 2, "10.0.0.6,10.0.0.4,fd00::3").dual(IpFamilyPolicy.REQUIRE_DUAL_STACK),
+            "10.0.0.6 fd00::3 10.0.0.4 fd00::1"),
         Arguments.of(
             wanting("s", 2).annotation("metallb.io/address-pool", "other"), "10.1.0.1 10.1.0.2"));
   }
@@ -157,7 +166,7 @@ class AdditionalAddressesTest {
     assertThat(api.said())
         .filteredOn(said -> said.startsWith("ClearAssignment"))
         .hasSize(lost.equals("10.0.0.5") ? 0 : 1)
-        .allMatch(said -> said.contains("\"" + lost + "\" is in use by node"));
+        .allMatch(said -> said.contains("\"" + lost + "\" is in use by another host"));
   }
 
   @Test
@@ -216,5 +225,56 @@ class AdditionalAddressesTest {
     api.reconcile();
     assertThat(String.join(" ", api.status("s"))).isEqualTo(addresses);
     assertThat(api.reconcile()).isZero();
+  }
+
+  @Test
+  void namedAddresses_comeBeforeAnOlderServiceThatTakesAny() {
+    api.apply(service("any"), naming("s", 2, "10.0.0.2,10.0.0.1").created(9)).reconcile();
+    assertThat(api.status("s")).containsExactly("10.0.0.2", "10.0.0.1");
+    assertThat(api.status("any")).containsExactly("10.0.0.3");
+  }
+
+  @Test
+  void addressesNamedLater_replaceOnlyThoseThatAreNotNamed() {
+    api.apply(wanting("s", 3)).reconcile();
+    api.apply(api.edit("s").annotation("metallb.io/loadBalancerIPs", "10.0.0.3,10.0.0.1,10.0.0.2"));
+    assertThat(api.reconcile()).as("it has these").isZero();
+
+    api.apply(api.edit("s").annotation("metallb.io/loadBalancerIPs", "10.0.0.1,10.0.0.6,10.0.0.3"))
+        .reconcile();
+    assertThat(api.status("s")).containsExactly("10.0.0.1", "10.0.0.3", "10.0.0.6");
+    assertThat(api.restart().reconcile()).isZero();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "10.0.0.5, also in use by default/holder",
+    "10.1.0.1, is not in pool",
+    "10.9.9.9, is not allowed in config"
+  })
+  void namedAddressThatCannotBeAssigned_isReportedAndNotReplaced(String address, String why) {
+    api.pools(pool("lan", "10.0.0.1-10.0.0.6"), pool("other", "10.1.0.1-10.1.0.2"));
+    api.apply(
+            service("holder").assigned("lan", "10.0.0.5"),
+            naming("s", 3, "10.0.0.1," + address + ",10.0.0.3"))
+        .reconcile();
+    api.reconcile();
+
+    assertThat(api.status("s")).containsExactly("10.0.0.1", "10.0.0.3");
+    assertThat(api.said())
+        .filteredOn(said -> said.startsWith("AdditionalAssignFailed"))
+        .singleElement()
+        .asString()
+        .contains(address, why);
+  }
+
+  @Test
+  void moreNamedThanWanted_isReportedAndTakesNothing() {
+    api.apply(wanting("s", 2)).reconcile();
+    api.apply(api.edit("s").annotation("metallb.io/loadBalancerIPs", "10.0.0.4,10.0.0.5,10.0.0.6"))
+        .reconcile();
+
+    assertThat(api.status("s")).containsExactly("10.0.0.1", "10.0.0.2");
+    assertThat(api.said()).anyMatch(said -> said.contains("names 3 addresses of one family"));
   }
 }

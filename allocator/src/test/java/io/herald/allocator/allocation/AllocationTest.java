@@ -456,7 +456,7 @@ class AllocationTest {
   }
 
   @Test
-  void quarantinedAddress_anyRequestOrHolder_isNeverHeld() {
+  void quarantinedAddress_isGivenToNobody_butTheHolderOfANodesAddressKeepsIt() {
     Apiserver api =
         Apiserver.with(pool("p", "10.0.0.0/30"))
             .apply(
@@ -474,13 +474,12 @@ class AllocationTest {
                 new Occupant(new MacAddress(2), Optional.of("n2"))));
     api.reconcile();
     assertThat(api.status("auto")).containsExactly("10.0.0.2");
-    assertThat(api.status("had")).containsExactly("10.0.0.3");
+    assertThat(api.status("had")).containsExactly("10.0.0.1");
     assertThat(api.status("asks")).isEmpty();
     assertThat(api.said())
         .contains(
-            "ClearAssignment: current IP for \"default/had\" not allowed by config, will attempt"
-                + " for new IP assignment: \"10.0.0.1\" is in use by node \"n2\" with MAC"
-                + " 00:00:00:00:00:02");
+            "NodeAddressInUse: \"10.0.0.1\" is in use by node \"n2\" with MAC 00:00:00:00:00:02 as its own address");
+    assertThat(api.restart().reconcile()).isZero();
   }
 
   /** As keepalived and its like do with an address that they find in a status. */

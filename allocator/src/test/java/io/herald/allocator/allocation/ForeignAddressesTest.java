@@ -8,10 +8,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.herald.actors.net.IpAddress;
 import io.herald.actors.net.MacAddress;
+import io.herald.actors.plan.Assignment;
+import io.herald.actors.plan.Plan;
+import io.herald.actors.plan.PlanVersion;
 import io.herald.allocator.ServiceBuilder;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -158,5 +162,38 @@ class ForeignAddressesTest {
     api.apply(api.edit("s").externalIps().withoutAnnotation("herald.io/announce-foreign"));
     assertThat(api.reconcile()).isZero();
     assertThat(api.announced("s")).containsExactly("10.0.0.3");
+  }
+
+  @Test
+  void olderServiceThatNamesTheAddressLater_doesNotTakeIt_evenInANewTerm() {
+    api.apply(
+            clusterIp("old").created(1).ports(80),
+            clusterIp("new").created(2).ports(443).externalIps("10.0.0.1"))
+        .reconcile();
+    api.apply(api.edit("old").externalIps("10.0.0.1")).reconcile();
+    assertThat(api.announced).containsOnlyKeys(api.get("new").key());
+
+    var planned =
+        new Assignment(
+            IpAddress.parse("10.0.0.1"),
+            new TreeSet<>(api.announced.keySet()),
+            List.of(),
+            1,
+            false);
+    api.ledger = Ledger.after(Plan.of(new PlanVersion(1, 1), List.of(planned), List.of()));
+    api.reconcile();
+    assertThat(api.announced).containsOnlyKeys(api.get("new").key());
+  }
+
+  /** Placement leaves it to that node. */
+  @Test
+  void mainAddressOfANode_isAnnounced() {
+    api.settings =
+        new AllocationSettings(
+            Optional.empty(),
+            "n1",
+            Map.of(IpAddress.parse("10.0.0.4"), new Occupant(Optional.empty(), Optional.of("n2"))));
+    api.apply(clusterIp("s").externalIps("10.0.0.4")).reconcile();
+    assertThat(api.announced("s")).containsExactly("10.0.0.4");
   }
 }

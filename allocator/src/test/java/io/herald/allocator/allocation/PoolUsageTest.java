@@ -122,6 +122,7 @@ class PoolUsageTest {
             Map.of(
                 one.key(), Holding.of(one, shared, "a"), two.key(), Holding.of(two, shared, "a")),
             Map.of(),
+            Map.of(),
             Map.of());
 
     assertThat(PoolUsage.of(Optional.of(configuration), ledger, Set.of()))

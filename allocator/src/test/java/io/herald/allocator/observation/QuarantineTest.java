@@ -139,6 +139,17 @@ class QuarantineTest {
     assertThat(quarantine.addresses()).isEmpty();
   }
 
+  @Test
+  void nodesOwnAddress_ofTheOnlyMachineUnderTwoNames_mayBeGiven() {
+    quarantine.see(
+        cluster(
+            new Node("old", Map.of(), false, false, Set.of(ADDRESS)),
+            new Node("new", Map.of(), false, false, Set.of(ADDRESS))),
+        List.of(speaker("new", "192.0.2.10", "192.0.2.10")));
+
+    assertThat(quarantine.addresses()).isEmpty();
+  }
+
   private static SpeakerReport speaker(String node, String host, String address) {
     Link link =
         new Link(

@@ -3,8 +3,13 @@ package io.herald.allocator.placement;
 import static io.herald.allocator.ServiceBuilder.service;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.herald.actors.api.Event;
+import io.herald.allocator.plan.Planner;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -73,5 +78,40 @@ class SiblingsTest {
   void onlyOneNodeMay_itHasThemAll() {
     Site site = unbalanced().service(service("s").local(), A, B).servingOn("s", "c").place();
     assertThat(owners(site, A, B)).containsExactly("c", "c");
+  }
+
+  @Test
+  void twoOnOneNode_areReportedOnce_butNotWhileASpeakerIsOnlyOutOfSight() {
+    Site site =
+        Site.with("a", "b")
+            .service(service("s").annotation("herald.io/addresses", "2"), A, B)
+            .place();
+    Set<String> outOfSight = new HashSet<>();
+    List<Event> events = new ArrayList<>();
+    Planner planner =
+        new Planner(
+            1,
+            site.plan,
+            site.settings,
+            () -> outOfSight,
+            List::of,
+            plan -> site.plan = plan,
+            events::add);
+    planner.place(site.input(), List.of(), 0);
+    outOfSight.add("b");
+    planner.place(site.dies("b").input(), List.of(), 0);
+    assertThat(events).isEmpty();
+
+    outOfSight.clear();
+    planner.place(site.input(), List.of(), 0);
+    planner.place(site.node("b").input(), List.of(), 0);
+
+    assertThat(events)
+        .singleElement()
+        .satisfies(
+            event -> {
+              assertThat(event.reason()).isEqualTo("AddressesOnOneNode");
+              assertThat(event.message()).contains("node \"a\"", A, B);
+            });
   }
 }

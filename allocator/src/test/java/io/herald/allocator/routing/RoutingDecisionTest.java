@@ -156,6 +156,15 @@ class RoutingDecisionTest {
   }
 
   @Test
+  void mainAddressOfANode_isAnnouncedByThatNodeAlone() {
+    RoutedSite site = racks().advertise(ad("x"));
+    site.node(
+        new Node("b", Map.of(), false, false, Set.copyOf(site.held.values().iterator().next())));
+    assertThat(site.routes("a")).isEmpty();
+    assertThat(site.routes("b")).hasSize(1);
+  }
+
+  @Test
   void networkUnavailable_thatNodeDoesNotAnnounce() {
     RoutedSite site = racks().advertise(ad("x"));
     site.node(new Node("a", Map.of(), true, false, Set.of()));

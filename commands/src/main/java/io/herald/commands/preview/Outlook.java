@@ -23,6 +23,7 @@ import io.herald.allocator.allocation.Occupant;
 import io.herald.allocator.allocation.PoolVerdict;
 import io.herald.allocator.allocation.Unassigned;
 import io.herald.allocator.observation.ObservedNodes;
+import io.herald.allocator.placement.AddressHolders;
 import io.herald.allocator.placement.Placement;
 import io.herald.allocator.placement.PlacementInput;
 import io.herald.allocator.placement.PlacementResult;
@@ -80,12 +81,17 @@ public final class Outlook {
   public Outlook(Facts facts) {
     this.facts = facts;
     PreviewSettings settings = facts.settings();
-    Occupant unknown = new Occupant(Optional.empty(), Optional.empty());
+    AddressHolders holders = new AddressHolders(facts.snapshot().nodes(), facts.speakers());
     allocating =
         new AllocationSettings(
             settings.loadBalancerClass(),
             NODE,
-            facts.quarantined().stream().collect(Collectors.toMap(at -> at, at -> unknown)));
+            facts.quarantined().stream()
+                .collect(
+                    Collectors.toMap(
+                        at -> at,
+                        at ->
+                            new Occupant(Optional.empty(), holders.of(at).stream().findFirst()))));
     placing =
         new PlacementSettings(
             settings.ignoreExcludeLabel(),

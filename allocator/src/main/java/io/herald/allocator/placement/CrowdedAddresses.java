@@ -1,0 +1,67 @@
+package io.herald.allocator.placement;
+
+import io.herald.actors.api.Event;
+import io.herald.actors.net.IpAddress;
+import io.herald.actors.net.IpFamily;
+import io.herald.actors.plan.Assignment;
+import io.herald.actors.plan.Plan;
+import io.herald.actors.snapshot.Service;
+import io.herald.allocator.allocation.Annotations;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** Finds Services that asked for several addresses and have some of them on one node. Pure. */
+public final class CrowdedAddresses {
+  private CrowdedAddresses() {}
+
+  /** One warning for each such node and family; {@code source} is the node that publishes them. */
+  public static List<Event> warnings(PlacementInput input, Plan plan, String source) {
+    List<Event> warnings = new ArrayList<>();
+    input
+        .held()
+        .forEach(
+            (key, addresses) -> {
+              Service service = input.snapshot().services().get(key);
+              if (addresses.size() > 1
+                  && service != null
+                  && Annotations.addresses(service).isPresent()) {
+                for (IpFamily family : IpFamily.values()) {
+                  byOwner(addresses, family, plan)
+                      .forEach(
+                          (node, owned) -> {
+                            if (owned.size() > 1) {
+                              warnings.add(warning(service, node, owned, source));
+                            }
+                          });
+                }
+              }
+            });
+    return warnings;
+  }
+
+  private static Map<String, List<IpAddress>> byOwner(
+      List<IpAddress> addresses, IpFamily family, Plan plan) {
+    Map<String, List<IpAddress>> owned = new TreeMap<>();
+    for (IpAddress address : addresses) {
+      if (address.family() == family) {
+        plan.assignment(address)
+            .flatMap(Assignment::owner)
+            .ifPresent(
+                owner ->
+                    owned.computeIfAbsent(owner.node(), unused -> new ArrayList<>()).add(address));
+      }
+    }
+    return owned;
+  }
+
+  private static Event warning(Service service, String node, List<IpAddress> owned, String source) {
+    String message =
+        ("node \"%s\" announces %s, so these addresses fail together; to spread them once another"
+                + " node can announce them, lower %s and raise it again")
+            .formatted(node, owned, Annotations.ADDRESSES);
+    return new Event(
+        service.ref(), Event.Type.WARNING, "AddressesOnOneNode", message, Event.SPEAKER, source);
+  }
+}
