@@ -14,9 +14,15 @@ import io.herald.announcer.wire.WireSettings;
 import io.herald.bgp.node.NodeBgp;
 import io.herald.bootstrap.http.StateSections;
 import io.herald.bootstrap.logs.ErrorCount;
+import io.herald.bootstrap.metrics.AllocatorMetrics;
+import io.herald.bootstrap.metrics.AnnouncementMetrics;
 import io.herald.bootstrap.metrics.ApiTraffic;
-import io.herald.bootstrap.metrics.SpeakerMetrics;
+import io.herald.bootstrap.metrics.BgpMetrics;
+import io.herald.bootstrap.metrics.Catalogue;
+import io.herald.bootstrap.metrics.HelloMetrics;
+import io.herald.bootstrap.metrics.Registrar;
 import io.herald.bootstrap.metrics.SpeakerState;
+import io.herald.bootstrap.metrics.WireMetrics;
 import io.herald.bootstrap.metrics.WithdrawnPods;
 import io.herald.bootstrap.settings.Settings;
 import io.herald.bootstrap.state.ClusterState;
@@ -25,6 +31,8 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -108,7 +116,7 @@ public final class ProcessParts implements AutoCloseable {
   private void show(SpeakerContext context) {
     var peers = new PeerViews(hello().service());
     speakerState.announced(addresses().announced()::values);
-    SpeakerMetrics.register(context, this, peers, keep(ErrorCount.begin()));
+    registerMetrics(context, peers);
     StateSections.register(context.state(), speakerState, wire(), peers);
     StateSections.register(context.state(), deadNodes);
     StateSections.register(context.state(), context.settings());
@@ -118,6 +126,23 @@ public final class ProcessParts implements AutoCloseable {
               speakerState.routed(router::announced);
               StateSections.register(context.state(), router);
             });
+  }
+
+  private void registerMetrics(SpeakerContext context, PeerViews peers) {
+    var registrar = new Registrar(context.metrics());
+    AllocatorMetrics.register(registrar, speakerState);
+    AnnouncementMetrics.register(registrar, speakerState, context.settings().node().name());
+    apiTraffic.register(registrar);
+    HelloMetrics.register(registrar, hello().service()::stats, peers);
+    WireMetrics.register(
+        registrar,
+        () -> wire().map(Wire::stats).orElse(Map.of()),
+        () -> wire().map(Wire::linkStats).orElse(Map.of()),
+        () -> wire().map(Wire::problems).orElse(List.of()));
+    bgp().ifPresent(router -> BgpMetrics.register(registrar, router));
+    registrar.value(Catalogue.ALLOCATOR_FAILURES, allocatorHealth::failures);
+    registrar.value(Catalogue.WITHDRAWN_PODS, deadNodes::pods);
+    registrar.perKey(Catalogue.ERRORS, keep(ErrorCount.begin())::errors);
   }
 
   private void openBgp(Settings settings) {

@@ -16,7 +16,7 @@ import java.util.stream.Stream;
  * The allocator, its pools and its configuration. Nodes whose allocator does not act export only
  * that it does not, so that sums over all nodes are right.
  */
-final class AllocatorMetrics {
+public final class AllocatorMetrics {
   /** A host that answers for every address would make as many series as the pools are large. */
   private static final int MAX_QUARANTINED = 100;
 
@@ -26,6 +26,11 @@ final class AllocatorMetrics {
   private AllocatorMetrics(Registrar registrar, Supplier<AllocatorStatus> status) {
     this.registrar = registrar;
     this.status = status;
+  }
+
+  /** Call it once for each registry. */
+  public static void register(Registrar registrar, SpeakerState state) {
+    register(registrar, state::allocator, state.trend());
   }
 
   static void register(Registrar registrar, Supplier<AllocatorStatus> status, PoolTrend trend) {

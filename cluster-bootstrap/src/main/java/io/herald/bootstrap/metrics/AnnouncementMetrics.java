@@ -7,7 +7,7 @@ import io.herald.announcer.takeover.AnnouncedAddress;
 import java.util.Map;
 
 /** The plan, what this node announces of it, and the nodes that fail a check. */
-final class AnnouncementMetrics {
+public final class AnnouncementMetrics {
   private static final String LAYER2 = "layer2";
   private static final String BGP = "bgp";
 
@@ -18,7 +18,7 @@ final class AnnouncementMetrics {
 
   private AnnouncementMetrics() {}
 
-  static void register(Registrar registrar, SpeakerState speakerState, String node) {
+  public static void register(Registrar registrar, SpeakerState speakerState, String node) {
     registrar.series(
         Catalogue.ANNOUNCED,
         series -> {

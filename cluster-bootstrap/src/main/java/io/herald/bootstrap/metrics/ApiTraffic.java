@@ -53,7 +53,7 @@ public final class ApiTraffic {
     return observed;
   }
 
-  void register(Registrar registrar) {
+  public void register(Registrar registrar) {
     registrar.value(Catalogue.UPDATES, updates::sum);
     registrar.value(Catalogue.UPDATE_ERRORS, errors::sum);
     registrar.perKey(Catalogue.STATUS_WRITES, () -> writes);

@@ -9,10 +9,10 @@ import java.util.Map;
 import java.util.function.Supplier;
 
 /** The hello and what it says of the peers. */
-final class HelloMetrics {
+public final class HelloMetrics {
   private HelloMetrics() {}
 
-  static void register(
+  public static void register(
       Registrar registrar, Supplier<HelloStats> stats, Supplier<List<PeerView>> peers) {
     registrar.series(
         Catalogue.PEERS,

@@ -10,10 +10,10 @@ import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
 
 /** What happens on the node's interfaces. */
-final class WireMetrics {
+public final class WireMetrics {
   private WireMetrics() {}
 
-  static void register(
+  public static void register(
       Registrar registrar,
       Supplier<Map<IpAddress, AddressStats>> addresses,
       Supplier<Map<String, LinkStats>> links,
