@@ -160,7 +160,7 @@ public final class SpeakerWatch {
     return Behaviors.receive(Command.class)
         .onMessage(Reports.class, this::onReports)
         .onMessage(Nodes.class, this::onNodes)
-        .onMessageEquals(Members.CHANGED, this::tell)
+        .onMessageEquals(Members.CHANGED, this::onMembers)
         .onMessageEquals(Timer.SWEEP, this::sweep)
         .onMessageEquals(Timer.SIGHT, this::tell)
         .build();
@@ -168,6 +168,14 @@ public final class SpeakerWatch {
 
   private Behavior<Command> onReports(Reports changed) {
     reports = Map.copyOf(changed.reports());
+    return tell();
+  }
+
+  /**
+   * Akka may update {@code cluster.state()} after this event arrives, so it is read again later.
+   */
+  private Behavior<Command> onMembers() {
+    timers.startSingleTimer(Members.CHANGED, Timer.SIGHT, Duration.ofSeconds(1));
     return tell();
   }
 
