@@ -512,8 +512,6 @@
             <!-- Tests of clusters mostly wait for timers: many at a time, each with a JVM for itself. -->
             <forkCount>${test.forks}</forkCount>
             <runOrder>${test.order}</runOrder>
-            <!-- What a busy machine was too slow for is tried again, and reported as a flake. -->
-            <rerunFailingTestsCount>2</rerunFailingTestsCount>
             <argLine>${test.jvm}</argLine>
             <properties>
               <configurationParameters>${test.junit}</configurationParameters>
@@ -524,6 +522,7 @@
           <artifactId>maven-failsafe-plugin</artifactId>
           <version>${maven-failsafe-plugin.version}</version>
           <configuration>
+            <!-- Only integration tests are rerun, and bin/test lists each rerun at its end. -->
             <rerunFailingTestsCount>2</rerunFailingTestsCount>
             <argLine>${test.jvm}</argLine>
             <properties>
