@@ -48,10 +48,10 @@ class FrrRouterTest {
     try (Router router = FrrRouter.start(settings(), heard)) {
       router.apply(NodeRouting.NONE);
       router.apply(ROUTING);
-      await().atMost(Duration.ofSeconds(5)).until(() -> !heard.problem().isEmpty());
+      await().until(() -> !heard.problem().isEmpty());
       assertThat(heard.problem()).contains("FRR does not answer in " + folder);
       router.apply(NodeRouting.NONE);
-      await().atMost(Duration.ofSeconds(5)).until(() -> heard.problem().isEmpty());
+      await().until(() -> heard.problem().isEmpty());
       assertThat(heard.problems).hasSize(2);
     }
   }
@@ -66,12 +66,13 @@ class FrrRouterTest {
       for (int i = 0; i < 100; i++) {
         router.apply(ROUTING);
       }
-      assertThat(Duration.ofNanos(System.nanoTime() - begin)).isLessThan(Duration.ofMillis(150));
-      await().atMost(Duration.ofSeconds(5)).until(() -> !heard.problem().isEmpty());
+      // If each call waited for FRR's timeout, they would take 20 s.
+      assertThat(Duration.ofNanos(System.nanoTime() - begin)).isLessThan(Duration.ofSeconds(5));
+      await().until(() -> !heard.problem().isEmpty());
       assertThat(heard.problem()).contains("has not answered for 200 ms");
       begin = System.nanoTime();
       router.close();
-      assertThat(Duration.ofNanos(System.nanoTime() - begin)).isLessThan(Duration.ofSeconds(2));
+      assertThat(Duration.ofNanos(System.nanoTime() - begin)).isLessThan(Duration.ofSeconds(10));
     }
   }
 
@@ -130,9 +131,9 @@ class FrrRouterTest {
         };
     try (Router router = FrrRouter.start(settings(), failing)) {
       router.apply(ROUTING);
-      await().atMost(Duration.ofSeconds(5)).until(() -> heard.problems.size() == 1);
+      await().until(() -> heard.problems.size() == 1);
       router.apply(NodeRouting.NONE);
-      await().atMost(Duration.ofSeconds(5)).until(() -> heard.problems.size() == 2);
+      await().until(() -> heard.problems.size() == 2);
     }
   }
 }

@@ -77,7 +77,7 @@ class KubernetesConnectionTest {
                 new StatusUpdate(
                     snapshot.services().get(NGINX), List.of(address), Optional.of("default")))
             .toCompletableFuture()
-            .get(5, TimeUnit.SECONDS);
+            .get(30, TimeUnit.SECONDS);
     assertThat(result).isInstanceOf(StatusResult.Written.class);
     ClusterSnapshot after =
         listener.await(s -> s.services().get(NGINX).ingress().equals(List.of(address)));
@@ -92,9 +92,8 @@ class KubernetesConnectionTest {
             "Assigned IP [\"192.168.1.210\"]",
             Event.ALLOCATOR,
             "node-a"));
-    Awaitility.await()
-        .atMost(Duration.ofSeconds(5))
-        .until(() -> server.all("/api/v1/namespaces/default/events/").size() == 1);
+    Awaitility.await().until(() -> server.all("/api/v1/namespaces/default/events/").size() == 1);
+
     assertThat(listener.overlaps).hasValue(0);
   }
 
@@ -142,7 +141,7 @@ class KubernetesConnectionTest {
                 terms.add(-1L);
               }
             });
-    Awaitility.await().atMost(Duration.ofSeconds(5)).until(() -> !terms.isEmpty());
+    Awaitility.await().until(() -> !terms.isEmpty());
     return terms;
   }
 

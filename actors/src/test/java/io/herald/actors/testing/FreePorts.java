@@ -5,12 +5,15 @@ import java.io.UncheckedIOException;
 import java.net.BindException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.nio.channels.FileChannel;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Ports for servers that a test starts later. Below those that the kernel gives to connections
- * (32768 and above on Linux), and each process begins elsewhere: one that the kernel had named was
- * taken by another test before it was opened. Thread-safe.
+ * Ports for servers that a test starts later. They are below the kernel's ephemeral ports (32768
+ * and above on Linux), so no connection takes one first. Each is reserved against other test
+ * processes by a lock on one byte of a shared file. Thread-safe.
  */
 public final class FreePorts {
   private static final int FIRST = 12_000;
@@ -20,15 +23,38 @@ public final class FreePorts {
   private static final AtomicInteger NEXT =
       new AtomicInteger((int) (ProcessHandle.current().pid() * APART % COUNT));
 
+  /** It stays open, because the locks have to last until the process ends. */
+  private static final FileChannel RESERVATIONS = openReservations();
+
   private FreePorts() {}
+
+  private static FileChannel openReservations() {
+    var name = "herald-test-ports-" + System.getProperty("user.name");
+    try {
+      return FileChannel.open(
+          Path.of(System.getProperty("java.io.tmpdir"), name),
+          StandardOpenOption.CREATE,
+          StandardOpenOption.WRITE);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
 
   /** A port of 127.0.0.1 that nobody listens on, and that is not named again soon. */
   public static int next() {
     while (true) {
       int port = FIRST + Math.floorMod(NEXT.getAndIncrement(), COUNT);
-      if (isFree(port)) {
+      if (reserve(port) && isFree(port)) {
         return port;
       }
+    }
+  }
+
+  private static boolean reserve(int port) {
+    try {
+      return RESERVATIONS.tryLock(port, 1, false) != null;
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
     }
   }
 

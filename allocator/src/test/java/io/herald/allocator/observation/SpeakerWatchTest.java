@@ -82,10 +82,10 @@ class SpeakerWatchTest {
     assertThat(lost.away(view(HelloStatus.NO_PROCESS, true))).as("its node answers").hasSize(1);
 
     watch.tell(new SpeakerWatch.Nodes(Set.of("n1", "n2")));
-    await().during(Duration.ofSeconds(1)).atMost(Duration.ofSeconds(9)).until(() -> members() == 2);
+    await().during(Duration.ofSeconds(1)).until(() -> members() == 2);
 
     watch.tell(new SpeakerWatch.Nodes(Set.of("n1")));
-    await().atMost(Duration.ofSeconds(20)).until(() -> members() == 1);
+    await().until(() -> members() == 1);
     var removed = owner.receiveMessage(Duration.ofSeconds(20));
     assertThat(removed.away(view(HelloStatus.SILENT, false))).as("it is missed").isEmpty();
     assertThat(removed.away(NodeView.EMPTY)).as("it is not watched").hasSize(1);

@@ -114,7 +114,7 @@ class TcpProbeTest {
               });
 
       assertThat(TcpProbe.tls(LOCAL, port(server), TIMEOUT)).isEqualTo(Result.ANSWERED);
-      served.get(5, TimeUnit.SECONDS);
+      served.get(30, TimeUnit.SECONDS);
     }
   }
 

@@ -215,11 +215,11 @@ class DeadNodesTest {
     ActorRef<DeadNodeCommand> deadNodes = start("self", "dead", "asker");
 
     deadNodes.tell(new Examine("dead", true, asker.ref()));
-    asker.expectMessage(Duration.ofSeconds(5), new Examined("dead", "self", false));
+    asker.expectMessage(new Examined("dead", "self", false));
 
     hello(HelloStatus.HEARD);
     deadNodes.tell(new Examine("dead", true, asker.ref()));
-    asker.expectMessage(Duration.ofSeconds(5), new Examined("dead", "self", true));
+    asker.expectMessage(new Examined("dead", "self", true));
   }
 
   @Test
@@ -272,7 +272,7 @@ class DeadNodesTest {
     expectNothingWritten(Duration.ofSeconds(3));
     assertThat(withdrawnPods.dead()).hasSize(1);
     hello(HelloStatus.HEARD);
-    await().atMost(Duration.ofSeconds(5)).until(() -> withdrawnPods.dead().isEmpty());
+    await().until(() -> withdrawnPods.dead().isEmpty());
   }
 
   @Test
@@ -280,12 +280,12 @@ class DeadNodesTest {
     TestProbe<DeadNodeCommand> asker = kit.createTestProbe();
     ActorRef<DeadNodeCommand> deadNodes = start("self", "dead", "asker");
     deadNodes.tell(new Examine("dead", false, asker.ref()));
-    asker.expectMessage(Duration.ofSeconds(5), new Examined("dead", "self", false));
+    asker.expectMessage(new Examined("dead", "self", false));
   }
 
   @Test
   void takeBack_triesThisNodesPods() {
     start("self", "other").tell(DeadNodeCommand.TakeBack.MARKS);
-    await().atMost(Duration.ofSeconds(5)).until(() -> kubernetes.takenBack == 1);
+    await().until(() -> kubernetes.takenBack == 1);
   }
 }

@@ -39,7 +39,7 @@ import scala.jdk.javaapi.FutureConverters;
 /** What becomes of speakers that could not hear each other: one cluster, without anybody's help. */
 @Tag("actors")
 class ClusterMergeTest {
-  private static final Duration LONG = Duration.ofMinutes(1);
+  private static final Duration LONG = Duration.ofMinutes(2);
 
   private final Loopback network = new Loopback();
   private final List<SpeakerThread> speakers = new ArrayList<>();
@@ -154,14 +154,15 @@ class ClusterMergeTest {
     await().atMost(LONG).until(() -> up(0).size() == 2 && up(1).size() == 2);
   }
 
+  /**
+   * Starts them one after the other, because slow speakers that start at once may form two
+   * clusters.
+   */
   private void start(int size) {
-    start(size, Map.of());
-  }
-
-  private void start(int size, Map<String, String> more) {
     for (int number = 1; number <= size; number++) {
-      int[] listed = IntStream.rangeClosed(1, size).toArray();
-      speakers.add(new SpeakerThread(network.settings(more, number, listed)));
+      int[] listed = IntStream.rangeClosed(1, number).toArray();
+      speakers.add(new SpeakerThread(network.settings(number, listed)));
+      await().atMost(LONG).until(() -> up(0).size() == speakers.size());
     }
     for (int index = 0; index < size; index++) {
       int node = index;

@@ -48,7 +48,8 @@ class RollCallTest {
 
   @Test
   void deadNode_isNotWaitedForOnceTheOthersHaveAnswered() throws IOException {
-    assertThat(ask(LONG, SHORT, "dead", "a", "b")).isEqualTo(Map.of("a", "I am a", "b", "I am b"));
+    assertThat(ask(LONG, Duration.ofSeconds(2), "dead", "a", "b"))
+        .isEqualTo(Map.of("a", "I am a", "b", "I am b"));
   }
 
   @Test

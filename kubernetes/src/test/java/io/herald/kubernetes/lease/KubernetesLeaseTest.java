@@ -45,7 +45,6 @@ class KubernetesLeaseTest {
 
   @BeforeEach
   void start() throws Exception {
-    Awaitility.setDefaultTimeout(Duration.ofSeconds(20));
     Awaitility.setDefaultPollInterval(Duration.ofMillis(5));
     server = new FakeApiServer();
   }

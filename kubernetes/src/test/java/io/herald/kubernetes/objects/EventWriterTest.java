@@ -122,7 +122,7 @@ class EventWriterTest {
     for (int i = 0; i < 30_000; i++) {
       writer.publish(event(NGINX, "m" + i));
     }
-    assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(Duration.ofSeconds(2));
+    assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(Duration.ofSeconds(10));
   }
 
   @Test

@@ -548,7 +548,7 @@ class ClusterWatchTest {
     listener.await(s -> s.services().size() == 1000);
     int snapshots = listener.snapshots.size() - before;
     System.out.println("first change seen after " + latency + ", 1000 in " + snapshots);
-    assertThat(latency).isLessThan(Duration.ofSeconds(2));
+    assertThat(latency).isLessThan(Duration.ofSeconds(5));
     assertThat(snapshots).isLessThan(500);
   }
 

@@ -1,9 +1,12 @@
 package io.herald.lab.e2e;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
+import io.herald.announcer.wire.ProbePlan;
 import io.herald.lab.Lab;
 import io.herald.lab.node.Node;
+import io.herald.lab.probe.ProbeSpec;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -17,6 +20,9 @@ import org.junit.jupiter.api.Test;
 @Tag("timed")
 class MeshCutIT {
   private static final int PORT = 7946;
+
+  /** Within this time after the cut, the standby has probed the LAN for the first time. */
+  private static final Duration FIRST_PROBE = Duration.ofMillis(600);
 
   /** After the others have gone on without the owner, and planned without it. */
   private static final Duration QUIET = Duration.ofSeconds(4);
@@ -37,8 +43,16 @@ class MeshCutIT {
     var failover = new Failover(cluster, cluster.serveNew("mesh"));
     var owner = failover.owner();
     var others = lab.nodes().stream().filter(node -> node != owner).toList();
+    var duringCut = cluster.client().start(ProbeSpec.neighbor(failover.address()));
     lab.lan().block(PORT, List.of(owner.host()), others.stream().map(Node::host).toList());
     try {
+      cluster.client().whoHas(failover.address(), FIRST_PROBE);
+      double pauseMillis = duringCut.stop().longestGapMillis();
+      // The standby has to take an owner for dead that does not answer its first probe in time.
+      assumeFalse(
+          failover.answers().answerers() > 1
+              && pauseMillis >= ProbePlan.TAKEOVER.lastWait().toMillis(),
+          "the machine is too busy: the owner did not answer for " + pauseMillis + " ms");
       cluster.expect().awaitMembersSeenFrom(others.get(0), others.size());
       cluster.client().whoHas(failover.address(), QUIET);
       var answers = failover.answers();

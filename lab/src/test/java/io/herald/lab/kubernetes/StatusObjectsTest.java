@@ -227,9 +227,6 @@ class StatusObjectsTest {
 
     report(WEB_ON_A);
 
-    await()
-        .during(Duration.ofSeconds(1))
-        .atMost(Duration.ofSeconds(5))
-        .untilAsserted(() -> assertThat(statuses()).isEmpty());
+    await().during(Duration.ofSeconds(1)).untilAsserted(() -> assertThat(statuses()).isEmpty());
   }
 }
