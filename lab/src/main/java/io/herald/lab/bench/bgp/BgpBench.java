@@ -5,13 +5,10 @@ import io.herald.lab.Checkout;
 import io.herald.lab.Expectations;
 import io.herald.lab.Lab;
 import io.herald.lab.apiserver.Json;
+import io.herald.lab.bench.ProcessSample;
 import io.herald.lab.bgp.RoutedLab;
-import io.herald.lab.network.LabException;
 import io.herald.lab.node.Node;
 import io.herald.lab.probe.ProbeSpec;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -252,7 +249,11 @@ final class BgpBench {
     double seconds = (System.nanoTime() - since) / 1e9;
     pause();
     return new BgpPage.Fill(
-        services, made, seconds, privateMb(lab.speaker(nodes.get(1)).pid()), frrMemory());
+        services,
+        made,
+        seconds,
+        ProcessSample.of(lab.speaker(nodes.get(1)).pid()).privateMb(),
+        frrMemory());
   }
 
   private int routes() {
@@ -271,17 +272,7 @@ final class BgpBench {
   private double frrMemory() {
     return nodes.get(1).namespace().processes().stream()
         .filter(process -> process.info().command().orElse("").startsWith("/usr/lib/frr/"))
-        .mapToDouble(process -> privateMb(process.pid()))
+        .mapToDouble(process -> ProcessSample.of(process.pid()).privateMb())
         .sum();
-  }
-
-  /** Memory that no file holds, in MB of 10^6 bytes: what counts as the container's. */
-  private static double privateMb(long pid) {
-    try (var lines = Files.lines(Path.of("/proc", Long.toString(pid), "smaps_rollup"))) {
-      var anonymous = lines.filter(line -> line.startsWith("Anonymous:")).findFirst().orElseThrow();
-      return Long.parseLong(anonymous.split("\\s+")[1]) * 1024 / 1e6;
-    } catch (IOException e) {
-      throw new LabException("process " + pid + " is gone", e);
-    }
   }
 }

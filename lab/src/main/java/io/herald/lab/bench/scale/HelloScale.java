@@ -1,0 +1,131 @@
+package io.herald.lab.bench.scale;
+
+import io.herald.announcer.hello.HelloService;
+import io.herald.announcer.hello.HelloSettings;
+import io.herald.announcer.hello.HelloStats;
+import io.herald.announcer.hello.MeshKey;
+import io.herald.announcer.hello.MeshKeys;
+import io.herald.announcer.hello.Observation;
+import io.herald.announcer.hello.PeerSet;
+import io.herald.lab.network.Addresses;
+import io.herald.lab.network.Namespace;
+import java.io.IOException;
+import java.lang.management.ManagementFactory;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/**
+ * Many hellos in one process, on the loopback interface of a namespace. The node with the most
+ * links is looked at: its processor time is that of its thread. The others say hello to it alone,
+ * to leave it the processor.
+ */
+final class HelloScale {
+  private static final int PORT = 7946;
+  private static final Duration WARM_UP = Duration.ofSeconds(3);
+  private static final MeshKeys KEYS =
+      MeshKeys.of(MeshKey.derive("a secret for a benchmark".getBytes(StandardCharsets.US_ASCII)));
+
+  private final Namespace where;
+  private final Duration window;
+
+  /**
+   * @param where the namespace whose loopback interface is used
+   * @param window how long is counted
+   */
+  HelloScale(Namespace where, Duration window) {
+    this.where = where;
+    this.window = window;
+  }
+
+  /** Measures a cluster of so many nodes. */
+  HelloCost measure(int nodes, boolean everyone) {
+    // Threads and sockets made by a thread in the namespace belong to it.
+    return where.call(() -> measureHere(nodes, everyone));
+  }
+
+  private HelloCost measureHere(int nodes, boolean everyone) throws IOException {
+    var graph = graph(nodes, everyone);
+    var tested = graph.busiest();
+    var suspicions = new LongAdder();
+    var services = new HashMap<InetSocketAddress, HelloService>();
+    try {
+      for (var node : graph.peers().keySet()) {
+        var service =
+            HelloService.start(
+                node,
+                services.size() + 1,
+                KEYS,
+                HelloSettings.DEFAULTS,
+                seen -> count(seen, suspicions));
+        services.put(node, service);
+        service.updatePeers(peers(graph, node, tested));
+      }
+      LockSupport.parkNanos(WARM_UP.toNanos());
+      suspicions.reset();
+      return count(services.get(tested), graph, everyone, suspicions);
+    } finally {
+      services.values().forEach(HelloService::close);
+    }
+  }
+
+  private static PeerSet peers(WatchGraph graph, InetSocketAddress node, InetSocketAddress tested) {
+    return node.equals(tested)
+        ? graph.peers().get(node)
+        : new PeerSet(Set.of(tested), graph.watches(node, tested) ? Set.of(tested) : Set.of());
+  }
+
+  private static void count(Observation seen, LongAdder suspicions) {
+    if (seen instanceof Observation.Suspected) {
+      suspicions.increment();
+    }
+  }
+
+  private HelloCost count(
+      HelloService tested, WatchGraph graph, boolean everyone, LongAdder suspicions) {
+    var threads = ManagementFactory.getThreadMXBean();
+    HelloStats before = tested.stats();
+    var thread = new CompletableFuture<Long>();
+    tested.show(peers -> thread.complete(Thread.currentThread().getId()));
+    long threadId = thread.orTimeout(1, TimeUnit.MINUTES).join();
+    long cpu = threads.getThreadCpuTime(threadId);
+    long start = System.nanoTime();
+    LockSupport.parkNanos(window.toNanos());
+    double elapsed = (System.nanoTime() - start) / 1e9;
+    double share = (threads.getThreadCpuTime(threadId) - cpu) / 1e9 / elapsed;
+    HelloStats after = tested.stats();
+    long links =
+        tested.peers().toCompletableFuture().orTimeout(1, TimeUnit.MINUTES).join().stream()
+            .filter(peer -> peer.watched() || peer.watchesUs())
+            .count();
+    return new HelloCost(
+        graph.peers().size(),
+        everyone,
+        graph.medianLinks(),
+        links,
+        (after.sent() - before.sent()) / elapsed,
+        (after.received() - before.received()) / elapsed,
+        share,
+        suspicions.sum());
+  }
+
+  private static WatchGraph graph(int nodes, boolean everyone) {
+    var names = IntStream.rangeClosed(1, nodes).mapToObj(node -> "127.46.1." + node).toList();
+    var addresses = names.stream().map(HelloScale::address).collect(Collectors.toSet());
+    return everyone
+        ? WatchGraph.ofEveryone(addresses)
+        : WatchGraph.of(PlacedServices.on(names), addresses, HelloScale::address);
+  }
+
+  private static InetSocketAddress address(String name) {
+    return new InetSocketAddress(Addresses.parse(name), PORT);
+  }
+}

@@ -1,0 +1,109 @@
+package io.herald.lab.bench.scale;
+
+import io.herald.actors.config.AddressPool;
+import io.herald.actors.config.BgpConfiguration;
+import io.herald.actors.config.ComingConfiguration;
+import io.herald.actors.config.Configuration;
+import io.herald.actors.config.L2Advertisement;
+import io.herald.actors.net.IpAddress;
+import io.herald.actors.net.IpFamily;
+import io.herald.actors.net.IpRange;
+import io.herald.actors.net.Link;
+import io.herald.actors.net.MacAddress;
+import io.herald.actors.plan.Lane;
+import io.herald.actors.plan.Plan;
+import io.herald.actors.plan.PlanVersion;
+import io.herald.actors.plan.SpeakerReport;
+import io.herald.actors.snapshot.ClusterSnapshot;
+import io.herald.actors.snapshot.Endpoints;
+import io.herald.actors.snapshot.IpFamilyPolicy;
+import io.herald.actors.snapshot.Node;
+import io.herald.actors.snapshot.Service;
+import io.herald.actors.snapshot.ServiceKey;
+import io.herald.actors.snapshot.ServicePort;
+import io.herald.allocator.placement.Placement;
+import io.herald.allocator.placement.PlacementInput;
+import io.herald.allocator.placement.PlacementSettings;
+import java.time.Instant;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+/** The plan that the allocator makes of a cluster whose nodes are all alike. */
+final class PlacedServices {
+  /** So many that the nodes of a group stand by for it in nearly every order. */
+  private static final int FOR_EACH_NODE = 10;
+
+  private static final IpRange POOL = IpRange.parse("10.0.0.0/16");
+
+  private PlacedServices() {}
+
+  /** Ten Services for each of these nodes, with an address each. */
+  static Plan on(Collection<String> nodes) {
+    Map<ServiceKey, List<IpAddress>> held = new HashMap<>();
+    for (int i = 0; i < nodes.size() * FOR_EACH_NODE; i++) {
+      var address = IpAddress.parse("10.0.%d.%d".formatted(i / 256, i % 256));
+      held.put(new ServiceKey("default", "service-" + i), List.of(address));
+    }
+    var link = new Link("eth0", 2, MacAddress.ZERO, true, true, List.of());
+    var speakers =
+        nodes.stream()
+            .map(node -> new SpeakerReport(node, new Lane(node + ":7946#1"), List.of(link), false))
+            .toList();
+    var input =
+        new PlacementInput(snapshot(nodes, held.keySet()), held, speakers, Plan.EMPTY, Set.of());
+    var settings =
+        new PlacementSettings(false, false, PlacementSettings.DEFAULT_MAX_CANDIDATES, "bench");
+    return Placement.place(input, settings, new PlanVersion(1, 1)).plan();
+  }
+
+  private static ClusterSnapshot snapshot(Collection<String> nodes, Set<ServiceKey> services) {
+    var pool = new AddressPool("all", Map.of(), List.of(POOL), true, false, Optional.empty());
+    var everywhere =
+        new L2Advertisement("all", Set.of(), List.of(), List.of(), Set.of(), List.of(), List.of());
+    var endpoints = new Endpoints(true, new TreeSet<>(nodes));
+    return new ClusterSnapshot(
+        by(services, PlacedServices::service),
+        by(services, service -> endpoints),
+        by(nodes, node -> new Node(node, Map.of(), false, false, Set.of())),
+        Map.of(),
+        Optional.of(new Configuration(List.of(pool), List.of(everywhere), BgpConfiguration.NONE)),
+        List.of(),
+        ComingConfiguration.NONE);
+  }
+
+  private static <K, V> Map<K, V> by(Collection<K> keys, Function<K, V> value) {
+    return keys.stream().collect(Collectors.toMap(Function.identity(), value));
+  }
+
+  private static Service service(ServiceKey key) {
+    return new Service(
+        key,
+        "uid of " + key,
+        "1",
+        Instant.EPOCH,
+        Map.of(),
+        Map.of(),
+        true,
+        Optional.empty(),
+        Optional.empty(),
+        false,
+        0,
+        IpFamilyPolicy.SINGLE_STACK,
+        List.of(IpFamily.IPV4),
+        List.of(IpAddress.parse("10.96.0.1")),
+        List.of(new ServicePort("TCP", 80)),
+        Map.of(),
+        List.of(),
+        false,
+        Map.of(),
+        false,
+        List.of());
+  }
+}
