@@ -18,5 +18,7 @@ resources:
   - rbac/cluster-role-binding.yaml
   - rbac/role.yaml
   - rbac/role-binding.yaml
+  - rbac/viewer-cluster-role.yaml
+  - rbac/viewer-role.yaml
   - service.yaml
   - daemonset.yaml

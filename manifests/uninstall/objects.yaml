@@ -62,6 +62,17 @@ kind: ClusterRole
 metadata:
   name: herald-speaker
 ---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata:
+  name: herald-viewer
+  namespace: herald-system
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: herald-viewer
+---
 apiVersion: v1
 kind: ServiceAccount
 metadata:

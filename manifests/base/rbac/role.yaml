@@ -55,12 +55,12 @@ rules:
   - apiGroups: [apps]
     resources: [daemonsets]
     verbs: [list]
-  # The speakers' key: the first one makes it, any of them replaces it in time. create cannot be restricted
-  # to a name.
+  # The speakers create and renew their key, and publish the read-only token that is derived from it. create cannot be
+  # restricted to a name.
   - apiGroups: [""]
     resources: [secrets]
     verbs: [create]
   - apiGroups: [""]
     resources: [secrets]
-    resourceNames: [herald-speakers]
+    resourceNames: [herald-speakers, herald-token]
     verbs: [get, update]

@@ -90,7 +90,9 @@ final class DoctorCommand extends OperatorCommand {
     String name = SettingsCheck.source(daemonSet.get()).orElseThrow();
     List<Tree> roles =
         list(survey, progress, "/apis/rbac.authorization.k8s.io/v1" + here + "/roles");
-    return list(survey, progress, "/api/v1" + here + "/configmaps").stream()
+    // With the selector, a permission for this one ConfigMap is enough.
+    Map<String, String> byName = Map.of("fieldSelector", "metadata.name=" + name);
+    return list(survey, progress, "/api/v1" + here + "/configmaps", byName).stream()
         .filter(one -> one.at("metadata").text("name").equals(name))
         .flatMap(one -> SettingsCheck.troubles(daemonSet.get(), one, roles).stream())
         .toList();
@@ -141,10 +143,15 @@ final class DoctorCommand extends OperatorCommand {
     }
   }
 
-  /** If the user may not list something, the other checks still help. */
   private static List<Tree> list(Survey survey, Progress progress, String path) throws IOException {
+    return list(survey, progress, path, Map.of());
+  }
+
+  /** If the user may not list something, the other checks still help. */
+  private static List<Tree> list(
+      Survey survey, Progress progress, String path, Map<String, String> query) throws IOException {
     try {
-      return survey.cluster().list(path);
+      return survey.cluster().list(path, query);
     } catch (AccessException e) {
       if (!e.isForbidden()) {
         throw e;

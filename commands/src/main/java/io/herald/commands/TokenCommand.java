@@ -11,7 +11,7 @@ import picocli.CommandLine.Command;
       "Prints the token for requests to a speaker's management port. The header Herald-Token has to"
           + " carry it to read more than probes and metrics. It changes with the speakers' key.",
       "",
-      "You need the permission to get the speakers' Secret, by default herald-speakers."
+      "You need the Role herald-viewer, or the permission to get the speakers' own Secret."
     },
     exitCodeList = {
       "0:printed",

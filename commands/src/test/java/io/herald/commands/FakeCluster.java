@@ -101,7 +101,7 @@ final class FakeCluster implements AutoCloseable {
             .getPath()
             .replaceFirst("^/(api|apis/[^/]+)/[^/]+/(namespaces/[^/]+/)?", "");
     String resource = name.contains("/proxy/") ? "pods/proxy" : name.replaceFirst("/.*", "");
-    if (forbidden.contains(resource)) {
+    if (forbidden.contains(resource) || forbidden.contains(name)) {
       return new Answer(403, "{\"message\": \"User cannot get resource " + resource + "\"}");
     }
     if (resource.equals("pods/proxy")) {

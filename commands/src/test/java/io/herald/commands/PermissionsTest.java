@@ -6,6 +6,7 @@ import io.herald.bootstrap.keys.KeyMaker;
 import io.herald.bootstrap.keys.Keyring;
 import io.herald.commands.FakeCluster.Answer;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Base64;
@@ -88,7 +89,33 @@ class PermissionsTest {
 
     assertThat(commands.out()).isEmpty();
     assertThat(commands.err())
-        .contains("permission to get the Secret herald-system/herald-speakers", "create role");
+        .contains(
+            "herald-system/herald-token",
+            "herald-viewer",
+            "permission to get the Secret herald-system/herald-speakers");
+  }
+
+  @Test
+  void keyForbidden_publishedTokenIsUsed() throws IOException {
+    cluster.forbid("secrets/herald-speakers");
+    publish(token);
+    assertThat(herald("status")).as(commands.out() + commands.err()).isZero();
+
+    publish("not\na token");
+    assertThat(herald("status")).isEqualTo(2);
+    assertThat(commands.err()).contains("herald-system/herald-token");
+  }
+
+  @Test
+  void publishedTokenIsStaleAfterARollback_keyIsUsed() throws IOException {
+    cluster.put("secrets/herald-speakers", secret);
+    publish("0123");
+    assertThat(herald("status")).as(commands.out() + commands.err()).isZero();
+  }
+
+  private void publish(String text) throws IOException {
+    String encoded = Base64.getEncoder().encodeToString(text.getBytes(StandardCharsets.UTF_8));
+    cluster.put("secrets/herald-token", "data: {token: '" + encoded + "'}");
   }
 
   @Test

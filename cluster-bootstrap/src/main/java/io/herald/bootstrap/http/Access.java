@@ -20,8 +20,8 @@ import java.util.function.Supplier;
  */
 public final class Access extends AllDirectives {
   private static final String REFUSAL =
-      "Only for those who may read the Secret herald-speakers: by kubectl herald, or with the token of"
-          + " \"kubectl herald token\". On the node itself ask 127.0.0.1. See docs/security.md\n";
+      "This page needs a token: use kubectl herald, or send the output of \"kubectl herald token\" in"
+          + " the header Herald-Token. On the node itself, use 127.0.0.1. See docs/security.md\n";
 
   private final SpeakerKeys keys;
 

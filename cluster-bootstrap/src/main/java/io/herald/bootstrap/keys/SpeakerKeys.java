@@ -49,6 +49,7 @@ public final class SpeakerKeys implements AutoCloseable {
   private final Settings settings;
   private final Loop loop = new Loop("herald-keys", this::round);
   private volatile @Nullable KeySource source;
+  private volatile @Nullable TokenSecret tokenSecret;
   private volatile @Nullable Keyring keyring;
   private volatile Runnable listener = () -> {};
   private volatile boolean asked;
@@ -108,8 +109,9 @@ public final class SpeakerKeys implements AutoCloseable {
     try {
       var account = ServiceAccount.ofPod(System.getenv());
       var pods = new SpeakerPods(account, namespace, settings.discovery().podLabelSelector());
+      tokenSecret = new TokenSecret(new ApiSecret(account, namespace, TokenSecret.NAME, "Opaque"));
       return new SharedSecret(
-          new ApiSecret(account, namespace, encryption.secret()),
+          new ApiSecret(account, namespace, encryption.secret(), "kubernetes.io/tls"),
           folder,
           () -> isAnotherEncrypting(pods),
           Path.of(state.isEmpty() ? System.getProperty("java.io.tmpdir") : state));
@@ -146,6 +148,13 @@ public final class SpeakerKeys implements AutoCloseable {
   }
 
   private void round(Progress progress) throws InterruptedException {
+    progress.begins();
+    TokenSecret published = tokenSecret;
+    if (published != null) {
+      published.publish(current().token());
+      // The keys in force may have changed during that request.
+      listener.run();
+    }
     progress.waits();
     awaitNextRead();
     progress.begins();

@@ -39,6 +39,23 @@ class SharedSecretTest {
   }
 
   @Test
+  void token_isWrittenOnlyWhenMissingOrChanged_andAfterAnOutage() {
+    var published = new TokenSecret(server);
+    server.down = true;
+    published.publish("aa");
+    assertThat(server.files).isEmpty();
+
+    server.down = false;
+    published.publish("aa");
+    published.publish("aa");
+    assertThat(server.files.orElseThrow().version()).isEqualTo("1");
+
+    published.publish("bb");
+    assertThat(server.files.orElseThrow().files()).containsOnlyKeys("token");
+    assertThat(server.files.orElseThrow().files().get("token")).asString().isEqualTo("bb");
+  }
+
+  @Test
   void read_twoMakeAKeyAtOnce_theFirstOneCounts() throws IOException {
     server.beforeCreate =
         () -> server.files = Optional.of(new SharedFiles.Content(Keys.FIRST, "1"));

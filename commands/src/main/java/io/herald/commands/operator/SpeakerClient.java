@@ -2,15 +2,18 @@ package io.herald.commands.operator;
 
 import io.herald.bootstrap.keys.Keyring;
 import io.herald.bootstrap.keys.SpeakerKey;
+import io.herald.bootstrap.keys.TokenSecret;
 import io.herald.kubernetes.access.AccessException;
 import io.herald.kubernetes.access.ClusterAccess;
 import io.herald.kubernetes.access.Tree;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Base64;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -102,7 +105,7 @@ final class SpeakerClient {
   /** What the user lacks, and the remedy, for a reason that {@link #isRefusal}. */
   String explainRefusal(String namespace, String reason) {
     if (reason.contains("pods/proxy")) {
-      return "you lack the permission to get pods/proxy in namespace %s; ask for a Role that grants it"
+      return "you lack the permission to get pods/proxy in namespace %s; ask for the Role herald-viewer"
           .formatted(namespace);
     }
     return hasToken(namespace)
@@ -113,11 +116,35 @@ final class SpeakerClient {
   }
 
   /**
-   * The token that proves that the user may read the speakers' key.
+   * The token for the speakers' pages. The speakers' key is tried first: it is never out of date,
+   * whereas the published token is missing or stale while an older release runs.
    *
    * @throws IOException saying why there is none
    */
   String readToken(String namespace) throws IOException {
+    try {
+      return tokenFromKey(namespace);
+    } catch (IOException noKey) {
+      return publishedToken(namespace).orElseThrow(() -> noKey);
+    }
+  }
+
+  private Optional<String> publishedToken(String namespace) throws IOException {
+    String path = "/api/v1/namespaces/" + namespace + "/secrets/" + TokenSecret.NAME;
+    try {
+      byte[] token = Base64.getDecoder().decode(cluster.get(path).at("data").text(TokenSecret.KEY));
+      // It goes into a header, and anyone who may write Secrets can have edited it.
+      return Optional.of(new String(token, StandardCharsets.US_ASCII))
+          .filter(text -> text.matches("\\p{XDigit}+"));
+    } catch (AccessException e) {
+      if (e.isForbidden() || e.isNotFound()) {
+        return Optional.empty();
+      }
+      throw e;
+    }
+  }
+
+  private String tokenFromKey(String namespace) throws IOException {
     String secret = KeySecret.name(cluster, podOfNamespace.getOrDefault(namespace, Tree.EMPTY));
     Tree data = secret(namespace, secret).at("data");
     Map<String, byte[]> files = new HashMap<>();
@@ -138,10 +165,10 @@ final class SpeakerClient {
     } catch (AccessException e) {
       if (isRefusal(e.reason())) {
         throw new IOException(
-            ("you lack the permission to get the Secret %s/%s; ask for a Role that grants it:"
-                    + " kubectl -n %s create role herald-token --verb=get --resource=secrets"
-                    + " --resource-name=%s")
-                .formatted(namespace, name, namespace, name),
+            ("you cannot read the Secret %1$s/%2$s; ask for the Role and the ClusterRole herald-viewer"
+                    + " (docs/security.md). Speakers before version 0.1.0 do not create that Secret; with"
+                    + " them you need the permission to get the Secret %1$s/%3$s")
+                .formatted(namespace, TokenSecret.NAME, name),
             e);
       }
       if (e.isNotFound()) {

@@ -21,9 +21,11 @@ public final class ApiSecret implements SharedFiles {
   private final ServerClock clock = new ServerClock();
 
   /** Taken from the existing Secret, whose type cannot be changed. */
-  private volatile String type = "kubernetes.io/tls";
+  private volatile String type;
 
-  public ApiSecret(ServiceAccount account, String namespace, String name) {
+  /** The type, such as {@code Opaque}, applies if the Secret has to be created. */
+  public ApiSecret(ServiceAccount account, String namespace, String name, String type) {
+    this.type = type;
     this.account = account;
     this.namespace = namespace;
     this.name = name;

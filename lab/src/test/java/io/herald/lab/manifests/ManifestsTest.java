@@ -183,7 +183,8 @@ final class ManifestsTest {
               assertThat(rule.getResources()).doesNotContain("*");
               assertThat(rule.getApiGroups()).doesNotContain("*");
               if (rule.getResources().contains("secrets") && !rule.getVerbs().equals(CREATE)) {
-                assertThat(rule.getResourceNames()).containsExactly("herald-speakers");
+                assertThat(rule.getResourceNames())
+                    .containsExactly("herald-speakers", "herald-token");
               }
             });
   }

@@ -1,0 +1,31 @@
+# Together with the ClusterRole of the same name, this lets a user run kubectl herald status, explain, doctor, ui and
+# token. Neither role is bound to anyone; docs/security.md shows how to bind them.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata:
+  name: herald-viewer
+  namespace: herald-system
+  labels:
+    app.kubernetes.io/name: herald
+rules:
+  # The commands reach the speakers through the API server.
+  - apiGroups: [""]
+    resources: [pods/proxy]
+    verbs: [get]
+  # The token opens the speakers' read-only pages. The speakers' key cannot be derived from it.
+  - apiGroups: [""]
+    resources: [secrets]
+    resourceNames: [herald-token]
+    verbs: [get]
+  # explain works out the allocator's decision from the configuration.
+  - apiGroups: [metallb.io]
+    resources: [ipaddresspools, l2advertisements, bgppeers, bgpadvertisements, bfdprofiles, communities, servicel2statuses]
+    verbs: [list]
+  - apiGroups: [""]
+    resources: [configmaps]
+    resourceNames: [config, herald-settings]
+    verbs: [get, list]
+  # doctor checks the settings against the speakers' Role.
+  - apiGroups: [rbac.authorization.k8s.io]
+    resources: [roles]
+    verbs: [list]
