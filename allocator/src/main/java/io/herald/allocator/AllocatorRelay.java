@@ -38,7 +38,7 @@ public final class AllocatorRelay {
                 context.messageAdapter(
                     Receptionist.Listing.class,
                     listing -> new Listed(listing.getServiceInstances(ACTING)))));
-    // Nobody looks for it there. But a speaker of commit 60071ebb that leaves waits for 5 s while
+    // Nobody looks for it there. But a speaker of version 0.0.2 that leaves waits for 5 s while
     // no other takes its singleton over.
     ClusterSingleton.get(context.getSystem())
         .init(SingletonActor.of(Behaviors.ignore(), "allocator"));

@@ -63,7 +63,7 @@ public class SpeakerExpectations {
   public static String ask(Node node, String path) {
     try {
       var answer = ask(node, "127.0.0.1", path);
-      // Commit 60071ebb listens there only, and lets its own node in.
+      // Version 0.0.2 listens there only, and lets its own node in.
       return answer.isEmpty() ? ask(node, node.host().clusterAddresses().ipv4(), path) : answer;
     } catch (LabException e) {
       // It has no power.

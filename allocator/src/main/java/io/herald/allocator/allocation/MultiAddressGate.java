@@ -1,9 +1,9 @@
 package io.herald.allocator.allocation;
 
 /**
- * What happens to a Service that wants several addresses of one family. An allocator of commit
- * 60071ebb would take all of them away and give the Service a new one, so it must not find any when
- * it takes over.
+ * What happens to a Service that wants several addresses of one family. An allocator of version
+ * 0.0.2 would take all of them away and give the Service a new one, so it must not find any when it
+ * takes over.
  */
 public enum MultiAddressGate {
   GIVEN,

@@ -207,7 +207,7 @@ class AdditionalAddressesTest {
     assertThat(api.status("s")).containsExactly("10.0.0.1", "10.0.0.3");
   }
 
-  /** An allocator of commit 60071ebb replaces what it does not understand. */
+  /** An allocator of version 0.0.2 replaces what it does not understand. */
   @ParameterizedTest
   @CsvSource({
     "3, 3, 10.0.0.1 10.0.0.2 10.0.0.3",

@@ -18,7 +18,7 @@ public final class AkkaConfig {
   /** Name of every actor system; part of the addresses that speakers know each other by. */
   public static final String SYSTEM = "herald";
 
-  /** To members without this role, speakers of commit 60071ebb connect without encryption. */
+  /** To members without this role, speakers of version 0.0.2 connect without encryption. */
   private static final String ENCRYPTS = "encrypts";
 
   /** Akka counts from when the next heartbeat was due, which is on average this much later. */

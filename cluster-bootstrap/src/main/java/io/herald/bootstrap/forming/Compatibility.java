@@ -19,11 +19,11 @@ final class Compatibility {
   private static final Logger LOG = LoggerFactory.getLogger(Compatibility.class);
   private static final int ANSWER_MILLIS = 1000;
 
-  /** Releases before commit 60071ebb have no page. */
+  /** Releases before version 0.0.2 have no page. */
   private static final String PAGE = "/herald/ui/";
 
   private static final String WAY =
-      ": install commit 60071ebb with its own manifests on every node first, then this version"
+      ": install version 0.0.2 with its own manifests on every node first, then this version"
           + " (docs/upgrade.md)";
 
   private final Settings settings;

@@ -35,7 +35,7 @@ public final class ClusterMerge {
   private static final Logger LOG = LoggerFactory.getLogger(ClusterMerge.class);
   private static final Duration BOARD_TICK = Duration.ofMillis(250);
 
-  /** What commit 60071ebb says of itself in {@code akka.cluster.app-version}. */
+  /** What version 0.0.2 says of itself in {@code akka.cluster.app-version}. */
   private static final Version OLDEST = new Version("2.1.0");
 
   /** Messages that this actor sends itself. */
@@ -110,7 +110,7 @@ public final class ClusterMerge {
     LOG.atWarn()
         .addKeyValue("host", Members.host(member))
         .log(
-            "refused a speaker of a release that is too old: go back to commit 60071ebb first, then"
+            "refused a speaker of a release that is too old: go back to version 0.0.2 first, then"
                 + " to that one (docs/upgrade.md)");
     cluster.down(member.address());
   }

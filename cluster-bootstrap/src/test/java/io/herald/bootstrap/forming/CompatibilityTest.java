@@ -64,9 +64,9 @@ class CompatibilityTest {
 
   @ParameterizedTest
   @CsvSource({
-    "404, '',    127.0.0.1 is of a release that is too old: install commit 60071ebb",
-    "404, /keys, '127.0.0.1 does not encrypt, and this one does: install commit 60071ebb'",
-    "200, /keys, '127.0.0.1 does not encrypt, and this one does: install commit 60071ebb'"
+    "404, '',    127.0.0.1 is of a release that is too old: install version 0.0.2",
+    "404, /keys, '127.0.0.1 does not encrypt, and this one does: install version 0.0.2'",
+    "200, /keys, '127.0.0.1 does not encrypt, and this one does: install version 0.0.2'"
   })
   void obstacle_ofOthers_isNamedWithTheWay(int page, String keys, String said) throws IOException {
     assertThat(obstacle(page, keys)).contains(said);
