@@ -7,24 +7,28 @@ import io.herald.lab.Checkout;
 import io.herald.lab.probe.ProbeSpec;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /**
- * From the newest release to this version, node by node, and back: the two run side by side for a
- * while and must understand each other. The first of all, on a cluster that never had a later one.
+ * Upgrades from the last release to this version and rolls back, each with its own manifests. Both
+ * versions run side by side during a rollout. This class runs first, on a cluster that has never
+ * had a later version.
  */
 @OnCluster(installed = false)
 @OnlyInAll
 class UpgradeIT {
-  /** Its commit. */
-  private static final String RELEASE = "60071ebb";
+  /** The commit of version 0.0.3. */
+  private static final String RELEASE = "97b6f8d2";
 
   private static final int SERVICES = 30;
 
@@ -58,11 +62,13 @@ class UpgradeIT {
   }
 
   @Test
-  void rollingUpgrade_andBack_movesNoServiceToAnotherAddressAndLosesNoRequest() throws Exception {
+  void rollingUpgrade_andBack_movesNoServiceToAnotherAddressAndLosesNoRequest(@TempDir Path folder)
+      throws Exception {
     herald.cluster().load(earlierImage());
     // The release takes a shared or floating address for a node's own.
     herald.cluster().realisticNetwork().disable();
-    installRelease();
+    var release = releaseManifests(folder);
+    use(release);
     herald.pool("192.168.1.200-192.168.1.249");
     herald.apply(
         IntStream.range(0, SERVICES)
@@ -74,42 +80,55 @@ class UpgradeIT {
     herald.awaitStandbys(address);
     var before = addresses();
 
-    for (var image : List.of("herald:0.1.0", "herald:" + RELEASE)) {
+    for (var manifests : List.of(TestCluster.BASE, release)) {
       var probe =
           herald.cluster().client().start(ProbeSpec.tcp(address, 80).every(20).timeout(3000));
       long begun = System.nanoTime();
-      use(image);
+      use(manifests);
       // A Service that comes when all speakers are new ones.
       herald.service("later", "web");
       var later = herald.awaitAddress("later");
       herald.awaitAnnouncer(later);
       var result = probe.stop();
-      assertThat(result.answered()).as(image).isPositive();
-      // Away from each speaker that ends, and not back when it has begun anew.
+      assertThat(result.answered()).as(manifests).isPositive();
+      // The other speakers answer for the one that is being replaced.
       var answers = herald.cluster().client().answers(address, begun);
-      assertThat(answers.moves()).as("to %s: %s", image, answers).isLessThanOrEqualTo(3);
-      assertThat(result.lost() - result.cut()).as("to %s: %s", image, result).isZero();
+      assertThat(answers.moves()).as("to %s: %s", manifests, answers).isZero();
+      assertThat(result.lost()).as("to %s: %s", manifests, result).isZero();
       herald.kubectl("delete service later");
-      assertThat(addresses()).as(image).isEqualTo(before);
+      assertThat(addresses()).as(manifests).isEqualTo(before);
       herald.cluster().answerers().await(before.values(), TestCluster.WAIT_TIMEOUT);
-      if (!image.endsWith(RELEASE)) {
-        // What the release does not know: going back leaves the first address.
-        herald.kubectl("annotate service s0 herald.io/addresses=2");
-        herald.awaitAddresses("s0", 2);
-      }
     }
-    assertThat(herald.addresses("s0")).containsExactly(before.get("s0"));
   }
 
-  private void installRelease() {
-    var manifests = herald.kubectl("kustomize manifests/base");
-    herald.apply(manifests.replace("image: herald:0.1.0", "image: herald:" + RELEASE));
-    herald.awaitSpeakers();
+  /** The release's own base, changed only to name the image that this test has built. */
+  private static String releaseManifests(Path folder) throws IOException, InterruptedException {
+    var extract =
+        new ProcessBuilder(
+                "bash",
+                "-o",
+                "pipefail",
+                "-c",
+                "git archive $0 manifests/base | tar -x -C \"$1\"",
+                RELEASE,
+                folder.toString())
+            .directory(Checkout.file(".").toFile())
+            .redirectError(ProcessBuilder.Redirect.INHERIT)
+            .start();
+    assertThat(extract.waitFor(1, TimeUnit.MINUTES)).isTrue();
+    assertThat(extract.exitValue()).isZero();
+    var base = folder.resolve("manifests/base");
+    var daemonSet = base.resolve("daemonset.yaml");
+    var text = Files.readString(daemonSet);
+    assertThat(text).contains("image: herald:0.1.0");
+    Files.writeString(daemonSet, text.replace("image: herald:0.1.0", "image: herald:" + RELEASE));
+    return base.toString();
   }
 
-  private void use(String image) {
-    herald.kubectl("-n herald-system set image daemonset/speaker speaker=" + image);
-    herald.awaitSpeakers();
+  private void use(String manifests) {
+    herald.kubectl("apply -k " + manifests);
+    // Three speakers start one after the other, which takes minutes on a busy machine.
+    herald.kubectl("-n herald-system rollout status daemonset/speaker --timeout=360s");
   }
 
   private Map<String, String> addresses() {

@@ -41,7 +41,9 @@ import picocli.CommandLine.Option;
           + " Exit status 0 when none broke, 1 when one did."
     })
 public final class TroubleCommand implements Callable<Integer> {
-  private static final String RELEASE = "60071ebb";
+  /** The commit of version 0.0.3, the last release. */
+  private static final String RELEASE = "97b6f8d2";
+
   private static final Pattern RANGE = Pattern.compile("(\\d{1,6})(?:-(\\d{1,6}))?");
 
   /** A step is slow if it takes more than this part of the limit. */
