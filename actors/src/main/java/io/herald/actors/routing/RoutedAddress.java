@@ -2,6 +2,7 @@ package io.herald.actors.routing;
 
 import io.herald.actors.net.IpAddress;
 import io.herald.actors.snapshot.ServiceKey;
+import io.herald.actors.table.AddressEntry;
 import java.util.List;
 
 /**
@@ -10,7 +11,8 @@ import java.util.List;
  *
  * @param offers how it is announced, at least one
  */
-public record RoutedAddress(IpAddress address, ServiceKey service, List<Offer> offers) {
+public record RoutedAddress(IpAddress address, ServiceKey service, List<Offer> offers)
+    implements AddressEntry {
 
   public RoutedAddress {
     offers = List.copyOf(offers);

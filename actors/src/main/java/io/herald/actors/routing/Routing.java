@@ -3,6 +3,7 @@ package io.herald.actors.routing;
 import io.herald.actors.config.BfdProfile;
 import io.herald.actors.config.BgpPeer;
 import io.herald.actors.net.Cidr;
+import io.herald.actors.table.Table;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -16,6 +17,14 @@ public record Routing(Neighbours neighbours, List<RoutedAddress> addresses) {
 
   public Routing {
     addresses = List.copyOf(addresses);
+  }
+
+  public static Routing from(Table<Neighbours, RoutedAddress> table) {
+    return new Routing(table.shared(), table.entries());
+  }
+
+  public Table<Neighbours, RoutedAddress> toTable() {
+    return new Table<>(neighbours, addresses);
   }
 
   /** The part of one node. */

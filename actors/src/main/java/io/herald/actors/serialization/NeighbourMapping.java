@@ -9,9 +9,9 @@ import io.herald.actors.config.BgpPeer.RemoteAs;
 import io.herald.actors.net.IpAddress;
 import io.herald.actors.routing.Neighbours;
 import io.herald.actors.routing.Neighbours.PeerOfNodes;
-import io.herald.actors.routing.PartedRouting;
 import io.herald.actors.serialization.proto.RoutingHead;
 import io.herald.actors.serialization.proto.Timers;
+import io.herald.actors.table.Table;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -21,19 +21,19 @@ import java.util.TreeSet;
 final class NeighbourMapping {
   private NeighbourMapping() {}
 
-  static RoutingHead toProto(PartedRouting.Head head) {
+  static RoutingHead toProto(Table.Head<Neighbours> head) {
     return RoutingHead.newBuilder()
         .setVersion(ProtoMapping.toProto(head.version()))
         .setFirst(ProtoMapping.toProto(head.first()))
-        .addAllPeers(head.neighbours().peers().stream().map(NeighbourMapping::toProto).toList())
+        .addAllPeers(head.shared().peers().stream().map(NeighbourMapping::toProto).toList())
         .addAllBfdProfiles(
-            head.neighbours().bfdProfiles().stream().map(NeighbourMapping::toProto).toList())
-        .setExtraConfiguration(head.neighbours().extraConfiguration())
+            head.shared().bfdProfiles().stream().map(NeighbourMapping::toProto).toList())
+        .setExtraConfiguration(head.shared().extraConfiguration())
         .build();
   }
 
-  static PartedRouting.Head fromProto(RoutingHead head) {
-    return new PartedRouting.Head(
+  static Table.Head<Neighbours> fromProto(RoutingHead head) {
+    return new Table.Head<>(
         ProtoMapping.fromProto(head.getVersion()),
         ProtoMapping.fromProto(head.getFirst()),
         new Neighbours(

@@ -3,12 +3,14 @@ package io.herald.actors.serialization;
 import io.herald.actors.plan.PartedPlan;
 import io.herald.actors.plan.Plan;
 import io.herald.actors.plan.SpeakerReport;
-import io.herald.actors.routing.PartedRouting;
+import io.herald.actors.routing.Neighbours;
+import io.herald.actors.routing.RoutedAddress;
 import io.herald.actors.routing.RouterReport;
 import io.herald.actors.serialization.proto.PlanHead;
 import io.herald.actors.serialization.proto.PlanPart;
 import io.herald.actors.serialization.proto.RoutingHead;
 import io.herald.actors.serialization.proto.RoutingPart;
+import io.herald.actors.table.Table;
 
 /**
  * Replicated values as bytes. Every release can pass on bytes that it does not understand. A value
@@ -29,10 +31,10 @@ public final class ReplicatedBytes {
   public static final Codec<PartedPlan.Part> PLAN_PART =
       Codec.packed(ProtoMapping::toProto, PlanPart.parser(), ProtoMapping::fromProto);
 
-  public static final Codec<PartedRouting.Head> ROUTING_HEAD =
+  public static final Codec<Table.Head<Neighbours>> ROUTING_HEAD =
       Codec.packed(NeighbourMapping::toProto, RoutingHead.parser(), NeighbourMapping::fromProto);
 
-  public static final Codec<PartedRouting.Part> ROUTING_PART =
+  public static final Codec<Table.Part<RoutedAddress>> ROUTING_PART =
       Codec.packed(RoutingMapping::toProto, RoutingPart.parser(), RoutingMapping::fromProto);
 
   public static final Codec<SpeakerReport> SPEAKER =

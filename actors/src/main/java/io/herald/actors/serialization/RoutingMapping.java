@@ -2,12 +2,12 @@ package io.herald.actors.serialization;
 
 import io.herald.actors.config.BgpCommunity;
 import io.herald.actors.routing.Offer;
-import io.herald.actors.routing.PartedRouting;
 import io.herald.actors.routing.RoutedAddress;
 import io.herald.actors.routing.RouterReport;
 import io.herald.actors.routing.RouterReport.SessionState;
 import io.herald.actors.serialization.proto.RoutingPart;
 import io.herald.actors.serialization.proto.Session;
+import io.herald.actors.table.Table;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -22,12 +22,12 @@ import java.util.stream.Collectors;
 final class RoutingMapping {
   private RoutingMapping() {}
 
-  static RoutingPart toProto(PartedRouting.Part part) {
+  static RoutingPart toProto(Table.Part<RoutedAddress> part) {
     RoutingPart.Builder builder =
         RoutingPart.newBuilder().setVersion(ProtoMapping.toProto(part.version()));
     Map<String, Integer> nodes = new LinkedHashMap<>();
     Map<Offer, Integer> offers = new LinkedHashMap<>();
-    for (RoutedAddress address : part.addresses()) {
+    for (RoutedAddress address : part.entries()) {
       var routed =
           io.herald.actors.serialization.proto.RoutedAddress.newBuilder()
               .setAddress(ProtoMapping.toProto(address.address()))
@@ -55,10 +55,10 @@ final class RoutingMapping {
     return builder.build();
   }
 
-  static PartedRouting.Part fromProto(RoutingPart part) {
+  static Table.Part<RoutedAddress> fromProto(RoutingPart part) {
     List<Offer> offers =
         part.getOffersList().stream().map(offer -> fromProto(offer, part.getNodesList())).toList();
-    return new PartedRouting.Part(
+    return new Table.Part<>(
         ProtoMapping.fromProto(part.getVersion()),
         part.getAddressesList().stream()
             .map(

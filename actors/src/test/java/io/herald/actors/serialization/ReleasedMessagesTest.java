@@ -25,10 +25,12 @@ import io.herald.actors.protocol.AnnouncerCommand;
 import io.herald.actors.protocol.DeadNodeCommand;
 import io.herald.actors.protocol.PlanPublished;
 import io.herald.actors.protocol.TakeoverCommand;
+import io.herald.actors.routing.Neighbours;
 import io.herald.actors.routing.Offer;
-import io.herald.actors.routing.PartedRouting;
+import io.herald.actors.routing.RoutedAddress;
 import io.herald.actors.routing.RouterReport;
 import io.herald.actors.snapshot.ServiceKey;
+import io.herald.actors.table.Table;
 import io.herald.actors.testing.ReleasedFiles;
 import java.io.IOException;
 import java.time.Duration;
@@ -137,11 +139,11 @@ class ReleasedMessagesTest {
   @ParameterizedTest
   @ValueSource(strings = {"60071ebb", "97b6f8d2"})
   void routingHead(String release) throws IOException {
-    PartedRouting.Head head = value(release, "RoutingHead", ReplicatedBytes.ROUTING_HEAD);
+    Table.Head<Neighbours> head = value(release, "RoutingHead", ReplicatedBytes.ROUTING_HEAD);
     assertThat(List.of(head.version(), head.first()))
         .containsExactly(VERSION, new PlanVersion(3, 1));
-    assertThat(head.neighbours().extraConfiguration()).isEqualTo("ip forwarding");
-    assertThat(head.neighbours().bfdProfiles())
+    assertThat(head.shared().extraConfiguration()).isEqualTo("ip forwarding");
+    assertThat(head.shared().bfdProfiles())
         .containsExactly(
             new BfdProfile(
                 "fast",
@@ -152,9 +154,9 @@ class ReleasedMessagesTest {
                 true,
                 true,
                 Optional.of(254)));
-    assertThat(head.neighbours().of("n1")).extracting(BgpPeer::name).containsExactly("router");
+    assertThat(head.shared().of("n1")).extracting(BgpPeer::name).containsExactly("router");
 
-    BgpPeer peer = head.neighbours().of("n2").get(0);
+    BgpPeer peer = head.shared().of("n2").get(0);
     assertThat(peer.myAsn()).isEqualTo(4_200_000_000L);
     assertThat(peer.remoteAs()).isEqualTo(new BgpPeer.RemoteAs.Fixed(64513));
     assertThat(peer.localAsn()).contains(64600L);
@@ -171,7 +173,7 @@ class ReleasedMessagesTest {
     assertThat(List.of(peer.gracefulRestart(), peer.ebgpMultiHop(), peer.dualStackAddressFamily()))
         .containsOnly(true);
 
-    BgpPeer unnumbered = head.neighbours().of("n2").get(1);
+    BgpPeer unnumbered = head.shared().of("n2").get(1);
     assertThat(unnumbered.neighbour()).isEqualTo(new BgpPeer.Neighbour.Through("eth1"));
     assertThat(unnumbered.remoteAs()).isEqualTo(BgpPeer.RemoteAs.Dynamic.INTERNAL);
   }
@@ -179,11 +181,11 @@ class ReleasedMessagesTest {
   @ParameterizedTest
   @ValueSource(strings = {"60071ebb", "97b6f8d2"})
   void routingPartAndRouterReport(String release) throws IOException {
-    PartedRouting.Part part = value(release, "RoutingPart", ReplicatedBytes.ROUTING_PART);
+    Table.Part<RoutedAddress> part = value(release, "RoutingPart", ReplicatedBytes.ROUTING_PART);
     assertThat(part.version()).isEqualTo(VERSION);
-    assertThat(part.addresses().get(0).address()).isEqualTo(ADDRESS);
-    assertThat(part.addresses().get(0).service()).isEqualTo(new ServiceKey("shop", "web"));
-    Offer offer = part.addresses().get(0).offers().get(0);
+    assertThat(part.entries().get(0).address()).isEqualTo(ADDRESS);
+    assertThat(part.entries().get(0).service()).isEqualTo(new ServiceKey("shop", "web"));
+    Offer offer = part.entries().get(0).offers().get(0);
     assertThat(offer.prefixLength()).isEqualTo(24);
     assertThat(offer.localPref()).isEqualTo(200);
     assertThat(offer.communities()).hasToString("[65535:65281]");

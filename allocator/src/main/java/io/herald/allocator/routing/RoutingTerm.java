@@ -12,11 +12,13 @@ import io.herald.actors.config.BgpConfiguration;
 import io.herald.actors.config.Configuration;
 import io.herald.actors.config.ConfigurationProblem;
 import io.herald.actors.replication.ReplicatedReports;
+import io.herald.actors.replication.TableReplica;
 import io.herald.actors.routing.Neighbours;
 import io.herald.actors.routing.RoutedAddress;
 import io.herald.actors.routing.RouterReport;
 import io.herald.actors.routing.Routing;
 import io.herald.actors.snapshot.ClusterSnapshot;
+import io.herald.allocator.plan.TablePublisher;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -71,7 +73,7 @@ public final class RoutingTerm {
   private final ActorContext<Command> context;
   private final KubernetesApi api;
   private final ActorRef<News> owner;
-  private final ActorRef<RoutingPublisher.Command> publisher;
+  private final ActorRef<TablePublisher.Command<Neighbours, RoutedAddress>> publisher;
   private final Passwords passwords = new Passwords();
   private final Extras extras = new Extras();
   private final SessionEvents events = new SessionEvents();
@@ -93,7 +95,8 @@ public final class RoutingTerm {
     ActorRef<Command> self = context.getSelf();
     publisher =
         context.spawn(
-            RoutingPublisher.create(term, neighbours -> self.tell(new Earlier(neighbours))),
+            TablePublisher.create(
+                TableReplica.ROUTING, term, neighbours -> self.tell(new Earlier(neighbours))),
             "publisher");
     context.watch(publisher);
     context.watch(
@@ -225,7 +228,7 @@ public final class RoutingTerm {
     boolean isUsed = !reports.isEmpty() || hasPeers();
     if (isUsed && !routing.equals(published)) {
       published = routing;
-      publisher.tell(new RoutingPublisher.Publish(routing));
+      publisher.tell(new TablePublisher.Publish<>(routing.toTable()));
       passwords.remember(routing.neighbours());
     }
     if (!news.equals(told)) {

@@ -10,13 +10,14 @@ import io.herald.actors.config.BfdProfile;
 import io.herald.actors.config.BgpCommunity;
 import io.herald.actors.config.BgpPeer;
 import io.herald.actors.net.IpAddress;
-import io.herald.actors.replication.RoutingReplica;
+import io.herald.actors.replication.TableReplica;
 import io.herald.actors.routing.Neighbours;
 import io.herald.actors.routing.Offer;
 import io.herald.actors.routing.RoutedAddress;
 import io.herald.actors.routing.Routing;
 import io.herald.actors.snapshot.ServiceKey;
 import io.herald.allocator.TestSpeaker;
+import io.herald.allocator.plan.TablePublisher;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -77,7 +78,7 @@ class RoutingPublisherTest {
 
   private static AtomicReference<Routing> follow(TestSpeaker speaker) {
     AtomicReference<Routing> seen = new AtomicReference<>(Routing.NONE);
-    speaker.kit.spawn(RoutingReplica.follow(seen::set));
+    speaker.kit.spawn(TableReplica.ROUTING.follow(table -> seen.set(Routing.from(table))));
     return seen;
   }
 
@@ -98,11 +99,11 @@ class RoutingPublisherTest {
     TestSpeaker three = null;
     try {
       AtomicReference<Routing> seen = follow(two);
-      ActorRef<RoutingPublisher.Command> publisher =
-          one.kit.spawn(RoutingPublisher.create(7, earlier -> {}));
-      publisher.tell(new RoutingPublisher.Publish(routing(50_000, "secret")));
+      ActorRef<TablePublisher.Command<Neighbours, RoutedAddress>> publisher =
+          one.kit.spawn(TablePublisher.create(TableReplica.ROUTING, 7, earlier -> {}));
+      publisher.tell(new TablePublisher.Publish<>(routing(50_000, "secret").toTable()));
       awaitSame(seen, routing(50_000, "secret"));
-      publisher.tell(new RoutingPublisher.Publish(routing(50_001, "other")));
+      publisher.tell(new TablePublisher.Publish<>(routing(50_001, "other").toTable()));
       awaitSame(seen, routing(50_001, "other"));
 
       three = TestSpeaker.start("n3", one, LATER);
@@ -112,8 +113,8 @@ class RoutingPublisherTest {
       one.kit.stop(publisher);
       three
           .kit
-          .spawn(RoutingPublisher.create(1, earlier -> {}))
-          .tell(new RoutingPublisher.Publish(routing(3, "x")));
+          .spawn(TablePublisher.create(TableReplica.ROUTING, 1, earlier -> {}))
+          .tell(new TablePublisher.Publish<>(routing(3, "x").toTable()));
       awaitSame(seen, routing(3, "x"));
     } finally {
       Stream.of(one, two, three).filter(speaker -> speaker != null).forEach(TestSpeaker::stop);

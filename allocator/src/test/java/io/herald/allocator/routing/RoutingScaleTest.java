@@ -5,13 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.herald.actors.config.BgpPeer;
 import io.herald.actors.pace.Pace;
 import io.herald.actors.plan.PlanVersion;
-import io.herald.actors.replication.RoutingReplica;
+import io.herald.actors.replication.TableReplica;
 import io.herald.actors.routing.Neighbours;
-import io.herald.actors.routing.PartedRouting;
 import io.herald.actors.routing.RoutedAddress;
 import io.herald.actors.routing.Routing;
 import io.herald.actors.snapshot.Endpoints;
 import io.herald.actors.snapshot.ServiceKey;
+import io.herald.actors.table.Table;
 import io.herald.allocator.Pools;
 import io.herald.allocator.ServiceBuilder;
 import java.util.ArrayList;
@@ -93,14 +93,15 @@ class RoutingScaleTest {
     PlanVersion version = new PlanVersion(1, 1);
     List<RoutedAddress> addresses = site.decide().addresses();
     int largest =
-        RoutingReplica.TABLE
-            .head(new PartedRouting.Head(version, version, neighbours))
+        TableReplica.ROUTING
+            .pieces()
+            .head(new Table.Head<>(version, version, neighbours))
             .bytes()
             .length;
     int sum = largest;
-    for (List<RoutedAddress> part : PartedRouting.split(addresses)) {
+    for (List<RoutedAddress> part : new Table<>(Neighbours.NONE, addresses).split()) {
       int bytes =
-          RoutingReplica.TABLE.part(0, new PartedRouting.Part(version, part)).bytes().length;
+          TableReplica.ROUTING.pieces().part(0, new Table.Part<>(version, part)).bytes().length;
       largest = Math.max(largest, bytes);
       sum += bytes;
     }

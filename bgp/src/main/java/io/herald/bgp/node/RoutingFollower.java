@@ -7,8 +7,9 @@ import akka.actor.typed.javadsl.Behaviors;
 import akka.cluster.ddata.typed.javadsl.DistributedData;
 import akka.cluster.ddata.typed.javadsl.Replicator;
 import io.herald.actors.replication.ReplicatedReports;
-import io.herald.actors.replication.RoutingReplica;
+import io.herald.actors.replication.TableReplica;
 import io.herald.actors.routing.RouterReport;
+import io.herald.actors.routing.Routing;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
@@ -44,7 +45,7 @@ public final class RoutingFollower {
           bgp.listen(() -> self.tell(News.ROUTER));
           self.tell(News.ROUTER);
           context.pipeToSelf(
-              RoutingReplica.refresh(context.getSystem()),
+              TableReplica.ROUTING.refresh(context.getSystem()),
               (done, failure) -> News.REPLICA_IS_FRESH);
           return new RoutingFollower(context, bgp).receive();
         });
@@ -59,7 +60,9 @@ public final class RoutingFollower {
 
   /** Not sooner: a replica that outlived the last process would withdraw what is new. */
   private Behavior<Command> follow() {
-    context.watch(context.spawn(RoutingReplica.follow(bgp::obey), "replica"));
+    context.watch(
+        context.spawn(
+            TableReplica.ROUTING.follow(table -> bgp.obey(Routing.from(table))), "replica"));
     return Behaviors.same();
   }
 

@@ -10,7 +10,7 @@ import com.typesafe.config.Config;
 import io.herald.actors.replication.MeshSecret;
 import io.herald.actors.replication.PlanParts;
 import io.herald.actors.replication.ReplicatedReports;
-import io.herald.actors.replication.RoutingReplica;
+import io.herald.actors.replication.TableReplica;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.NotSerializableException;
@@ -47,7 +47,7 @@ public final class FileDurableStore extends AbstractActor {
       List.of(
           PlanParts.PREFIX + ANY,
           ReplicatedReports.SPEAKER_PREFIX + ANY,
-          RoutingReplica.PREFIX + ANY,
+          TableReplica.ROUTING.prefix() + ANY,
           MeshSecret.KEY.id());
 
   private static final Logger LOG = LoggerFactory.getLogger(FileDurableStore.class);

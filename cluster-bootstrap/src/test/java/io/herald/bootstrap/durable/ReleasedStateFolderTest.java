@@ -18,7 +18,7 @@ import io.herald.actors.plan.PlanVersion;
 import io.herald.actors.replication.MeshSecret;
 import io.herald.actors.replication.PlanParts;
 import io.herald.actors.replication.ReplicatedReports;
-import io.herald.actors.replication.RoutingReplica;
+import io.herald.actors.replication.TableReplica;
 import io.herald.actors.serialization.ReplicatedBytes;
 import io.herald.actors.testing.ReleasedFiles;
 import java.nio.file.Files;
@@ -63,10 +63,11 @@ class ReleasedStateFolderTest {
         .containsExactly(assignment);
 
     var head =
-        ReplicatedBytes.ROUTING_HEAD.read(bytes(loaded, RoutingReplica.TABLE.headKey().id()));
-    assertThat(head.neighbours().of("n2")).hasSize(2);
-    var part = ReplicatedBytes.ROUTING_PART.read(bytes(loaded, RoutingReplica.PREFIX + 0));
-    assertThat(part.addresses().get(0).address()).isEqualTo(assignment.address());
+        ReplicatedBytes.ROUTING_HEAD.read(
+            bytes(loaded, TableReplica.ROUTING.pieces().headKey().id()));
+    assertThat(head.shared().of("n2")).hasSize(2);
+    var part = ReplicatedBytes.ROUTING_PART.read(bytes(loaded, TableReplica.ROUTING.prefix() + 0));
+    assertThat(part.entries().get(0).address()).isEqualTo(assignment.address());
 
     var report =
         ReplicatedBytes.SPEAKER.read(bytes(loaded, ReplicatedReports.SPEAKER_PREFIX + "n1"));

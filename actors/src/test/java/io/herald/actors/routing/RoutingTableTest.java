@@ -6,13 +6,14 @@ import io.herald.actors.net.IpAddress;
 import io.herald.actors.plan.PlanVersion;
 import io.herald.actors.serialization.ReplicatedBytes;
 import io.herald.actors.snapshot.ServiceKey;
+import io.herald.actors.table.Table;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
-class PartedRoutingTest {
+class RoutingTableTest {
 
   private static List<RoutedAddress> addresses(int number) {
     Offer offer = new Offer(32, 0, Set.of(), Set.of(), new TreeSet<>(Set.of("n1", "n2", "n3")));
@@ -27,8 +28,9 @@ class PartedRoutingTest {
 
   @Test
   void oneMoreOfThousandAddresses_isOneMessageBelowAKilobyte() {
-    List<List<RoutedAddress>> before = PartedRouting.split(addresses(1000));
-    List<List<RoutedAddress>> changed = new ArrayList<>(PartedRouting.split(addresses(1001)));
+    List<List<RoutedAddress>> before = new Table<>(Neighbours.NONE, addresses(1000)).split();
+    List<List<RoutedAddress>> changed =
+        new ArrayList<>(new Table<>(Neighbours.NONE, addresses(1001)).split());
     changed.removeAll(before);
     assertThat(changed)
         .singleElement()
@@ -36,7 +38,7 @@ class PartedRoutingTest {
             part ->
                 assertThat(
                         ReplicatedBytes.ROUTING_PART.write(
-                            new PartedRouting.Part(new PlanVersion(1, 1), part)))
+                            new Table.Part<>(new PlanVersion(1, 1), part)))
                     .hasSizeLessThan(1000));
   }
 }

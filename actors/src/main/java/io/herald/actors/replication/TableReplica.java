@@ -1,0 +1,67 @@
+package io.herald.actors.replication;
+
+import akka.Done;
+import akka.actor.typed.ActorSystem;
+import akka.actor.typed.Behavior;
+import akka.cluster.ddata.typed.javadsl.Replicator;
+import io.herald.actors.routing.Neighbours;
+import io.herald.actors.routing.RoutedAddress;
+import io.herald.actors.serialization.Codec;
+import io.herald.actors.serialization.ReplicatedBytes;
+import io.herald.actors.table.AddressEntry;
+import io.herald.actors.table.Table;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** A {@link Table} in Akka Distributed Data, with a copy on every speaker. */
+public record TableReplica<S, E extends AddressEntry>(
+    PartedTable<Table.Head<S>, Table.Part<E>> pieces) {
+  /** The BGP peers and the addresses that are announced to them. */
+  public static final TableReplica<Neighbours, RoutedAddress> ROUTING =
+      of("routing-", ReplicatedBytes.ROUTING_HEAD, ReplicatedBytes.ROUTING_PART);
+
+  private static <S, E extends AddressEntry> TableReplica<S, E> of(
+      String prefix, Codec<Table.Head<S>> heads, Codec<Table.Part<E>> parts) {
+    return new TableReplica<>(new PartedTable<>(new ReplicatedTable(prefix), heads, parts));
+  }
+
+  /** The prefix of the table's keys. */
+  public String prefix() {
+    return pieces.table().prefix();
+  }
+
+  /** Updates the local copy from a majority of the members. Completes normally on a timeout too. */
+  public CompletionStage<Done> refresh(ActorSystem<?> system) {
+    Replicator.ReadConsistency majority = new Replicator.ReadMajority(ReplicatedTable.TIMEOUT);
+    return CompletableFuture.allOf(
+            Stream.concat(
+                    Stream.of(pieces.headKey()),
+                    IntStream.range(0, Table.PARTS).mapToObj(pieces::partKey))
+                .map(key -> ReplicatedTable.read(system, key, majority).toCompletableFuture())
+                .toArray(CompletableFuture<?>[]::new))
+        .handle((all, failure) -> Done.getInstance());
+  }
+
+  /** An actor that calls {@code listener} whenever the table has changed and is complete. */
+  public Behavior<?> follow(Consumer<Table<S, E>> listener) {
+    AtomicReference<Table.@Nullable Head<S>> head = new AtomicReference<>();
+    Map<Integer, Table.Part<E>> parts = new TreeMap<>();
+    AtomicReference<@Nullable Table<S, E>> last = new AtomicReference<>();
+    return pieces.follow(
+        head::set,
+        parts::put,
+        () ->
+            Optional.ofNullable(head.get())
+                .flatMap(known -> Table.join(known, parts.values()))
+                .filter(table -> !table.equals(last.getAndSet(table)))
+                .ifPresent(listener));
+  }
+}
