@@ -47,6 +47,11 @@ rules:
     resources: [leases]
     resourceNames: [herald-allocator]
     verbs: [get, update]
+  # Puts verdicts on dead nodes in one order, so that they never remove a Service's last endpoints.
+  - apiGroups: [coordination.k8s.io]
+    resources: [leases]
+    resourceNames: [herald-dead-nodes]
+    verbs: [patch]
   # Every speaker finds the others by their pods.
   - apiGroups: [""]
     resources: [pods]

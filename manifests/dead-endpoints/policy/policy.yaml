@@ -1,5 +1,5 @@
-# What the speakers' account may do to a pod's status: declare a pod of another node not ready, take that back for a
-# pod of its own node, and nothing else. There is no parameter object on purpose: were it missing, the API server would
+# What the speakers' account may do to a pod's status: declare a pod of another node not ready, take such a mark back,
+# and nothing else. There is no parameter object on purpose: were it missing, the API server would
 # refuse every kubelet's writes, too.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
@@ -45,13 +45,14 @@ spec:
         variables.was.exists_one(c,
           c.type == 'Ready' && c.status == 'False' && has(c.reason) && c.reason == 'HeraldNodeIsSilent') &&
         variables.is.exists_one(c, c.type == 'Ready' && c.status == 'True') &&
-        variables.is.exists(c, c.type == 'ContainersReady' && c.status == 'True')
+        variables.is.exists(c, c.type == 'ContainersReady' && c.status == 'True') &&
+        (!has(object.spec.readinessGates) || object.spec.readinessGates.all(gate,
+          variables.is.exists(c, c.type == gate.conditionType && c.status == 'True')))
   validations:
     - expression: >-
         variables.own != '' && variables.node != '' &&
-        (variables.node != variables.own && variables.withdrawn ||
-         variables.node == variables.own && variables.takenBack)
-      message: a speaker may only declare a pod of another node not ready, and take that back for a pod of its own node
+        (variables.node != variables.own && variables.withdrawn || variables.takenBack)
+      message: a speaker may only declare a pod of another node not ready, and take that back for a pod that is otherwise ready
     - expression: >-
         variables.is.size() == variables.was.size() &&
         variables.is.all(c, c.type == 'Ready' || c in variables.was)

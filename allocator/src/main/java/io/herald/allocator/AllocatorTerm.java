@@ -16,6 +16,7 @@ import io.herald.actors.api.StatusResult;
 import io.herald.actors.api.StatusUpdate;
 import io.herald.actors.config.ConfigurationProblem;
 import io.herald.actors.nodes.NodeFeed;
+import io.herald.actors.nodes.NodeList;
 import io.herald.actors.nodes.NodeView;
 import io.herald.actors.pace.Pace;
 import io.herald.actors.plan.Claim;
@@ -26,6 +27,7 @@ import io.herald.actors.protocol.AllocatorCommand;
 import io.herald.actors.protocol.AllocatorCommand.Announced;
 import io.herald.actors.protocol.AllocatorCommand.Conflict;
 import io.herald.actors.replication.Members;
+import io.herald.actors.replication.NodeListReplica;
 import io.herald.actors.snapshot.ClusterSnapshot;
 import io.herald.allocator.allocation.Allocation;
 import io.herald.allocator.allocation.MultiAddressGate;
@@ -129,6 +131,7 @@ final class AllocatorTerm {
   private final NodeReports nodes;
   private final ProblemReports problems;
   private final Unconfigured unconfigured;
+  private final NodeListReplica nodeList;
 
   /** Only the newest snapshot is kept, so that none pile up during a long pass. */
   private final AtomicReference<@Nullable ClusterSnapshot> newest = new AtomicReference<>();
@@ -167,6 +170,7 @@ final class AllocatorTerm {
     nodes = new NodeReports(api::publish);
     problems = new ProblemReports(api::publish, settings.node());
     unconfigured = new Unconfigured(api::publish, settings.node());
+    nodeList = new NodeListReplica(context.getSystem());
     ActorRef<AllocatorCommand> self = context.getSelf();
     api.watch(
         new ClusterListener() {
@@ -272,6 +276,7 @@ final class AllocatorTerm {
 
   private Behavior<AllocatorCommand> onSnapshot() {
     snapshot = Objects.requireNonNull(newest.getAndSet(null));
+    nodeList.publish(NodeList.of(term, snapshot.nodes().values()));
     problems.report(problems(snapshot), snapshot.configuration().isPresent());
     localTraffic.see(snapshot, speakers, System.nanoTime()).forEach(this::ask);
     return soon();

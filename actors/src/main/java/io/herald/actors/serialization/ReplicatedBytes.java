@@ -1,11 +1,13 @@
 package io.herald.actors.serialization;
 
+import io.herald.actors.nodes.NodeList;
 import io.herald.actors.plan.PartedPlan;
 import io.herald.actors.plan.Plan;
 import io.herald.actors.plan.SpeakerReport;
 import io.herald.actors.routing.Neighbours;
 import io.herald.actors.routing.RoutedAddress;
 import io.herald.actors.routing.RouterReport;
+import io.herald.actors.serialization.proto.ListedNodes;
 import io.herald.actors.serialization.proto.PlanHead;
 import io.herald.actors.serialization.proto.PlanPart;
 import io.herald.actors.serialization.proto.RoutingHead;
@@ -48,6 +50,9 @@ public final class ReplicatedBytes {
           RoutingMapping::toProto,
           io.herald.actors.serialization.proto.RouterReport.parser(),
           RoutingMapping::fromProto);
+
+  public static final Codec<NodeList> NODE_LIST =
+      Codec.packed(NodeListMapping::toProto, ListedNodes.parser(), NodeListMapping::fromProto);
 
   private ReplicatedBytes() {}
 }

@@ -1,12 +1,15 @@
 package io.herald.bootstrap.deadnodes;
 
+import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.TimerScheduler;
 import akka.actor.typed.receptionist.Receptionist;
 import akka.japi.function.Function;
+import io.herald.actors.nodes.HelloStatus;
 import io.herald.actors.nodes.NodeFeed;
+import io.herald.actors.nodes.NodeList;
 import io.herald.actors.nodes.NodeView;
 import io.herald.actors.plan.SpeakerReport;
 import io.herald.actors.protocol.DeadNodeCommand;
@@ -14,7 +17,9 @@ import io.herald.actors.protocol.DeadNodeCommand.Examine;
 import io.herald.actors.protocol.DeadNodeCommand.Examined;
 import io.herald.actors.protocol.DeadNodeCommand.TakeBack;
 import io.herald.actors.protocol.DeadNodeCommand.Withdrawn;
+import io.herald.actors.replication.NodeListReplica;
 import io.herald.actors.snapshot.NodeFailure;
+import io.herald.actors.snapshot.ObjectRef;
 import io.herald.actors.snapshot.ServiceKey;
 import io.herald.actors.watchdog.Threads;
 import io.herald.bootstrap.ProcessParts;
@@ -29,6 +34,7 @@ import io.herald.kubernetes.endpoints.DeadEndpoints.Outcome;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -67,6 +73,8 @@ public final class DeadNodes {
   /** How long a node without a speaker is probed, in case it fails too. */
   private static final Duration MAX_PROBING = Duration.ofMinutes(10);
 
+  private static final Duration RELEASE_POLL = Duration.ofMillis(100);
+
   private static final int THREADS = 8;
 
   /** A running kubelet corrects the status of its pods within this time. */
@@ -75,6 +83,9 @@ public final class DeadNodes {
   /** The state of the other nodes has changed. */
   private record NodesChanged(NodeView nodes) implements DeadNodeCommand {}
 
+  /** The allocator has published the cluster's Nodes. */
+  record NodesListed(NodeList list) implements DeadNodeCommand {}
+
   /** The continuation of an asynchronous call, which runs on the actor's thread. */
   private record Step(Runnable task) implements DeadNodeCommand {}
 
@@ -82,12 +93,17 @@ public final class DeadNodes {
   private final TimerScheduler<DeadNodeCommand> timers;
   private final String self;
   private final ClusterState speakers;
-  private final OtherSpeakers others;
+  private final OtherSpeakers others = new OtherSpeakers();
   private final SignsOfLife signs;
   private final Optional<PodWithdrawal> kubernetes;
   private final WithdrawnPods withdrawnPods;
   private final Map<String, SilentNode> missed = new HashMap<>();
+
+  /** The nodes whose marks are being taken back. The next vote on one waits for that. */
+  private final Set<String> releasing = new HashSet<>();
+
   private NodeView nodes = NodeView.EMPTY;
+  private NodeList list = NodeList.NONE;
 
   private DeadNodes(
       ActorContext<DeadNodeCommand> context,
@@ -101,7 +117,7 @@ public final class DeadNodes {
     this.timers = timers;
     this.self = self;
     this.speakers = speakers;
-    this.others = new OtherSpeakers(self, speakers);
+
     this.signs = signs;
     this.kubernetes = kubernetes;
     this.withdrawnPods = withdrawnPods;
@@ -140,20 +156,31 @@ public final class DeadNodes {
     Settings settings = speaker.settings();
     Executor aside = Threads.pool("herald-dead-nodes", THREADS, Integer.MAX_VALUE);
     Settings.Kubernetes kubernetes = settings.kubernetes();
-    return create(
-        settings.node().name(),
-        parts.clusterState(),
-        new SignsOfLife(parts.hello().local(), parts.wire(), aside),
-        kubernetes.enabled() && kubernetes.withdrawDeadEndpoints()
-            ? Optional.of(PodWithdrawal.over(AllocatorWiring.kubernetesSettings(settings), aside))
-            : Optional.empty(),
-        parts.deadNodes());
+    Behavior<DeadNodeCommand> behavior =
+        create(
+            settings.node().name(),
+            parts.clusterState(),
+            new SignsOfLife(parts.hello().local(), parts.wire(), aside),
+            kubernetes.enabled() && kubernetes.withdrawDeadEndpoints()
+                ? Optional.of(
+                    PodWithdrawal.over(AllocatorWiring.kubernetesSettings(settings), aside))
+                : Optional.empty(),
+            parts.deadNodes());
+    return Behaviors.setup(
+        context -> {
+          ActorRef<DeadNodeCommand> self = context.getSelf();
+          context.watch(
+              context.spawn(
+                  NodeListReplica.follow(list -> self.tell(new NodesListed(list))), "node-list"));
+          return behavior;
+        });
   }
 
   private Behavior<DeadNodeCommand> receive() {
     return Behaviors.receive(DeadNodeCommand.class)
         .onMessage(Step.class, does(step -> step.task().run()))
         .onMessage(NodesChanged.class, does(changed -> onNodes(changed.nodes())))
+        .onMessage(NodesListed.class, does(listed -> list = listed.list()))
         .onMessage(Examine.class, does(this::onExamine))
         .onMessage(Examined.class, does(this::onExamined))
         .onMessage(Withdrawn.class, does(this::onWithdrawn))
@@ -173,6 +200,19 @@ public final class DeadNodes {
     context.pipeToSelf(result, (value, failure) -> new Step(() -> next.accept(value, failure)));
   }
 
+  private Optional<SpeakerReport> report(String node) {
+    return Optional.ofNullable(speakers.speakers().get(node));
+  }
+
+  private Voters voters() {
+    return Voters.of(self, speakers.speakers(), currentList(), nodes, missed.keySet());
+  }
+
+  /** An allocator of an earlier release does not update the list. */
+  private NodeList currentList() {
+    return list.term() >= speakers.plan().version().term() ? list : NodeList.NONE;
+  }
+
   // ---- whose turn it is
 
   private void onNodes(NodeView next) {
@@ -184,7 +224,7 @@ public final class DeadNodes {
               if (entry.hello().isMissed()) {
                 onMissed(name);
               } else if (entry.hello().isHeard() && !before.entry(name).hello().isHeard()) {
-                onHeard(name);
+                onHeard(name, entry.hello());
               }
             });
     // The first in turn does not wait for its next probe.
@@ -201,7 +241,7 @@ public final class DeadNodes {
 
   private void onMissed(String name) {
     if (kubernetes.isPresent() && !missed.containsKey(name)) {
-      SilentNode node = new SilentNode(name);
+      SilentNode node = new SilentNode(name, process(name), System.nanoTime());
       missed.put(node.name, node);
       probeIn(TURN.multipliedBy(turn(node)), node);
       // The speakers whose turn was before this one's may have fallen silent just now.
@@ -212,32 +252,42 @@ public final class DeadNodes {
   }
 
   private int turn(SilentNode node) {
-    return others.turn(node.name, missed.keySet());
+    return report(node.name).map(report -> voters().turn(report.lane().host())).orElse(0);
+  }
+
+  private long process(String node) {
+    return report(node).map(SpeakerReport::process).orElse(0L);
   }
 
   private void probeIn(Duration delay, SilentNode node) {
     timers.startSingleTimer(node, new Step(() -> probe(node)), delay);
   }
 
-  private void onHeard(String name) {
+  private void onHeard(String name, HelloStatus hello) {
     SilentNode node = missed.remove(name);
     withdrawnPods.returned(name);
     if (node != null) {
       timers.cancel(node);
+      node.sameBoot =
+          hello != HelloStatus.RESTARTED && node.process != 0 && node.process == process(name);
       if (node.stage == Stage.VOTING) {
         node.end(Optional.empty());
       } else if (node.stage == Stage.CLOSED) {
-        others.tell(new Examined(node.name, self, true));
+        others.tellAll(new Examined(node.name, self, true));
       }
-      scheduleTakeBack(node);
+      if (node.stage != Stage.WITHDRAWING) {
+        release(node);
+      }
     }
   }
 
   // ---- probing and voting
 
   private void probe(SilentNode node) {
-    Optional<SpeakerReport> report = others.report(node.name);
-    if (report.isPresent() && System.nanoTime() - node.missedAt < MAX_PROBING.toNanos()) {
+    Optional<SpeakerReport> report = report(node.name);
+    if (releasing.contains(node.name)) {
+      probeIn(RELEASE_POLL, node);
+    } else if (report.isPresent() && System.nanoTime() - node.missedAt < MAX_PROBING.toNanos()) {
       node.stage = Stage.PROBING;
       node.kubeletFailed = failsKubeletCheck(nodes, node);
       if (node.kubeletFailed) {
@@ -249,7 +299,7 @@ public final class DeadNodes {
   }
 
   private void probed(SilentNode node, boolean alive) {
-    Optional<SpeakerReport> report = others.report(node.name);
+    Optional<SpeakerReport> report = report(node.name);
     if (node.stage == Stage.PROBING && report.isPresent() && missed.containsValue(node)) {
       if (alive) {
         // Only its speaker is down, but the node may still fail before the speaker returns.
@@ -267,14 +317,17 @@ public final class DeadNodes {
   }
 
   private void ask(SilentNode node, SpeakerReport report) {
-    var witnesses = others.witnesses(node.name, missed.keySet());
-    node.ask(kubernetes.map(api -> api.open(node.name)), witnesses.size());
-    witnesses.forEach(
-        witness -> witness.tell(new Examine(node.name, node.kubeletFailed, context.getSelf())));
+    Voters voters = voters();
+    Set<String> witnesses = voters.witnesses(report.lane().host());
+    node.ask(voters.seats(), witnesses.size(), System.nanoTime());
+    if (node.isLikelyDead()) {
+      node.pods = kubernetes.map(api -> api.open(node.name));
+    }
+    others.tell(witnesses, new Examine(node.name, node.kubeletFailed, context.getSelf()));
     then(
         node.kubeletFailed ? CompletableFuture.completedFuture(false) : signs.of(report),
         (alive, e) -> onExamined(new Examined(node.name, self, e != null || alive)));
-    if (others.nodes().size() == 2) {
+    if (Verdict.decidesAlone(node.seats, node.asked)) {
       then(
           signs.ofOthersThan(report),
           (heard, e) -> {
@@ -284,13 +337,12 @@ public final class DeadNodes {
     }
     timers.startSingleTimer(
         node,
-        new Step(() -> decide(node, verdict(node))),
+        new Step(() -> decide(node, node.verdict())),
         node.kubeletFailed ? KUBELET_VOTE_TIMEOUT : VOTE_TIMEOUT);
   }
 
   private void onExamine(Examine examine) {
-    others
-        .report(examine.node())
+    report(examine.node())
         .ifPresent(
             report ->
                 isAlive(report, examine.kubelet())
@@ -324,13 +376,9 @@ public final class DeadNodes {
   }
 
   private void decideEarly(SilentNode node) {
-    if (node.isAnswered() && verdict(node) == Verdict.DEAD) {
+    if (node.isAnswered() && node.verdict() == Verdict.DEAD) {
       decide(node, Verdict.DEAD);
     }
-  }
-
-  private Verdict verdict(SilentNode node) {
-    return Verdict.of(others.nodes().size(), node.silentTo.size(), false, node.othersHeard);
   }
 
   private void decide(SilentNode node, Verdict verdict) {
@@ -344,11 +392,18 @@ public final class DeadNodes {
           .addKeyValue("silentTo", node.silentTo)
           .log("voted on a silent node");
     }
+    node.lastVerdict = Optional.of(verdict);
     if (verdict == Verdict.DEAD) {
       tellKubernetes(node);
-    } else {
-      node.end(Optional.empty());
+      return;
+    }
+    node.end(Optional.empty());
+    if (verdict == Verdict.ALIVE) {
       probeAgain(node);
+    } else {
+      Optional<Duration> pause = node.pause(PROBE_INTERVAL, System.nanoTime());
+      node.stage = pause.isPresent() ? Stage.PROBING : Stage.CLOSED;
+      pause.ifPresent(delay -> probeIn(delay, node));
     }
   }
 
@@ -357,9 +412,11 @@ public final class DeadNodes {
   private void tellKubernetes(SilentNode node) {
     timers.cancel(node);
     node.stage = Stage.WITHDRAWING;
+    node.written = true;
+    node.pods = node.pods.or(() -> kubernetes.map(api -> api.open(node.name)));
     Set<String> silent =
         missed.values().stream()
-            .filter(SilentNode::isSilent)
+            .filter(this::mayBeDead)
             .map(other -> other.name)
             .collect(Collectors.toSet());
     Set<ServiceKey> announced =
@@ -372,11 +429,20 @@ public final class DeadNodes {
             told(node, e == null ? outcome : new Outcome(List.of(), 0, String.valueOf(e), true)));
   }
 
+  /** Whether nothing shows that a missed node still serves, whoever's turn it is. */
+  private boolean mayBeDead(SilentNode node) {
+    NodeView.Entry entry = nodes.entry(node.name);
+    boolean kernelAnswers = entry.checked() || entry.hello() == HelloStatus.NO_PROCESS;
+    return node.isSilent()
+        || failsKubeletCheck(nodes, node)
+        || (!kernelAnswers && node.stage != Stage.PROBING);
+  }
+
   private void told(SilentNode node, Outcome outcome) {
     node.withdrawn.addAll(outcome.withdrawn());
     withdrawnPods.count(outcome.withdrawn().size());
     boolean missing = missed.containsValue(node);
-    if (missing && node.isWorthRetrying(outcome)) {
+    if (missing && node.isWorthRetrying(outcome, System.nanoTime())) {
       if (node.isNews(outcome.problem())) {
         LOG.atWarn()
             .addKeyValue("node", node.name)
@@ -401,10 +467,10 @@ public final class DeadNodes {
     node.end(WithdrawnText.event(news));
     if (missing) {
       withdrawnPods.withdrawn(news);
-      others.tell(news);
+      others.tellAll(news);
     } else {
       // Its speaker returned while the pods were being marked.
-      scheduleTakeBack(node);
+      release(node);
     }
   }
 
@@ -420,34 +486,53 @@ public final class DeadNodes {
 
   // ---- taking marks back
 
+  /** After a reboot only the node's kubelet knows whether its pods are ready. */
+  private void release(SilentNode node) {
+    if (node.written) {
+      List<ObjectRef> pods = node.sameBoot ? List.copyOf(node.withdrawn) : List.of();
+      releasing.add(node.name);
+      then(
+          kubernetes.orElseThrow().release(node.name, pods),
+          (ready, failure) -> {
+            releasing.remove(node.name);
+            logTakeBack(node.name, ready, failure);
+            if (failure != null || ready < node.withdrawn.size()) {
+              scheduleTakeBack(node);
+            }
+          });
+    }
+  }
+
   /** The node's kubelet normally marks its pods ready again, but it may not be running. */
   private void scheduleTakeBack(SilentNode node) {
-    if (!node.withdrawn.isEmpty()) {
-      context.scheduleOnce(
-          KUBELET_SYNC,
-          context.getSelf(),
-          new Step(
-              () -> {
-                if (!missed.containsKey(node.name)) {
-                  others.on(Set.of(node.name)).forEach(speaker -> speaker.tell(TakeBack.MARKS));
-                }
-              }));
-    }
+    context.scheduleOnce(
+        KUBELET_SYNC,
+        context.getSelf(),
+        new Step(
+            () ->
+                report(node.name)
+                    .filter(report -> !missed.containsKey(node.name))
+                    .ifPresent(
+                        report -> others.tell(Set.of(report.lane().host()), TakeBack.MARKS))));
   }
 
   private void takeBack() {
     kubernetes.ifPresent(
-        api ->
-            then(
-                api.takeBack(self),
-                (pods, failure) -> {
-                  if (failure != null) {
-                    LOG.warn("pods of this node may still be declared not ready", failure);
-                  } else if (pods > 0) {
-                    LOG.atInfo()
-                        .addKeyValue("pods", pods)
-                        .log("declared this node's pods ready again");
-                  }
-                }));
+        api -> then(api.takeBack(self), (pods, failure) -> logTakeBack(self, pods, failure)));
+  }
+
+  private static void logTakeBack(
+      String node, @Nullable Integer pods, @Nullable Throwable failure) {
+    if (pods == null) {
+      LOG.atWarn()
+          .addKeyValue("node", node)
+          .setCause(failure)
+          .log("a node's pods may still be declared not ready");
+    } else if (pods > 0) {
+      LOG.atInfo()
+          .addKeyValue("node", node)
+          .addKeyValue("pods", pods)
+          .log("declared a node's pods ready again");
+    }
   }
 }

@@ -40,6 +40,9 @@ interface PodWithdrawal {
   /** Declares the pods of this speaker's own node ready that others have declared not ready. */
   CompletionStage<Integer> takeBack(String node);
 
+  /** Ends this speaker's verdict on a node that is back, and declares {@code pods} ready again. */
+  CompletionStage<Integer> release(String node, List<ObjectRef> pods);
+
   /** Uses a connection of its own for each node. */
   static PodWithdrawal over(KubernetesSettings settings, Executor aside) {
     return new PodWithdrawal() {
@@ -55,6 +58,17 @@ interface PodWithdrawal {
             () -> {
               try (DeadEndpoints endpoints = DeadEndpoints.open(settings, node)) {
                 return endpoints.takeBack();
+              }
+            });
+      }
+
+      @Override
+      public CompletionStage<Integer> release(String node, List<ObjectRef> pods) {
+        return run(
+            aside,
+            () -> {
+              try (DeadEndpoints endpoints = DeadEndpoints.open(settings, node)) {
+                return endpoints.release(pods);
               }
             });
       }

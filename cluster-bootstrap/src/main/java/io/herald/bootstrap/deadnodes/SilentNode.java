@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 
 /** A node whose speaker is not heard, and the progress of the decision about its pods. */
@@ -22,15 +23,22 @@ final class SilentNode {
     VOTING,
     /** The node is dead, and its pods are being marked. */
     WITHDRAWING,
-    /** This speaker or another has marked its pods. */
+    /** Its pods are marked, or are left to Kubernetes. */
     CLOSED
   }
 
   /** After this time Kubernetes has noticed by itself. */
   private static final Duration MAX_RETRYING = Duration.ofMinutes(1);
 
+  /** The pause after an undecided vote is this fraction of the silence so far. */
+  private static final int PAUSE_DIVISOR = 5;
+
   final String name;
-  final long missedAt = System.nanoTime();
+  final long missedAt;
+
+  /** The number of the speaker process that was missed; 0 if unknown. */
+  final long process;
+
   Stage stage = Stage.WAITING;
 
   /** The API connection, open during the vote and while pods are marked. */
@@ -39,8 +47,20 @@ final class SilentNode {
   /** The speakers whose probes got no answer. */
   final Set<String> silentTo = new HashSet<>();
 
+  /** How many speakers have a vote. */
+  int seats;
+
   /** How many other speakers were asked. */
   int asked;
+
+  /** The outcome of the last vote. */
+  Optional<Verdict> lastVerdict = Optional.empty();
+
+  /** Whether this speaker has tried to mark its pods. */
+  boolean written;
+
+  /** Whether the node is back and is known not to have rebooted. */
+  boolean sameBoot;
 
   /** Whether the vote is about the kubelet, since the node's kernel still answers. */
   boolean kubeletFailed;
@@ -51,28 +71,55 @@ final class SilentNode {
   /** The pods that this speaker has marked not ready. */
   final List<ObjectRef> withdrawn = new ArrayList<>();
 
-  private long silentSince;
+  private OptionalLong silentSince = OptionalLong.empty();
 
   /** Findings that are in the log already. */
   private final Set<String> logged = new HashSet<>();
 
-  SilentNode(String name) {
+  SilentNode(String name, long process, long now) {
     this.name = name;
+    this.process = process;
+    missedAt = now;
   }
 
   /** Begins a vote. */
-  void ask(Optional<PodWithdrawal.Case> pods, int asked) {
-    this.pods = pods;
+  void ask(int seats, int asked, long now) {
+    this.seats = seats;
     this.asked = asked;
     silentTo.clear();
     othersHeard = false;
-    silentSince = silentSince == 0 ? System.nanoTime() : silentSince;
+    silentSince = OptionalLong.of(silentSince.orElse(now));
     stage = Stage.VOTING;
+  }
+
+  Verdict verdict() {
+    return Verdict.of(seats, asked, silentTo.size(), othersHeard);
+  }
+
+  /**
+   * Whether to list the node's pods during the vote, to save time. Votes that end in another way
+   * are repeated, and must not load the API server.
+   */
+  boolean isLikelyDead() {
+    return lastVerdict.orElse(Verdict.DEAD) == Verdict.DEAD
+        && Verdict.of(seats, asked, asked + 1, true) == Verdict.DEAD;
+  }
+
+  /** The pause after an undecided vote; empty when Kubernetes has noticed by itself. */
+  Optional<Duration> pause(Duration min, long now) {
+    Duration pause = silence(now).dividedBy(PAUSE_DIVISOR);
+    return silence(now).compareTo(MAX_RETRYING) < 0
+        ? Optional.of(pause.compareTo(min) > 0 ? pause : min)
+        : Optional.empty();
+  }
+
+  private Duration silence(long now) {
+    return Duration.ofNanos(now - silentSince.orElse(now));
   }
 
   /** A speaker got an answer from the node. */
   void lives() {
-    silentSince = 0;
+    silentSince = OptionalLong.empty();
   }
 
   /** Publishes the event, if any, and closes the connection about its pods. */
@@ -83,7 +130,7 @@ final class SilentNode {
 
   /** Whether the node itself is failing, as far as this speaker knows. */
   boolean isSilent() {
-    return silentSince != 0;
+    return silentSince.isPresent();
   }
 
   boolean isNews(String finding) {
@@ -96,7 +143,7 @@ final class SilentNode {
   }
 
   /** Whether a retry may succeed before Kubernetes notices by itself. */
-  boolean isWorthRetrying(Outcome outcome) {
-    return outcome.passing() && System.nanoTime() - silentSince < MAX_RETRYING.toNanos();
+  boolean isWorthRetrying(Outcome outcome, long now) {
+    return outcome.passing() && silence(now).compareTo(MAX_RETRYING) < 0;
   }
 }

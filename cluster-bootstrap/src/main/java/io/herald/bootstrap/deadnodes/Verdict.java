@@ -1,11 +1,5 @@
 package io.herald.bootstrap.deadnodes;
 
-import java.util.ArrayList;
-import java.util.Collection;
-import java.util.List;
-import java.util.Set;
-import java.util.TreeSet;
-
 /** The outcome of the speakers' vote on a silent node. */
 enum Verdict {
   /** Its pods cannot serve. */
@@ -15,56 +9,21 @@ enum Verdict {
   /** No speaker got an answer, but too few voted: this node may be the one that is cut off. */
   UNSURE;
 
-  /** A large cluster counts only this many nodes, the silent one and the initiator included. */
-  static final int MAX_VOTERS = 16;
-
   /**
-   * Counts the votes.
+   * Counts the votes, none of which found the node alive.
    *
-   * @param nodes how many nodes the cluster has, dead ones included
+   * @param seats how many speakers have a vote, silent ones included
+   * @param asked how many other speakers were asked
    * @param silent how many speakers got no answer
-   * @param alive whether any speaker got one
-   * @param othersHeard whether another host on the LAN answers; it decides in a cluster of two
+   * @param othersHeard whether another host on the LAN answers
    */
-  static Verdict of(int nodes, int silent, boolean alive, boolean othersHeard) {
-    if (alive) {
-      return ALIVE;
-    }
-    int voters = Math.min(nodes, MAX_VOTERS);
-    boolean most = voters == 2 ? silent == 1 && othersHeard : 2 * silent > voters;
+  static Verdict of(int seats, int asked, int silent, boolean othersHeard) {
+    boolean most = decidesAlone(seats, asked) ? silent == 1 && othersHeard : 2 * silent > seats;
     return most ? DEAD : UNSURE;
   }
 
-  /**
-   * How many live speakers get their turn before {@code self}. The node's predecessors in the ring
-   * come first, because they watch it in a cluster of any size.
-   *
-   * @param nodes all nodes, in the order that every speaker sees
-   * @param silent the nodes whose speakers are not heard
-   */
-  static int turn(List<String> nodes, Set<String> silent, String self, String node) {
-    int at = nodes.indexOf(node);
-    int turn = 0;
-    for (int i = 1; i < nodes.size(); i++) {
-      String before = nodes.get(Math.floorMod(at - i, nodes.size()));
-      if (before.equals(self)) {
-        return turn;
-      }
-      turn += silent.contains(before) ? 0 : 1;
-    }
-    return turn;
-  }
-
-  /** The voters: all other nodes, or in a large cluster the silent node's successors. */
-  static Set<String> witnesses(
-      List<String> nodes, Collection<String> silent, String self, String node) {
-    List<String> others = new ArrayList<>();
-    int at = nodes.indexOf(node);
-    for (int i = 1; i < nodes.size(); i++) {
-      others.add(nodes.get(Math.floorMod(at + i, nodes.size())));
-    }
-    others.removeAll(silent);
-    others.remove(self);
-    return new TreeSet<>(others.subList(0, Math.min(others.size(), MAX_VOTERS - 2)));
+  /** Whether this speaker is the only one, or the one that is left of two. */
+  static boolean decidesAlone(int seats, int asked) {
+    return seats <= 2 && asked == 0;
   }
 }

@@ -5,12 +5,12 @@
  * connections to the node's pods until Kubernetes notices, about 50 s later. The speakers know
  * sooner, and mark these pods not ready.
  *
- * <p>A pod that is marked by mistake costs its Service an endpoint for up to 10 s, until its
- * kubelet corrects the status. So a missing hello only starts the decision:
+ * <p>A pod that is marked by mistake costs its Service an endpoint until the node is heard again.
+ * So a missing hello only starts the decision:
  *
  * <ol>
  *   <li>The nodes form a ring. The silent node's nearest live predecessor acts first ({@link
- *       io.herald.bootstrap.deadnodes.Verdict#turn}), and others follow if it does not succeed.
+ *       io.herald.bootstrap.deadnodes.Voters#turn}), and others follow if it does not succeed.
  *   <li>It probes the node by TCP, ARP and NDP ({@link io.herald.bootstrap.deadnodes.SignsOfLife}).
  *       If the kernel answers, only the speaker is down, unless the node fails the kubelet check.
  *   <li>The other speakers probe the kernel, or in that case the kubelet, and vote. The node is
@@ -19,7 +19,8 @@
  * </ol>
  *
  * <p>A node's pods are marked only once until its speaker is heard again. If they become ready
- * before that, a kubelet has written their status, so the node is alive.
+ * before that, a kubelet has written their status, so the node is alive. If the same process is
+ * heard again, the node has not rebooted, and the marks are taken back at once.
  */
 @NullMarked
 package io.herald.bootstrap.deadnodes;

@@ -11,6 +11,7 @@ import akka.actor.typed.receptionist.ServiceKey;
 import io.herald.actors.api.Event;
 import io.herald.actors.nodes.HelloStatus;
 import io.herald.actors.nodes.NodeFeed;
+import io.herald.actors.nodes.NodeList;
 import io.herald.actors.nodes.NodeStatus;
 import io.herald.actors.nodes.NodeView;
 import io.herald.actors.plan.Lane;
@@ -37,10 +38,14 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 @Tag("actors")
 class DeadNodesTest {
@@ -61,10 +66,14 @@ class DeadNodesTest {
     final List<Set<String>> withdrawn = Collections.synchronizedList(new ArrayList<>());
     final List<Event> events = Collections.synchronizedList(new ArrayList<>());
     volatile Supplier<Outcome> outcome = () -> ONE_POD;
+    volatile Optional<CompletableFuture<Outcome>> pending = Optional.empty();
     volatile int takenBack;
+    final AtomicInteger lists = new AtomicInteger();
+    final List<List<ObjectRef>> released = new CopyOnWriteArrayList<>();
 
     @Override
     public Case open(String node) {
+      lists.incrementAndGet();
       return this;
     }
 
@@ -74,7 +83,7 @@ class DeadNodesTest {
         Set<io.herald.actors.snapshot.ServiceKey> announced,
         Collection<ObjectRef> before) {
       withdrawn.add(silent);
-      return CompletableFuture.completedFuture(outcome.get());
+      return pending.orElseGet(() -> CompletableFuture.completedFuture(outcome.get()));
     }
 
     @Override
@@ -86,6 +95,12 @@ class DeadNodesTest {
     public CompletionStage<Integer> takeBack(String node) {
       takenBack++;
       return CompletableFuture.completedFuture(1);
+    }
+
+    @Override
+    public CompletionStage<Integer> release(String node, List<ObjectRef> pods) {
+      released.add(pods);
+      return CompletableFuture.completedFuture(pods.size());
     }
   }
 
@@ -125,7 +140,7 @@ class DeadNodesTest {
     Map<String, SpeakerReport> reports = new HashMap<>();
     for (int i = 0; i < nodes.length; i++) {
       Lane lane = new Lane("192.168.1." + (i + 1) + ":7946#1");
-      reports.put(nodes[i], new SpeakerReport(nodes[i], lane, List.of(), false));
+      reports.put(nodes[i], new SpeakerReport(nodes[i], lane, List.of(), false, 1));
     }
     speakers.speakers(reports);
     return kit.spawn(
@@ -141,6 +156,36 @@ class DeadNodesTest {
         new NodeView.Entry(NodeStatus.NODE_DOWN, 0, status, false, false, "192.168.1.2");
     NodeFeed.of(kit.system())
         .publish(new NodeView(Map.of("dead", entry), Set.of("dead"), failures));
+  }
+
+  private void silent(String... nodes) {
+    Map<String, NodeView.Entry> entries = new HashMap<>();
+    for (String node : nodes) {
+      entries.put(
+          node, new NodeView.Entry(NodeStatus.NODE_DOWN, 0, HelloStatus.SILENT, false, false, ""));
+    }
+    NodeFeed.of(kit.system()).publish(new NodeView(entries, entries.keySet(), Map.of()));
+  }
+
+  private static DeadNodes.NodesListed listed(String... nodes) {
+    Map<String, NodeList.Entry> entries = new HashMap<>();
+    for (String node : nodes) {
+      entries.put(node, new NodeList.Entry(List.of(), false));
+    }
+    return new DeadNodes.NodesListed(new NodeList(1, entries));
+  }
+
+  /** Repeats the votes until the node is dead, since only those within a round count. */
+  private void vote(ActorRef<DeadNodeCommand> deadNodes, String node, String... witnesses) {
+    await()
+        .atMost(Duration.ofSeconds(10))
+        .until(
+            () -> {
+              for (String witness : witnesses) {
+                deadNodes.tell(new Examined(node, witness, false));
+              }
+              return !withdrawnPods.dead().isEmpty();
+            });
   }
 
   private void expectNothingWritten(Duration time) {
@@ -227,13 +272,70 @@ class DeadNodesTest {
     ActorRef<DeadNodeCommand> deadNodes = start("self", "dead", "third");
     hello(HelloStatus.SILENT);
     expectNothingWritten(SHORT);
-    await()
-        .atMost(Duration.ofSeconds(10))
-        .until(
-            () -> {
-              deadNodes.tell(new Examined("dead", "third", false));
-              return !withdrawnPods.dead().isEmpty();
-            });
+    vote(deadNodes, "dead", "third");
+  }
+
+  @Test
+  void deletedNode_isNotCounted() {
+    ActorRef<DeadNodeCommand> deadNodes = start("self", "dead", "third", "deleted");
+    deadNodes.tell(listed("self", "dead", "third"));
+    silent("dead", "deleted");
+    vote(deadNodes, "dead", "third");
+  }
+
+  @Test
+  void undecidedVotes_listThePodsOnlyOnce_andAgainAfterTheVerdict() {
+    ActorRef<DeadNodeCommand> deadNodes = start("self", "dead", "third");
+    hello(HelloStatus.SILENT);
+    expectNothingWritten(Duration.ofSeconds(3));
+    assertThat(kubernetes.lists).hasValue(1);
+
+    vote(deadNodes, "dead", "third");
+    assertThat(kubernetes.lists).hasValue(2);
+  }
+
+  @Test
+  void speakerThatIsCutOff_listsNothing() {
+    start("self", "dead", "third");
+    silent("dead", "third");
+    expectNothingWritten(SHORT);
+    assertThat(kubernetes.lists).hasValue(0);
+  }
+
+  @Test
+  void silentNodeOfAnotherSpeakersTurn_doesNotCountAsServing() {
+    ActorRef<DeadNodeCommand> deadNodes = start("self", "dead", "c", "d", "e", "other", "g");
+    silent("dead", "other");
+    vote(deadNodes, "dead", "c", "d", "e");
+    assertThat(kubernetes.withdrawn).containsExactly(Set.of("dead", "other"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"HEARD, 1", "RESTARTED, 0"})
+  void nodeIsBack_marksAreTakenBackAtOnce_onlyIfItsProcessIsTheSame(HelloStatus back, int pods) {
+    start("self", "dead");
+    hello(HelloStatus.SILENT);
+    awaitWithdrawal();
+
+    hello(back);
+
+    await().atMost(Duration.ofSeconds(5)).until(() -> !kubernetes.released.isEmpty());
+    assertThat(kubernetes.released).containsExactly(Collections.nCopies(pods, POD));
+  }
+
+  @Test
+  void nodeIsBackWhilePodsAreMarked_theyAreTakenBackAfterwards() {
+    CompletableFuture<Outcome> written = new CompletableFuture<>();
+    kubernetes.pending = Optional.of(written);
+    start("self", "dead");
+    hello(HelloStatus.SILENT);
+    await().atMost(Duration.ofSeconds(10)).until(() -> !kubernetes.withdrawn.isEmpty());
+
+    hello(HelloStatus.HEARD);
+    written.complete(ONE_POD);
+
+    await().atMost(Duration.ofSeconds(5)).until(() -> !kubernetes.released.isEmpty());
+    assertThat(kubernetes.released).containsExactly(List.of(POD));
   }
 
   @Test

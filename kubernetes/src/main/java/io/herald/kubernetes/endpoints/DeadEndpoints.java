@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -57,13 +58,18 @@ public final class DeadEndpoints implements AutoCloseable {
   private final ApiConnection connection;
   private final String node;
 
-  private DeadEndpoints(ApiConnection connection, String node) {
+  private final DeadNodeLease lease;
+
+  private DeadEndpoints(ApiConnection connection, KubernetesSettings settings, String node) {
     this.connection = connection;
     this.node = node;
+    lease =
+        new DeadNodeLease(
+            connection, TIMEOUT, settings.namespace(), settings.lease().identity(), node);
   }
 
   public static DeadEndpoints open(KubernetesSettings settings, String node) throws IOException {
-    return new DeadEndpoints(ApiConnection.open(settings.kubeconfig()), node);
+    return new DeadEndpoints(ApiConnection.open(settings.kubeconfig()), settings, node);
   }
 
   /** The node's pods that take connections, and the other nodes that serve their Services. */
@@ -93,6 +99,16 @@ public final class DeadEndpoints implements AutoCloseable {
       if (!objection.reason().isEmpty()) {
         return new Outcome(List.of(), kept, objection.reason(), objection.passing());
       }
+      if (!pods.isEmpty()) {
+        try {
+          Set<String> dead = new HashSet<>(silent);
+          dead.addAll(lease.add(Instant.now()));
+          pods = found.expendable(dead, announced);
+          kept = found.size() - pods.size();
+        } catch (ApiException e) {
+          return new Outcome(List.of(), kept, ApiProblem.of(e).message(), true);
+        }
+      }
       List<Write> writes = write(pods, pod -> ReadyPatch.withdraw(pod.uid(), Instant.now()));
       Optional<String> problem =
           writes.stream().map(Write::problem).filter(text -> !text.isEmpty()).findFirst();
@@ -111,7 +127,22 @@ public final class DeadEndpoints implements AutoCloseable {
    * @return how many pods are ready again
    */
   public int takeBack() throws IOException {
-    List<ObjectRef> pods = List.copyOf(read().unready());
+    return takeBack(List.copyOf(read().unready()));
+  }
+
+  /**
+   * Ends this speaker's verdict on a node that is back.
+   *
+   * @param pods those to declare ready again; empty if the node may have rebooted
+   * @return how many pods are ready again
+   */
+  public int release(List<ObjectRef> pods) {
+    int ready = takeBack(pods);
+    lease.remove();
+    return ready;
+  }
+
+  private int takeBack(List<ObjectRef> pods) {
     return objection(pods).reason().isEmpty()
         ? done(write(pods, pod -> ReadyPatch.takeBack(Instant.now()))).size()
         : 0;

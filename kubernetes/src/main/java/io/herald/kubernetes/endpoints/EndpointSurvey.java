@@ -5,12 +5,14 @@ import io.herald.actors.json.Json;
 import io.herald.actors.snapshot.ObjectRef;
 import io.herald.actors.snapshot.ServiceKey;
 import io.herald.kubernetes.client.Selection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * The pods of one node that take connections, and the other nodes that serve the same Services.
@@ -18,13 +20,16 @@ import java.util.Set;
  */
 final class EndpointSurvey {
   private static final String SERVICE_NAME = "kubernetes.io/service-name";
+  private static final String HEADLESS = "service.kubernetes.io/headless";
   private static final int DNS = 53;
 
   static final Selection SLICE =
       Selection.of(
           "metadata namespace",
           "metadata labels " + SERVICE_NAME,
+          "metadata labels " + HEADLESS,
           "ports port",
+          "endpoints hostname",
           "endpoints nodeName",
           "endpoints conditions",
           "endpoints targetRef");
@@ -34,6 +39,11 @@ final class EndpointSurvey {
   private final Map<ServiceKey, Set<String>> elsewhere = new HashMap<>();
   private final Set<ServiceKey> dns = new HashSet<>();
   private final Set<ObjectRef> unready = new HashSet<>();
+
+  /** The pods that a headless Service publishes under a DNS name of their own. */
+  private final Set<ObjectRef> named = new HashSet<>();
+
+  private final Set<ServiceKey> headless = new HashSet<>();
 
   EndpointSurvey(String node) {
     this.node = node;
@@ -48,6 +58,9 @@ final class EndpointSurvey {
     }
     if (Json.objects(slice, "ports").stream().anyMatch(port -> Json.number(port, "port") == DNS)) {
       dns.add(service);
+    }
+    if (Json.child(metadata, "labels").has(HEADLESS)) {
+      headless.add(service);
     }
     for (JsonObject endpoint : Json.objects(slice, "endpoints")) {
       add(service, endpoint);
@@ -66,6 +79,9 @@ final class EndpointSurvey {
       return;
     } else if (takesConnections) {
       pods.computeIfAbsent(pod(target), key -> new HashSet<>(4)).add(service);
+      if (headless.contains(service) && !Json.text(endpoint, "hostname").isEmpty()) {
+        named.add(pod(target));
+      }
     } else {
       unready.add(pod(target));
     }
@@ -86,9 +102,14 @@ final class EndpointSurvey {
         && !Json.text(conditions, "serving").equals("false");
   }
 
-  /** How many pods of the node take connections. */
+  /** How many pods of the node kube-proxy sends connections to. */
   int size() {
-    return pods.size();
+    return (int) proxied().count();
+  }
+
+  /** The clients of a headless Service choose among its pods themselves. */
+  private Stream<ObjectRef> proxied() {
+    return pods.keySet().stream().filter(pod -> !headless.containsAll(pods.get(pod)));
   }
 
   /** The node's pods that take no connections. */
@@ -100,10 +121,14 @@ final class EndpointSurvey {
    * The pods that none of their Services depends on, the most urgent first: those behind announced
    * addresses, then DNS, which every client in the cluster asks.
    *
+   * <p>A pod with a DNS name of its own is the last endpoint of that name, and resolvers remember a
+   * missing name for longer than a false verdict lasts. It goes only for an announced address.
+   *
    * @param silent the nodes that nobody hears; their pods do not count as serving
    */
   List<ObjectRef> expendable(Set<String> silent, Set<ServiceKey> announced) {
-    return pods.keySet().stream()
+    return proxied()
+        .filter(pod -> !named.contains(pod) || !Collections.disjoint(pods.get(pod), announced))
         .filter(pod -> pods.get(pod).stream().allMatch(service -> isServed(service, silent)))
         .sorted(
             Comparator.<ObjectRef>comparingInt(pod -> rank(pods.get(pod), announced))

@@ -65,14 +65,14 @@ class DeadEndpointsTest {
   private void answer(Function<Request, Answer> writes) {
     server.interceptor =
         request ->
-            !request.method().equals("PATCH")
+            !request.path().contains("/pods/")
                 ? null
                 : request.query().containsKey("dryRun") ? REFUSED : writes.apply(request);
   }
 
   private List<Request> writes() {
     return server.requests.stream()
-        .filter(request -> request.method().equals("PATCH") && request.query().isEmpty())
+        .filter(request -> request.path().contains("/pods/") && request.query().isEmpty())
         .toList();
   }
 
@@ -93,6 +93,23 @@ class DeadEndpointsTest {
         .contains("\"type\":\"Ready\",\"status\":\"False\"")
         .contains("\"reason\":\"HeraldNodeIsSilent\"")
         .contains("lastTransitionTime");
+  }
+
+  @Test
+  void withdraw_podWithADnsNameOfItsOwn_stays() throws Exception {
+    answer(request -> OK);
+    String peers =
+        """
+        {"metadata": {"namespace": "default", "name": "peers", "labels":
+           {"kubernetes.io/service-name": "peers", "service.kubernetes.io/headless": ""}},
+         "endpoints": [{"nodeName": "one"}, {"nodeName": "dead", "hostname": "a", "targetRef":
+           {"kind": "Pod", "namespace": "default", "name": "a", "uid": "uid-a"}}]}
+        """;
+    server.put(SLICES + "peers", JsonParser.parseString(peers).getAsJsonObject());
+
+    Outcome outcome = endpoints.survey().withdraw(SILENT, Set.of(), List.of());
+
+    assertThat(outcome.withdrawn()).extracting(ObjectRef::name).containsExactly("c");
   }
 
   @Test
@@ -156,6 +173,17 @@ class DeadEndpointsTest {
     answer(request -> request.path().contains("/a/") ? OK : REFUSED);
     assertThat(endpoints.takeBack()).isEqualTo(1);
     assertThat(writes().get(0).body()).contains("\"status\":\"True\"").contains("\"reason\":null");
+  }
+
+  @Test
+  void release_takesBackTheGivenPods_althoughTheSlicesDoNotShowTheMarksYet() throws Exception {
+    answer(request -> OK);
+    List<ObjectRef> marked = endpoints.survey().withdraw(SILENT, Set.of(), List.of()).withdrawn();
+    server.requests.clear();
+
+    assertThat(endpoints.release(marked)).isEqualTo(2);
+
+    assertThat(writes()).allMatch(write -> write.body().contains("\"status\":\"True\""));
   }
 
   @Test

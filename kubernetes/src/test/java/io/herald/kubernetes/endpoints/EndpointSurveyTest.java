@@ -81,6 +81,28 @@ class EndpointSurveyTest {
     assertThat(survey.expendable(Set.of(DEAD), Set.of())).isEmpty();
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    // the pod's own DNS name, its other Service, whether it goes, whether it counts at all
+    "'', '', false, 0",
+    "etcd-0, '', false, 0",
+    // Monitoring adds headless Services for pods such as CoreDNS.
+    "'', internal, true, 1",
+    "kafka-0, internal, false, 1",
+    "minio-0, announced, true, 1"
+  })
+  void expendable_podOfAHeadlessService(String hostname, String other, boolean goes, int size) {
+    String headless =
+        slice("peers", 80, "a@dead", "b@one")
+            .replace("\"labels\": {", "\"labels\": {\"service.kubernetes.io/headless\": \"\", ")
+            .replace("\"nodeName\"", "\"hostname\": \"" + hostname + "\", \"nodeName\"");
+    EndpointSurvey survey = survey(headless, slice(other, 80, "a@dead", "b@one"));
+
+    assertThat(survey.expendable(Set.of(DEAD), Set.of(new ServiceKey("default", "announced"))))
+        .hasSize(goes ? 1 : 0);
+    assertThat(survey.size()).isEqualTo(size);
+  }
+
   @Test
   void expendable_otherSliceOfTheService_counts() {
     EndpointSurvey survey = survey(slice("web", 80, "a@dead"), slice("web", 80, "b@one"));

@@ -16,27 +16,39 @@ import org.junit.jupiter.api.Test;
 class RbacIT {
   /** Granted, though no speaker of the lab makes use of it, and why. */
   private static final Map<Grant, String> UNUSED_IN_THE_LAB =
-      Map.of(
-          new Grant(Cluster.HERALD, "", "pods", "list", ""),
-          "Cluster Bootstrap finds the other speakers: RightsIT; here it has a plain list",
-          new Grant(Cluster.HERALD, "apps", "daemonsets", "list", ""),
-          "whether another speaker follows where one ends: RoutedServicesIT",
-          new Grant(Cluster.HERALD, "", "secrets", "create", ""),
-          "the speakers' key, on the real cluster; here it comes from a folder",
-          new Grant(Cluster.HERALD, "", "secrets", "get", "herald-speakers"),
-          "the same",
-          new Grant(Cluster.HERALD, "", "secrets", "update", "herald-speakers"),
-          "the speakers' next key, after three months: SharedSecretTest",
-          new Grant(Cluster.HERALD, "", "secrets", "get", "herald-token"),
-          "the read-only token, on the real cluster: OperatorIT",
-          new Grant(Cluster.HERALD, "", "secrets", "update", "herald-token"),
-          "the token of the next key: SharedSecretTest",
-          new Grant("", "", "pods/status", "patch", ""),
-          "that the pods of a dead node are not ready: TwoNodesIT; here every node lives",
-          new Grant(Cluster.HERALD, "metallb.io", "configurationstates", "delete", ""),
-          "the state of a speaker whose Node was removed; no Node of the lab ever is",
-          new Grant(Cluster.HERALD, "metallb.io", "bfdprofiles/status", "patch", ""),
-          "that a profile is wrong; Herald's definitions accept no such profile, MetalLB's may");
+      Map.ofEntries(
+          Map.entry(
+              new Grant(Cluster.HERALD, "", "pods", "list", ""),
+              "Cluster Bootstrap finds the other speakers: RightsIT; here it has a plain list"),
+          Map.entry(
+              new Grant(Cluster.HERALD, "apps", "daemonsets", "list", ""),
+              "whether another speaker follows where one ends: RoutedServicesIT"),
+          Map.entry(
+              new Grant(Cluster.HERALD, "", "secrets", "create", ""),
+              "the speakers' key, on the real cluster; here it comes from a folder"),
+          Map.entry(new Grant(Cluster.HERALD, "", "secrets", "get", "herald-speakers"), "the same"),
+          Map.entry(
+              new Grant(Cluster.HERALD, "", "secrets", "update", "herald-speakers"),
+              "the speakers' next key, after three months: SharedSecretTest"),
+          Map.entry(
+              new Grant(Cluster.HERALD, "", "secrets", "get", "herald-token"),
+              "the read-only token, on the real cluster: OperatorIT"),
+          Map.entry(
+              new Grant(Cluster.HERALD, "", "secrets", "update", "herald-token"),
+              "the token of the next key: SharedSecretTest"),
+          Map.entry(
+              new Grant("", "", "pods/status", "patch", ""),
+              "that the pods of a dead node are not ready: TwoNodesIT; here every node lives"),
+          Map.entry(
+              new Grant(
+                  Cluster.HERALD, "coordination.k8s.io", "leases", "patch", "herald-dead-nodes"),
+              "the verdict that comes before it: TwoNodesIT"),
+          Map.entry(
+              new Grant(Cluster.HERALD, "metallb.io", "configurationstates", "delete", ""),
+              "the state of a speaker whose Node was removed; no Node of the lab ever is"),
+          Map.entry(
+              new Grant(Cluster.HERALD, "metallb.io", "bfdprofiles/status", "patch", ""),
+              "that a profile is wrong; Herald's definitions accept no such profile, MetalLB's may"));
 
   /** One of each kind that is wrong in a way that no definition can see. */
   private static final String WRONG =

@@ -1,0 +1,45 @@
+package io.herald.actors.replication;
+
+import akka.actor.typed.ActorSystem;
+import akka.actor.typed.Behavior;
+import akka.cluster.ddata.typed.javadsl.DistributedData;
+import io.herald.actors.nodes.NodeList;
+import io.herald.actors.plan.PlanVersion;
+import io.herald.actors.serialization.ReplicatedBytes;
+import java.util.function.Consumer;
+
+/** The replicated {@link NodeList}. An instance writes it for one term, and is not thread-safe. */
+public final class NodeListReplica {
+  private static final ReplicatedTable TABLE = new ReplicatedTable("nodes-");
+
+  private final ActorSystem<?> system;
+  private NodeList written = NodeList.NONE;
+  private long sequence;
+
+  public NodeListReplica(ActorSystem<?> system) {
+    this.system = system;
+  }
+
+  /** Writes the list if it has changed. Speakers that miss the write get it by gossip. */
+  public void publish(NodeList list) {
+    if (list.equals(written)) {
+      return;
+    }
+    written = list;
+    DistributedData data = DistributedData.get(system);
+    data.replicator()
+        .tell(
+            TABLE.write(
+                data.selfUniqueAddress(),
+                "list",
+                new PlanVersion(list.term(), ++sequence),
+                ReplicatedBytes.NODE_LIST.write(list),
+                LiveMembers.of(system).write(ReplicatedTable.TIMEOUT),
+                system.ignoreRef()));
+  }
+
+  /** Passes on the current list and every later one. */
+  public static Behavior<?> follow(Consumer<NodeList> listener) {
+    return TABLE.follow((name, bytes) -> listener.accept(ReplicatedBytes.NODE_LIST.read(bytes)));
+  }
+}

@@ -1,0 +1,103 @@
+package io.herald.bootstrap.deadnodes;
+
+import io.herald.actors.net.IpAddress;
+import io.herald.actors.nodes.NodeList;
+import io.herald.actors.nodes.NodeView;
+import io.herald.actors.plan.SpeakerReport;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * The speakers that have a vote, identified by their addresses. Pure.
+ *
+ * @param self this speaker's address
+ * @param ring all of them, in the order that every speaker sees
+ * @param silent those that this speaker misses
+ */
+record Voters(String self, List<String> ring, Set<String> silent) {
+
+  /** A large cluster counts only this many nodes, the silent one and the initiator included. */
+  static final int MAX_VOTERS = 16;
+
+  /**
+   * Finds the voters in the speakers' reports, which outlive their nodes by ten minutes. A renamed
+   * node has two reports and one vote. A node that is deleted, or that Kubernetes has given up on,
+   * has none unless its speaker is heard.
+   *
+   * @param missed the names of the nodes that this speaker misses
+   */
+  static Voters of(
+      String self,
+      Map<String, SpeakerReport> reports,
+      NodeList list,
+      NodeView view,
+      Set<String> missed) {
+    Set<String> ring = new TreeSet<>(Comparator.comparing(IpAddress::parse));
+    Set<String> silent = new HashSet<>();
+    Set<String> heard = new HashSet<>();
+    reports.forEach(
+        (name, report) -> {
+          String host = report.lane().host();
+          if (name.equals(self) || view.entry(name).hello().isHeard()) {
+            heard.add(host);
+            ring.add(host);
+          } else if (!list.isGone(name)) {
+            ring.add(host);
+          }
+          if (missed.contains(name)) {
+            silent.add(host);
+          }
+        });
+    silent.removeAll(heard);
+    silent.retainAll(ring);
+    SpeakerReport own = reports.get(self);
+    return new Voters(own == null ? "" : own.lane().host(), List.copyOf(ring), silent);
+  }
+
+  /** How many votes a majority is measured against. */
+  int seats() {
+    return Math.min(ring.size(), MAX_VOTERS);
+  }
+
+  /**
+   * How many live speakers get their turn before this one. The node's predecessors in the ring come
+   * first, because they watch it in a cluster of any size.
+   */
+  int turn(String host) {
+    int at = ring.indexOf(host);
+    int turn = 0;
+    for (int i = 1; i < ring.size(); i++) {
+      String before = ring.get(Math.floorMod(at - i, ring.size()));
+      if (before.equals(self)) {
+        return turn;
+      }
+      turn += silent.contains(before) ? 0 : 1;
+    }
+    return turn;
+  }
+
+  /**
+   * The speakers to ask about a node. In a large cluster they are spread evenly over the ring,
+   * because neighbours often share a rack. Nobody replaces a silent one, or a rack that is cut off
+   * could find a majority within itself.
+   */
+  Set<String> witnesses(String host) {
+    List<String> others = new ArrayList<>();
+    int at = ring.indexOf(self);
+    for (int i = 1; i < ring.size(); i++) {
+      others.add(ring.get((at + i) % ring.size()));
+    }
+    int count = Math.max(0, seats() - (others.remove(host) ? 2 : 1));
+    Set<String> chosen = new HashSet<>();
+    for (int i = 0; i < count; i++) {
+      chosen.add(others.get((2 * i + 1) * others.size() / (2 * count)));
+    }
+    chosen.removeAll(silent);
+    return chosen;
+  }
+}
