@@ -5,11 +5,15 @@ import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
+import akka.actor.typed.javadsl.TimerScheduler;
 import akka.actor.typed.receptionist.Receptionist;
+import akka.cluster.ClusterEvent.CurrentClusterState;
 import akka.cluster.ddata.LWWRegister;
 import akka.cluster.ddata.SelfUniqueAddress;
 import akka.cluster.ddata.typed.javadsl.DistributedData;
 import akka.cluster.ddata.typed.javadsl.Replicator;
+import akka.cluster.typed.Cluster;
+import io.herald.actors.plan.Lane;
 import io.herald.actors.plan.SpeakerReport;
 import io.herald.actors.protocol.PlanPublished;
 import io.herald.actors.replication.LiveMembers;
@@ -17,7 +21,10 @@ import io.herald.actors.replication.Notices;
 import io.herald.actors.replication.PlanParts;
 import io.herald.actors.replication.ReplicatedReports;
 import java.time.Duration;
+import java.util.HashSet;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * This node's side of the replicated data: speeds up the notice of a new plan, and writes this
@@ -31,13 +38,21 @@ public final class Replicas {
   /** A tenth of the time after which a speaker outside the cluster is forgotten. */
   private static final Duration REPEAT = Duration.ofMinutes(1);
 
+  /** By then the replica has passed on what was written, even on a busy node. */
+  private static final Duration VERIFY_AFTER = Duration.ofSeconds(2);
+
   /** Messages of the actor that writes the report. */
   public interface ReporterCommand {}
 
   /** Replaces this speaker's report. */
   public record Report(SpeakerReport report) implements ReporterCommand {}
 
+  /** The reports that this node's replica has, by node. */
+  public record Stored(Map<String, SpeakerReport> reports) implements ReporterCommand {}
+
   private enum Event implements ReporterCommand {
+    /** The replica should have the last report by now. */
+    VERIFY,
     /** Members on the other side of a partition may have forgotten this speaker. */
     REPEAT,
     /** Every member has the report, or the time is over. */
@@ -67,27 +82,37 @@ public final class Replicas {
         });
   }
 
-  /** Writes this speaker's report, and repeats it. */
+  /**
+   * Writes this speaker's report when it changes, and again if the replica loses it to an earlier
+   * process's report or to a removal. While all speakers reach each other, nothing else is written.
+   */
   public static Behavior<ReporterCommand> reporter() {
+    return reporter(REPEAT);
+  }
+
+  static Behavior<ReporterCommand> reporter(Duration repeat) {
     return Behaviors.setup(
         context ->
             Behaviors.withTimers(
                 timers -> {
-                  timers.startTimerWithFixedDelay(Event.REPEAT, REPEAT);
-                  return new Reporter(context).receive();
+                  timers.startTimerWithFixedDelay(Event.REPEAT, repeat);
+                  return new Reporter(context, timers).receive();
                 }));
   }
 
   private static final class Reporter {
+    private final TimerScheduler<ReporterCommand> timers;
     private final SelfUniqueAddress self;
     private final ActorRef<Replicator.Command> replicator;
     private final ActorSystem<?> system;
     private final ActorRef<Replicator.UpdateResponse<LWWRegister<byte[]>>> written;
     private final ActorRef<Notices.Command> notices;
     private Optional<SpeakerReport> last = Optional.empty();
+    private Map<String, SpeakerReport> stored = Map.of();
 
     @SuppressWarnings("unchecked")
-    Reporter(ActorContext<ReporterCommand> context) {
+    Reporter(ActorContext<ReporterCommand> context, TimerScheduler<ReporterCommand> timers) {
+      this.timers = timers;
       self = DistributedData.get(context.getSystem()).selfUniqueAddress();
       replicator = DistributedData.get(context.getSystem()).replicator();
       system = context.getSystem();
@@ -103,17 +128,49 @@ public final class Replicas {
     Behavior<ReporterCommand> receive() {
       return Behaviors.receive(ReporterCommand.class)
           .onMessage(Report.class, this::onReport)
-          .onMessageEquals(Event.REPEAT, this::write)
+          .onMessage(Stored.class, this::onStored)
+          .onMessageEquals(Event.VERIFY, this::restore)
+          .onMessageEquals(Event.REPEAT, this::onRepeat)
           .onMessageEquals(Event.WRITTEN, this::onWritten)
           .build();
     }
 
     private Behavior<ReporterCommand> onReport(Report report) {
+      Optional<SpeakerReport> before = last;
       last = Optional.of(report.report());
-      return write();
+      return last.equals(before) ? Behaviors.same() : write();
+    }
+
+    private Behavior<ReporterCommand> onStored(Stored now) {
+      Optional<Lane> before = storedLane();
+      stored = now.reports();
+      return storedLane().equals(before) ? Behaviors.same() : restore();
+    }
+
+    private Optional<Lane> storedLane() {
+      return last.map(own -> stored.get(own.node())).map(SpeakerReport::lane);
+    }
+
+    /** The value that was written most often wins, and a new process starts to count at one. */
+    private Behavior<ReporterCommand> restore() {
+      return storedLane().equals(last.map(SpeakerReport::lane)) ? Behaviors.same() : write();
+    }
+
+    /**
+     * A speaker that this one does not reach may remove this one's report. A report that was
+     * repeated meanwhile outlasts that removal when the partition heals.
+     */
+    private Behavior<ReporterCommand> onRepeat() {
+      CurrentClusterState cluster = Cluster.get(system).state();
+      Set<Lane> reached = new HashSet<>();
+      cluster.getMembers().forEach(member -> reached.add(Lane.of(member.uniqueAddress())));
+      cluster.getUnreachable().forEach(member -> reached.remove(Lane.of(member.uniqueAddress())));
+      boolean whole = stored.values().stream().map(SpeakerReport::lane).allMatch(reached::contains);
+      return whole ? Behaviors.same() : write();
     }
 
     private Behavior<ReporterCommand> write() {
+      timers.startSingleTimer(Event.VERIFY, VERIFY_AFTER);
       last.ifPresent(
           report ->
               replicator.tell(

@@ -161,8 +161,8 @@ public final class SpeakerGuardian {
                 speaker.cluster()::foreign),
             "liveness");
     speaker.keys().listen(() -> liveness.tell(new PeerLiveness.KeysChanged()));
-    resume();
     reporter = spawn(Replicas.reporter(), "reporter");
+    resume();
     spawn(Replicas.hurryPlan(), "plan-notices");
     spawn(ReplicatedReports.SPEAKERS.follow(parts.clusterState()::speakers), "reports");
     spawn(ClusterMerge.create(speaker), "cluster-merge");
@@ -377,11 +377,7 @@ public final class SpeakerGuardian {
     speaker
         .knownSpeakers()
         .add(reports.values().stream().map(report -> report.lane().host()).toList());
-    SpeakerReport own = reports.get(speaker.settings().node().name());
-    if (own != null && !own.lane().equals(lane(context.getSystem()))) {
-      // An earlier process wrote it with a clock that was ahead, and the newest time wins.
-      context.getSelf().tell(new ReportAgain());
-    }
+    reporter.tell(new Replicas.Stored(reports));
     announcers.tell(new Announcers.ReportsChanged(reports));
     liveness.tell(new PeerLiveness.ReportsChanged(reports));
     checks.tell(new NodeChecks.ReportsChanged(reports));

@@ -90,7 +90,7 @@ public record ReplicatedReports<R>(ReplicatedTable table, Codec<R> reports) {
   }
 
   /**
-   * Passes on the reports of all nodes, by node, whenever one changes. The first ones come
+   * Passes on the reports of all nodes, by node, whenever some change. The first ones come
    * together, as a missing one would make its speaker look dead.
    */
   public Behavior<?> follow(Consumer<Map<String, R>> listener) {
@@ -99,7 +99,9 @@ public record ReplicatedReports<R>(ReplicatedTable table, Codec<R> reports) {
           ActorRef<Message<R>> self = context.getSelf();
           context.watch(
               context.spawn(
-                  table.follow((node, bytes) -> self.tell(new Written<>(node, read(bytes)))),
+                  table.follow(
+                      (node, bytes) -> self.tell(new Written<>(node, read(bytes))),
+                      () -> self.tell(new BatchEnded<>())),
                   "replica"));
           return Behaviors.withTimers(
               timers -> Behaviors.receiveMessage(new Follower<>(timers, listener)::onMessage));
@@ -114,6 +116,9 @@ public record ReplicatedReports<R>(ReplicatedTable table, Codec<R> reports) {
 
   /** A node has a new report, or was forgotten. */
   private record Written<R>(String node, Optional<R> report) implements Message<R> {}
+
+  /** The reports that the replicator passed on together have all arrived. */
+  private record BatchEnded<R>() implements Message<R> {}
 
   private record FirstAreHere<R>() implements Message<R> {}
 
@@ -135,12 +140,9 @@ public record ReplicatedReports<R>(ReplicatedTable table, Codec<R> reports) {
             .ifPresentOrElse(
                 report -> reports.put(written.node(), report),
                 () -> reports.remove(written.node()));
-        if (told.isEmpty()) {
-          waitForOthers();
-          return Behaviors.same();
-        }
-      }
-      if (!reports.equals(told)) {
+      } else if (message instanceof BatchEnded && told.isEmpty()) {
+        waitForOthers();
+      } else if (!reports.equals(told)) {
         told = Map.copyOf(reports);
         listener.accept(told);
       }

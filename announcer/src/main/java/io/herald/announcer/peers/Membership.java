@@ -7,6 +7,7 @@ import io.herald.actors.replication.Members;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /** The addresses of the cluster's members, for speakers that the hello has never heard. */
 final class Membership {
@@ -28,12 +29,12 @@ final class Membership {
   }
 
   /**
-   * Whether a speaker that was never heard counts as dead: the cluster cannot reach it, or it is no
-   * member. Only a member can tell.
+   * The hosts whose speakers count as dead if they were never heard: the cluster cannot reach them,
+   * or they are no members. Only a member can tell.
    */
-  boolean isLost(String host) {
+  Predicate<String> lost() {
     if (!cluster.selfMember().status().equals(MemberStatus.up())) {
-      return false;
+      return host -> false;
     }
     Set<Member> unreachable = cluster.state().getUnreachable();
     Set<String> reachable = new HashSet<>();
@@ -42,6 +43,6 @@ final class Membership {
         reachable.add(Members.host(member));
       }
     }
-    return !reachable.contains(host);
+    return host -> !reachable.contains(host);
   }
 }

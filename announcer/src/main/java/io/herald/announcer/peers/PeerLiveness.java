@@ -29,6 +29,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -127,6 +128,11 @@ public final class PeerLiveness {
   }
 
   private Behavior<Command> onReports(ActorContext<Command> context, ReportsChanged changed) {
+    Set<InetSocketAddress> news =
+        changed.reports().values().stream()
+            .filter(report -> !report.equals(reports.get(report.node())))
+            .map(this::addressOf)
+            .collect(Collectors.toSet());
     reports = changed.reports();
     Map<InetSocketAddress, String> next = new HashMap<>();
     reports.values().forEach(report -> next.put(addressOf(report), report.node()));
@@ -137,8 +143,16 @@ public final class PeerLiveness {
     courier.addresses(byNode);
     watch();
     tellUnreachable();
-    // An earlier actor system of this process may have heard what this one has not.
-    hello.service().show(peers -> context.getSelf().tell(new Listed(peers)));
+    // The hello may have heard these speakers before their reports said who they are.
+    hello
+        .service()
+        .show(
+            peers ->
+                context
+                    .getSelf()
+                    .tell(
+                        new Listed(
+                            peers.stream().filter(peer -> news.contains(peer.peer())).toList())));
     return Behaviors.same();
   }
 
@@ -233,6 +247,7 @@ public final class PeerLiveness {
   }
 
   private void tellUnreachable() {
+    Predicate<String> isLost = membership.lost();
     Set<String> lost =
         candidateLists.stream()
             .flatMap(List::stream)
@@ -241,7 +256,7 @@ public final class PeerLiveness {
                 node ->
                     reports.containsKey(node)
                         && !addressOf(reports.get(node)).equals(hello.local()))
-            .filter(node -> membership.isLost(host(addressOf(reports.get(node)))))
+            .filter(node -> isLost.test(host(addressOf(reports.get(node)))))
             .collect(Collectors.toSet());
     if (!lost.equals(unreachable)) {
       unreachable = lost;

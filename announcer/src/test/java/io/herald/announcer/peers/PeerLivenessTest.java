@@ -1,5 +1,6 @@
 package io.herald.announcer.peers;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import akka.actor.testkit.typed.javadsl.ActorTestKit;
@@ -12,11 +13,16 @@ import io.herald.actors.plan.Lane;
 import io.herald.actors.plan.SpeakerReport;
 import io.herald.announcer.Announcers;
 import io.herald.announcer.hello.HelloSettings;
+import io.herald.announcer.hello.MeshKey;
 import java.io.IOException;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -39,6 +45,10 @@ class PeerLivenessTest {
       akka.coordinated-shutdown { exit-jvm = off, run-by-actor-system-terminate = off }
       """;
 
+  /** The deadlines are long, so that a busy machine causes no suspicion. */
+  private static final HelloSettings PATIENT =
+      new HelloSettings(Duration.ofMillis(50), Duration.ofSeconds(30), Duration.ofSeconds(30));
+
   private final ActorTestKit kit =
       ActorTestKit.create(ConfigFactory.parseString(CONFIG).withFallback(ConfigFactory.load()));
   private HelloPort hello;
@@ -50,7 +60,7 @@ class PeerLivenessTest {
     try (DatagramSocket socket = new DatagramSocket(0, loopback)) {
       free = socket.getLocalPort();
     }
-    hello = HelloPort.open(new InetSocketAddress(loopback, free), HelloSettings.DEFAULTS);
+    hello = HelloPort.open(new InetSocketAddress(loopback, free), PATIENT);
   }
 
   @AfterEach
@@ -66,6 +76,52 @@ class PeerLivenessTest {
     liveness(announcers).tell(new PeerLiveness.ReportsChanged(reports("1", "2", "3")));
 
     announcers.expectMessage(new Announcers.WatchChanged(Set.of("2", "3")));
+  }
+
+  @Test
+  void reportChanges_retellsOnlyThatPeer() throws IOException {
+    TestProbe<Announcers.Command> announcers = kit.createTestProbe();
+    ActorRef<PeerLiveness.Command> liveness = liveness(announcers);
+    int port = hello.local().getPort();
+
+    try (HelloPort second = HelloPort.open(new InetSocketAddress("127.0.0.2", port), PATIENT);
+        HelloPort third = HelloPort.open(new InetSocketAddress("127.0.0.3", port), PATIENT)) {
+      Map<String, SpeakerReport> reports = new HashMap<>(reports("1", "2", "3"));
+      MeshKey secret = MeshKey.derive(new byte[MeshKey.MINIMUM_SECRET_BYTES]);
+      for (HelloPort peer : List.of(second, third)) {
+        ActorRef<PeerLiveness.Command> other = liveness(peer, kit.createTestProbe());
+        other.tell(new PeerLiveness.SecretChanged(secret));
+        other.tell(new PeerLiveness.ReportsChanged(Map.copyOf(reports)));
+      }
+      liveness.tell(new PeerLiveness.SecretChanged(secret));
+      liveness.tell(new PeerLiveness.ReportsChanged(Map.copyOf(reports)));
+      Set<String> heard = new HashSet<>();
+      while (heard.size() < 2) {
+        heard.add(nextHello(announcers));
+      }
+
+      // Each change is answered in order, so anything told about "3" comes before the last answer.
+      List<String> told = new ArrayList<>();
+      for (int process = 2; process <= 4; process++) {
+        reports.put(
+            "2", new SpeakerReport("2", new Lane("127.0.0.2:1#" + process), List.of(), false));
+        liveness.tell(new PeerLiveness.ReportsChanged(Map.copyOf(reports)));
+      }
+      while (Collections.frequency(told, "2") < 3) {
+        told.add(nextHello(announcers));
+      }
+
+      assertThat(told).containsExactly("2", "2", "2");
+    }
+  }
+
+  private static String nextHello(TestProbe<Announcers.Command> announcers) {
+    while (true) {
+      if (announcers.receiveMessage(Duration.ofSeconds(30))
+          instanceof Announcers.HelloChanged news) {
+        return news.node();
+      }
+    }
   }
 
   @Test
@@ -94,6 +150,11 @@ class PeerLivenessTest {
   }
 
   private ActorRef<PeerLiveness.Command> liveness(TestProbe<Announcers.Command> announcers) {
+    return liveness(hello, announcers);
+  }
+
+  private ActorRef<PeerLiveness.Command> liveness(
+      HelloPort hello, TestProbe<Announcers.Command> announcers) {
     return kit.spawn(
         PeerLiveness.create(
             hello, new HelloCourier(hello), announcers.ref(), new HelloKeys(List::of), host -> {}));
