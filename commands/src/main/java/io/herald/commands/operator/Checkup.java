@@ -19,6 +19,11 @@ public final class Checkup {
   /** A node on a LAN receives more frames than this within minutes. */
   private static final int FEW_FRAMES = 20;
 
+  /** The supported size, as docs/limits.md states it. */
+  static final int MAX_SPEAKERS = 50;
+
+  static final int MAX_NODES = 500;
+
   private final Evidence evidence;
   private final Speakers speakers;
   private final List<Trouble> troubles = new ArrayList<>();
@@ -54,6 +59,7 @@ public final class Checkup {
     checkup.peers();
     checkup.clusters();
     checkup.versions();
+    checkup.size();
     checkup.hardwareAddresses();
     checkup.interfaces();
     checkup.conflicts();
@@ -213,6 +219,22 @@ public final class Checkup {
                   .map(entry -> entry.getKey() + " on " + String.join(", ", entry.getValue()))
                   .collect(Collectors.joining("; ")),
           "kubectl rollout status daemonset/speaker shows whether an update is stuck");
+    }
+  }
+
+  private void size() {
+    if (speakers.all().size() > MAX_SPEAKERS) {
+      warning(
+          "cluster",
+          "it has %d speakers, and Herald supports %d"
+              .formatted(speakers.all().size(), MAX_SPEAKERS),
+          "run the speakers on fewer nodes, with a nodeSelector in their DaemonSet");
+    }
+    if (evidence.nodes().size() > MAX_NODES) {
+      warning(
+          "cluster",
+          "it has %d nodes, and Herald supports %d".formatted(evidence.nodes().size(), MAX_NODES),
+          "watch the speakers' memory and CPU use, and raise their limits if necessary");
     }
   }
 

@@ -6,9 +6,11 @@ import io.herald.kubernetes.access.Tree;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** What {@code doctor} finds. */
@@ -122,6 +124,28 @@ class CheckupTest {
               assertThat(trouble.reason()).containsPattern(reason);
               assertThat(trouble.fix()).containsPattern(fix);
             });
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "50, 500, ''",
+    "51, 51, 'it has 51 speakers, and Herald supports 50'",
+    "3, 501, 'it has 501 nodes, and Herald supports 500'"
+  })
+  void beyondTheSupportedSize_warns(int speakers, int nodes, String warning) {
+    List<String> names = IntStream.rangeClosed(1, nodes).mapToObj(i -> "n" + i).toList();
+    List<SpeakerView> views =
+        names.stream()
+            .limit(speakers)
+            .map(name -> new SpeakerView(Scene.pod(name, ""), Tree.EMPTY, ""))
+            .toList();
+    Checkup.Evidence evidence =
+        new Checkup.Evidence(new Speakers(views), Set.copyOf(names), Map.of(), Map.of(), List.of());
+
+    assertThat(Checkup.troubles(evidence))
+        .filteredOn(trouble -> !trouble.error() && trouble.reason().contains("Herald supports"))
+        .map(Trouble::reason)
+        .isEqualTo(warning.isEmpty() ? List.of() : List.of(warning));
   }
 
   @Test
