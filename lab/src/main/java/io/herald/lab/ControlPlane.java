@@ -16,6 +16,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -109,6 +110,18 @@ public final class ControlPlane implements AutoCloseable {
   /** A kubeconfig that works on the lab's LAN. */
   public Path kubeconfigOnTheLan() {
     return folder.resolve("kubeconfig-lan");
+  }
+
+  /** The folder with the token and the certificate that a pod has mounted. */
+  Path serviceAccount() {
+    return folder;
+  }
+
+  /** The variables by which a pod finds the server. */
+  Map<String, String> podEnvironment() {
+    return Map.of(
+        "KUBERNETES_SERVICE_HOST", Objects.requireNonNull(host).clusterAddresses().ipv4(),
+        "KUBERNETES_SERVICE_PORT", Integer.toString(PORT));
   }
 
   /** Stops the server: every connection ends, new ones are refused, objects stay. */

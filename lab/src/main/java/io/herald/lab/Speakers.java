@@ -24,6 +24,20 @@ final class Speakers {
   static final String NAMESPACE = "herald-system";
 
   private static final int MANAGEMENT_PORT = 8558;
+  private static final String POD_SELECTOR = "HERALD_DISCOVERY_POD_LABEL_SELECTOR";
+
+  /** Runs in the mount namespace that {@code ip netns exec} creates, so only there is /run new. */
+  private static final String WITH_SERVICE_ACCOUNT =
+      """
+      account=$1; shift
+      cd "$account"/..; lab=$PWD
+      mount -t tmpfs tmpfs /run
+      mkdir -p "$lab" /run/secrets/kubernetes.io
+      mount --no-canonicalize --bind . "$lab"
+      ln -s "$account" /run/secrets/kubernetes.io/serviceaccount
+      cd "$OLDPWD"
+      exec "$@"
+      """;
 
   private Speakers() {}
 
@@ -60,7 +74,14 @@ final class Speakers {
                 environment.put("HERALD_BGP_EXCLUSIVE", "true");
               });
       environment.putAll(extra);
-      speakers.put(node.name(), node.daemon("speaker", command(), environment));
+      var command = command();
+      if ("kubernetes".equals(environment.get("HERALD_DISCOVERY_METHOD"))) {
+        environment.putAll(controlPlane.podEnvironment());
+        environment.put(
+            POD_SELECTOR, new DaemonSetPods().environment(node.host()).get(POD_SELECTOR));
+        command = asPod(command, controlPlane.serviceAccount());
+      }
+      speakers.put(node.name(), node.daemon("speaker", command, environment));
     }
     return speakers;
   }
@@ -120,5 +141,13 @@ final class Speakers {
     }
     command.add("speaker");
     return command;
+  }
+
+  /** Gives a speaker the service account that it needs to ask the API server about pods. */
+  private static List<String> asPod(List<String> command, Path account) {
+    var line =
+        new ArrayList<>(List.of("sh", "-euc", WITH_SERVICE_ACCOUNT, "sh", account.toString()));
+    line.addAll(command);
+    return line;
   }
 }

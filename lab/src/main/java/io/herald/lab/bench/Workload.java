@@ -113,6 +113,15 @@ public final class Workload {
     lab.api().apply(service);
   }
 
+  /** Creates a Service with an external IP, which kube-proxy serves and Herald ignores. */
+  public void externalService(String name, String address, Node node) {
+    var service = serviceObject(name, Map.of(NODE_LABEL, node.name()));
+    var spec = Json.child(service, "spec").put("type", "ClusterIP");
+    spec.remove("allocateLoadBalancerNodePorts");
+    spec.putArray("externalIPs").add(address);
+    lab.api().apply(service);
+  }
+
   /** Deletes a Service. */
   public void delete(String name) {
     lab.api().delete("v1", "Service", NAMESPACE, name);

@@ -53,7 +53,7 @@ class BenchScriptTest {
   private record Result(int status, String output) {}
 
   @ParameterizedTest
-  @ValueSource(strings = {"peers", "footprint", "scale", "allocator"})
+  @ValueSource(strings = {"scale", "allocator"})
   void formerBenchmark_historyIsThere_runsThereAndBringsTheReport(String name) throws Exception {
     var earlier = folder.resolve("earlier");
     program(
@@ -75,12 +75,12 @@ class BenchScriptTest {
   void formerBenchmark_noHistory_saysWhatToDo() throws Exception {
     program(folder.resolve("programs/git"), "echo 'fatal: not a git repository' >&2; exit 128");
 
-    var result = run("peers", "--help");
+    var result = run("scale", "--help");
 
     assertThat(result.status()).isEqualTo(69);
     assertThat(result.output())
         .contains("git worktree add --detach ../herald-bench 54b7502e")
-        .contains("../herald-bench/bin/bench peers --help");
+        .contains("../herald-bench/bin/bench scale --help");
     assertThat(folder.resolve("cache")).as("nothing half-made").isEmptyDirectory();
   }
 }

@@ -6,6 +6,9 @@ import io.herald.lab.bench.classes.ClassListCommand;
 import io.herald.lab.bench.cluster.ClusterBenchCommand;
 import io.herald.lab.bench.failover.FailoverCommand;
 import io.herald.lab.bench.latency.LatencyCommand;
+import io.herald.lab.bench.peers.PeersCommand;
+import io.herald.lab.bench.speakers.FootprintCommand;
+import io.herald.lab.bench.speakers.SpeakersCommand;
 import io.herald.lab.network.LabException;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -18,6 +21,9 @@ import picocli.CommandLine.Command;
       LatencyCommand.class,
       FailoverCommand.class,
       BgpCommand.class,
+      SpeakersCommand.class,
+      FootprintCommand.class,
+      PeersCommand.class,
       ClusterBenchCommand.class,
       ClassListCommand.class
     },
@@ -39,10 +45,8 @@ import picocli.CommandLine.Command;
       "  node-failures  what clients lose when a node fails halfway; false alarms",
       "  trouble        chance makes trouble for a night; users must still be served",
       "",
-      "Four more benchmarks measure an earlier version of Herald, the last one that had them in its"
+      "Two more benchmarks measure an earlier version of Herald, the last one that had them in its"
           + " sources. They are built from git's history the first time:",
-      "  peers      keepalived and serf beside Herald",
-      "  footprint  memory and idle CPU of the speakers",
       "  scale      thousands of addresses, and the hello with many peers",
       "  allocator  thousands of Services: cold start, restarts, churn"
     })

@@ -1,0 +1,194 @@
+package io.herald.lab.bench.speakers;
+
+import io.herald.lab.Checkout;
+import io.herald.lab.DaemonSetPods;
+import io.herald.lab.Expectations;
+import io.herald.lab.KeptLogs;
+import io.herald.lab.Lab;
+import io.herald.lab.LabOptions;
+import io.herald.lab.ServiceUsers;
+import io.herald.lab.SpeakerExpectations;
+import io.herald.lab.bench.Report;
+import io.herald.lab.bench.Workload;
+import io.herald.lab.network.LabException;
+import io.herald.lab.node.Node;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.locks.LockSupport;
+
+/**
+ * A lab with a speaker and a web server on each node. The speakers find each other through the API
+ * server, as they do in pods. Not thread-safe.
+ */
+final class SpeakerLab implements AutoCloseable {
+
+  /** Dozens of JVMs that start on a few cores need minutes. */
+  static final Duration TIMEOUT = Duration.ofMinutes(8);
+
+  static final int MAX_ADDRESSES = 5000;
+
+  private static final String DAEMON_SET = "manifests/base/daemonset.yaml";
+  private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
+
+  private final Lab lab;
+  private final String name;
+  private final Workload workload;
+  private final Expectations expect;
+  private final List<String> addresses = new ArrayList<>();
+
+  private SpeakerLab(Lab lab, String name) {
+    this.lab = lab;
+    this.name = name;
+    workload = new Workload(lab);
+    expect = new Expectations(lab, TIMEOUT);
+  }
+
+  /**
+   * Creates the nodes and pods, but starts no speaker.
+   *
+   * @param name of the folder beside the report in which the logs are kept
+   */
+  static SpeakerLab open(String name, int nodes) {
+    var lab =
+        Lab.start(
+            LabOptions.article()
+                .withSubnets("10.20.0.0/16", "fd00:10:20::/64")
+                .withNodes(nodes)
+                .withSpeakerEnvironment(Map.of("HERALD_DISCOVERY_METHOD", "kubernetes"))
+                .withoutSpeakers());
+    try {
+      var speakers = new SpeakerLab(lab, name);
+      speakers.workload.pool("10.20.100.0-10.20.139.255");
+      speakers.workload.pods(TIMEOUT);
+      // Without the DaemonSet, a speaker that stops concludes that Herald is being removed.
+      lab.kubectl("apply", "-n", "herald-system", "-f", Checkout.file(DAEMON_SET).toString())
+          .orThrow(DAEMON_SET);
+      new DaemonSetPods().create(lab.api(), lab.nodes());
+      return speakers;
+    } catch (RuntimeException e) {
+      lab.close();
+      throw e;
+    }
+  }
+
+  Lab lab() {
+    return lab;
+  }
+
+  int size() {
+    return lab.nodes().size();
+  }
+
+  Node allocator() {
+    return workload.awaitAllocator(TIMEOUT);
+  }
+
+  /** The addresses of all Services. The first has a pod on every node, the others one pod each. */
+  List<String> addresses() {
+    return List.copyOf(addresses);
+  }
+
+  /** Creates Services until there are that many, and waits for their addresses. */
+  void growServices(int number) {
+    for (int i = addresses.size(); i < number; i++) {
+      if (i == 0) {
+        workload.service("service-0");
+      } else {
+        workload.lightService("service-" + i, lab.nodes().get(i % size()));
+      }
+    }
+    for (int i = addresses.size(); i < number; i++) {
+      addresses.add(workload.awaitAddress("service-" + i, TIMEOUT));
+    }
+  }
+
+  /** Waits until the speakers are one ready cluster, and the first Service loses no requests. */
+  void awaitServing() {
+    if (!awaitOneCluster()) {
+      throw new LabException("the speakers did not become one ready cluster; see " + logs());
+    }
+    lab.awaitAnnouncers(addresses, TIMEOUT);
+    ServiceUsers.awaitNoLoss(lab.client(), addresses.get(0), Workload.TCP_PORT, TIMEOUT);
+  }
+
+  /** Waits for one ready cluster of all speakers. False after the timeout, or if one has exited. */
+  boolean awaitOneCluster() {
+    long start = System.nanoTime();
+    while (exited() == 0 && System.nanoTime() - start < TIMEOUT.toNanos()) {
+      if (lab.nodes().stream().allMatch(this::isReady) && agreeOnMembers()) {
+        return true;
+      }
+      sleep(POLL_INTERVAL);
+    }
+    return false;
+  }
+
+  boolean isReady(Node node) {
+    return !SpeakerExpectations.ask(node, "/ready").isBlank();
+  }
+
+  private boolean agreeOnMembers() {
+    var members = expect.members(lab.nodes().get(0));
+    return members.size() == size()
+        && lab.nodes().stream().skip(1).map(expect::members).allMatch(members::equals);
+  }
+
+  /** How many speakers do not run. */
+  long exited() {
+    return lab.nodes().stream().filter(node -> !lab.speaker(node).alive()).count();
+  }
+
+  /** How many lines in the logs of all speakers contain a text. */
+  long logged(String text) {
+    long lines = 0;
+    for (var log : workload.speakerLogs()) {
+      try (var all = Files.lines(log)) {
+        lines += all.filter(line -> line.contains(text)).count();
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
+      }
+    }
+    return lines;
+  }
+
+  /** What each running speaker has used so far. */
+  Map<Node, ProcessUsage> usage() {
+    var usage = new LinkedHashMap<Node, ProcessUsage>();
+    lab.nodes().stream()
+        .filter(node -> lab.speaker(node).alive())
+        .forEach(node -> usage.put(node, ProcessUsage.of(lab.speaker(node).pid())));
+    return usage;
+  }
+
+  static void sleep(Duration time) {
+    long end = System.nanoTime() + time.toNanos();
+    for (long left = time.toNanos(); left > 0; left = end - System.nanoTime()) {
+      LockSupport.parkNanos(left);
+    }
+  }
+
+  /** The time between two values of {@link System#nanoTime()}, rounded to 10 ms. */
+  static double seconds(long from, long to) {
+    return Math.round((to - from) / 1e7) / 100.0;
+  }
+
+  private Path logs() {
+    return Report.folder().resolve(name);
+  }
+
+  @Override
+  public void close() {
+    try (lab) {
+      KeptLogs.copy(lab.folder(), logs());
+    } catch (IOException e) {
+      throw new UncheckedIOException("cannot keep the logs", e);
+    }
+  }
+}

@@ -1,0 +1,188 @@
+package io.herald.lab.bench.speakers;
+
+import io.herald.lab.bench.ClassArchive;
+import io.herald.lab.bench.Machine;
+import io.herald.lab.bench.Report;
+import io.herald.lab.network.LabException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code bin/bench speakers}. */
+@Command(
+    name = "speakers",
+    mixinStandardHelpOptions = true,
+    description = {
+      "Many speakers: how they form a cluster, what each costs, and what clients notice of failures. All cases take about 40 minutes on two cores and need 6 GB.",
+      "",
+      "  start       many speakers start at once",
+      "  slow-start  speakers with a tenth of a core each start at once",
+      "  rest        CPU, memory and packets of a speaker, at each size",
+      "  power       the announcing node loses power, at each size",
+      "  rollout     every speaker's pod is replaced, at the last size",
+      "  partition   two halves are cut apart, at the last size"
+    })
+public final class SpeakersCommand implements Callable<Integer> {
+
+  private static final List<String> CASES =
+      List.of("start", "slow-start", "rest", "power", "rollout", "partition");
+  private static final double SLOW_CORES = 0.1;
+
+  /** A node that has just returned is given this long to become a standby again. */
+  private static final Duration BETWEEN_FAILURES = Duration.ofSeconds(5);
+
+  private final Machine machine = Machine.now();
+  private final List<ColdStart> starts = new ArrayList<>();
+  private final List<List<Footprint>> rest = new ArrayList<>();
+  private final List<PowerFailure> failures = new ArrayList<>();
+  private final List<Rollout> rollouts = new ArrayList<>();
+  private final List<Partition> partitions = new ArrayList<>();
+
+  @Option(
+      names = "--only",
+      paramLabel = "CASE",
+      split = ",",
+      description = "only these cases (default: all)")
+  private List<String> only = CASES;
+
+  @Option(
+      names = "--sizes",
+      paramLabel = "N",
+      split = ",",
+      defaultValue = "3,12,24",
+      description =
+          "the numbers of speakers, each with as many addresses (default: ${DEFAULT-VALUE})")
+  private List<Integer> sizes = List.of();
+
+  @Option(
+      names = "--start-size",
+      paramLabel = "N",
+      defaultValue = "30",
+      description = "the number of speakers in 'start' (default: ${DEFAULT-VALUE})")
+  private int startSize;
+
+  @Option(
+      names = "--slow-size",
+      paramLabel = "N",
+      defaultValue = "8",
+      description = "the number of speakers in 'slow-start' (default: ${DEFAULT-VALUE})")
+  private int slowSize;
+
+  @Option(
+      names = "--runs",
+      paramLabel = "N",
+      defaultValue = "3",
+      description = "how often the starts and the power failure run (default: ${DEFAULT-VALUE})")
+  private int runs;
+
+  @Option(
+      names = "--max-unavailable",
+      paramLabel = "N",
+      defaultValue = "1",
+      description = "how many speakers the rollout replaces at a time (default: ${DEFAULT-VALUE})")
+  private int maxUnavailable;
+
+  @Option(
+      names = "--cut",
+      paramLabel = "SECONDS",
+      defaultValue = "120",
+      description = "how long the partition lasts (default: ${DEFAULT-VALUE})")
+  private int cutSeconds;
+
+  @Mixin private Footprint.Timing timing = new Footprint.Timing();
+
+  @Override
+  public Integer call() {
+    if (!CASES.containsAll(only)) {
+      throw new LabException("--only: the cases are " + String.join(", ", CASES));
+    }
+    if (sizes.stream().anyMatch(size -> size < 2) || Math.min(startSize, slowSize) < 2) {
+      throw new LabException("--sizes, --start-size, --slow-size: must be at least 2");
+    }
+    if (runs < 1 || maxUnavailable < 1 || timing.windowSeconds < 1) {
+      throw new LabException("--runs, --max-unavailable, --window: must be at least 1");
+    }
+    ClassArchive.make();
+    for (int i = 0; i < sizes.size(); i++) {
+      measureSize(sizes.get(i), i == sizes.size() - 1);
+    }
+    for (int run = 1; run <= runs && only.contains("start"); run++) {
+      try (var speakers = SpeakerLab.open("speakers-start-" + run, startSize)) {
+        add(starts, ColdStart.measure(speakers));
+      }
+    }
+    for (int run = 1; run <= runs && only.contains("slow-start"); run++) {
+      add(starts, ColdStart.measureLimited("speakers-slow-start-" + run, slowSize, SLOW_CORES));
+    }
+    System.out.println(report().write());
+    return 0;
+  }
+
+  /** Runs all cases of one size in the same lab, because starting it takes longest. */
+  private void measureSize(int size, boolean last) {
+    boolean rollout = last && only.contains("rollout");
+    boolean partition = last && only.contains("partition");
+    if (!rollout && !partition && !only.contains("rest") && !only.contains("power")) {
+      return;
+    }
+    try (var speakers = SpeakerLab.open("speakers-" + size, size)) {
+      add(starts, ColdStart.measure(speakers));
+      speakers.growServices(size);
+      speakers.awaitServing();
+      if (only.contains("rest")) {
+        rest.add(Footprint.measure(speakers, timing));
+        report().write();
+      }
+      for (int run = 0; run < runs && only.contains("power"); run++) {
+        SpeakerLab.sleep(BETWEEN_FAILURES);
+        add(failures, PowerFailure.measure(speakers));
+        PowerFailure.awaitPods(speakers.lab());
+        speakers.awaitServing();
+      }
+      if (rollout) {
+        add(rollouts, Rollout.measure(speakers, maxUnavailable));
+      }
+      if (partition) {
+        add(partitions, Partition.measure(speakers, Duration.ofSeconds(cutSeconds)));
+      }
+    }
+  }
+
+  /** Writes the report after each run, so that an interrupted benchmark leaves what it has. */
+  private <T> void add(List<T> results, T result) {
+    results.add(result);
+    System.err.println(result);
+    report().write();
+  }
+
+  private Report report() {
+    var page =
+        section("All speakers start at once", starts, ColdStart.table(starts))
+            + section("At rest", rest, Footprint.table(rest))
+            + section("The announcing node loses power", failures, PowerFailure.table(failures))
+            + section("Rollout", rollouts, Rollout.table(rollouts))
+            + section("Partition", partitions, Partition.table(partitions));
+    var data =
+        Map.of(
+            "starts",
+            starts,
+            "rest",
+            rest,
+            "power",
+            failures,
+            "rollouts",
+            rollouts,
+            "partitions",
+            partitions);
+    return Report.of("speakers", machine, page, data);
+  }
+
+  private static String section(String title, List<?> results, String table) {
+    return results.isEmpty() ? "" : "## " + title + "\n\n" + table + "\n";
+  }
+}
