@@ -57,7 +57,7 @@
     address-pools: []
     address-pools: []
   field: 'address-pools'
-  says: 'line 2: key "address-pools" stands twice'
+  says: 'line 2: key "address-pools" appears twice'
 - text: |
     address-pools:
     - name: p
@@ -65,7 +65,7 @@
       addresses: [10.0.0.0/24]
       name: q
   field: 'address-pools[0].name'
-  says: 'stands twice'
+  says: 'appears twice'
 - text: 'address-pools: [{protocol: layer2, addresses: [10.0.0.0/24]}]'
   field: 'address-pools[0].name'
   says: 'is missing'
@@ -98,7 +98,7 @@
   says: 'mixes IPv4 and IPv6'
 - text: 'address-pools: [{name: p, protocol: layer2, addresses: [{a: b}]}]'
   field: 'address-pools[0].addresses[0]'
-  says: 'not a text'
+  says: 'not a string'
 - text: 'address-pools: [{name: p, protocol: layer2, addresses: [10.0.0.0/24, 10.0.0.7-10.0.0.8]}]'
   field: 'address-pools[0].addresses[1]'
   says: 'overlaps 10.0.0.0-10.0.0.255 in address-pools[0].addresses[0]'
@@ -121,7 +121,7 @@
       addresses: [10.0.0.0/24]
       auto-assign: maybe
   field: 'address-pools[0].auto-assign'
-  says: 'not a truth value'
+  says: 'not a boolean'
 - text: |
     address-pools:
     - name: p
@@ -313,7 +313,7 @@
   says: 'is missing'
 - text: 'peers: [{my-asn: 1, peer-asn: 2, peer-address: router}]'
   field: 'peers[0].peer-address'
-  says: '"router" is no IP address'
+  says: '"router" is not an IP address'
 - text: |
     peers:
     - {my-asn: 1, peer-asn: 2, peer-address: 10.0.0.1, source-address: 10.0.0.0/8}
@@ -333,7 +333,7 @@
     peers:
     - {my-asn: 1, peer-asn: 2, peer-address: 10.0.0.1, hold-time: 65536s}
   field: 'peers[0].hold-time'
-  says: 'more than the protocol can say'
+  says: 'more than BGP allows'
 - text: |
     peers:
     - {my-asn: 1, peer-asn: 2, peer-address: 10.0.0.1, hold-time: -1s}
@@ -348,12 +348,12 @@
     peers:
     - {my-asn: 1, peer-asn: 2, peer-address: 10.0.0.1, password: [a]}
   field: 'peers[0].password'
-  says: 'is not a text'
+  says: 'is not a string'
 - text: |
     peers:
     - {my-asn: 1, peer-asn: 2, peer-address: 10.0.0.1, ebgp-multihop: maybe}
   field: 'peers[0].ebgp-multihop'
-  says: 'not a truth value'
+  says: 'not a boolean'
 - text: |
     peers:
     - {my-asn: 1, peer-asn: 1, peer-address: 10.0.0.1, ebgp-multihop: true}
@@ -408,7 +408,7 @@
 # ---- bgp-communities
 - text: 'bgp-communities: {x: ''1:70000''}'
   field: 'bgp-communities.x'
-  says: 'is no BGP community'
+  says: 'is not a BGP community'
 - text: 'bgp-communities: [a]'
   field: 'bgp-communities'
   says: 'is not a map'
@@ -443,10 +443,10 @@
   says: 'out of range'
 - text: 'bfd-profiles: [{name: f, echo-mode: ''on please''}]'
   field: 'bfd-profiles[0].echo-mode'
-  says: 'not a truth value'
+  says: 'not a boolean'
 - text: 'bfd-profiles: [{name: f, passive-mode: [true]}]'
   field: 'bfd-profiles[0].passive-mode'
-  says: 'not a truth value'
+  says: 'not a boolean'
 - text: 'bfd-profiles: [{name: f, interval: 50}]'
   field: 'bfd-profiles[0].interval'
   says: 'unknown key'

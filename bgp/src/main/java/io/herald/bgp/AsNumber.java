@@ -4,7 +4,7 @@ import java.util.OptionalLong;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** An AS number in any notation of RFC 5396 that FRR shows: {@code 65546}, {@code 1.10}. */
+/** Parses an AS number in the notations of RFC 5396: {@code 65546} or {@code 1.10}. */
 final class AsNumber {
 
   private static final Pattern PLAIN = Pattern.compile("\\d{1,10}");
@@ -14,7 +14,6 @@ final class AsNumber {
 
   private AsNumber() {}
 
-  /** The number; empty when the text is none. */
   static OptionalLong parse(String text) {
     if (PLAIN.matcher(text).matches()) {
       return upTo(LARGEST, Long.parseLong(text));

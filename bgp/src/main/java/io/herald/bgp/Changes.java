@@ -13,22 +13,17 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** The way from the parts that FRR has to those that it should have. */
+/** Computes the diff from FRR's running configuration to the desired one. */
 final class Changes {
 
-  /**
-   * A step of it.
-   *
-   * @param old what goes, or is replaced
-   * @param wanted what comes
-   */
+  /** Adds {@code wanted}, removes {@code old}, or replaces one with the other. */
   record Change(Optional<Part> old, Optional<Part> wanted) {}
 
   private Changes() {}
 
   /**
-   * What has to be done, in this order. New things come before old ones go, so that a prefix that
-   * only moves is never withdrawn.
+   * Returns the changes in the order in which to apply them. Additions come before removals, so
+   * that a prefix that only moves is never withdrawn.
    */
   static List<Change> between(Collection<Part> present, List<Part> wanted) {
     List<Change> changes = new ArrayList<>();
@@ -36,10 +31,10 @@ final class Changes {
     present.forEach(part -> left.put(part.key(), part));
     Set<String> wantedKeys = wanted.stream().map(Part::key).collect(Collectors.toSet());
 
-    // FRR has one instance in a VRF: the old one makes place, and all that stands in it is gone.
+    // FRR allows one instance per VRF, so the old one is removed first, with all its contents.
     for (Part part : present) {
       if (part.kind() == Kind.INSTANCE && !wantedKeys.contains(part.key())) {
-        // What FRR remembers of extra lines stands elsewhere.
+        // The route maps that record extra lines are outside the instance.
         present.stream()
             .filter(other -> other.kind() == Kind.EXTRA && other.isWithin(part))
             .forEach(extra -> changes.add(new Change(Optional.of(extra), Optional.empty())));
@@ -68,7 +63,7 @@ final class Changes {
     return changes;
   }
 
-  /** What somebody has added to a neighbour goes with it, and has to come again. */
+  /** An extra line on a neighbour is lost when the neighbour is recreated. */
   private static boolean isOn(Part extra, Part neighbour) {
     return extra.path().containsAll(neighbour.path())
         && (neighbour.path().get(0) + " " + extra.lines().get(0)).startsWith(neighbour.key() + " ");

@@ -6,28 +6,26 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /**
- * FRR's own lines that somebody has added, each with the way to take it back.
+ * Parses the raw FRR lines of the ConfigMap {@code bgpextras} into parts that can be removed again.
  *
- * <p>A speaker that restarts has to know which of them are there, and FRR lives longer than it: so
- * FRR remembers each line of bgpd's as the description of a route map that nobody uses.
+ * <p>FRR outlives the speaker, and a restarted speaker must know which lines were applied. Each
+ * bgpd line is therefore recorded in FRR as the description of an unused route map.
  */
 final class ExtraConfiguration {
 
-  /** Lines that only lead to others. */
+  /** Matches lines that only enter a context. */
   private static final Pattern CONTAINER = Pattern.compile("router bgp .*|address-family .*|bfd");
 
-  /** Lines that make one thing together with those below them. */
+  /** Matches lines that form one part together with the lines below them. */
   private static final Pattern UNIT = Pattern.compile("(route-map|profile|peer) .*");
 
-  /** Lines that stand in a container. */
+  /** Matches lines that are nested in a container. */
   private static final Pattern INNER = Pattern.compile("(address-family|profile|peer) .*");
 
   private static final Pattern SEPARATOR = Pattern.compile("!.*|#.*|");
 
-  /** Between the lines of a path where FRR remembers them. */
   private static final String BELOW = " >> ";
 
-  /** Begins the keys of these parts. */
   private static final String EXTRA = "extra ";
 
   final List<Part> parts = new ArrayList<>();
@@ -36,7 +34,6 @@ final class ExtraConfiguration {
   private final List<String> path = new ArrayList<>();
   private final List<String> unit = new ArrayList<>();
 
-  /** Reads lines, indented or not. */
   ExtraConfiguration(String text) {
     boolean indented = false;
     for (String raw : text.lines().toList()) {
@@ -87,7 +84,7 @@ final class ExtraConfiguration {
   }
 
   private static Part part(List<String> path, List<String> lines, String text) {
-    // A password is not needed to take its line back, and must not be in what FRR remembers.
+    // The password is not needed to remove the line, and must not be recorded in FRR.
     String first = withoutPassword(lines.get(0));
     List<String> place = new ArrayList<>(path);
     place.add(first);
@@ -106,7 +103,7 @@ final class ExtraConfiguration {
         bfd ? Part.Kind.EXTRA_BFD : Part.Kind.EXTRA, EXTRA + key, path, all, removal, identity);
   }
 
-  /** The line of a part, as the key tells it; of several, the first. */
+  /** Returns the first line of a part, taken from its key. */
   static String line(Part part) {
     return part.key().substring(part.key().lastIndexOf(BELOW) + BELOW.length());
   }
@@ -115,7 +112,7 @@ final class ExtraConfiguration {
     return text.replaceAll("( password) .*", "$1");
   }
 
-  /** The part that FRR remembers by this description. */
+  /** Restores a part from the route map description that records it. */
   static Part recall(String description) {
     String identity = description.replaceFirst(" .*", "");
     List<String> place = List.of(description.replaceFirst("\\S* ", "").split(BELOW));

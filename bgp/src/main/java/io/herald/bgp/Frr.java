@@ -23,9 +23,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A running FRR: its daemons' sockets, and the parts of Herald's that are in its configuration.
- * When one of them restarts, nothing known of it holds any longer: every method then throws, and a
- * new connection is needed.
+ * A connection to FRR's daemons that tracks Herald's parts of their configuration. After a daemon
+ * restarts, every method throws and a new connection is needed.
  */
 final class Frr implements AutoCloseable {
 
@@ -34,10 +33,10 @@ final class Frr implements AutoCloseable {
   private final Map<Daemon, VtyClient> daemons = new EnumMap<>(Daemon.class);
   private final Map<String, Part> present = new HashMap<>();
 
-  /** The lines that FRR showed first of a part that it was told: in words of its own, at times. */
+  /** The lines that FRR first showed for each applied part. FRR may reword what it is sent. */
   private final Map<String, Set<String>> shown = new HashMap<>();
 
-  /** On a busy machine each wait for an answer costs milliseconds, and there are thousands. */
+  /** Networks are sent in batches, because a round trip takes milliseconds on a busy node. */
   static final int TOGETHER = 200;
 
   private final int maxBatchSize;
@@ -53,16 +52,12 @@ final class Frr implements AutoCloseable {
     this.timeout = timeout;
   }
 
-  /** Connects, and reads what is there. */
+  /** Connects and reads the running configuration. */
   static Frr connect(Path sockets, Duration timeout) throws IOException {
     return connect(sockets, timeout, TOGETHER);
   }
 
-  /**
-   * The same.
-   *
-   * @param maxBatchSize how many networks are told before the first answer
-   */
+  /** Connects like the method above, with a limit on the networks that are sent in one batch. */
   static Frr connect(Path sockets, Duration timeout, int maxBatchSize) throws IOException {
     Frr frr = new Frr(sockets, timeout, maxBatchSize);
     try {
@@ -76,18 +71,18 @@ final class Frr implements AutoCloseable {
     }
   }
 
-  /** It runs only where somebody wants BFD, and BGP does without it. */
+  /** bfdd is optional: it runs only where BFD is used. */
   private void connectBfdd() {
     if (!daemons.containsKey(Daemon.BFDD) && Files.exists(bfdd)) {
       try {
         daemons.put(Daemon.BFDD, VtyClient.connect(bfdd, timeout));
       } catch (IOException e) {
-        log.debug("no bfdd", e);
+        log.debug("cannot connect to bfdd", e);
       }
     }
   }
 
-  /** Reads what is there, as somebody else may have changed it. */
+  /** Reads the running configuration again, because it may have been changed externally. */
   void read() throws IOException {
     StringBuilder text = new StringBuilder();
     for (VtyClient daemon : daemons.values()) {
@@ -105,14 +100,14 @@ final class Frr implements AutoCloseable {
         present.put(part.key(), isAsTold(known, part, lines) ? known : part.altered());
       }
     }
-    // bfdd does not remember whose lines they are; when it ends, so does this connection.
+    // bfdd does not record extra lines. If it restarts, this connection is replaced anyway.
     told.values().stream()
         .filter(part -> part.kind() == Part.Kind.EXTRA_BFD)
         .forEach(part -> present.put(part.key(), part));
     others = Map.copyOf(running.others);
   }
 
-  /** Lines that somebody has added to a neighbour or an instance stay; none may be missing. */
+  /** Lines added externally to a neighbour or an instance are tolerated; missing lines are not. */
   private boolean isAsTold(Part told, Part now, Set<String> lines) {
     Set<String> first = shown.computeIfAbsent(told.key(), key -> Set.copyOf(lines));
     return switch (told.kind()) {
@@ -124,8 +119,8 @@ final class Frr implements AutoCloseable {
   }
 
   /**
-   * Whether the daemons are being started and told what stands in FRR's files. The FRR of a node
-   * has a supervisor that knows; that of a container reads no files.
+   * Returns whether watchfrr is still starting the daemons and loading their configuration files.
+   * Only an FRR installed on the node has watchfrr; the sidecar reads no files.
    */
   boolean isStarting() {
     if (!Files.exists(supervisor)) {
@@ -134,39 +129,30 @@ final class Frr implements AutoCloseable {
     try (VtyClient watchfrr = VtyClient.connect(supervisor, timeout)) {
       return watchfrr.ask("show watchfrr").text().contains("restart running");
     } catch (IOException e) {
-      log.debug("no watchfrr", e);
+      log.debug("cannot query watchfrr", e);
       return false;
     }
   }
 
-  /** Whether nobody has configured BGP yet, or FRR has not read its files yet. */
+  /** Returns whether FRR has no BGP configuration, perhaps because it is still starting. */
   boolean isBlank() {
     return others.isEmpty() && present.isEmpty();
   }
 
-  /** The parts of Herald's that are there. */
+  /** Returns Herald's parts of the running configuration. */
   Collection<Part> present() {
     return List.copyOf(present.values());
   }
 
-  /** The instances of BGP that are not Herald's, by VRF. */
+  /** Returns the BGP instances that Herald does not own, by VRF. */
   Map<String, Instance> others() {
     return others;
   }
 
-  /**
-   * A part that FRR does not take.
-   *
-   * @param part what it is
-   * @param text the line and FRR's reason, without passwords
-   */
+  /** A part that FRR rejected. The text has the line and FRR's reason, without passwords. */
   record Refusal(Part part, String text) {}
 
-  /**
-   * Has FRR hold these parts, and none of Herald's besides them.
-   *
-   * @return what FRR refuses; the rest is done
-   */
+  /** Makes Herald's parts in FRR equal to {@code wanted}, and returns those that FRR rejected. */
   List<Refusal> apply(List<Part> wanted) throws IOException {
     List<Change> changes = Changes.between(present.values(), wanted);
     if (changes.isEmpty()) {
@@ -204,9 +190,9 @@ final class Frr implements AutoCloseable {
     for (Daemon each : concerned) {
       client(each).ask("end");
     }
-    log.debug("FRR has taken {} changes and refused {}", changes.size(), refusals.size());
+    log.debug("sent {} changes to FRR, which rejected {}", changes.size(), refusals.size());
     if (changes.stream().anyMatch(change -> !isNetwork(change))) {
-      // Before anybody else changes it, to know how FRR shows it.
+      // Read back at once, to learn how FRR shows the parts before anything else changes them.
       read();
     }
     return refusals;
@@ -220,7 +206,7 @@ final class Frr implements AutoCloseable {
     return part(change).kind() == Part.Kind.NETWORK;
   }
 
-  /** Networks that stand in one place and follow each other; each of the other parts alone. */
+  /** Groups consecutive networks of one context. Every other change is a batch of its own. */
   private List<List<Change>> together(List<Change> changes) {
     List<List<Change>> all = new ArrayList<>();
     for (Change change : changes) {
@@ -237,7 +223,7 @@ final class Frr implements AutoCloseable {
     return all;
   }
 
-  /** Their lines mean nothing anywhere else, should the way there be closed. */
+  /** Pipelining is safe: if the context cannot be entered, FRR rejects the network lines too. */
   private List<Refusal> tellNetworks(List<Change> changes) throws IOException {
     List<String> lines = new ArrayList<>(part(changes.get(0)).path());
     int first = lines.size();
@@ -268,7 +254,7 @@ final class Frr implements AutoCloseable {
     return refusals;
   }
 
-  /** The neighbours that go, and do not come back with other settings. */
+  /** Returns the neighbours that are removed for good, as opposed to recreated. */
   private List<Part> leaving(List<Change> changes) {
     return changes.stream()
         .filter(change -> change.wanted().isEmpty())
@@ -297,7 +283,7 @@ final class Frr implements AutoCloseable {
       remove(old.get());
     }
     Optional<String> refusal = make(wanted);
-    // The old one may be known only by what FRR shows of it.
+    // Roll back, unless the old part was only read from FRR and its lines are unknown.
     if (refusal.isPresent() && old.isPresent() && !old.get().lines().isEmpty()) {
       make(old.get());
     }
@@ -316,7 +302,7 @@ final class Frr implements AutoCloseable {
     for (int i = 0; i < lines.size(); i++) {
       Answer answer = daemon.ask(lines.get(i));
       if (!answer.isDone()) {
-        // Of a part that has not begun, the removal would take something else away.
+        // If the part's first line failed, its removal would delete something else.
         if (i > part.path().size()) {
           remove(part);
         }
@@ -335,7 +321,7 @@ final class Frr implements AutoCloseable {
       for (String line : part.path()) {
         entered = entered && daemon.ask(line).isDone();
       }
-      // Outside its path the line could mean something else.
+      // Outside its context, the line could mean something else.
       for (String line : entered ? part.removal() : List.<String>of()) {
         daemon.ask(line);
       }
@@ -345,7 +331,7 @@ final class Frr implements AutoCloseable {
     present.values().removeIf(other -> other.isWithin(part));
   }
 
-  /** It will look different from now on; an extra line may belong to any other part. */
+  /** Drops the lines that FRR showed for the part. An extra line can affect any other part. */
   private void forget(Part part) {
     shown.remove(part.key());
     if (part.kind().isExtra()) {
@@ -353,7 +339,7 @@ final class Frr implements AutoCloseable {
     }
   }
 
-  /** Without passwords: this ends up in logs and events. */
+  /** Omits passwords, because the text appears in logs and events. */
   static String refusal(Part part, String line, String answer) {
     String where = part.path().isEmpty() ? "" : " in \"" + String.join(" / ", part.path()) + "\"";
     return "FRR refuses \"%s\"%s: %s"
@@ -361,11 +347,11 @@ final class Frr implements AutoCloseable {
             SecretText.without(line), where, SecretText.without(answer.replaceAll("\\s+", " ")));
   }
 
-  /** The sessions as bgpd describes them: in JSON, without the routes. */
+  /** Returns bgpd's description of its neighbours as JSON. */
   String neighbours() throws IOException {
     VtyClient bfd = daemons.get(Daemon.BFDD);
     if (bfd != null) {
-      // Only to notice that it is gone, and its profiles with it.
+      // This no-op detects that bfdd has stopped and lost its profiles.
       bfd.ask("enable");
     }
     return daemons.get(Daemon.BGPD).ask("show bgp vrf all neighbors json").text();
@@ -377,7 +363,7 @@ final class Frr implements AutoCloseable {
       try {
         daemon.close();
       } catch (IOException e) {
-        log.debug("a socket of FRR's is closed already", e);
+        log.debug("cannot close an FRR socket", e);
       }
     }
   }

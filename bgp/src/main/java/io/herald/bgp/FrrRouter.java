@@ -21,31 +21,28 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Drives the FRR that runs on the node, through the sockets of its daemons.
+ * Reconciles the node's FRR with the desired routing, through the sockets of its daemons.
  *
- * <p>One thread does it all. An order wakes it; besides, it looks after FRR every so often, and so
- * notices when FRR has restarted. What is wanted is compared with what FRR has, and the difference
- * is told: the first time, after a restart and for a single route alike.
+ * <p>One thread does all the work. It runs when the desired routing changes, and periodically to
+ * detect a restart of FRR. In both cases it sends the diff from FRR's running configuration.
  */
 public final class FrrRouter implements Router {
 
   private static final Logger log = LoggerFactory.getLogger(FrrRouter.class);
 
-  /** An FRR that has just begun is given so long to hear of the node's addresses from zebra. */
+  /** The time that a new sidecar FRR gets to learn the node's addresses from zebra. */
   private static final Duration SETTLING = Duration.ofSeconds(1);
 
-  /** One that may have files of its own, and no supervisor that says when it has read them. */
+  /** The time that a shared FRR gets to load its files, in case it has no watchfrr to ask. */
   private static final Duration READING = Duration.ofSeconds(5);
 
-  /** Between two looks for an FRR that has nothing to do. */
+  /** The interval between connection attempts while the node has no peers. */
   private static final Duration IDLE = Duration.ofSeconds(10);
 
-  /** Between two looks at the whole configuration, which somebody may have changed. */
+  /** The interval between checks for external changes to the configuration. */
   private static final Duration REVIEW = Duration.ofSeconds(5);
 
-  /**
-   * After a change, until what FRR has made of it is looked at: more changes may follow at once.
-   */
+  /** The delay between a change and reading it back, as more changes may follow. */
   private static final Duration QUIET = Duration.ofSeconds(1);
 
   private static final Duration LONGEST_RETRY = Duration.ofMinutes(5);
@@ -59,11 +56,11 @@ public final class FrrRouter implements Router {
   private volatile @Nullable NodeRouting wanted;
   private boolean left;
 
-  // All below belongs to the thread.
+  // The fields below are accessed only by the thread.
   private @Nullable Frr frr;
   private @Nullable NodeRouting applied;
 
-  /** Whether it was seen what FRR has made of that. */
+  /** Whether the applied routing has been read back from FRR. */
   private boolean seen;
 
   private long appliedAt;
@@ -88,7 +85,7 @@ public final class FrrRouter implements Router {
     this.retry = settings.retryInterval();
   }
 
-  /** Begins to look after FRR, which need not run yet. Until the first order it only looks. */
+  /** Starts the router. FRR need not be running yet, and is left alone until the first apply. */
   public static Router start(FrrSettings settings, RouterListener listener) {
     FrrRouter router = new FrrRouter(settings, listener);
     long tick = Math.max(1, settings.pollInterval().toMillis() / 4);
@@ -105,10 +102,10 @@ public final class FrrRouter implements Router {
       wanted = routing;
     }
     try {
-      // Of a burst, the first run takes the newest order, and the others find nothing to do.
+      // In a burst, the first run applies the newest routing and the others have nothing to do.
       thread.execute(this::work);
     } catch (RejectedExecutionException e) {
-      log.debug("an order came after the end", e);
+      log.debug("ignoring a routing update after shutdown", e);
     }
   }
 
@@ -123,11 +120,11 @@ public final class FrrRouter implements Router {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } catch (ExecutionException | TimeoutException | RejectedExecutionException e) {
-      log.warn("FRR may keep what Herald has told it", e);
+      log.warn("cannot remove Herald's configuration from FRR", e);
     }
   }
 
-  /** Never throws: the executor would not call it again. */
+  /** Never throws, because the executor would not run it again. */
   private void work() {
     try {
       NodeRouting order = wanted;
@@ -136,12 +133,12 @@ public final class FrrRouter implements Router {
       }
     } catch (IOException e) {
       if (e instanceof SocketTimeoutException) {
-        // FRR promises an answer only to a command that no other follows before it. The next
-        // connection does without.
+        // FRR does not guarantee answers to pipelined commands, so the next connection sends them
+        // one at a time.
         together = 1;
       }
       lose(
-          "FRR does not answer in %s: %s; see that bgpd runs and that Herald may open its socket"
+          "FRR does not answer in %s: %s; check that bgpd is running and that Herald may open its socket"
               .formatted(settings.sockets(), e.getMessage()));
     } catch (RuntimeException | Error e) {
       String cause = "cannot drive FRR: " + e;
@@ -175,7 +172,7 @@ public final class FrrRouter implements Router {
     }
     boolean changed = !order.equals(applied);
     if (changed && applied != null && refused.isEmpty()) {
-      // Somebody waits for it.
+      // Fast path: clients are waiting for this change, so do not read the configuration first.
       rendering = render(order, frr);
       frr.apply(rendering.parts());
       applied = order;
@@ -200,7 +197,7 @@ public final class FrrRouter implements Router {
     return twice.compareTo(LONGEST_RETRY) < 0 ? twice : LONGEST_RETRY;
   }
 
-  /** Looks at what FRR has, and tells it what is missing. */
+  /** Reads FRR's configuration and sends the diff. */
   private void tell(Frr frr, NodeRouting order) throws IOException {
     frr.read();
     rendering = render(order, frr);
@@ -209,7 +206,7 @@ public final class FrrRouter implements Router {
     applied = order;
     seen = true;
     refused = refusals.stream().map(refusal -> refusal.part().key()).collect(Collectors.toSet());
-    // What FRR takes without keeping it is not told for ever at this pace.
+    // Back off if FRR accepts a line but does not keep it.
     review = differs(frr, rendering) ? longer(review) : REVIEW;
     reviewAt = System.nanoTime() + review.toNanos();
     List<String> problems = new ArrayList<>(rendering.problems());
@@ -235,7 +232,7 @@ public final class FrrRouter implements Router {
     List<Session> seen = Sessions.read(frr.neighbours(), rendering.peers());
     boolean missing = seen.stream().anyMatch(session -> session.state().equals(Sessions.MISSING));
     if (missing && System.nanoTime() - retryAt >= 0) {
-      log.info("FRR does not know all neighbours that it was told; telling it again");
+      log.info("FRR has lost some neighbours; reapplying the configuration");
       applied = null;
     }
     report(seen);
@@ -244,22 +241,20 @@ public final class FrrRouter implements Router {
     }
   }
 
-  /**
-   * FRR loses what its own file lacks when somebody reloads it, and gets back what an old one has.
-   */
+  /** Detects drift. A reload resets FRR to its configuration file, which may be outdated. */
   private void review(Frr frr) throws IOException {
     NodeRouting order = applied;
     if (order != null) {
       frr.read();
       if (differs(frr, render(order, frr))) {
-        log.info("somebody has changed Herald's part of FRR's configuration; telling it again");
+        log.info("Herald's configuration in FRR was changed externally; reapplying it");
         applied = null;
       }
     }
     reviewAt = System.nanoTime() + review.toNanos();
   }
 
-  /** Whether FRR has anything else than this, apart from what it refuses. */
+  /** Returns whether FRR differs from {@code wanted}, ignoring the parts that it rejected. */
   private boolean differs(Frr frr, Rendering wanted) {
     return Changes.between(frr.present(), wanted.parts()).stream()
         .anyMatch(change -> !isRefused(change));
@@ -275,7 +270,7 @@ public final class FrrRouter implements Router {
       frr = null;
     }
     NodeRouting order = wanted;
-    // A node without BGP need not have FRR.
+    // A node without BGP peers does not need FRR.
     report(order == null || order.peers().isEmpty() ? "" : cause);
     report(Sessions.unknown(rendering.peers()));
   }
@@ -305,17 +300,17 @@ public final class FrrRouter implements Router {
     try {
       news.run();
     } catch (RuntimeException e) {
-      log.error("whoever listens to FRR's news fails", e);
+      log.error("the FRR listener failed", e);
     }
   }
 
   @Override
   public void close() {
-    // Without an interruption: it could leave a neighbour half told.
+    // Do not interrupt the thread, which could leave a neighbour half configured.
     thread.shutdown();
     try {
       if (!thread.awaitTermination(settings.answerTimeout().toMillis(), TimeUnit.MILLISECONDS)) {
-        log.warn("FRR keeps Herald waiting; leaving without an answer");
+        log.warn("timed out waiting for FRR during shutdown");
         thread.shutdownNow();
         return;
       }

@@ -7,14 +7,14 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * Where a node's FRR is found, and how often it is asked.
+ * Where a node's FRR is found, and how often it is polled.
  *
- * @param sockets the folder with the daemons' sockets, {@code bgpd.vty} and the like
- * @param exclusive whether it serves Herald alone, as the one beside the speaker does
- * @param pollInterval between two looks at the sessions
+ * @param sockets the directory with the daemons' sockets, such as {@code bgpd.vty}
+ * @param exclusive whether only Herald uses this FRR, as with the sidecar
+ * @param pollInterval the interval between polls of the sessions
  * @param answerTimeout how long a daemon may take to answer one command
- * @param retryInterval until what FRR refused is tried again
- * @param routerId what FRR is given where no BGPPeer has one; empty where it finds one by itself
+ * @param retryInterval the initial delay before a rejected part is retried
+ * @param routerId the router ID to use if no BGPPeer sets one; empty to let FRR choose
  */
 public record FrrSettings(
     Path sockets,
@@ -24,10 +24,10 @@ public record FrrSettings(
     Duration retryInterval,
     Supplier<Optional<IpAddress>> routerId) {
 
-  /** Where Debian's packages and FRR's own images have the sockets. */
+  /** The socket directory of Debian's packages and of the official FRR images. */
   public static final Path DEFAULT_SOCKETS = Path.of("/var/run/frr");
 
-  /** For the FRR of a node, with its sockets in this folder; it may serve others too. */
+  /** Returns the default settings for an FRR whose sockets are in the given directory. */
   public static FrrSettings of(Path sockets, String node, boolean exclusive) {
     return new FrrSettings(
         sockets,

@@ -3,12 +3,12 @@ package io.herald.bgp;
 import java.util.Set;
 
 /**
- * An instance of BGP that somebody else has configured in the node's FRR.
+ * A BGP instance ({@code router bgp}) in the node's FRR that Herald does not own.
  *
- * @param header its line as FRR shows it
- * @param asn its AS number; 0 when Herald cannot read the line
+ * @param header its first line, as FRR shows it
+ * @param asn its AS number; 0 if Herald cannot parse the header
  * @param vrf its VRF; empty for the default one
- * @param neighbours those that are not Herald's
+ * @param neighbours the neighbours that Herald does not own
  * @param checksNetworks whether it announces only prefixes that the node has a route for
  */
 record Instance(
@@ -18,7 +18,7 @@ record Instance(
     neighbours = Set.copyOf(neighbours);
   }
 
-  /** Whether Herald understands the line, and so may add to what stands below it. */
+  /** Returns whether the header could be parsed. Otherwise Herald adds nothing to the instance. */
   boolean isReadable() {
     return asn != 0;
   }

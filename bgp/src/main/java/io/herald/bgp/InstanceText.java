@@ -11,16 +11,16 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * One {@code router bgp} of a running configuration, and whose lines stand in it. Whatever notation
- * FRR shows its AS number in, the parts below it have the same keys.
+ * Parses one {@code router bgp} block of the running configuration and finds Herald's lines in it.
+ * The keys of its parts do not depend on the notation of the AS number.
  */
 final class InstanceText {
 
-  /** FRR 9 and later can end it with {@code as-notation}. */
+  /** FRR 9 and later can append {@code as-notation}. */
   private static final Pattern HEADER =
       Pattern.compile("router bgp (\\S+)(?: vrf (\\S+))?(?: as-notation \\S+)?");
 
-  /** A table of routes that no VRF stands for; nothing of Herald's can meet it. */
+  /** A view is a routing table without a VRF, so it cannot conflict with Herald's peers. */
   private static final Pattern VIEW = Pattern.compile("router bgp \\S+ view .*");
 
   private static final Pattern VRF = Pattern.compile(".* vrf (\\S+).*");
@@ -29,7 +29,7 @@ final class InstanceText {
   private static final Pattern NETWORK =
       Pattern.compile("network (\\S+) route-map (" + Marks.HERALD + "-\\d+)");
 
-  /** Lines that only give the others their place. */
+  /** Matches lines that only structure the block. */
   private static final Pattern STRUCTURE =
       Pattern.compile("|!|exit|address-family ipv[46] unicast|exit-address-family");
 
@@ -41,16 +41,16 @@ final class InstanceText {
   private final long asn;
   private final Set<String> neighbours = new HashSet<>();
 
-  /** Lines that are no neighbour's and none of Herald's. */
+  /** The lines that belong neither to a neighbour nor to Herald. */
   private final Set<String> others = new HashSet<>();
 
   private boolean marked;
   private boolean checksNetworks = true;
 
-  /** Herald's parts in it. */
+  /** Herald's parts of the block. */
   final List<Part> parts = new ArrayList<>();
 
-  /** What there is of its own settings and of each of Herald's neighbours, by the parts' keys. */
+  /** The lines of the instance's settings and of each of Herald's neighbours, by part key. */
   final Map<String, Set<String>> lines = new HashMap<>();
 
   private InstanceText(String header, String vrf, long asn) {
@@ -59,7 +59,7 @@ final class InstanceText {
     this.asn = asn;
   }
 
-  /** Reads a block; empty when it is none that Herald's peers could have to do with. */
+  /** Parses a block. Returns empty for a view, or a block that is not a BGP instance. */
   static Optional<InstanceText> read(String header, List<String> body, Set<String> made) {
     if (!header.startsWith("router bgp ") || VIEW.matcher(header).matches()) {
       return Optional.empty();
@@ -75,7 +75,6 @@ final class InstanceText {
     return Optional.of(new InstanceText(header, vrf.matches() ? vrf.group(1) : "", 0));
   }
 
-  /** How Herald speaks of it. */
   String key() {
     return Marks.instance(asn, vrf);
   }
@@ -149,10 +148,10 @@ final class InstanceText {
   }
 
   /**
-   * Somebody else's, unless Herald has made it and there is nothing in it but Herald's: then it may
-   * go with the last of Herald's neighbours.
+   * Returns the instance as a foreign one, or empty if Herald created it and it contains only
+   * Herald's lines. Herald may then remove it with its last neighbour.
    *
-   * @param extras the lines that Herald was given for it by the extra configuration
+   * @param extras the instance's lines from the extra configuration
    */
   Optional<Instance> somebodyElses(Set<String> extras) {
     Set<String> foreign = new HashSet<>(neighbours);

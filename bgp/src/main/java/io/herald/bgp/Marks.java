@@ -4,35 +4,31 @@ import io.herald.actors.net.IpFamily;
 import java.nio.charset.StandardCharsets;
 import java.util.zip.CRC32;
 
-/**
- * The names by which Herald knows its own parts in FRR's configuration, where others may have
- * theirs.
- */
+/** The names that identify Herald's parts in an FRR configuration that others may share. */
 final class Marks {
 
-  /** Begins the names of route maps and BFD profiles, and the descriptions of neighbours. */
+  /** The prefix of route map names, BFD profile names and neighbour descriptions. */
   static final String HERALD = "herald";
 
-  /** A peer group without members: the mark of an instance of BGP that Herald has made. */
+  /** This empty peer group marks a BGP instance that Herald created. */
   static final String INSTANCE = "neighbor " + HERALD + " peer-group";
 
-  /** The route map that lets nothing in. */
+  /** The route map that denies all routes. */
   static final String INBOUND = HERALD + "-in";
 
-  /** Begins the names of the route maps that remember the lines of the extra configuration. */
+  /** The prefix of the route maps that record the lines of the extra configuration. */
   static final String EXTRA = HERALD + "-extra-";
 
-  /** FRR takes 63 characters. */
   private static final int PROFILE_LENGTH = 63;
 
   private Marks() {}
 
-  /** The route map of what a neighbour is told. */
+  /** Returns the name of a neighbour's outbound route map. */
   static String outbound(String peer) {
     return HERALD + "-to-" + peer;
   }
 
-  /** The route map that marks the prefixes announced in one and the same way. */
+  /** Returns the name of the route map that tags all prefixes with the same attributes. */
   static String announcement(int number) {
     return HERALD + "-" + number;
   }
@@ -44,7 +40,6 @@ final class Marks {
         : full.substring(0, PROFILE_LENGTH - 9) + "-" + checksum(full);
   }
 
-  /** FRR's line for an instance of BGP. */
   static String instance(long asn, String vrf) {
     return "router bgp " + asn + (vrf.isEmpty() ? "" : " vrf " + vrf);
   }
@@ -53,7 +48,6 @@ final class Marks {
     return "address-family " + (family == IpFamily.IPV4 ? "ipv4" : "ipv6") + " unicast";
   }
 
-  /** Eight hexadecimal digits. */
   static String checksum(String text) {
     return "%08x".formatted(crc(text));
   }

@@ -4,14 +4,13 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A part of FRR's configuration that comes and goes as a whole.
+ * A part of FRR's configuration that is added and removed as a whole.
  *
- * @param kind what it is
- * @param key tells it from the others that FRR can hold at the same time
- * @param path the lines that lead to where it stands, such as {@code router bgp 64512}
- * @param lines what makes it
- * @param removal what takes it away
- * @param identity differs when the lines do; what FRR's running configuration shows of them
+ * @param key identifies the part among those that FRR can hold at the same time
+ * @param path the lines that enter its context, such as {@code router bgp 64512}
+ * @param lines the commands that create it
+ * @param removal the commands that remove it
+ * @param identity a fingerprint of the lines, to compare with the running configuration
  */
 record Part(
     Kind kind,
@@ -23,18 +22,17 @@ record Part(
 
   private static final String UNKNOWN = "unknown";
 
-  /** The daemon that keeps a part. */
   enum Daemon {
     BGPD,
     BFDD
   }
 
-  /** In the order in which parts are made: what is named by others comes before them. */
+  /** Parts are created in this order, so that a part exists before others refer to it. */
   enum Kind {
     BFD_PROFILE(Daemon.BFDD, true),
     POLICY(Daemon.BGPD, false),
     INSTANCE(Daemon.BGPD, true),
-    /** Before the neighbours, so that the first thing they hear is complete. */
+    /** Networks precede neighbours, so that a neighbour's first update is complete. */
     NETWORK(Daemon.BGPD, true),
     NEIGHBOUR(Daemon.BGPD, false),
     EXTRA(Daemon.BGPD, true),
@@ -42,7 +40,7 @@ record Part(
 
     final Daemon daemon;
 
-    /** Whether the new lines take the place of the old ones without a removal between them. */
+    /** Whether new lines overwrite the old ones, so that no removal is needed. */
     final boolean overwritten;
 
     Kind(Daemon daemon, boolean overwritten) {
@@ -61,7 +59,7 @@ record Part(
     removal = List.copyOf(removal);
   }
 
-  /** An entry of a route map, {@code header} being its first line. */
+  /** Returns a route map entry whose first line is {@code header}. */
   static Part policy(String header, List<String> body) {
     List<String> lines = new ArrayList<>(List.of(header));
     lines.addAll(body);
@@ -74,7 +72,7 @@ record Part(
         String.join("\n", body.stream().sorted().toList()));
   }
 
-  /** A prefix that an instance of BGP originates, marked by a route map. */
+  /** Returns a prefix that a BGP instance originates, tagged by a route map. */
   static Part network(String instance, String family, String prefix, String mark) {
     return new Part(
         Kind.NETWORK,
@@ -85,27 +83,27 @@ record Part(
         mark);
   }
 
-  /** A part that is there, of which FRR does not show enough to know what is in it. */
+  /** Returns a part that exists in FRR, but whose contents are unknown. */
   static Part unknown(Kind kind, String header, List<String> path) {
     return new Part(kind, header, path, List.of(), List.of("no " + header), UNKNOWN);
   }
 
-  /** The same part, of which somebody has taken a line away: it is to be told again. */
+  /** Returns this part marked as changed externally, so that it is applied again. */
   Part altered() {
     return new Part(kind, key, path, lines, removal, UNKNOWN);
   }
 
-  /** Whether two neighbours have the same description, whatever their passwords. */
+  /** Compares the descriptions of two neighbours, ignoring their passwords. */
   boolean isCalledAs(Part other) {
     return identity.lines().findFirst().equals(other.identity.lines().findFirst());
   }
 
-  /** Whether it stands in this part and is gone with it. */
+  /** Returns whether this part is inside {@code instance}, and so is removed with it. */
   boolean isWithin(Part instance) {
     return instance.kind == Kind.INSTANCE && !path.isEmpty() && path.get(0).equals(instance.key);
   }
 
-  /** Without the lines: there are passwords in them. */
+  /** Omits the lines, which may contain passwords. */
   @Override
   public String toString() {
     return kind + " " + key;

@@ -11,27 +11,25 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 
-/** One neighbour in FRR's words. */
+/** Renders one BGP peer as an FRR neighbour. */
 final class PeerRendering {
 
-  /** FRR's own, 180 s, leaves a dead node's routes in place twice as long. */
+  /** FRR's default of 180 s would keep a dead node's routes for twice as long. */
   private static final Duration HOLD_TIME = Duration.ofSeconds(90);
 
-  /** FRR's own is 120 s: so long a router that is back would have no routes. */
+  /** With FRR's default, a restarted router could be without routes for 120 s. */
   private static final Duration CONNECT_TIME = Duration.ofSeconds(10);
 
   private PeerRendering() {}
 
-  /** The neighbour as a part of {@code instance}. */
   static Part render(BgpPeer peer, String instance) {
     String neighbour = neighbour(peer);
     String prefix = "neighbor " + neighbour + " ";
     boolean unnumbered = peer.neighbour() instanceof Neighbour.Through;
     List<String> lines = new ArrayList<>();
     lines.add(prefix + (unnumbered ? "interface " : "") + "remote-as " + remoteAs(peer));
-    // It begins when it is complete: a session that is changed while it opens is refused for a
-    // while
-    // by some routers.
+    // Keep the neighbour shut down until it is fully configured. Some routers refuse a session for
+    // a while if it is changed as it opens.
     lines.add(prefix + "shutdown");
     settings(peer).forEach(setting -> lines.add(prefix + setting));
     for (IpFamily family : IpFamily.values()) {
@@ -46,7 +44,7 @@ final class PeerRendering {
       }
       lines.add("exit-address-family");
     }
-    // Until the end it is known as Herald's but unfinished, should the speaker die meanwhile.
+    // The temporary description marks the neighbour as Herald's, in case the speaker dies midway.
     String description = prefix + "description " + Marks.HERALD + " ";
     String identity = Marks.checksum(String.join("\n", lines)) + " " + peer.name();
     lines.add(1, description + "unfinished");
@@ -60,10 +58,10 @@ final class PeerRendering {
   }
 
   /**
-   * A neighbour of Herald's.
+   * Returns the part for one of Herald's neighbours.
    *
-   * @param description names the peer, and differs when the lines do, apart from the password
-   * @param password empty without one
+   * @param description the peer's name and a checksum of its lines, except the password
+   * @param password empty if there is none
    */
   static Part part(
       String instance,
@@ -81,7 +79,6 @@ final class PeerRendering {
         description + "\n" + password);
   }
 
-  /** By which the neighbour is known among the parts. */
   static String key(String instance, String neighbour) {
     return instance + " neighbor " + neighbour;
   }
@@ -103,12 +100,12 @@ final class PeerRendering {
       if (peer.ebgpMultiHop()) {
         settings.add("ebgp-multihop");
       } else if (!at.address().isIpv4()) {
-        // Nodes may have their address as a /128: the neighbour is then on no subnet of theirs.
+        // A node whose address is a /128 has no subnet that contains the neighbour.
         settings.add("disable-connected-check");
       }
     }
-    // Without a word FRR offers to help others with theirs, and some routers take that for the wish
-    // to be kept: of a node that has died they keep the routes for two minutes.
+    // By default FRR advertises graceful restart helper mode. Some routers mistake that for the
+    // full capability, and keep a dead node's routes for two minutes.
     settings.add(peer.gracefulRestart() ? "graceful-restart" : "graceful-restart-disable");
     peer.bfdProfile()
         .ifPresent(
@@ -119,21 +116,21 @@ final class PeerRendering {
     return settings;
   }
 
-  /** What FRR calls the neighbour: an address or an interface. */
+  /** Returns FRR's name for the neighbour: an address or an interface. */
   static String neighbour(BgpPeer peer) {
     return peer.neighbour() instanceof Neighbour.At at
         ? at.address().toString()
         : ((Neighbour.Through) peer.neighbour()).name();
   }
 
-  /** The families whose prefixes go over the session. */
+  /** Returns the address families that the session carries. */
   static Set<IpFamily> families(BgpPeer peer) {
     return peer.neighbour() instanceof Neighbour.At at && !peer.dualStackAddressFamily()
         ? EnumSet.of(at.address().family())
         : EnumSet.allOf(IpFamily.class);
   }
 
-  /** Whether the neighbour is of the nodes' AS. */
+  /** Returns whether the session is iBGP. */
   static boolean isInternal(BgpPeer peer) {
     return peer.remoteAs() == RemoteAs.Dynamic.INTERNAL
         || peer.remoteAs().equals(new RemoteAs.Fixed(peer.myAsn()));

@@ -7,14 +7,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Tells without a router whether a node would refuse a BGPPeer. Pure. */
+/** Validates a BGPPeer as a node would, without needing FRR. */
 public final class PeerRules {
 
   private PeerRules() {}
 
   /**
-   * Why no node can have a session with this peer, as "field reason; fix". Other objects are not
-   * considered: its Secret and its BFD profile are assumed to exist.
+   * Returns why no node can have a session with this peer, as "field reason; fix". Its Secret and
+   * its BFD profile are assumed to exist.
    */
   public static Optional<String> refusal(BgpPeer peer) {
     boolean hasSecret = peer.authentication().orElse(null) instanceof BgpPeer.Authentication.Secret;

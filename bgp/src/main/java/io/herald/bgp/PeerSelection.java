@@ -18,16 +18,13 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/**
- * The peers that one FRR can have together. Of two that exclude each other, the first by name
- * stays.
- */
+/** Selects the peers that one FRR can have together. In a conflict, the first by name wins. */
 final class PeerSelection {
 
-  /** What Kubernetes takes as a name: no line of FRR's can be hidden in it. */
+  /** Matches a Kubernetes object name, which cannot inject an FRR command. */
   private static final Pattern NAME = Pattern.compile("[a-z0-9]([a-z0-9.-]{0,251}[a-z0-9])?");
 
-  /** Linux takes any 15 bytes without slash and space; FRR reads words. */
+  /** Linux allows any 15 bytes except slash and space, but the name must be one word to FRR. */
   private static final Pattern INTERFACE = Pattern.compile("[!-~&&[^/\"?]]{1,15}");
 
   private static final String ONE =
@@ -42,11 +39,7 @@ final class PeerSelection {
   final List<BgpPeer> chosen = new ArrayList<>();
   final List<String> refusals = new ArrayList<>();
 
-  /**
-   * Chooses.
-   *
-   * @param others the instances that are not Herald's, by VRF
-   */
+  /** Makes the selection. {@code others} has the BGP instances that Herald does not own, by VRF. */
   PeerSelection(NodeRouting routing, Map<String, Instance> others) {
     this.others = others;
     this.profiles =
@@ -67,20 +60,20 @@ final class PeerSelection {
     neighbours.add(place(peer));
   }
 
-  /** Text that could end a line of FRR's or a word in it, and begin another. */
+  /** Rejects text that could inject a word or a line into FRR's configuration. */
   private static Optional<String> badText(BgpPeer peer) {
     if (!NAME.matcher(peer.name()).matches()) {
-      return Optional.of("metadata.name is no name of a Kubernetes object; rename it");
+      return Optional.of("metadata.name is not a valid Kubernetes name; rename it");
     }
     if (peer.neighbour() instanceof Neighbour.Through through
         && !INTERFACE.matcher(through.name()).matches()) {
-      return Optional.of("spec.interface is no name of an interface; give one, such as eth0");
+      return Optional.of("spec.interface is not an interface name; give one, such as eth0");
     }
     if (peer.vrf().equals("default")) {
       return Optional.of("spec.vrf is default; remove it, which means the same");
     }
     if (!peer.vrf().isEmpty() && !INTERFACE.matcher(peer.vrf()).matches()) {
-      return Optional.of("spec.vrf is no name of a VRF; give one, such as red");
+      return Optional.of("spec.vrf is not a VRF name; give one, such as red");
     }
     return peer.authentication().flatMap(PeerSelection::badPassword);
   }
@@ -103,7 +96,7 @@ final class PeerSelection {
           "spec.bfdProfile " + printable(peer.bfdProfile().get()) + " does not exist; create it");
     }
     if (peer.routerId().isPresent() && !peer.routerId().get().isIpv4()) {
-      return Optional.of("spec.routerID is no IPv4 address; give one");
+      return Optional.of("spec.routerID is not an IPv4 address; give one");
     }
     boolean hasLocalAsn = peer.localAsn().filter(asn -> asn != peer.myAsn()).isPresent();
     if (hasLocalAsn && PeerRendering.isInternal(peer)) {
@@ -122,12 +115,12 @@ final class PeerSelection {
                 .formatted(at.address().family()));
       }
     } else if (peer.port() != BgpPeer.DEFAULT_PORT) {
-      return Optional.of("spec.peerPort does not go with spec.interface; remove it");
+      return Optional.of("spec.peerPort cannot be used with spec.interface; remove it");
     }
     return Optional.empty();
   }
 
-  /** What FRR can do once, and already does in another way. */
+  /** Rejects a peer that conflicts with a foreign instance or with a peer chosen earlier. */
   private Optional<String> excluded(BgpPeer peer) {
     Instance other = others.get(peer.vrf());
     if (other != null && !other.isReadable()) {
@@ -174,7 +167,7 @@ final class PeerSelection {
     return peer.vrf().isEmpty() ? "" : " in VRF " + peer.vrf();
   }
 
-  /** For messages: without what could make them two lines. */
+  /** Replaces unprintable characters, so that a message stays on one line. */
   static String printable(String text) {
     return text.replaceAll("[^ -~]", "?");
   }

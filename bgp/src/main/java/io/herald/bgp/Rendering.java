@@ -11,22 +11,21 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * What a node does over BGP, as parts of FRR's configuration.
+ * A node's desired routing, rendered as parts of FRR's configuration.
  *
- * @param parts in the order in which they are made
- * @param peers the peers that are in it
- * @param problems what is left out, and why
- * @param refusedExtras the same of the extra configuration
+ * @param parts the parts, in the order in which they are created
+ * @param peers the peers that were selected
+ * @param problems what was left out, and why
+ * @param refusedExtras the lines of the extra configuration that were left out, and why
  */
 record Rendering(
     List<Part> parts, List<BgpPeer> peers, List<String> problems, List<String> refusedExtras) {
 
-  /** Nothing. */
   static final Rendering NONE = new Rendering(List.of(), List.of(), List.of(), List.of());
 
   static final String NO_IMPORT_CHECK = "no bgp network import-check";
 
-  /** What every instance of Herald's is told, besides its BGP identifier. */
+  /** The settings of an instance that Herald creates, besides its router ID. */
   static final List<String> INSTANCE_SETTINGS =
       List.of(
           "no bgp default ipv4-unicast",
@@ -35,8 +34,8 @@ record Rendering(
           "bgp graceful-restart preserve-fw-state");
 
   /**
-   * Of these, what concerns other neighbours too. An FRR of the node's own may be told of such
-   * neighbours later, for the same instance, and means them to have FRR's defaults.
+   * The settings that affect all neighbours of an instance. They are omitted in a shared FRR, where
+   * an administrator may later add neighbours that expect FRR's defaults.
    */
   private static final List<String> FOR_ALL_NEIGHBOURS =
       List.of("no bgp default ipv4-unicast", "no bgp ebgp-requires-policy");
@@ -48,21 +47,18 @@ record Rendering(
     refusedExtras = List.copyOf(refusedExtras);
   }
 
-  /**
-   * Renders.
-   *
-   * @param others the instances of BGP that are not Herald's, by VRF
-   * @param routerId the node's, where no peer has one; empty for what FRR finds
-   */
+  /** Renders for an FRR that only Herald uses. */
   static Rendering of(
       NodeRouting routing, Map<String, Instance> others, Optional<IpAddress> routerId) {
     return of(routing, others, routerId, true);
   }
 
   /**
-   * Renders.
+   * Renders the routing of one node.
    *
-   * @param exclusive whether the FRR serves Herald alone
+   * @param others the BGP instances that Herald does not own, by VRF
+   * @param routerId the router ID to use if no peer sets one; empty to let FRR choose
+   * @param exclusive whether only Herald uses this FRR
    */
   static Rendering of(
       NodeRouting routing,
@@ -100,7 +96,7 @@ record Rendering(
                 + " for; add \"%s\" to its \"%s\"".formatted(NO_IMPORT_CHECK, other.header()));
       }
     }
-    // Without a neighbour they would make an instance that nobody asked for.
+    // Without a neighbour, the extra lines would create an unwanted instance.
     ExtraConfiguration extra =
         new ExtraConfiguration(peers.isEmpty() ? "" : routing.extraConfiguration());
     List<String> refusedExtras = new ArrayList<>(extra.problems);
@@ -127,7 +123,7 @@ record Rendering(
     return peer.bfdProfile().equals(Optional.of(profile.name()));
   }
 
-  /** Every value is given, so that it takes the place of an older one. */
+  /** Sets every value explicitly, so that older values are overwritten. */
   private static Part bfdProfile(BfdProfile profile) {
     String header = "profile " + Marks.bfdProfile(profile.name());
     List<String> lines =
@@ -150,7 +146,7 @@ record Rendering(
         String.join("\n", lines));
   }
 
-  /** One for each VRF, unless somebody else's is there already. */
+  /** Returns an instance for each VRF that does not have a foreign one. */
   private static List<Part> instances(
       List<BgpPeer> peers,
       Map<String, Instance> others,

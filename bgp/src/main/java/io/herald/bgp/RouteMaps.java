@@ -17,29 +17,30 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Which neighbour is told which prefix, and with which attributes.
+ * Renders the networks, and the route maps that decide which neighbour gets which prefix and with
+ * which attributes.
  *
- * <p>Prefixes that all neighbours are told of in the same way share a number. FRR gives the number
- * to a prefix as a tag where the prefix begins, and the route map of each neighbour knows what to
- * do with a tag. So a route comes, changes or goes by one line, at once: a route map or a prefix
- * list that changes is looked at seconds later.
+ * <p>Prefixes with the same attributes for all neighbours share a number. The {@code network} line
+ * tags a prefix with that number, and each neighbour's route map matches the tag. Changing a route
+ * therefore takes one line and has immediate effect, whereas FRR waits for seconds after a change
+ * to a route map or a prefix list.
  */
 final class RouteMaps {
 
-  /** The last entry of a route map is 65535; it denies. */
+  /** Sequence number 65535 is reserved for the final deny entry. */
   private static final int NUMBERS = 65534;
 
-  /** Tags are these and the number: far from those that people give to routes of their own. */
+  /** A tag is this base plus the number, far from the tags that administrators use. */
   private static final long TAGS = 4_200_000_000L;
 
-  /** In FRR's own order, so that what it shows can be compared. */
+  /** Sorts as FRR does, so that its running configuration can be compared. */
   private static final Comparator<BgpCommunity> BY_VALUE =
       Comparator.comparing((BgpCommunity community) -> community.parts().size())
           .thenComparing(community -> community.parts().get(0))
           .thenComparing(community -> community.parts().get(1))
           .thenComparing(community -> community.parts().get(community.parts().size() - 1));
 
-  /** Attributes of one prefix for one peer. */
+  /** The attributes of one prefix for one peer. */
   private record Attributes(long localPref, SortedSet<BgpCommunity> communities) {
 
     Attributes merge(Attributes other) {
@@ -75,7 +76,6 @@ final class RouteMaps {
   private final List<Part> policies = new ArrayList<>();
   private final List<Part> networks = new ArrayList<>();
 
-  /** For these peers and no other. */
   RouteMaps(Collection<BgpPeer> peers, Collection<Route> routes) {
     Map<String, Map<Cidr, Map<String, Attributes>>> byInstance = new TreeMap<>();
     for (BgpPeer peer : peers) {
@@ -112,7 +112,7 @@ final class RouteMaps {
     return new Attributes(PeerRendering.isInternal(peer) ? route.localPref() : 0, communities);
   }
 
-  /** Numbers do not depend on the order of events: after a restart they are the same again. */
+  /** Numbers are derived from a hash of the attributes, so they are stable across restarts. */
   private Map<Map<String, Attributes>, Integer> number(
       Collection<Map<Cidr, Map<String, Attributes>>> toldByInstance) {
     Map<String, Map<String, Attributes>> ways = new TreeMap<>();
@@ -143,7 +143,7 @@ final class RouteMaps {
           policies.add(
               Part.policy("route-map " + Marks.outbound(peer) + " permit " + number, body));
         });
-    // After those that know what to do with it.
+    // Set the tag last, after the route maps that match it.
     policies.add(
         Part.policy(
             "route-map " + Marks.announcement(number) + " permit 1",
@@ -151,12 +151,10 @@ final class RouteMaps {
     return policies;
   }
 
-  /** The entries of route maps that the networks need. */
   List<Part> policies() {
     return policies;
   }
 
-  /** The prefixes. */
   List<Part> networks() {
     return networks;
   }

@@ -6,18 +6,18 @@ import io.herald.actors.routing.NodeRouting;
 public interface Router extends AutoCloseable {
 
   /**
-   * Has FRR do this and nothing else. Returns at once; the newest order counts, and it stands until
-   * the next one, whatever happens to FRR meanwhile.
+   * Sets the desired routing and returns at once. It stays in force until the next call, even if
+   * FRR restarts.
    */
   void apply(NodeRouting routing);
 
   /**
-   * Takes all that is Herald's out of FRR, the routes first, for a speaker that nobody follows.
-   * Blocks until that is done, some seconds at most. Later orders have no effect.
+   * Removes Herald's configuration from FRR, routes first, when no speaker will replace this one.
+   * Blocks for a few seconds at most. Later calls of {@link #apply} have no effect.
    */
   void leave();
 
-  /** Leaves FRR as it is: routes outlive the speaker. */
+  /** Leaves FRR unchanged, so that the routes outlive the speaker. */
   @Override
   void close();
 }

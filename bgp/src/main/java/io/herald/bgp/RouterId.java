@@ -11,19 +11,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The number by which BGP tells routers apart. FRR takes an IPv4 address of the node; without one
- * it says 0, which no router accepts.
+ * Provides a BGP router ID for a node without an IPv4 address. FRR would use 0 there, which no
+ * router accepts.
  */
 final class RouterId {
 
   private static final Logger log = LoggerFactory.getLogger(RouterId.class);
 
-  /** First octets that every router takes for a host's: 1 to 126. */
+  /** The first octet is from 1 to 126, which every router accepts as a host address. */
   private static final int FIRST_OCTETS = 126;
 
   private RouterId() {}
 
-  /** One from the node's name, when this machine has no IPv4 address to take. */
+  /** Returns an ID derived from the node's name, or empty if the node has an IPv4 address. */
   static Optional<IpAddress> whereFrrHasNone(String node) {
     try {
       boolean hasIpv4 =
@@ -32,12 +32,12 @@ final class RouterId {
               .anyMatch(address -> address instanceof Inet4Address && !address.isLoopbackAddress());
       return hasIpv4 ? Optional.empty() : Optional.of(of(node));
     } catch (SocketException e) {
-      log.debug("this machine's addresses are not known", e);
+      log.debug("cannot list this node's addresses", e);
       return Optional.empty();
     }
   }
 
-  /** Always the same for a node, and not that of another one. */
+  /** Hashes the name, so that the ID is stable and unlikely to collide. */
   static IpAddress of(String node) {
     CRC32 hash = new CRC32();
     hash.update(node.getBytes(StandardCharsets.UTF_8));

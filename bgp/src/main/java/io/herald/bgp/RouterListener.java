@@ -2,15 +2,15 @@ package io.herald.bgp;
 
 import java.util.List;
 
-/** Hears of the node's FRR, on a thread of the {@link Router}. */
+/** Receives the state of the node's FRR, on the thread of the {@link Router}. */
 public interface RouterListener {
 
-  /** The state of every session, whenever one has changed. */
+  /** Receives the state of all sessions whenever one has changed. */
   void sessions(List<Session> sessions);
 
-  /** FRR does not take what it was told, or does not answer; {@code ""} when it does again. */
+  /** Reports that FRR rejects a part or does not answer. An empty cause clears the problem. */
   void problem(String cause);
 
-  /** What FRR does not take of the extra configuration, and why; all the rest is done. */
+  /** Reports the lines of the extra configuration that were rejected, and why. */
   void refusedExtras(List<String> refusals);
 }

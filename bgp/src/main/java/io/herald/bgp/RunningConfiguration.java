@@ -9,7 +9,7 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** What FRR says it has: Herald's parts, known by their marks, and other instances of BGP. */
+/** Parses FRR's running configuration into Herald's parts and foreign BGP instances. */
 final class RunningConfiguration {
 
   private static final Pattern POLICY =
@@ -18,32 +18,31 @@ final class RunningConfiguration {
 
   final List<Part> parts = new ArrayList<>();
 
-  /** The instances that are not Herald's, by VRF. */
+  /** The instances that Herald does not own, by VRF. */
   final Map<String, Instance> others = new HashMap<>();
 
-  /** What FRR shows of some of the parts, by their keys. */
+  /** The lines that FRR shows for route maps, instances and neighbours, by part key. */
   final Map<String, Set<String>> lines = new HashMap<>();
 
   private final List<InstanceText> instances = new ArrayList<>();
 
   private final Set<String> made;
 
-  /** Reads the answers of bgpd and bfdd to {@code show running-config}. */
+  /** Parses the output of {@code show running-config} from bgpd and bfdd. */
   RunningConfiguration(String text) {
     this(text, Set.of());
   }
 
   /**
-   * The same, knowing what was there before.
-   *
-   * @param made the keys of neighbours that Herald has made. A reload of FRR takes their lines away
-   *     one by one, and can leave the mark out of a neighbour that is being made again meanwhile.
+   * Parses the output, and treats the neighbours with the keys in {@code made} as Herald's even
+   * without a marker. A reload of FRR removes lines one by one, and can remove the description of a
+   * neighbour that Herald is recreating at that moment.
    */
   RunningConfiguration(String text, Set<String> made) {
     this.made = Set.copyOf(made);
     List<String> block = new ArrayList<>();
     for (String line : text.lines().toList()) {
-      // FRR writes some of the separators within a block at the margin.
+      // FRR does not indent some of the separators within a block.
       boolean goesOn = line.startsWith(" ") || line.equals("!");
       if (!goesOn && !block.isEmpty()) {
         read(block);

@@ -9,10 +9,10 @@ import java.util.Optional;
  * @param neighbour the neighbour's address, or the interface of an unnumbered one
  * @param vrf the VRF; empty for the default one
  * @param established whether routes are exchanged
- * @param state FRR's word for the state, such as {@code Active}
- * @param lastReset why the session last ended, in FRR's words; empty if it never did
- * @param announcedPrefixes how many prefixes the neighbour was told
- * @param bfd whether BFD holds the neighbour to be up; empty without BFD
+ * @param state FRR's name for the state, such as {@code Active}
+ * @param lastReset FRR's reason for the last reset; empty if there was none
+ * @param announcedPrefixes the number of prefixes advertised to the neighbour
+ * @param bfd whether the BFD session is up; empty without BFD
  */
 public record Session(
     String peer,

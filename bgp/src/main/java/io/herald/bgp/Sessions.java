@@ -8,26 +8,25 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** Reads what bgpd says of its neighbours. */
+/** Parses bgpd's description of its neighbours. */
 final class Sessions {
 
-  /** FRR's reasons that only say how a neighbour was configured, by Herald itself. */
+  /** These reset reasons only reflect that Herald was configuring the neighbour. */
   private static final Set<String> NO_REASON =
       Set.of("", "Admin. shutdown", "No AFI/SAFI activated for peer");
 
-  /** FRR has abbreviations for it. */
+  /** Explains FRR's reason "Waiting for NHT" (next-hop tracking). */
   private static final String NO_WAY =
-      "FRR knows no way to it; a default route is one only where its zebra has"
-          + " \"ip nht resolve-via-default\", or \"ipv6 nht\" and the same";
+      "FRR has no route to it; a default route counts only if zebra has \"ip nht resolve-via-default\" or its ipv6 equivalent";
 
   private static final String ESTABLISHED = "Established";
 
   private Sessions() {}
 
   /**
-   * The sessions with these peers; one that bgpd does not know is {@code Missing}.
+   * Returns the sessions with these peers. A peer that bgpd does not know is {@code Missing}.
    *
-   * @param json the answer to {@code show bgp vrf all neighbors json}
+   * @param json the output of {@code show bgp vrf all neighbors json}
    */
   static List<Session> read(String json, List<BgpPeer> peers) {
     JsonObject vrfs = parse(json);
@@ -40,12 +39,12 @@ final class Sessions {
         .toList();
   }
 
-  /** That answer; bgpd says nothing when it has no neighbours. */
+  /** bgpd returns no text when it has no neighbours. */
   static JsonObject parse(String json) {
     return Json.parse(json.isEmpty() ? "{}" : json);
   }
 
-  /** The sessions while nobody can say how they are. */
+  /** Returns the sessions to report while FRR cannot be reached. */
   static List<Session> unknown(List<BgpPeer> peers) {
     return peers.stream().map(peer -> session(peer, "Unknown", "", 0, Optional.empty())).toList();
   }
@@ -63,7 +62,7 @@ final class Sessions {
 
   static final String MISSING = "Missing";
 
-  /** How many prefixes a neighbour was told, as bgpd describes it. */
+  /** Returns the number of prefixes advertised to a neighbour. */
   static int announced(JsonObject neighbour) {
     int announced = 0;
     for (JsonElement family : Json.child(neighbour, "addressFamilyInfo").asMap().values()) {

@@ -15,21 +15,14 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Speaks with a daemon of FRR as vtysh does: a command ends with a zero byte, its answer with three
- * of them and a status. Commands never stand in the arguments of a process, where others could read
- * their passwords.
+ * Talks to an FRR daemon as vtysh does. A command ends with a zero byte, and its answer with three
+ * zero bytes and a status. Unlike vtysh's arguments, the socket does not expose passwords.
  */
 final class VtyClient implements AutoCloseable {
 
-  /** More than any answer that is asked for. */
   private static final int MAX_RESPONSE_BYTES = 64 << 20;
 
-  /**
-   * An answer.
-   *
-   * @param status 0 when the command was done
-   * @param text what the daemon has to say, stripped
-   */
+  /** A daemon's answer to one command. The status is 0 on success. */
   record Answer(int status, String text) {
     boolean isDone() {
       return status == 0;
@@ -48,7 +41,7 @@ final class VtyClient implements AutoCloseable {
     this.name = name;
   }
 
-  /** Connects to a daemon's socket; no command may take longer than {@code timeout}. */
+  /** Connects to a daemon's socket. {@code timeout} applies to each call of {@code ask}. */
   static VtyClient connect(Path socket, Duration timeout) throws IOException {
     SocketChannel channel = SocketChannel.open(UnixDomainSocketAddress.of(socket));
     try {
@@ -70,15 +63,11 @@ final class VtyClient implements AutoCloseable {
     }
   }
 
-  /** Has the daemon do one command, whatever it answers. */
   Answer ask(String command) throws IOException {
     return ask(List.of(command)).get(0);
   }
 
-  /**
-   * Has the daemon do several, each whatever became of those before it. They wait for each other
-   * there and not here, which matters where the machine is busy.
-   */
+  /** Pipelines several commands. Each is executed even if an earlier one failed. */
   List<Answer> ask(List<String> commands) throws IOException {
     long deadline = System.nanoTime() + timeout.toNanos();
     ByteBuffer request = StandardCharsets.UTF_8.encode(String.join("\0", commands) + "\0");
@@ -112,7 +101,7 @@ final class VtyClient implements AutoCloseable {
         }
       }
       if (text.size() > MAX_RESPONSE_BYTES) {
-        throw new IOException(name + " answers without end");
+        throw new IOException(name + " sent a response that is too large");
       }
     }
     return answers;

@@ -15,14 +15,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Has neighbours forget the node's routes before their sessions end for good. With graceful restart
- * they would keep them for two minutes, and lead traffic to a node that has been taken from them.
+ * Withdraws the node's routes from neighbours before their sessions are removed. With graceful
+ * restart they would otherwise keep sending traffic to this node for two minutes.
  */
 final class Withdrawal {
 
   private static final Logger log = LoggerFactory.getLogger(Withdrawal.class);
 
-  /** One that is slower is left with what it has: others wait for their changes meanwhile. */
+  /** A slower neighbour keeps its routes, because other changes are blocked in the meantime. */
   private static final Duration WITHDRAWAL_TIMEOUT = Duration.ofSeconds(3);
 
   private static final Duration PAUSE = Duration.ofMillis(20);
@@ -35,7 +35,7 @@ final class Withdrawal {
     this.bgpd = bgpd;
   }
 
-  /** From these neighbours; returns when they were told, or cannot be. */
+  /** Blocks until the routes are withdrawn from these neighbours, or until the timeout. */
   static void from(List<Part> neighbours, VtyClient bgpd) throws IOException {
     new Withdrawal(bgpd).withdraw(neighbours);
   }
@@ -57,7 +57,7 @@ final class Withdrawal {
       if (System.nanoTime() - deadline > 0) {
         log.atWarn()
             .addKeyValue("neighbours", waiting)
-            .log("neighbours have not been told in time that this node leaves them");
+            .log("timed out withdrawing this node's routes from neighbours");
         return;
       }
       pause();
@@ -72,14 +72,14 @@ final class Withdrawal {
     }
   }
 
-  /** Without resetting the session. */
+  /** Denies all outbound routes without resetting the session. */
   private void tellNothing(Part neighbour) throws IOException {
     Matcher place = place(neighbour);
     bgpd.ask("configure terminal");
     if (bgpd.ask(neighbour.path().get(0)).isDone()) {
       for (String family : List.of("ipv4", "ipv6")) {
         bgpd.ask("address-family " + family + " unicast");
-        // Refused in a family that the session does not have.
+        // FRR rejects this for a family that the session does not carry, which is harmless.
         bgpd.ask("neighbor " + place.group(2) + " route-map " + Marks.INBOUND + " out");
         bgpd.ask("exit-address-family");
       }

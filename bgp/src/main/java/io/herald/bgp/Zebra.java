@@ -17,19 +17,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What zebra is told for the sake of the neighbours, where it serves Herald alone; another one's
- * routes could change.
+ * Configures zebra for Herald's neighbours. This is done only in an FRR that Herald has to itself,
+ * because it could change the routes of a shared one.
  *
  * <ul>
- *   <li>A default route leads to neighbours too. Before version 9.1 it does not by itself, and bgpd
- *       then never connects to a route reflector, or from a node whose address is a /128.
- *   <li>The node is no router for the others on an unnumbered neighbour's link. FRR finds such a
- *       neighbour by router advertisements, which every host there hears.
+ *   <li>Neighbours may be reached through a default route. This is off by default before FRR 9.1,
+ *       so bgpd would never connect to a route reflector, or from a node whose address is a /128.
+ *   <li>Router advertisements have a lifetime of 0. FRR sends them to find unnumbered neighbours,
+ *       and other hosts on the link must not use the node as their default router.
  * </ul>
  *
- * <p>From version 10 on some of these lines belong to mgmtd, which takes all of them where it runs.
+ * <p>From FRR 10 on, some of these lines belong to mgmtd, so all are sent to it if it runs.
  *
- * <p>BGP does without zebra, so nothing here fails: it is tried again at the next look.
+ * <p>BGP works without zebra, so errors are only logged and the next poll tries again.
  */
 final class Zebra implements AutoCloseable {
 
@@ -45,7 +45,7 @@ final class Zebra implements AutoCloseable {
     this.timeout = timeout;
   }
 
-  /** Makes ready for these; one that has restarted is told again. */
+  /** Sends the lines that these peers need, and sends them again after zebra has restarted. */
   void prepare(Collection<BgpPeer> peers) {
     Set<List<String>> wanted =
         peers.stream().flatMap(Zebra::lines).collect(Collectors.toUnmodifiableSet());
@@ -56,7 +56,7 @@ final class Zebra implements AutoCloseable {
       if (client == null) {
         return;
       }
-      // Also to notice that it is gone.
+      // This also detects that zebra has stopped.
       client.ask("enable");
       for (List<String> lines : wanted) {
         if (!told.contains(lines)) {
@@ -65,7 +65,7 @@ final class Zebra implements AutoCloseable {
         }
       }
     } catch (IOException e) {
-      log.debug("no zebra", e);
+      log.debug("cannot configure zebra", e);
       close();
     }
   }
@@ -97,11 +97,11 @@ final class Zebra implements AutoCloseable {
     for (String line : lines) {
       VtyClient.Answer answer = zebra.ask(line);
       if (!answer.isDone()) {
-        // Version 10 without its mgmtd.
+        // This happens with FRR 10 when mgmtd is not running.
         log.atInfo()
             .addKeyValue("line", line)
             .addKeyValue("answer", answer.text())
-            .log("zebra does not take a line");
+            .log("zebra rejected a line");
       }
     }
     zebra.ask("end");
@@ -114,7 +114,7 @@ final class Zebra implements AutoCloseable {
       try {
         client.close();
       } catch (IOException e) {
-        log.debug("zebra's socket is closed already", e);
+        log.debug("cannot close zebra's socket", e);
       }
       client = null;
     }

@@ -68,17 +68,17 @@ class CheckCommandTest {
       delimiter = '|',
       textBlock =
           """
-          {apiVersion: v1, kind: Configmap, metadata: {name: config}}      | error   | "Configmap" is no kind of v1 | write ConfigMap
+          {apiVersion: v1, kind: Configmap, metadata: {name: config}}      | error   | "Configmap" is not a kind of v1 | write ConfigMap
           {apiVersion: v1, kind: IPAddresspool, metadata: {name: b}}       | error   | is not that of IPAddressPool | give metallb.io/v1beta1
-          {apiVersion: v1, kind: Service, spec: {ports: [{port: 80}]}, metadata: {name: no}}            | error   | false is not a text          | put it in quotes
-          {apiVersion: v1, kind: Service, spec: {ports: [{port: 80}]}, metadata: {name: w, annotations: {metallb.io/allow-shared-ip: 7}}} | error | 7 is not a text | put it in quotes
-          {apiVersion: v1, kind: Service, metadata: {name: w}, spec: {ports: [{port: 80}], type: Loadbalancer}} | error | "Loadbalancer" is no type of a Service | write LoadBalancer
+          {apiVersion: v1, kind: Service, spec: {ports: [{port: 80}]}, metadata: {name: no}}            | error   | false is not a string          | put it in quotes
+          {apiVersion: v1, kind: Service, spec: {ports: [{port: 80}]}, metadata: {name: w, annotations: {metallb.io/allow-shared-ip: 7}}} | error | 7 is not a string | put it in quotes
+          {apiVersion: v1, kind: Service, metadata: {name: w}, spec: {ports: [{port: 80}], type: Loadbalancer}} | error | "Loadbalancer" is not a valid type | write LoadBalancer
           {apiVersion: v1, kind: Service, spec: {ports: [{port: 80}]}, metadata: {name: w, annotations: {metallb.io/loadBalancerIP: 10.0.0.9}}} | warning | has no effect | write metallb.io/loadBalancerIPs, or
           {apiVersion: v1, kind: Service, spec: {ports: [{port: 80}]}, metadata: {name: w, annotations: {metallb.io/loadbalancerIPs: 10.0.0.9}}} | warning | has no effect | write metallb.io/loadBalancerIPs, or
           {apiVersion: v1, kind: Service, spec: {ports: [{port: 80}]}, metadata: {name: w, annotations: {metallb.universe.tf/address-pools: a}}} | warning | has no effect | write metallb.universe.tf/address-pool, or
           {apiVersion: v1, kind: Service, spec: {ports: [{port: 80}]}, metadata: {name: w, annotations: {herald.io/prefered-node: a}}} | warning | has no effect | write herald.io/preferred-node, or
-          {apiVersion: metallb.io/v1beta1, kind: L2Advertisement, metadata: {name: b, namespace: metallb-system}, spec: {nodeSelectors: [{matchLabels: {rack: 7}}]}} | error | 7 is not a text | put it in quotes
-          {apiVersion: metallb.io/v1beta1, kind: L2Advertisement, metadata: {name: b, namespace: metallb-system}, spec: {nodeSelectors: [{matchLabels: {gpu: true}}]}} | error | true is not a text | put it in quotes
+          {apiVersion: metallb.io/v1beta1, kind: L2Advertisement, metadata: {name: b, namespace: metallb-system}, spec: {nodeSelectors: [{matchLabels: {rack: 7}}]}} | error | 7 is not a string | put it in quotes
+          {apiVersion: metallb.io/v1beta1, kind: L2Advertisement, metadata: {name: b, namespace: metallb-system}, spec: {nodeSelectors: [{matchLabels: {gpu: true}}]}} | error | true is not a string | put it in quotes
           """)
   void check_wordThatMisleads_isNamedWithWhatWasMeant(
       String object, String severity, String reason, String fix) throws Exception {

@@ -187,7 +187,7 @@ class ConfigurationCommandsTest {
     assertThat(check("-f", file, "-n", "herald-system")).isEqualTo(1);
     assertThat(commands.out())
         .contains("Herald reads namespace herald-system only")
-        .contains("\"L3Advertisement\" is no kind of group metallb.io");
+        .contains("\"L3Advertisement\" is not a kind of group metallb.io");
   }
 
   @Test
@@ -203,8 +203,8 @@ class ConfigurationCommandsTest {
     assertThat(check("-f", file("a.yaml", POOL.formatted("a", "10.0.0.0/24"), advertisement)))
         .isZero();
     assertThat(commands.out())
-        .contains("warning", "IPAddressPool metallb-system/a", "no neighbour to tell over BGP")
-        .containsOnlyOnce("nobody answers for them");
+        .contains("warning", "IPAddressPool metallb-system/a", "no BGP peer")
+        .containsOnlyOnce("assigned, but not announced");
     assertThat(check("-f", file("b.yaml", CONFIG_MAP.formatted("bgp")))).isZero();
     assertThat(commands.out()).contains("address-pools[0].protocol", "give layer2");
   }

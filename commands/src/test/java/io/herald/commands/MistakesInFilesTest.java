@@ -35,16 +35,16 @@ class MistakesInFilesTest {
           """
           {name: w}                        | {ports: [{port: "80"}]}             | spec.ports[0].port           | "80" is not a number | without quotes
           {name: w}                        | {ports: {port: 80}}                 | spec.ports                   | a map is not a list  | write a list
-          {name: w}                        | {selector: {app: 7}}                | spec.selector.app            | 7 is not a text      | put it in quotes
-          {name: w}                        | {allocateLoadBalancerNodePorts: no way} | spec.allocateLoadBalancerNodePorts | is not a truth value | write true or false
+          {name: w}                        | {selector: {app: 7}}                | spec.selector.app            | 7 is not a string      | put it in quotes
+          {name: w}                        | {allocateLoadBalancerNodePorts: no way} | spec.allocateLoadBalancerNodePorts | is not a boolean | write true or false
           {name: w}                        | {loadbalancerIP: 10.0.0.9}          | spec.loadbalancerIP          | unknown key          | write loadBalancerIP
-          {name: w}                        | {externalTrafficPolicy: local}      | spec.externalTrafficPolicy   | "local" is no        | write Local
-          {name: w}                        | {ipFamilyPolicy: requireDualStack}  | spec.ipFamilyPolicy          | is no ipFamilyPolicy | write RequireDualStack
-          {name: w}                        | {ipFamilies: [ipv4]}                | spec.ipFamilies              | "ipv4" is no         | write IPv4
+          {name: w}                        | {externalTrafficPolicy: local}      | spec.externalTrafficPolicy   | "local" is not a valid        | write Local
+          {name: w}                        | {ipFamilyPolicy: requireDualStack}  | spec.ipFamilyPolicy          | is not a valid ipFamilyPolicy | write RequireDualStack
+          {name: w}                        | {ipFamilies: [ipv4]}                | spec.ipFamilies              | "ipv4" is not a valid         | write IPv4
           {name: w}                        | {annotations: {a: b}}               | spec.annotations             | unknown key          | write it under metadata
           {name: w, annotation: {a: b}}    | {}                                  | metadata.annotation          | unknown key          | write annotations
-          {name: Web_1}                    | {}                                  | metadata.name                | is no name           | letters a to z
-          {name: a.b}                      | {}                                  | metadata.name                | is no name           | letters a to z
+          {name: Web_1}                    | {}                                  | metadata.name                | is not a valid object name           | letters a to z
+          {name: a.b}                      | {}                                  | metadata.name                | is not a valid object name           | letters a to z
           {namespace: b}                   | {}                                  | metadata.name                | is missing           | give it a name
           7                                | {}                                  | metadata                     | 7 is not a map       | write a map
           {name: w, labels: {metallb.io/address-pool: a}} | {}                   | metadata.labels.metallb.io/address-pool | as a label | metadata.annotations
@@ -139,7 +139,7 @@ class MistakesInFilesTest {
       value = {
         "autoAssign: \"true\"                           | write true or false, without quotes",
         "serviceAllocation: {priority: \"5\"}            | without quotes",
-        "serviceAllocation: {namespaces: [7]}             | 7 is not a text"
+        "serviceAllocation: {namespaces: [7]}             | 7 is not a string"
       })
   void resource_withTheWrongQuotes_isToldSo(String field, String words) throws Exception {
     String pool = POOL.formatted("a", "10.0.0.0/24") + "  " + field + "\n";
@@ -166,7 +166,7 @@ class MistakesInFilesTest {
     assertThat(run(command, WRONG_RESOURCES)).isEqualTo(status);
     assertThat(commands.out())
         .contains("unknown key \"adresses\"", "write addresses")
-        .contains("\"L2Advertisment\" is no kind", "write L2Advertisement")
+        .contains("\"L2Advertisment\" is not a kind", "write L2Advertisement")
         .contains("reads namespace metallb-system only")
         .contains("unknown key \"ipAddressPool\"", "write ipAddressPools");
   }
@@ -176,8 +176,8 @@ class MistakesInFilesTest {
       delimiter = '|',
       textBlock =
           """
-          kind: CONFIGMAP              | name: config  | config      | "CONFIGMAP" is no kind of v1        | write ConfigMap
-          kind: ＣｏｎｆｉｇＭａｐ      | name: config  | config      | is no kind of v1                    | write ConfigMap
+          kind: CONFIGMAP              | name: config  | config      | "CONFIGMAP" is not a kind of v1        | write ConfigMap
+          kind: ＣｏｎｆｉｇＭａｐ      | name: config  | config      | is not a kind of v1                    | write ConfigMap
           kind: ConfigMap              | name: config  | config.yaml | has no key "config"                 | data.config
           """)
   void everyCommand_saysWhyItSeesNoConfiguration(
@@ -261,9 +261,9 @@ class MistakesInFilesTest {
           holdTime: +30s          | the API server rejects     | 90s
           dynamicASN: ""          | is empty                   | remove the field
           routerID: "10.0.0.9 "   | white space                | remove the white space
-          routerID: "${ID}"       | is no IP address           | substitute the variable
+          routerID: "${ID}"       | is not an IP address           | substitute the variable
           password: two words     | without spaces             | change it
-          routerID: "fd00::1"     | is no IPv4 address         | give one
+          routerID: "fd00::1"     | is not an IPv4 address         | give one
           sourceAddress: "fd00::1" | is not of the family      | give an IPv4 address
           localASN: 2             | the neighbour's own AS     | give another one
           vrf: default            | there will be no session   | remove it

@@ -10,12 +10,12 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Addresses that Services can get.
+ * A pool of addresses for Services.
  *
  * @param labels the labels by which advertisements may select it
- * @param ranges in the order in which addresses are handed out; disjoint
- * @param autoAssign whether Services that ask for no pool or address may get one from it
- * @param serviceAllocation the Services it is for; absent for every Service
+ * @param ranges disjoint ranges, in the order of allocation
+ * @param autoAssign whether it is used for Services that request no pool or address
+ * @param serviceAllocation the Services that may use it; empty for all
  */
 public record AddressPool(
     String name,
@@ -35,9 +35,7 @@ public record AddressPool(
         && ranges.stream().anyMatch(range -> range.contains(address));
   }
 
-  /**
-   * Whether an advertisement for these pools is for this one; with neither it is for every pool.
-   */
+  /** An advertisement with neither names nor selectors selects every pool. */
   boolean isSelectedBy(Set<String> names, List<LabelSelector> selectors) {
     return (names.isEmpty() && selectors.isEmpty())
         || names.contains(name)
@@ -48,7 +46,7 @@ public record AddressPool(
     return ranges.stream().anyMatch(range -> range.family() == family);
   }
 
-  /** Some old clients take IPv4 addresses ending in .0 or .255 for broadcast addresses. */
+  /** Some old clients mistake IPv4 addresses that end in 0 or 255 for broadcast addresses. */
   public static boolean isBuggy(IpAddress address) {
     long lastOctet = address.low() & 0xff;
     return address.isIpv4() && (lastOctet == 0 || lastOctet == 255);

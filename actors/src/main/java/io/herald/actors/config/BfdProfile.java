@@ -4,7 +4,7 @@ import java.util.Optional;
 
 /**
  * How Bidirectional Forwarding Detection (RFC 5880) watches a BGP session. Intervals are in
- * milliseconds. What is absent is left to the implementation's default.
+ * milliseconds. Unset values use the defaults.
  *
  * @param detectMultiplier how many packets may be missed, 2 to 255
  * @param passiveMode whether to wait for the neighbour to start the session

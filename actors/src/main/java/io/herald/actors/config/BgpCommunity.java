@@ -18,7 +18,7 @@ public record BgpCommunity(List<Long> parts) {
   public BgpCommunity {
     parts = List.copyOf(parts);
     if (!areValid(parts)) {
-      throw new IllegalArgumentException(parts + " is no BGP community");
+      throw new IllegalArgumentException(parts + " is not a BGP community");
     }
   }
 
@@ -28,7 +28,7 @@ public record BgpCommunity(List<Long> parts) {
         && parts.stream().allMatch(part -> part >= 0 && part <= most);
   }
 
-  /** Reads {@code 65000:100} or {@code large:65000:1:2}; empty for other text. */
+  /** Parses {@code 65000:100} or {@code large:65000:1:2}, and returns empty for other text. */
   public static Optional<BgpCommunity> tryParse(String text) {
     if (!TEXT.matcher(text).matches()) {
       return Optional.empty();

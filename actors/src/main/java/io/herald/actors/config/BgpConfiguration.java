@@ -5,9 +5,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What a configuration says about BGP. Every reference in it is resolved.
+ * The BGP part of a configuration, with all references resolved.
  *
- * @param peerObjects the object that describes each neighbour, by the neighbour's name
+ * @param peerObjects the Kubernetes object that defines each peer, by the peer's name
  */
 public record BgpConfiguration(
     List<BgpPeer> peers,

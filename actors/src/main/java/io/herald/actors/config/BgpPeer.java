@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
  * @param myAsn the AS number of the nodes' end, 1 to 2^32-1
  * @param localAsn the AS number that the neighbour sees in place of {@code myAsn}
  * @param holdTime the proposed hold time (RFC 4271, section 4.2): 0 or at least 3 s
- * @param keepaliveTime at most {@code holdTime}; present if and only if that is
+ * @param keepaliveTime at most {@code holdTime}; set exactly when {@code holdTime} is set
  * @param connectTime the wait before the next attempt to connect
  * @param routerId the BGP identifier of the nodes' end
  * @param nodeSelectors the nodes that have this neighbour; empty for every node
@@ -50,8 +50,8 @@ public record BgpPeer(
   }
 
   /**
-   * Whether the session carries prefixes of this family: that of the neighbour's own address, or
-   * both if the BGPPeer says so or the neighbour has no address.
+   * Returns whether the session carries prefixes of this family. It carries only the family of the
+   * neighbour's address, unless it is dual-stack or unnumbered.
    */
   public boolean takes(IpFamily family) {
     return dualStackAddressFamily
@@ -93,7 +93,7 @@ public record BgpPeer(
   }
 
   public sealed interface RemoteAs {
-    /** This one alone. */
+    /** A specific AS number. */
     record Fixed(long number) implements RemoteAs {}
 
     enum Dynamic implements RemoteAs {
@@ -103,22 +103,22 @@ public record BgpPeer(
   }
 
   public sealed interface Neighbour {
-    /** At an address. */
+    /** A neighbour with an IP address. */
     record At(IpAddress address) implements Neighbour {}
 
-    /** At the other end of an interface of the node (unnumbered). */
+    /** An unnumbered neighbour, reached through the named interface. */
     record Through(String name) implements Neighbour {}
   }
 
   /** Where the TCP MD5 password comes from. */
   public sealed interface Authentication {
     /**
-     * The password itself, without surrounding white space such as the line break that {@code echo}
-     * adds. FRR, and so MetalLB, ignore it too.
+     * A literal password. Surrounding white space, such as the newline that {@code echo} adds, is
+     * removed, as it is by FRR and MetalLB.
      */
     record Password(String text) implements Authentication {
 
-      /** What is wrong with an unusable password, as the end of a sentence about it. */
+      /** Completes a sentence about an invalid password. */
       public static final String UNUSABLE =
           "is not 1 to 80 printable ASCII characters without spaces";
 
@@ -133,17 +133,14 @@ public record BgpPeer(
         return USABLE.matcher(text).matches();
       }
 
-      /** Without the password: this ends up in logs. */
+      /** Omits the password, because this text appears in logs. */
       @Override
       public String toString() {
         return "Password[***]";
       }
     }
 
-    /**
-     * A Secret in Herald's namespace, of type {@code kubernetes.io/basic-auth}, has it under the
-     * key {@code password}.
-     */
+    /** A {@code kubernetes.io/basic-auth} Secret in Herald's namespace. */
     record Secret(String name) implements Authentication {}
   }
 }

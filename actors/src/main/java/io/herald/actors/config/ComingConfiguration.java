@@ -4,15 +4,13 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The part of the configuration's sources that is not in force yet. A Service keeps an address that
- * the configuration in force allows. A Service that gets an address now must not lose it a moment
- * later.
+ * Configuration that was read but is not active yet. Services keep the addresses that the active
+ * configuration allows, but a newly assigned address must also survive the pending change.
  *
- * @param successor the configuration that must also allow an address given out now; empty if the
- *     one in force is current
- * @param soon whether {@code successor} is about to come into force; otherwise it waits until
- *     somebody corrects the sources
- * @param refused the readable pools of a refused configuration
+ * @param successor the configuration that must also allow a new address; empty if there is none
+ * @param soon whether {@code successor} is about to become active, rather than waiting for an error
+ *     to be corrected
+ * @param refused the readable pools of a rejected configuration
  */
 public record ComingConfiguration(
     Optional<Configuration> successor, boolean soon, List<AddressPool> refused) {

@@ -6,8 +6,8 @@ import java.util.Optional;
 /**
  * A valid configuration.
  *
- * @param pools by name, the order in which automatic allocation tries them
- * @param l2Advertisements with one for each {@code layer2} pool of a v0.9 ConfigMap
+ * @param pools sorted by name, which is the order in which automatic allocation tries them
+ * @param l2Advertisements these include one for each {@code layer2} pool of a v0.9 ConfigMap
  */
 public record Configuration(
     List<AddressPool> pools, List<L2Advertisement> l2Advertisements, BgpConfiguration bgp) {

@@ -12,15 +12,13 @@ public record ConfigurationProblem(
     ObjectRef object, String field, String message, String fix, Severity severity) {
 
   public enum Severity {
-    /**
-     * The configuration is invalid: the last valid state of the part that is wrong stays in force.
-     */
+    /** The affected part of the configuration is invalid, and its last valid state is kept. */
     ERROR,
-    /** The field is ignored; the rest of the configuration is in force. */
+    /** The field is ignored, and the rest of the configuration is applied. */
     REFUSED,
-    /** The configuration is in force, but somebody should look at it. */
+    /** The configuration is applied, but may not do what was intended. */
     WARNING,
-    /** The object is ignored, as another one takes its place. */
+    /** The object is ignored, because another one takes precedence. */
     IGNORED
   }
 
@@ -28,7 +26,7 @@ public record ConfigurationProblem(
     this(object, field, message, fix, Severity.ERROR);
   }
 
-  /** A field that is ignored, while the rest of its object is in force. */
+  /** Reports a field that is ignored while the rest of its object is applied. */
   public static ConfigurationProblem refused(
       ObjectRef object, String field, String message, String fix) {
     return new ConfigurationProblem(object, field, message, fix, Severity.REFUSED);
@@ -43,12 +41,12 @@ public record ConfigurationProblem(
     return new ConfigurationProblem(object, field, message, fix, Severity.WARNING);
   }
 
-  /** Whether the configuration or a field of it is refused, so that somebody has to correct it. */
+  /** Returns whether the configuration or one of its fields was rejected. */
   public boolean isError() {
     return severity == Severity.ERROR || severity == Severity.REFUSED;
   }
 
-  /** Whether it keeps every object of its kind from coming into force. */
+  /** Returns whether the problem blocks changes to all objects of its kind. */
   public boolean isInvalidating() {
     return severity == Severity.ERROR;
   }

@@ -14,16 +14,14 @@ import java.util.Map;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Reads and writes JSON. Whatever is missing, or has another type than expected, reads as empty.
- */
+/** Reads and writes JSON. A missing or wrongly typed field reads as empty. */
 public final class Json {
 
   private Json() {}
 
   public record Field(String name, JsonElement value) {}
 
-  /** An object of these fields, in this order. */
+  /** Returns an object with these fields, in this order. */
   public static JsonObject object(Field... fields) {
     JsonObject object = new JsonObject();
     for (Field field : fields) {
@@ -32,16 +30,12 @@ public final class Json {
     return object;
   }
 
-  /**
-   * A field.
-   *
-   * @param value JSON, a number, a boolean or a list of these; anything else becomes text
-   */
+  /** Returns a field. Anything but JSON, a number, a boolean or a list becomes a string. */
   public static Field field(String name, @Nullable Object value) {
     return new Field(name, value(value));
   }
 
-  /** An array of what {@code format} makes of each element. */
+  /** Returns an array of the formatted elements. */
   public static <E> JsonArray array(Collection<E> elements, Function<E, ?> format) {
     JsonArray array = new JsonArray(elements.size());
     elements.forEach(element -> array.add(value(format.apply(element))));
@@ -66,33 +60,32 @@ public final class Json {
   /**
    * Parses an object.
    *
-   * @throws JsonParseException when it is something else
+   * @throws JsonParseException if the text is not a JSON object
    */
   public static JsonObject parse(String text) {
     JsonElement json = JsonParser.parseString(text);
     if (json instanceof JsonObject object) {
       return object;
     }
-    throw new JsonParseException("no object, but " + json);
+    throw new JsonParseException("not a JSON object: " + json);
   }
 
-  /** The object under this name; an empty one when there is none. */
   public static JsonObject child(JsonObject object, String name) {
     return object.get(name) instanceof JsonObject child ? child : new JsonObject();
   }
 
-  /** The text under this name; empty when there is none. */
+  /** Returns a string, number or boolean field as text. */
   public static String text(JsonObject object, String name) {
     return object.get(name) instanceof JsonPrimitive value ? value.getAsString() : "";
   }
 
-  /** The whole number under this name; 0 when there is none, or one that no port could have. */
+  /** Returns an integer field, or 0 if it is missing or has more than nine digits. */
   public static int number(JsonObject object, String name) {
     String text = text(object, name);
     return text.matches("-?\\d{1,9}") ? Integer.parseInt(text) : 0;
   }
 
-  /** The texts in the list under this name. */
+  /** Returns the scalars in a list field as text. */
   public static List<String> texts(JsonObject object, String name) {
     return list(object, name).asList().stream()
         .filter(JsonElement::isJsonPrimitive)
@@ -100,7 +93,7 @@ public final class Json {
         .toList();
   }
 
-  /** The objects in the list under this name. */
+  /** Returns the objects in a list field. */
   public static List<JsonObject> objects(JsonObject object, String name) {
     return list(object, name).asList().stream()
         .filter(JsonElement::isJsonObject)
@@ -108,7 +101,7 @@ public final class Json {
         .toList();
   }
 
-  /** The texts in the map under this name; one without a value reads as empty. */
+  /** Returns a map of strings. A key without a value maps to an empty string. */
   public static Map<String, String> map(JsonObject object, String name) {
     JsonObject child = child(object, name);
     Map<String, String> texts = new HashMap<>();

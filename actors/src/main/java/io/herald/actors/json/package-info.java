@@ -1,4 +1,4 @@
-/** JSON, as the API server, FRR, the speakers and their logs use it. */
+/** Helpers for reading and writing JSON. */
 @NullMarked
 package io.herald.actors.json;
 

@@ -1,10 +1,6 @@
 package io.herald.actors.net;
 
-/**
- * A subnet, or an interface's address with the length of its subnet's prefix: host bits are kept.
- *
- * @param address any address of the subnet
- */
+/** A subnet, or an interface address with its prefix length. Host bits are preserved. */
 public record Cidr(IpAddress address, int prefixLength) {
 
   public Cidr {
@@ -25,7 +21,7 @@ public record Cidr(IpAddress address, int prefixLength) {
     return new Cidr(IpAddress.parse(text.substring(0, slash)), Integer.parseInt(length));
   }
 
-  /** The first address of the subnet: host bits zero. */
+  /** Returns the address with its host bits cleared. */
   public IpAddress network() {
     return new IpAddress(
         address.family(), address.high() & ~highHostMask(), address.low() & ~lowHostMask());

@@ -1,29 +1,25 @@
 package io.herald.actors.net;
 
 /**
- * Hash codes for the keys of large maps. {@link java.util.Map#copyOf} probes from the slot that a
- * hash names to the next gap. Addresses of one pool, and names that differ by a number, have
- * neighbouring hashes, and long runs of them leave no gaps.
+ * Hash codes for the keys of large maps. {@link java.util.Map#copyOf} uses linear probing, which is
+ * slow for consecutive hashes such as those of a pool's addresses or of numbered names.
  */
 public final class Hashes {
 
-  /** 2^32 divided by the golden ratio: neighbours end up far apart. */
+  /** This is 2^32 divided by the golden ratio, as in Fibonacci hashing. */
   private static final int GOLDEN = 0x9e3779b9;
 
-  /**
-   * Neighbours stay together in blocks of 32. Larger blocks would make parts of very different
-   * sizes.
-   */
+  /** A block has 32 addresses. Larger blocks would make the plan's parts uneven in size. */
   private static final int BLOCK_BITS = 5;
 
   private Hashes() {}
 
-  /** The same for neighbouring addresses, which new Services get together. */
+  /** Returns the same hash for adjacent addresses, which tend to be allocated together. */
   public static int block(IpAddress address) {
     return spread(31 * Long.hashCode(address.high()) + Long.hashCode(address.low() >>> BLOCK_BITS));
   }
 
-  /** Scatters hashes; different ones stay different. */
+  /** Scatters hashes without introducing collisions. */
   public static int spread(int hash) {
     return Integer.reverseBytes(hash * GOLDEN) * GOLDEN;
   }

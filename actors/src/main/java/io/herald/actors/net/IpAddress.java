@@ -7,25 +7,22 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An IPv4 or IPv6 address: a 128-bit unsigned number and its family. An IPv4 address stands in the
- * low 32 bits. Immutable; ordered by family (IPv4 first), then by value.
+ * An IPv4 or IPv6 address: a 128-bit unsigned number and its family. An IPv4 address is stored in
+ * the low 32 bits. Immutable; ordered by family (IPv4 first), then by value.
  *
  * @param high the upper 64 bits, zero for IPv4
  * @param low the lower 64 bits; for IPv4 at most {@code 0xffffffff}
  */
 public record IpAddress(IpFamily family, long high, long low) implements Comparable<IpAddress> {
 
-  /** Without leading zeros: some programs read {@code 010} as eight, so nobody should accept it. */
+  /** Leading zeros are rejected, because some programs read {@code 010} as octal. */
   private static final String OCTET = "(?:25[0-5]|2[0-4]\\d|1\\d\\d|[1-9]?\\d)";
 
   private static final String DOTTED = OCTET + "(?:\\." + OCTET + "){3}";
 
   private static final Pattern IPV4 = Pattern.compile(DOTTED);
 
-  /**
-   * Checks the characters of the groups, which the platform does not; the platform counts the
-   * groups.
-   */
+  /** Checks the characters of the groups, which the JDK does not. The JDK checks their number. */
   private static final Pattern IPV6 =
       Pattern.compile("(?:[0-9A-Fa-f]{0,4}:){2,8}(?:[0-9A-Fa-f]{0,4}|" + DOTTED + ")");
 
@@ -36,10 +33,10 @@ public record IpAddress(IpFamily family, long high, long low) implements Compara
   }
 
   /**
-   * Parses the text form of an address. IPv6 may be compressed; an IPv4-mapped IPv6 address becomes
-   * the IPv4 address it stands for; zones ({@code %eth0}) are refused.
+   * Parses an address without resolving names. An IPv4-mapped IPv6 address becomes IPv4, and zones
+   * ({@code %eth0}) are rejected.
    *
-   * @throws IllegalArgumentException when {@code text} is no address; names are never resolved
+   * @throws IllegalArgumentException if {@code text} is not an IP address
    */
   public static IpAddress parse(String text) {
     return tryParse(text)
@@ -62,7 +59,7 @@ public record IpAddress(IpFamily family, long high, long low) implements Compara
     return of(address.getAddress());
   }
 
-  /** The address in network byte order. */
+  /** Reads an address in network byte order. */
   public static IpAddress of(byte[] bytes) {
     return switch (bytes.length) {
       case 4 -> new IpAddress(IpFamily.IPV4, 0, number(bytes, 0, 4));
@@ -106,7 +103,6 @@ public record IpAddress(IpFamily family, long high, long low) implements Compara
     return family == IpFamily.IPV6 && high >>> 54 == 0xfe80 >>> 6;
   }
 
-  /** The next address up. */
   public IpAddress next() {
     if (equals(last(family))) {
       throw new ArithmeticException("no address after " + this);
@@ -114,7 +110,6 @@ public record IpAddress(IpFamily family, long high, long low) implements Compara
     return new IpAddress(family, low == -1 ? high + 1 : high, low + 1);
   }
 
-  /** The next address down. */
   public IpAddress previous() {
     if (equals(first(family))) {
       throw new ArithmeticException("no address before " + this);
@@ -137,9 +132,7 @@ public record IpAddress(IpFamily family, long high, long low) implements Compara
     return Hashes.spread(31 * (31 * Long.hashCode(high) + Long.hashCode(low)) + family.bits());
   }
 
-  /**
-   * Written out, as the equals method of a record is slower and this one is called all the time.
-   */
+  /** This is on a hot path, and the generated equals method of a record is slower. */
   @Override
   public boolean equals(@Nullable Object other) {
     return other instanceof IpAddress address
@@ -158,7 +151,7 @@ public record IpAddress(IpFamily family, long high, long low) implements Compara
     return byHigh != 0 ? byHigh : Long.compareUnsigned(low, other.low);
   }
 
-  /** The canonical text: dotted decimal, or RFC 5952 for IPv6. */
+  /** Returns the canonical text: dotted decimal, or RFC 5952 for IPv6. */
   @Override
   public String toString() {
     return family == IpFamily.IPV4 ? dottedDecimal() : rfc5952();
@@ -172,7 +165,7 @@ public record IpAddress(IpFamily family, long high, long low) implements Compara
     return (int) ((index < 4 ? high : low) >>> (48 - index % 4 * 16)) & 0xffff;
   }
 
-  /** Lower case, no leading zeros, the first longest run of two or more zero groups as "::". */
+  /** Uses lower case, and "::" for the first longest run of two or more zero groups. */
   private String rfc5952() {
     int runStart = -1;
     int runLength = 1;

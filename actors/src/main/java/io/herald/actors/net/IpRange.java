@@ -2,10 +2,7 @@ package io.herald.actors.net;
 
 import java.math.BigInteger;
 
-/**
- * An unbroken run of addresses of one family, both ends included. A pool's CIDR and its {@code
- * start-end} entries are both ranges.
- */
+/** An inclusive range of addresses of one family, from a CIDR or a {@code start-end} entry. */
 public record IpRange(IpAddress first, IpAddress last) implements Comparable<IpRange> {
 
   public IpRange {

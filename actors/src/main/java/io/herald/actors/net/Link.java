@@ -7,12 +7,11 @@ import java.util.stream.Stream;
 /**
  * A network interface of a node, as its speaker sees it.
  *
- * @param arp whether it can speak ARP: it has broadcast and no NOARP flag
- * @param subnets its addresses with their prefix lengths, also the link-local ones
- * @param unrouted those of the subnets to which the node has no route, and {@link #EVERYWHERE} if
- *     it has no default route; empty if unknown
- * @param memberMacs the hardware addresses of a bond's members, which some modes use in frames and
- *     ARP packets
+ * @param arp whether it supports ARP: it has the BROADCAST flag and not NOARP
+ * @param subnets its addresses with their prefix lengths, including link-local ones
+ * @param unrouted the subnets to which the node has no route, and {@link #EVERYWHERE} if it has no
+ *     default route; empty if unknown
+ * @param memberMacs the MAC addresses of a bond's members, which some bonding modes send from
  */
 public record Link(
     String name,
@@ -36,20 +35,20 @@ public record Link(
     memberMacs = List.copyOf(memberMacs);
   }
 
-  /** An interface that is no bond, on a node with all its routes. */
+  /** Creates an interface that is not a bond, on a node with no missing routes. */
   public Link(
       String name, int index, MacAddress mac, boolean carrier, boolean arp, List<Cidr> subnets) {
     this(name, index, mac, carrier, arp, subnets, List.of(), List.of());
   }
 
-  /** Every hardware address that frames from the interface can have. */
+  /** Returns every MAC address that the interface may send from. */
   public Stream<MacAddress> macs() {
     return Stream.concat(Stream.of(mac), memberMacs.stream()).distinct();
   }
 
   /**
-   * Whether addresses of this family can be announced here: ARP for IPv4; a link-local address, the
-   * source of neighbour advertisements, for IPv6.
+   * Returns whether addresses of this family can be announced here. IPv4 needs ARP, and IPv6 needs
+   * a link-local address as the source of neighbour advertisements.
    */
   public boolean speaks(IpFamily family) {
     return family == IpFamily.IPV4

@@ -12,7 +12,7 @@ public record MacAddress(long value) implements Comparable<MacAddress> {
 
   public static final MacAddress BROADCAST = new MacAddress(0xffff_ffff_ffffL);
 
-  /** {@code 00:00:00:00:00:00}, "not known" in ARP. */
+  /** {@code 00:00:00:00:00:00}, which means "unknown" in ARP. */
   public static final MacAddress ZERO = new MacAddress(0);
 
   private static final HexFormat TEXT = HexFormat.ofDelimiter(":");

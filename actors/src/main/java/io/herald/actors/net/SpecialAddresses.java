@@ -5,10 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/**
- * Addresses with a meaning of their own (RFC 6890), at which no client, or hardly any, can reach a
- * Service.
- */
+/** Special-purpose addresses (RFC 6890), at which few or no clients can reach a Service. */
 public enum SpecialAddresses {
   UNSPECIFIED(false, "stands for \"no address\"", "0.0.0.0/32", "::/128"),
   LOOPBACK(false, "means each host itself (loopback)", "127.0.0.0/8", "::1/128"),
@@ -16,19 +13,19 @@ public enum SpecialAddresses {
   BROADCAST(false, "means every host (broadcast)", "255.255.255.255/32"),
   MAPPED(false, "stands for an IPv4 address and is on no network", "::ffff:0:0/96"),
   /** Replies from such an address are not forwarded, so pods cannot be reached at it. */
-  IPV6_LINK_LOCAL(false, "is link-local: no node passes its traffic on", "fe80::/10"),
-  /** Hosts choose these where no DHCP server answers. Linux forwards from and to them. */
-  IPV4_LINK_LOCAL(true, "is link-local: no router passes its traffic on", "169.254.0.0/16"),
-  /** For examples; closed networks may use them. */
+  IPV6_LINK_LOCAL(false, "is link-local: nodes do not forward its traffic", "fe80::/10"),
+  /** Hosts choose these when no DHCP server answers. Linux forwards them. */
+  IPV4_LINK_LOCAL(true, "is link-local: routers do not forward its traffic", "169.254.0.0/16"),
+  /** These are reserved for examples, but isolated networks may use them. */
   DOCUMENTATION(
       true,
-      "is for examples in documentation: hardly a router passes its traffic on",
+      "is for examples in documentation: most routers do not forward its traffic",
       "192.0.2.0/24",
       "198.51.100.0/24",
       "203.0.113.0/24",
       "2001:db8::/32",
       "3fff::/20"),
-  /** Never assigned. Linux accepts them, other systems do not. */
+  /** These are never assigned. Linux accepts them, but other systems do not. */
   RESERVED(true, "is reserved: many hosts refuse to talk to it", "0.0.0.0/8", "240.0.0.0/4");
 
   private final boolean usable;
@@ -43,7 +40,7 @@ public enum SpecialAddresses {
 
   private static IpRange range(String cidr) {
     if (cidr.startsWith("::ffff:")) {
-      // Parsed, it would be an IPv4 address.
+      // The parser would turn this into an IPv4 address.
       return new IpRange(
           new IpAddress(IpFamily.IPV6, 0, 0xffff_0000_0000L),
           new IpAddress(IpFamily.IPV6, 0, 0xffff_ffff_ffffL));
@@ -51,12 +48,12 @@ public enum SpecialAddresses {
     return IpRange.parse(cidr);
   }
 
-  /** What is special about the address, if anything. */
+  /** Returns the address's special purpose, if it has one. */
   public static Optional<SpecialAddresses> of(IpAddress address) {
     return ofAll(new IpRange(address, address));
   }
 
-  /** What is special about every address of the range, if it is the same for all. */
+  /** Returns the special purpose that all addresses of the range share, if there is one. */
   public static Optional<SpecialAddresses> ofAll(IpRange range) {
     return Stream.of(values())
         .filter(
@@ -66,7 +63,7 @@ public enum SpecialAddresses {
         .findFirst();
   }
 
-  /** The parts of the range that a Service can have, in order. */
+  /** Returns the parts of the range that a Service can use, in order. */
   public static List<IpRange> withoutUnusable(IpRange range) {
     List<IpRange> left = List.of(range);
     for (SpecialAddresses special : values()) {
@@ -96,7 +93,7 @@ public enum SpecialAddresses {
     return usable;
   }
 
-  /** What such an address is, as the end of a sentence about it. */
+  /** Returns a description that completes a sentence about such an address. */
   public String meaning() {
     return meaning;
   }

@@ -1,4 +1,4 @@
-/** Limits the processor time of work that changes in the cluster cause. */
+/** Limits the CPU time spent reacting to changes in the cluster. */
 @NullMarked
 package io.herald.actors.pace;
 

@@ -9,20 +9,20 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Removes passwords, keys and tokens from text of any kind: YAML, JSON, FRR's configuration, a
- * command line, a log, or one of these inside another. A word such as "password" starts a secret.
- * The secret ends with its quotes or else with the line, or later if a YAML value goes on. In
- * doubt, too much is removed rather than too little.
+ * Redacts passwords, keys and tokens in any text: YAML, JSON, FRR configuration, a command line, a
+ * log, or one of these nested in another. A keyword such as "password" starts a secret, which ends
+ * at its closing quote, the end of the line, or the end of a multi-line YAML value. When in doubt,
+ * it redacts too much rather than too little.
  *
- * <p>Anybody may have written the text, so the time grows only with its length: patterns begin at
- * the beginning of a word, and none backtracks.
+ * <p>The text is untrusted, so the running time is linear: patterns are anchored at the start of a
+ * word and do not backtrack.
  */
 public final class SecretText {
 
-  /** Replaces a secret. */
+  /** The replacement for a secret. */
   public static final String LEFT_OUT = "(left out)";
 
-  /** Words in the names of secret values. */
+  /** Matches the keywords in the names of secret values. */
   private static final Pattern WORD =
       Pattern.compile(
           "(?i)pass(?:wor[dt]|wd|phrase|code|(?![a-z]))|(?<![a-z])(?:pwd|psk|md5)(?![a-z0-9])"
@@ -30,29 +30,24 @@ public final class SecretText {
               + "|(?:api|access|private|shared|mesh|auth|authentication|encryption|digest)[-_.]?key"
               + "|-----BEGIN [A-Z ]{0,30}PRIVATE KEY-----");
 
-  /**
-   * Each of the words contains one of these. Most lines of a log have none and need no closer look.
-   */
+  /** Every keyword contains one of these. Most log lines have none, and skip the regex. */
   private static final List<String> SIGNS =
       List.of(
           "pass", "pwd", "psk", "md5", "secret", "token", "credential", "authori", "bearer", "key");
 
-  /**
-   * These words also occur in sentences. What follows them is removed only if it looks like a
-   * secret.
-   */
+  /** These keywords also occur in prose, so what follows must look like a secret. */
   private static final Pattern IN_PROSE =
       Pattern.compile("(?i)secret|token|credential|authori|pass(?![a-z])");
 
-  /** What a secret after such a word looks like: {@code 5 $1$x}, or letters and digits mixed. */
+  /** Matches what looks like a secret: {@code 5 $1$x}, or a mix of letters and digits. */
   private static final Pattern VALUE =
       Pattern.compile("\\d{1,2} \\S|(?=[^\\s\\d]*+\\d)(?=[^\\sA-Za-z]*+[A-Za-z])[\\w.+/=$-]{12}");
 
-  /** What follows the word "password" in Herald's own messages. */
+  /** These phrases follow the word "password" in Herald's own messages, and are kept. */
   private static final List<String> OURS =
-      List.of("is not 1 to 80 printable ASCII characters", "stands beside passwordSecret");
+      List.of("is not 1 to 80 printable ASCII characters", "cannot be used with passwordSecret");
 
-  /** A reference to an object, which is no secret. */
+  /** Matches a reference to an object, which is not secret. */
   private static final Pattern REFERENCE =
       Pattern.compile("[{][\"\\\\]*+name[\"\\\\]*+ ?[:=] ?[\"\\\\]*+[\\w./-]++[\"\\\\]*+}");
 
@@ -60,7 +55,7 @@ public final class SecretText {
   private static final Pattern WEB_TOKEN =
       Pattern.compile("eyJ(?<![\\w-]eyJ)[\\w-]{10,}+\\.[\\w.-]++");
 
-  /** Shorter texts in base64 are taken for words. */
+  /** Shorter runs of base64 characters are treated as ordinary words. */
   private static final int LEAST_BASE64 = 16;
 
   private static final int NESTED = 2;
@@ -68,13 +63,13 @@ public final class SecretText {
   private final String text;
   private final StringBuilder out = new StringBuilder();
 
-  /** Lines with a deeper indentation belong to a value that is removed; none if negative. */
+  /** Lines indented deeper than this continue a redacted value. It is negative outside one. */
   private int deeperThan = -1;
 
-  /** Whether items of a list with the same indentation belong to that value too. */
+  /** Whether list items at the same indentation also continue that value. */
   private boolean asList;
 
-  /** The text that ends a removed value of several lines; empty if there is none. */
+  /** The text that ends the current multi-line value, or empty outside one. */
   private String until = "";
 
   private SecretText(String text) {
@@ -91,7 +86,7 @@ public final class SecretText {
     return new SecretText(depth < NESTED ? withoutBase64(open, depth) : open).read();
   }
 
-  /** Whether a value of this name is secret. */
+  /** Returns whether a field with this name holds a secret. */
   public static boolean isSecret(String name) {
     return WORD.matcher(name).find() && !isReference(name);
   }
@@ -100,10 +95,7 @@ public final class SecretText {
     return name.toLowerCase(Locale.ROOT).endsWith("name");
   }
 
-  /**
-   * Removes the user from {@code https://user:password@host}, except from Herald's own addresses,
-   * whose user is no secret.
-   */
+  /** Redacts the user info in {@code https://user:password@host}, except in Akka addresses. */
   private static String withoutUser(MatchResult url) {
     String found = url.group();
     int at = found.lastIndexOf('@');
@@ -167,7 +159,7 @@ public final class SecretText {
       int end = text.indexOf('\n', begin);
       String line = text.substring(begin, end < 0 ? text.length() : end);
       if (!isWithin(line)) {
-        // Very few letters become longer when they are made small: then every line is looked at.
+        // Lower-casing rarely changes the length. If it does, every line is scanned.
         if (lower.length() != text.length() || hasSign(lower, next, begin, begin + line.length())) {
           line(line);
         } else {
@@ -183,9 +175,9 @@ public final class SecretText {
   }
 
   /**
-   * Whether one of {@link #SIGNS} stands between these positions.
+   * Returns whether one of {@link #SIGNS} occurs between these positions.
    *
-   * @param next where each of them comes next, as far as known
+   * @param next caches the next position of each
    */
   private static boolean hasSign(String lower, int[] next, int begin, int end) {
     boolean found = false;
@@ -199,7 +191,7 @@ public final class SecretText {
     return found;
   }
 
-  /** Whether the line belongs to a removed value that began above it. */
+  /** Returns whether the line continues a redacted value from an earlier line. */
   private boolean isWithin(String line) {
     if (!until.isEmpty()) {
       until = line.contains(until) ? "" : until;
@@ -245,7 +237,7 @@ public final class SecretText {
     return Character.isLetterOrDigit(c) || c == '-' || c == '_' || c == '.';
   }
 
-  /** Where the value begins whose name stands between these positions; negative if it has none. */
+  /** Returns where the value of the name at these positions begins, or -1 if it has none. */
   private static int value(String line, int start, int end) {
     String name = line.substring(start, end);
     if (name.startsWith("-----BEGIN")) {
@@ -274,10 +266,7 @@ public final class SecretText {
         : -1;
   }
 
-  /**
-   * The length of the sign between a name and its value, which may be encoded as in URLs or JSON; 0
-   * if there is none.
-   */
+  /** Returns the length of the name-value separator, which may be URL- or JSON-encoded, or 0. */
   private static int sign(String line, int at) {
     for (String sign : List.of("=>", ":=", ":", "=", "%3d", "%3a", "u003d", "u003a")) {
       if (line.regionMatches(true, at, sign, 0, sign.length())) {
@@ -295,7 +284,7 @@ public final class SecretText {
     return i;
   }
 
-  /** Writes the replacement of the value, and returns where the line goes on. */
+  /** Writes the replacement for the value, and returns the position after the value. */
   private int leaveOut(String line, int name, int value) {
     Matcher reference = REFERENCE.matcher(line).region(value, line.length());
     if (reference.lookingAt()) {
@@ -325,7 +314,7 @@ public final class SecretText {
     return line.length() + 1;
   }
 
-  /** Where the closing quotes begin; negative if they are not on this line. */
+  /** Returns the position of the closing quotes, or -1 if they are not on this line. */
   private static int closing(String line, int from, String quotes) {
     String behind = quotes.length() > 1 ? " \t,;}])&\\\"" : " \t,;}])&";
     for (int i = line.indexOf(quotes, from); i >= 0; i = line.indexOf(quotes, i + 1)) {

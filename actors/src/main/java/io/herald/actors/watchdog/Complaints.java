@@ -3,8 +3,8 @@ package io.herald.actors.watchdog;
 import org.slf4j.Logger;
 
 /**
- * Logs errors that may happen many times a second: at most one line in ten seconds, with the number
- * of those left out. Not thread-safe.
+ * Logs errors that may occur many times a second. It writes at most one line every ten seconds,
+ * with the number of suppressed errors. Not thread-safe.
  */
 public final class Complaints {
   private static final long PAUSE_NANOS = 10_000_000_000L;
@@ -17,11 +17,7 @@ public final class Complaints {
     this.log = log;
   }
 
-  /**
-   * Logs the error, or counts it.
-   *
-   * @param now in nanoseconds since any fixed moment
-   */
+  /** Logs or counts the error. {@code now} is in nanoseconds since any fixed moment. */
   public void tell(String message, Throwable cause, long now) {
     if (now < next) {
       leftOut++;

@@ -8,15 +8,15 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Tells why an actor failed, which those who watch it do not learn. Akka would end the process, and
- * with it every announcement, for an error of the virtual machine, so these become ordinary
- * exceptions. Only an OutOfMemoryError stays what it is.
+ * Reports why an actor failed, which death watch does not tell. It also wraps fatal JVM errors,
+ * except OutOfMemoryError, in ordinary exceptions. Otherwise Akka would exit the process and stop
+ * every announcement.
  */
 public final class FailureWitness<T> extends BehaviorInterceptor<T, T> {
   private final Consumer<Throwable> told;
 
   /**
-   * Makes the witness of one actor.
+   * Creates the interceptor for one actor.
    *
    * @param told called on the actor's thread, before its supervisor decides
    */

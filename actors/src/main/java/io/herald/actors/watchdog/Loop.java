@@ -6,9 +6,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A thread that repeats its work until it is closed. Nothing else ends it: whatever a round throws
- * is logged, errors of the virtual machine included, and the next round follows after a pause that
- * grows with each failure. {@link #problem} tells whether the thread still works.
+ * A thread that repeats its work until it is closed. Anything that an iteration throws, even a JVM
+ * error, is logged, and the next iteration follows after an exponential backoff. {@link #problem}
+ * reports whether the thread is healthy.
  */
 public final class Loop implements AutoCloseable {
 
@@ -20,10 +20,10 @@ public final class Loop implements AutoCloseable {
   public interface Round {
 
     /**
-     * Does one round of the work, and may wait for more.
+     * Does one iteration of the work, and may block waiting for more.
      *
-     * @param progress tell it when the round waits, and that it succeeds if it never ends
-     * @throws InterruptedException to end the round; the loop ends if it is closed
+     * @param progress must be told when the iteration waits, and of successes if it never returns
+     * @throws InterruptedException to end the iteration; the loop ends only if it is closed
      */
     void run(Progress progress) throws InterruptedException;
   }
@@ -35,7 +35,7 @@ public final class Loop implements AutoCloseable {
   private final long origin = System.nanoTime();
   private volatile boolean closed;
 
-  /** Prepares the thread, which {@link #start} starts. */
+  /** Creates the thread without starting it. */
   public Loop(String name, Round round) {
     this.round = round;
     thread = Threads.daemon(name, this::run);
@@ -69,7 +69,7 @@ public final class Loop implements AutoCloseable {
     }
   }
 
-  /** Ends a wait in {@link LockSupport}, also the pause after a failure. */
+  /** Unparks the thread, which also ends the backoff after a failure. */
   public void wake() {
     LockSupport.unpark(thread);
   }
@@ -79,16 +79,15 @@ public final class Loop implements AutoCloseable {
   }
 
   /**
-   * Why the thread no longer works: it has ended, is stuck or keeps failing. Empty when all is
-   * well.
+   * Returns why the thread is unhealthy (it has ended, is stuck or keeps failing), or else "".
    *
-   * @param limit the longest that a round takes, without waiting
+   * @param limit the longest time that an iteration may take, not counting waits
    */
   public String problem(Duration limit) {
     return closed || thread.getState() == Thread.State.NEW ? "" : progress.problem(limit);
   }
 
-  /** Interrupts the present round, which is the last one. */
+  /** Interrupts the current iteration, which becomes the last one. */
   @Override
   public void close() {
     closed = true;

@@ -4,8 +4,8 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells whether a thread makes progress. The thread reports when it begins something, waits or
- * fails; others ask what is wrong. Thread-safe, for one thread that works.
+ * Tracks whether a thread makes progress. The thread reports when it starts a step, waits or fails,
+ * and other threads check its health. Thread-safe for a single worker.
  */
 public final class Progress {
 
@@ -30,12 +30,12 @@ public final class Progress {
     busy = false;
   }
 
-  /** The thread has done what it failed at before. */
+  /** Clears earlier failures. */
   public void succeeds() {
     failure = null;
   }
 
-  /** The thread failed, and will try again. */
+  /** Records a failure that the thread will retry. */
   public void fails(Throwable cause) {
     Failure before = failure;
     failure = new Failure(before == null ? System.nanoTime() : before.since, cause);
@@ -43,9 +43,9 @@ public final class Progress {
   }
 
   /**
-   * What is wrong with the thread; empty if nothing is.
+   * Returns what is wrong with the thread, or an empty string if it is healthy.
    *
-   * @param limit the longest that one thing takes, or that attempts may fail
+   * @param limit how long one step may take, and how long attempts may keep failing
    */
   public String problem(Duration limit) {
     if (!thread.isAlive()) {
@@ -53,11 +53,11 @@ public final class Progress {
     }
     Failure last = failure;
     if (last != null && isOver(last.since, limit)) {
-      return thread.getName() + " fails again and again: " + last.cause;
+      return thread.getName() + " keeps failing: " + last.cause;
     }
     return busy && isOver(begun, limit)
         ? thread.getName()
-            + " has been at one thing for "
+            + " has been stuck for "
             + (System.nanoTime() - begun) / 1_000_000_000
             + " s"
         : "";

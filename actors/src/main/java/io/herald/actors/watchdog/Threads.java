@@ -5,7 +5,7 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Makes threads that do not keep the process alive. */
+/** Creates daemon threads, which do not keep the process alive. */
 public final class Threads {
 
   private static final long IDLE_SECONDS = 5;
@@ -24,7 +24,7 @@ public final class Threads {
   }
 
   /**
-   * A pool whose threads end when there is nothing to do.
+   * Returns a pool whose threads end when they are idle.
    *
    * @param capacity how many tasks may wait; further ones are rejected
    */

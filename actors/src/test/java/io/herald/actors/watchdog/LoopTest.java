@@ -74,7 +74,7 @@ class LoopTest {
             () ->
                 assertThat(loop.problem(Duration.ofMillis(300)))
                     .isEqualTo(
-                        "worker fails again and again: java.lang.IllegalStateException: no such"
+                        "worker keeps failing: java.lang.IllegalStateException: no such"
                             + " thing"));
     assertThat(loop.problem(LONG)).as("it has not lasted for long").isEmpty();
   }
@@ -87,7 +87,7 @@ class LoopTest {
         .untilAsserted(
             () ->
                 assertThat(loop.problem(Duration.ofMillis(20)))
-                    .startsWith("worker has been at one thing for "));
+                    .startsWith("worker has been stuck for "));
     loop.close();
     start(LoopTest::hang);
     await().atMost(WAIT_TIMEOUT).until(() -> loop.problem(Duration.ZERO).isEmpty());

@@ -16,9 +16,9 @@ import scala.concurrent.Future$;
 import scala.jdk.javaapi.CollectionConverters;
 
 /**
- * Pins each lane to the speaker it is named after. The lane of a speaker that is gone goes to the
- * region that asked, where its entities see that the lane is not theirs and stop; a request without
- * an answer would hold up the coordinator's shutdown. Runs on the shard coordinator's thread.
+ * Pins each lane (a speaker's own shard) to the speaker it is named after. The lane of a speaker
+ * that is gone goes to the requesting region, where its entities notice that and stop. Leaving the
+ * request unanswered would block the coordinator's shutdown. Runs on the coordinator's thread.
  */
 public final class LaneAllocationStrategy extends ShardCoordinator.AbstractShardAllocationStrategy {
 
@@ -55,7 +55,7 @@ public final class LaneAllocationStrategy extends ShardCoordinator.AbstractShard
         .isPresent();
   }
 
-  /** The address of the member that the lane is named after, uid included, if it is a member. */
+  /** Returns the address of the member incarnation that the lane is named after, if any. */
   private Optional<Address> homeOf(String lane) {
     for (var member : cluster.state().getMembers()) {
       if (Lane.of(member.uniqueAddress()).id().equals(lane)) {

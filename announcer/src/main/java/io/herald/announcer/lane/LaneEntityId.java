@@ -4,16 +4,13 @@ import io.herald.actors.net.IpAddress;
 import io.herald.actors.plan.Lane;
 
 /**
- * The identity of an announcer: an address in a lane. Its text, {@code lane|address}, is the
- * sharding entity id.
- *
- * @param lane the speaker that runs it
+ * The sharding entity ID of an announcer, {@code lane|address}. The lane is the shard of the
+ * speaker that runs it.
  */
 public record LaneEntityId(Lane lane, IpAddress address) {
 
   private static final char SEPARATOR = '|';
 
-  /** Parses {@code lane|address}. */
   public static LaneEntityId parse(String entityId) {
     int separator = entityId.lastIndexOf(SEPARATOR);
     return new LaneEntityId(
@@ -21,7 +18,7 @@ public record LaneEntityId(Lane lane, IpAddress address) {
         IpAddress.parse(entityId.substring(separator + 1)));
   }
 
-  /** The id of the lane in an entity id: the shard id. */
+  /** Returns the lane part of an entity ID, which is the shard ID. */
   static String laneOf(String entityId) {
     return entityId.substring(0, Math.max(0, entityId.lastIndexOf(SEPARATOR)));
   }

@@ -3,7 +3,7 @@ package io.herald.announcer.lane;
 import akka.cluster.sharding.typed.ShardingEnvelope;
 import akka.cluster.sharding.typed.ShardingMessageExtractor;
 
-/** The shard of an entity is its lane. */
+/** Maps each entity to its lane, the shard of the speaker that runs it. */
 public final class LaneMessageExtractor<M>
     extends ShardingMessageExtractor<ShardingEnvelope<M>, M> {
 

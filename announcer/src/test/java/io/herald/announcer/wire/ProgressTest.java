@@ -38,7 +38,7 @@ class ProgressTest {
         .untilAsserted(
             () ->
                 assertThat(thread.progress().problem(Duration.ofMillis(20)))
-                    .startsWith("wire-announcer has been at one thing for "));
+                    .startsWith("wire-announcer has been stuck for "));
     assertThat(thread.progress().problem(LONG)).isEmpty();
   }
 

@@ -9,25 +9,25 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * The connections of a port. A caller that says nothing at first is closed soon. If there are too
- * many, the one that has been silent for longest is closed, so a new one is always let in and
- * silent ones only keep each other out. Thread-safe.
+ * Limits the connections of a port. A connection that sends nothing is closed after a grace period.
+ * At the limit, the longest idle one is closed, so a new connection is always accepted and idle
+ * ones only displace each other. Thread-safe.
  */
 public final class Callers {
 
-  /** A caller's first words take a few packets, on a starved node a second or two. */
+  /** A first request takes a few packets, or a second or two on an overloaded node. */
   public static final Duration GRACE_PERIOD = Duration.ofSeconds(5);
 
   /**
-   * For one that has begun a TLS handshake. On a starved node many at once take longer than {@link
-   * #GRACE_PERIOD}, and closing them would only make them start over.
+   * The extra grace periods for a TLS handshake in progress. Many concurrent handshakes on an
+   * overloaded node can take longer than one, and closing them would only make them start over.
    */
   private static final int EXTENSIONS = 3;
 
   private final int most;
   private final Consumer<Runnable> later;
 
-  /** The one that has been silent for longest is first. */
+  /** The connections, with the longest idle one first. */
   private final Set<Caller> callers = new LinkedHashSet<>();
 
   /** {@code later} runs a task once, after {@link #GRACE_PERIOD}. */
@@ -52,7 +52,7 @@ public final class Callers {
       this.hangUp = hangUp;
     }
 
-    /** It has sent something: silent ones are closed before it, and it gets more time. */
+    /** Records that data has arrived. The connection gets more time and is evicted last. */
     public void began() {
       synchronized (callers) {
         began = true;
@@ -62,7 +62,7 @@ public final class Callers {
       }
     }
 
-    /** It has said something of use. */
+    /** Records a complete request, after which the grace period no longer applies. */
     public void spoke() {
       synchronized (callers) {
         spoke = true;
@@ -70,7 +70,7 @@ public final class Callers {
       }
     }
 
-    /** It no longer counts: it has ended, or may stay for as long as it likes. */
+    /** Stops tracking the connection, because it has closed or is now trusted. */
     public void release() {
       synchronized (callers) {
         callers.remove(this);
@@ -96,7 +96,7 @@ public final class Callers {
     }
   }
 
-  /** {@code hangUp} ends the new connection. It is called at most once, on any thread. */
+  /** Tracks a new connection. {@code hangUp} closes it, at most once and on any thread. */
   public Caller enter(Runnable hangUp) {
     Caller caller = new Caller(hangUp);
     List<Caller> beyond = new ArrayList<>();

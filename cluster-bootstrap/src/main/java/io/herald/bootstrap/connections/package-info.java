@@ -1,6 +1,6 @@
 /**
- * Connections to this speaker's ports that have not yet shown why they are there. Any pod may
- * connect, and must not be able to use up the speaker's memory or keep others out.
+ * Limits unauthenticated connections to this speaker's ports. Any pod may connect, and must not be
+ * able to exhaust the speaker's memory or lock others out.
  */
 @NullMarked
 package io.herald.bootstrap.connections;

@@ -32,17 +32,17 @@ import org.slf4j.LoggerFactory;
 import scala.jdk.javaapi.CollectionConverters;
 
 /**
- * Akka Distributed Data's plug-in for durable keys: one file for each, in a folder that only this
- * speaker uses. It has its own thread.
+ * A durable store for Akka Distributed Data that keeps one file per key, in a directory that only
+ * this speaker uses. It runs on its own thread.
  *
- * <p>It never fails, because the replicator would end with it. It skips a file that it cannot read,
- * and keeps the old one if it cannot write; the log says so.
+ * <p>It never fails, because that would stop the replicator. It skips a file that it cannot read
+ * and keeps the old file if it cannot write, and logs both.
  */
 public final class FileDurableStore extends AbstractActor {
-  /** Ends a key that stands for all keys with this beginning. */
+  /** A key with this suffix matches all keys with the same prefix. */
   private static final String ANY = "*";
 
-  /** What a speaker needs again after a restart. */
+  /** The keys that a speaker needs after a restart. */
   public static final List<String> KEYS =
       List.of(
           PlanParts.PREFIX + ANY,
@@ -52,7 +52,7 @@ public final class FileDurableStore extends AbstractActor {
 
   private static final Logger LOG = LoggerFactory.getLogger(FileDurableStore.class);
 
-  /** The key of the hello and the passwords of BGP sessions are secrets. */
+  /** The files contain secrets: the hello key and BGP passwords. */
   private static final FileAttribute<?> FOR_THE_OWNER =
       PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"));
 
@@ -88,7 +88,7 @@ public final class FileDurableStore extends AbstractActor {
       LOG.atInfo()
           .addKeyValue("folder", folder)
           .addKeyValue("keys", kept.keySet())
-          .log("going on from what outlived the last actor system");
+          .log("restoring the state saved before the restart");
     }
     getSender()
         .tell(
@@ -120,7 +120,7 @@ public final class FileDurableStore extends AbstractActor {
         : name.equals(key);
   }
 
-  /** The checksum of the compressed form tells a damaged file. */
+  /** The gzip checksum detects a damaged file. */
   private void read(Path file, String key, Map<String, DurableDataEnvelope> kept) {
     try (InputStream in = new GZIPInputStream(Files.newInputStream(file))) {
       kept.put(key, (DurableDataEnvelope) serializer.fromBinary(in.readAllBytes(), manifest));
@@ -134,7 +134,7 @@ public final class FileDurableStore extends AbstractActor {
 
   private void store(DurableStore.Store store) {
     if (store.reply().isDefined()) {
-      // The sender waits for the members to have the value, not for their files.
+      // Reply at once: the sender waits for replication, not for the file.
       DurableStore.StoreReply reply = store.reply().get();
       reply.replyTo().tell(reply.successMsg(), getSelf());
     }
@@ -150,14 +150,14 @@ public final class FileDurableStore extends AbstractActor {
     }
   }
 
-  /** Each file takes a page of a small volume, and nodes may get new names for ever. */
+  /** Files of removed nodes are deleted, or new node names would fill the small volume. */
   private static boolean isForgotten(String key, DurableDataEnvelope envelope) {
     return ReplicatedReports.SPEAKERS.isForgotten(key, envelope.data());
   }
 
   /**
-   * In one step, so that a process that ends meanwhile leaves the old file. Nothing is forced to a
-   * disk: the folder is in memory, and after a loss of power its content would be out of date.
+   * Replaces the file atomically, so that a crash leaves the old one. There is no fsync: the
+   * directory is in memory, and its content would be stale after a power loss anyway.
    */
   private void write(String key, byte[] bytes) throws IOException {
     Path next = folder.resolve("." + key);
@@ -170,14 +170,14 @@ public final class FileDurableStore extends AbstractActor {
     Files.move(next, folder.resolve(key), StandardCopyOption.ATOMIC_MOVE);
   }
 
-  /** Logs once, until writing works again. */
+  /** Logs only once, until a write succeeds again. */
   private void complain(Exception e) {
     if (!complained) {
       complained = true;
       LOG.atWarn()
           .addKeyValue("folder", folder)
           .addKeyValue("reason", e)
-          .log("cannot write: after a restart this speaker will know less");
+          .log("cannot save state; it will be missing after a restart");
     }
   }
 }

@@ -1,8 +1,8 @@
 /**
- * What outlives a speaker's container: the plan, the speakers' reports and the key of their hello,
- * by Akka Distributed Data's durable keys. A speaker that restarts has them in its own replica and
- * brings them into the cluster that it joins or forms, where whatever is newer stays. So it needs
- * neither the Kubernetes API nor another speaker to go on.
+ * Persists the plan, the speakers' reports and the hello key across container restarts, as durable
+ * keys of Akka Distributed Data. A restarted speaker loads them into its replica and merges them
+ * into the cluster that it joins or forms, where newer values win. It therefore needs neither the
+ * Kubernetes API nor another speaker to resume announcing.
  */
 @NullMarked
 package io.herald.bootstrap.durable;

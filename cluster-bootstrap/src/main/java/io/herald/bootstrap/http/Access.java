@@ -13,10 +13,10 @@ import java.net.InetAddress;
 import java.util.function.Supplier;
 
 /**
- * Decides who may read more than probes and metrics: anyone with the token that follows from the
- * speakers' key, and the node itself, through its loopback interface. No other address counts,
- * since in most clusters a pod's requests come from the address of its node. Without a key
- * everybody may.
+ * Authorizes requests for anything other than health checks and metrics. A request needs the token
+ * derived from the speakers' key, or must come through the loopback interface. The node's other
+ * addresses are not trusted, because in most clusters a pod's requests come from the address of its
+ * node. If the speakers have no key, every request is allowed.
  */
 public final class Access extends AllDirectives {
   private static final String REFUSAL =

@@ -18,11 +18,11 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
 
-/** JSON of the {@link AllocatorStatus}. The plan has a section of its own. */
+/** Writes the {@link AllocatorStatus} as JSON. The plan has its own section. */
 final class AllocatorFormat {
   private AllocatorFormat() {}
 
-  /** An allocator that does not act reports only that. */
+  /** An allocator that does not hold the Lease reports only that. */
   static JsonElement write(AllocatorStatus status) {
     JsonObject state =
         object(

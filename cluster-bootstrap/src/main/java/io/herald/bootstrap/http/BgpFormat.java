@@ -10,7 +10,7 @@ import io.herald.bgp.Session;
 import io.herald.bgp.node.NodeBgp;
 import java.util.TreeSet;
 
-/** JSON of the node's router: its sessions, and what it announces to whom. */
+/** Writes the node's BGP sessions and routes as JSON. */
 public final class BgpFormat {
   private BgpFormat() {}
 

@@ -9,7 +9,7 @@ import akka.management.javadsl.ManagementRouteProvider;
 import akka.management.javadsl.ManagementRouteProviderSettings;
 import io.herald.bootstrap.SpeakerSetup;
 
-/** Akka Management's {@code /cluster}, read-only and guarded. Named in {@code herald-akka.conf}. */
+/** Akka Management's {@code /cluster}, read-only and guarded. See {@code herald-akka.conf}. */
 public final class ClusterRoutes extends AllDirectives implements ManagementRouteProvider {
   private final Access access;
   private final Cluster cluster;

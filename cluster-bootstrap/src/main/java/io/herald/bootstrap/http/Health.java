@@ -17,12 +17,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What {@code /ready} and {@code /alive} mean.
+ * The health checks behind {@code /ready} and {@code /alive}.
  *
- * <p>Ready: a member of the cluster (Akka's own check) and every readiness condition of the {@link
- * StateRegistry} holds. Alive: every liveness condition holds, and the root actor answers, so
- * neither the dispatcher nor the scheduler is stuck. Being without a cluster or without the API is
- * no reason to restart a speaker that announces.
+ * <p>A speaker is ready if it is a cluster member (Akka's own check) and every readiness condition
+ * of the {@link StateRegistry} holds. It is alive if every liveness condition holds and the root
+ * actor answers, which shows that the dispatcher and the scheduler work. Losing the cluster or the
+ * API server is not a reason to restart a speaker that announces addresses.
  */
 public final class Health {
   private static final Logger LOG = LoggerFactory.getLogger(Health.class);
@@ -36,13 +36,13 @@ public final class Health {
         system -> List.of(() -> CompletableFuture.completedFuture(ready(state, told))));
   }
 
-  /** Also asks the root actor, with the question that {@code ping} makes. */
+  /** Returns the liveness check, which also sends the root actor a {@code ping} message. */
   public static <T> LivenessCheckSetup liveness(
       StateRegistry state, Function<ActorRef<Boolean>, T> ping) {
     return LivenessCheckSetup.create(system -> List.of(alive(state), () -> answers(system, ping)));
   }
 
-  /** Its last line explains a rolling update that stands still. */
+  /** Logs each change, so that the last line explains a stalled rolling update. */
   private static boolean ready(StateRegistry state, AtomicReference<Map<String, String>> told) {
     var problems = state.notReady();
     if (!problems.equals(told.getAndSet(problems))) {
@@ -63,7 +63,7 @@ public final class Health {
     };
   }
 
-  @SuppressWarnings("unchecked") // the root actor's type is lost in the classic system
+  @SuppressWarnings("unchecked") // The classic system does not know the root actor's type.
   private static <T> CompletionStage<Boolean> answers(
       akka.actor.ActorSystem classic, Function<ActorRef<Boolean>, T> ping) {
     var system = (ActorSystem<T>) akka.actor.typed.javadsl.Adapter.toTyped(classic);

@@ -28,10 +28,10 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * {@code GET /metrics} (Prometheus text format), {@code GET /state} (JSON: what this speaker holds
- * to be true), {@code GET /herald/bgp} (the node's BGP sessions and routes) and {@code GET
- * /herald/cluster} (for speakers of another cluster), joined into Akka Management's routes. Named
- * in {@code herald-akka.conf}.
+ * Adds Herald's routes to Akka Management, as configured in {@code herald-akka.conf}: {@code
+ * /metrics} (Prometheus text format), {@code /state} (this speaker's view, as JSON), {@code
+ * /herald/bgp} (the node's BGP sessions and routes) and {@code /herald/cluster} (for speakers of
+ * another Akka cluster).
  */
 public final class HeraldRoutes extends AllDirectives implements ManagementRouteProvider {
   private static final ContentType METRICS =
@@ -68,14 +68,14 @@ public final class HeraldRoutes extends AllDirectives implements ManagementRoute
                     path("bgp", () -> get(() -> access.guarded(this::bgp))))));
   }
 
-  /** {@code /metrics} alone, for a port of its own. */
+  /** Returns only {@code /metrics}, which is also served on a separate port. */
   Route metrics() {
     return path(
         "metrics",
         () -> get(() -> complete(HttpEntities.create(METRICS, Exposition.scrape(metrics)))));
   }
 
-  /** All sections, or those that {@code ?section=NAME} asks for, once or several times. */
+  /** Serves all sections, or those named by one or more {@code ?section=NAME} parameters. */
   private Route state() {
     return parameterList(
         "section",
@@ -86,7 +86,7 @@ public final class HeraldRoutes extends AllDirectives implements ManagementRoute
         });
   }
 
-  /** What {@code /state} has under {@code bgp}; there is none on a node without a router. */
+  /** Serves the {@code bgp} section of {@code /state}, which a node without FRR lacks. */
   private Route bgp() {
     return state.state().get("bgp") instanceof JsonObject router
         ? json(router)
@@ -94,9 +94,8 @@ public final class HeraldRoutes extends AllDirectives implements ManagementRoute
   }
 
   /**
-   * Speakers act on the answer. So it is signed together with the number that the request brings.
-   * Such a request comes from a speaker of another cluster, which is asked in turn: either of the
-   * two may have to move.
+   * Speakers act on this response, so it is signed together with the request's nonce. The caller is
+   * a speaker of another cluster and is queried in turn, because either side may have to rejoin.
    */
   private Route cluster() {
     String body = text(SummaryFormat.write(cluster.own()));
@@ -113,7 +112,7 @@ public final class HeraldRoutes extends AllDirectives implements ManagementRoute
           request
               .getAttribute(AttributeKeys.remoteAddress)
               .flatMap(RemoteAddress::getAddress)
-              // No speaker has such an address, and no URL can hold one with its zone.
+              // No speaker has a link-local address, and a URL cannot hold its zone.
               .filter(asking -> !asking.isLinkLocalAddress())
               .ifPresent(asking -> cluster.asked(asking.getHostAddress()));
           return keys.areUsed()

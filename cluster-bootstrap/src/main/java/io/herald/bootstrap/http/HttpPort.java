@@ -19,12 +19,12 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.UnaryOperator;
 
 /**
- * A port for HTTP that still answers while many others are connected and say nothing. Akka's own
- * way takes no more connections once there are a thousand.
+ * An HTTP port that keeps answering when many idle connections are open. Akka HTTP by itself stops
+ * accepting connections at about a thousand.
  */
 final class HttpPort {
 
-  /** Enough for scrapers and the speakers of a large cluster, which all ask while they start. */
+  /** This allows for scrapers and all speakers of a large cluster starting at once. */
   private static final int MAX_CONNECTIONS = 256;
 
   private final ActorSystem<?> system;
@@ -37,7 +37,7 @@ final class HttpPort {
     this.answer = route.function(system);
   }
 
-  /** Listens until the actor system ends; {@code more} adds HTTPS. */
+  /** Listens until the actor system terminates. {@code more} can enable HTTPS. */
   static CompletionStage<ServerBinding> open(
       ActorSystem<?> system,
       String host,

@@ -9,8 +9,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The port of Akka Management's routes, including Herald's: on the speaker's address, and on the
- * loopback interface for users on the node, who may see everything there.
+ * Serves Akka Management's and Herald's routes on the speaker's address, and on the loopback
+ * interface, where users on the node need no token.
  */
 public final class ManagementPort {
   private static final Logger LOG = LoggerFactory.getLogger(ManagementPort.class);
@@ -18,7 +18,7 @@ public final class ManagementPort {
 
   private ManagementPort() {}
 
-  /** Listens until {@code system} ends. */
+  /** Listens until {@code system} terminates. */
   public static void open(ActorSystem<?> system, SpeakerContext speaker) {
     var network = speaker.settings().network();
     var routes = AkkaManagement.get(system).getRoutes();
@@ -39,7 +39,7 @@ public final class ManagementPort {
     }
   }
 
-  /** Whether a port on this literal address is open on the loopback interface as well. */
+  /** Returns whether binding to this literal address also covers the loopback interface. */
   private static boolean isOnLoopback(String host) {
     try {
       var address = InetAddress.getByName(host);

@@ -12,7 +12,7 @@ import java.util.function.UnaryOperator;
 public final class MetricsPort {
   private MetricsPort() {}
 
-  /** Listens until {@code system} ends, if the settings ask for it. */
+  /** Listens until {@code system} terminates, unless the port is set to 0. */
   public static void open(ActorSystem<?> system, SpeakerContext speaker) {
     int port = speaker.settings().metrics().port();
     if (port == 0) {

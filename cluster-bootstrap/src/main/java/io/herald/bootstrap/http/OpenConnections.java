@@ -11,9 +11,9 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Counts the connections that the node's kernel forwards, in its table of them: established ones of
- * TCP, and what else has been going both ways. The table may have a million lines, so nothing reads
- * it unless somebody asks.
+ * Counts open connections in the kernel's conntrack table: established TCP connections, and other
+ * flows with traffic in both directions. The table may have a million lines, so it is read only on
+ * request.
  */
 final class OpenConnections {
   static final Path TABLE = Path.of("/proc/net/nf_conntrack");
@@ -22,7 +22,7 @@ final class OpenConnections {
 
   private OpenConnections() {}
 
-  /** How many there are to these addresses; empty where the kernel does not show its table. */
+  /** Counts the connections to these addresses. Returns empty if the table is unreadable. */
   static OptionalLong count(Path table, Set<IpAddress> addresses) {
     try (Stream<String> lines = Files.lines(table, StandardCharsets.ISO_8859_1)) {
       return OptionalLong.of(lines.filter(line -> isOpen(line) && isTo(line, addresses)).count());
@@ -35,7 +35,7 @@ final class OpenConnections {
     return line.contains(" tcp ") ? line.contains(" ESTABLISHED ") : line.contains("[ASSURED]");
   }
 
-  /** The first destination is the client's. */
+  /** The first destination in a line is the original one, before NAT. */
   private static boolean isTo(String line, Set<IpAddress> addresses) {
     int start = line.indexOf(DESTINATION) + DESTINATION.length();
     int end = line.indexOf(' ', start);

@@ -12,10 +12,9 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Supplier;
 
 /**
- * What {@code /state}, {@code /ready} and {@code /alive} show: the parts of a speaker register a
- * supplier for each entry. Suppliers are called on request and must not block. A new supplier
- * replaces the one of the same name, so that nothing is left of an earlier actor system.
- * Thread-safe.
+ * The contents of {@code /state}, {@code /ready} and {@code /alive}. Components register a supplier
+ * for each entry; it is called on request and must not block. A supplier replaces an earlier one of
+ * the same name, so that none remains from a previous actor system. Thread-safe.
  */
 public final class StateRegistry {
   private final Map<String, Supplier<JsonElement>> sections = new ConcurrentSkipListMap<>();
@@ -28,7 +27,7 @@ public final class StateRegistry {
     sections.put(name, value);
   }
 
-  /** Adds a field that is costly, and served only to requests that name it. */
+  /** Adds a field that is expensive to compute, and served only to requests that name it. */
   void costlySection(String name, Supplier<JsonElement> value) {
     section(name, value);
     costly.add(name);
@@ -40,14 +39,14 @@ public final class StateRegistry {
   }
 
   /**
-   * Adds a condition of {@code /alive}; {@code problem} is empty when it holds. Otherwise
-   * Kubernetes restarts the container, so use it only for what a restart alone can heal.
+   * Adds a condition of {@code /alive}; {@code problem} is empty when it holds. A failure makes
+   * Kubernetes restart the container, so use this only for problems that need a restart.
    */
   public void liveness(String name, Supplier<String> problem) {
     liveness.put(name, problem);
   }
 
-  /** Every section but the costly ones. */
+  /** Returns every section except the expensive ones. */
   SortedMap<String, JsonElement> state() {
     Set<String> names = new HashSet<>(sections.keySet());
     names.removeAll(costly);

@@ -39,17 +39,16 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
- * The sections of {@code /state}: {@code speaker}, {@code plan}, {@code announced} (what this node
- * answers for), {@code speakers} (all nodes' interfaces), {@code peers} (who is alive), {@code
- * standsInFor} (the nodes whose speakers are away, and that this one answers for), {@code
- * failedNodes} (the nodes that fail a health check), {@code allocator} and {@code wire} (what keeps
- * this node from announcing). Who asks for {@code connections} gets the number of those to the
- * announced addresses; there is none where the kernel does not tell.
+ * Registers the sections of {@code /state}. They include {@code announced} (this node's addresses),
+ * {@code speakers} (all nodes' interfaces), {@code peers} (their liveness), {@code standsInFor}
+ * (the nodes whose speaker is down and that this one answers for), {@code failedNodes} (the nodes
+ * that fail a health check) and {@code wire} (what prevents this node from announcing). {@code
+ * connections}, the number of connections to the announced addresses, is served only on request.
  */
 public final class StateSections {
   private StateSections() {}
 
-  /** {@code peers} must answer promptly. */
+  /** Registers the main sections. {@code peers} must return promptly. */
   public static void register(
       StateRegistry state,
       SpeakerState speakerState,
@@ -213,7 +212,7 @@ public final class StateSections {
     return peer.peer().getAddress().getHostAddress();
   }
 
-  /** The node's name; empty for another host. */
+  /** Returns the name of the node at this host address, or an empty string. */
   private static String nodeAt(String host, SpeakerState speakerState) {
     return speakerState.cluster().speakers().values().stream()
         .filter(report -> report.lane().host().equals(host))

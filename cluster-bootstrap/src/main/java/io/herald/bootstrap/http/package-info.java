@@ -1,7 +1,4 @@
-/**
- * What a speaker serves over HTTP on Akka Management's port: health checks, {@code /metrics} and
- * {@code /state}. Everything is read-only.
- */
+/** A speaker's read-only HTTP endpoints: health checks, {@code /metrics} and {@code /state}. */
 @NullMarked
 package io.herald.bootstrap.http;
 

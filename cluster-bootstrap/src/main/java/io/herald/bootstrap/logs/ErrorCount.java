@@ -12,8 +12,8 @@ import java.util.concurrent.atomic.LongAdder;
 import org.slf4j.LoggerFactory;
 
 /**
- * Counts the errors in the log, by the class that logged them. Every failure, in a thread or an
- * actor, Herald's or a library's, ends up there. Thread-safe.
+ * Counts logged errors by logger. Every failure of a thread or an actor is logged, whether in
+ * Herald or in a library. Thread-safe.
  */
 public final class ErrorCount extends UnsynchronizedAppenderBase<ILoggingEvent>
     implements AutoCloseable {
@@ -33,7 +33,7 @@ public final class ErrorCount extends UnsynchronizedAppenderBase<ILoggingEvent>
     return count;
   }
 
-  /** By the simple name of the class that logged them. */
+  /** Returns the counts by the simple name of the class that logged the errors. */
   public Map<String, Long> errors() {
     Map<String, Long> errors = new TreeMap<>();
     counts.forEach((name, count) -> errors.put(name, count.sum()));

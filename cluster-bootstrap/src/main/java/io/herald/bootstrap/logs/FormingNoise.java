@@ -6,8 +6,8 @@ import ch.qos.logback.core.spi.FilterReply;
 import java.util.List;
 
 /**
- * Drops the warnings that Akka repeats every few seconds while a speaker is in no cluster. Herald
- * logs once what the speaker waits for. The same loggers have other warnings, which pass.
+ * Drops the warnings that Akka repeats every few seconds until a speaker has joined a cluster.
+ * Herald itself logs once what the speaker is waiting for.
  */
 final class FormingNoise extends Filter<ILoggingEvent> {
   private static final List<String> REPEATED =

@@ -12,9 +12,9 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One JSON object a line: {@code ts} (RFC 3339, UTC), {@code level}, {@code caller} (the logger's
- * last name), {@code msg}, then the event's own key-value pairs, then {@code error} with the stack
- * of a thrown exception. These are the keys of MetalLB's logs, so that pipelines keep working.
+ * Writes one JSON object per line: {@code ts} (RFC 3339, UTC), {@code level}, {@code caller} (the
+ * logger's simple name), {@code msg}, the event's key-value pairs, and {@code error} with a stack
+ * trace. MetalLB uses the same keys, so existing log pipelines keep working.
  */
 public final class JsonLineEncoder extends EncoderBase<ILoggingEvent> {
   private static final byte[] NOTHING = new byte[0];
@@ -46,7 +46,7 @@ public final class JsonLineEncoder extends EncoderBase<ILoggingEvent> {
     return (line + "\n").getBytes(StandardCharsets.UTF_8);
   }
 
-  /** Lists are text: pipelines take each field for one value. */
+  /** Lists are written as strings, because log pipelines expect scalar fields. */
   private static JsonPrimitive value(@Nullable Object value) {
     return value instanceof Integer || value instanceof Long || value instanceof Short
         ? new JsonPrimitive((Number) value)

@@ -9,19 +9,16 @@ import io.herald.bootstrap.settings.LogLevel;
 import java.util.Map;
 import org.slf4j.LoggerFactory;
 
-/**
- * Sets up logging for a speaker process, in code: reading an XML file at start would load a parser
- * that nothing else needs.
- */
+/** Configures a speaker's logging in code, which avoids loading an XML parser at startup. */
 public final class Logs {
-  /** Libraries that log every routine step at info, in words that mean little to an operator. */
+  /** Minimum levels for libraries that log routine steps of no interest to an operator. */
   private static final Map<String, Level> LIBRARIES =
       Map.of(
           "akka", Level.WARN,
-          // Connections end when a peer ends; the cluster logs what that means.
+          // Connections close when a peer stops, which the cluster already logs.
           "akka.stream.Materializer", Level.ERROR,
           "akka.cluster.Cluster", Level.INFO,
-          // An error for each listed speaker that is switched off; the forming decision names them.
+          // It logs an error for each speaker that is down; Herald already names those.
           "akka.management.cluster.bootstrap.internal.HttpContactPointBootstrap", Level.OFF,
           "io.kubernetes.client", Level.WARN,
           "okhttp3", Level.WARN,
@@ -59,7 +56,7 @@ public final class Logs {
         .atError()
         .addKeyValue("thread", thread.getName())
         .setCause(failure)
-        .log("a thread has ended by a failure");
+        .log("a thread died of an uncaught exception");
   }
 
   private static void atLeast(Logger logger, Level least, Level root) {

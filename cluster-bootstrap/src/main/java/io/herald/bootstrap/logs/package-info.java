@@ -1,4 +1,4 @@
-/** Structured logs: one JSON object a line, with the keys that MetalLB's logs have. */
+/** Structured logs: one JSON object per line, with the same keys as MetalLB's logs. */
 @NullMarked
 package io.herald.bootstrap.logs;
 

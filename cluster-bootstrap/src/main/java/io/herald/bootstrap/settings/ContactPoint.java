@@ -6,12 +6,7 @@ import java.net.URISyntaxException;
 import java.util.List;
 import java.util.Optional;
 
-/**
- * The management address of a speaker.
- *
- * @param host name or literal address, without brackets
- * @param port 1 to 65535
- */
+/** The management address of a speaker. The host is a name or an address without brackets. */
 public record ContactPoint(String host, int port) {
 
   /** Reads {@code host}, {@code host:port}, {@code [v6]:port} or a bare IPv6 literal. */
@@ -39,7 +34,8 @@ public record ContactPoint(String host, int port) {
   }
 
   private static Optional<ContactPoint> unreadable(Section section, String name, String text) {
-    section.problem(name, "\"" + text + "\" is no address; write host, host:port or [IPv6]:port");
+    section.problem(
+        name, "\"" + text + "\" is not an address; write host, host:port or [IPv6]:port");
     return Optional.empty();
   }
 }

@@ -7,9 +7,9 @@ import java.util.Locale;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** The keys under {@code herald}, as {@code reference.conf} lists them. */
+/** The keys under {@code herald}, as {@code herald-settings.conf} lists them. */
 final class KnownKeys {
-  /** Full path to default value, with its comment as origin. */
+  /** The default value of each full path. The value's origin carries its comment. */
   static final SortedMap<String, ConfigValue> ALL = read();
 
   private KnownKeys() {}
@@ -18,7 +18,7 @@ final class KnownKeys {
     return ALL.containsKey(path);
   }
 
-  /** The environment variable of a key: {@code herald.a-b.c} is {@code HERALD_A_B_C}. */
+  /** Returns a key's environment variable: {@code HERALD_A_B_C} for {@code herald.a-b.c}. */
   static String variable(String path) {
     return path.toUpperCase(Locale.ROOT).replace('.', '_').replace('-', '_');
   }

@@ -2,7 +2,7 @@ package io.herald.bootstrap.settings;
 
 import java.util.Locale;
 
-/** MetalLB's log levels, from the most to the least talkative. */
+/** MetalLB's log levels, from the most to the least verbose. */
 public enum LogLevel {
   ALL,
   DEBUG,

@@ -2,7 +2,7 @@ package io.herald.bootstrap.settings;
 
 import java.util.List;
 
-/** MetalLB's variables that have no effect here, and are accepted and named. */
+/** MetalLB's environment variables that Herald accepts, but reports as having no effect. */
 public final class MetalLbVariables {
 
   public static final List<String> WITHOUT_EFFECT =

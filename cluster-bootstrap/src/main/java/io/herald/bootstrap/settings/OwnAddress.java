@@ -10,16 +10,17 @@ import java.util.Optional;
 final class OwnAddress {
   private OwnAddress() {}
 
-  /** The setting {@code host}, or the address towards the default route; loopback if unknown. */
+  /** Returns the setting {@code host}, or else the source address of the default route. */
   static String find(Section network) {
     var host = network.text("host");
     if (!host.isEmpty()) {
       if (isWildcard(host)) {
-        network.problem("host", host + " is no address that others can reach; give the node's own");
+        network.problem(
+            "host", host + " is not an address that others can reach; give the node's own");
       }
       return host;
     }
-    // TEST-NET-2 and the documentation prefix: never sent to, only looked up in the routing table.
+    // These documentation addresses are only looked up in the routing table; nothing is sent.
     return towards("198.51.100.1")
         .or(() -> towards("2001:db8::1"))
         .orElseGet(

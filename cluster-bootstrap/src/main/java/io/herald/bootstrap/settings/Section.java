@@ -10,9 +10,8 @@ import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
 
 /**
- * Reads one block of settings with types. It notes a bad value with its key and the fix, and
- * returns a harmless substitute, so that one start reports every fault; the caller throws at the
- * end if there are {@code problems}.
+ * Reads typed values from one block of settings. A bad value is recorded in {@code problems} and
+ * replaced with a harmless one, so that a single start reports every error.
  */
 record Section(Config config, String path, List<String> problems) {
 
@@ -48,7 +47,7 @@ record Section(Config config, String path, List<String> problems) {
     int low = zeroAllowed ? 0 : 1;
     int value = read(() -> config.getInt(key(name)), low);
     if (value < low || value > 65_535) {
-      problem(name, value + " is no port; give a number from " + low + " to 65535");
+      problem(name, value + " is not a port; give a number from " + low + " to 65535");
       return low;
     }
     return value;
@@ -58,7 +57,7 @@ record Section(Config config, String path, List<String> problems) {
     return read(() -> config.getInt(key(name)), 0);
   }
 
-  /** Whether the user has left it alone. */
+  /** Returns whether the user has left the setting at its default. */
   boolean isDefault(String name) {
     return config.getValue(key(name)).origin().resource() != null;
   }
@@ -91,7 +90,7 @@ record Section(Config config, String path, List<String> problems) {
     try {
       return Pattern.compile(text);
     } catch (PatternSyntaxException e) {
-      problem(name, "\"" + text + "\" is no regular expression: " + e.getDescription());
+      problem(name, "\"" + text + "\" is not a regular expression: " + e.getDescription());
       return Pattern.compile(Pattern.quote(text));
     }
   }
@@ -113,7 +112,7 @@ record Section(Config config, String path, List<String> problems) {
     }
   }
 
-  /** A duration as an operator writes it: 50ms, 5s. */
+  /** Formats a duration as an operator would write it, such as 50ms or 5s. */
   static String text(Duration duration) {
     return duration.toMillis() % 1000 == 0
         ? duration.toSeconds() + "s"

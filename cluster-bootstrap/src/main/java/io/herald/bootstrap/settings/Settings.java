@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
  * Everything an operator can set, validated. {@code herald-settings.conf} explains each value; the
  * records here have the same names. Immutable.
  *
- * @param config the whole configuration these settings were read from, Akka's reference included
+ * @param config the complete configuration, including Akka's
  */
 public record Settings(
     Node node,
@@ -36,13 +36,10 @@ public record Settings(
   private static final Pattern DNS_NAME =
       Pattern.compile("[a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?", Pattern.CASE_INSENSITIVE);
 
-  /** Which node this speaker is. */
+  /** The identity of this speaker's node. */
   public record Node(String name, String namespace) {}
 
-  /**
-   * Where it listens, and which interfaces it leaves alone. Both hosts are set, the first to a
-   * literal address.
-   */
+  /** Where the speaker listens, and which interfaces it ignores. Both hosts are always set. */
   public record Network(
       String host,
       String bindHost,
@@ -51,7 +48,7 @@ public record Settings(
       List<Pattern> excludedInterfaces,
       boolean promiscuous) {}
 
-  /** The extra metrics port, 0 for none. Without a {@code tlsFolder} it speaks plain HTTP. */
+  /** The extra metrics port, or 0 for none. It uses plain HTTP without a {@code tlsFolder}. */
   public record Metrics(int port, String tlsFolder) {}
 
   /** How speakers find each other. */
@@ -68,10 +65,7 @@ public record Settings(
     }
   }
 
-  /**
-   * Forming, shrinking and leaving the cluster. Without a {@code stateFolder} nothing outlives the
-   * process.
-   */
+  /** Timeouts for cluster membership. State is persisted only with a {@code stateFolder}. */
   public record Cluster(
       Duration stableMargin,
       Duration missingNodeGrace,
@@ -101,7 +95,7 @@ public record Settings(
       boolean honourExcludeLabelStrictly,
       String configMap) {}
 
-  /** The hello between speakers. */
+  /** Failure detection between speakers. */
   public record Liveness(
       Duration helloInterval,
       Duration helloDeadline,
@@ -109,9 +103,9 @@ public record Settings(
       boolean checkForwarding) {}
 
   /**
-   * What is sent unasked while announcing; zero means never, or without a limit.
+   * Limits for gratuitous ARP and NDP. Zero means no refresh, or no rate limit.
    *
-   * @param standIn whether speakers answer for one that is away
+   * @param standIn whether other speakers answer for a node whose speaker is down
    */
   public record Announcing(Duration refreshInterval, int packetsPerSecond, boolean standIn) {}
 
@@ -128,10 +122,10 @@ public record Settings(
   /** How much is logged. */
   public record Log(LogLevel level) {}
 
-  /** For the lab only. */
+  /** Settings that only the test lab uses. */
   public record Lab(boolean wireEnabled) {}
 
-  /** Reads and validates; the exception names every key at fault. */
+  /** Reads and validates the settings. The exception names every invalid key. */
   static Settings from(Config config) {
     var problems = new ArrayList<String>();
     var herald = new Section(config, "herald", problems);
@@ -172,14 +166,14 @@ public record Settings(
           "not set; give the node's name by --node-name, HERALD_NODE_NAME or METALLB_NODE_NAME"
               + " (in a manifest: fieldRef spec.nodeName)");
     } else if (!DNS_NAME.matcher(name).matches()) {
-      section.problem("name", "\"" + name + "\" is no node name (letters, digits, '-' and '.')");
+      section.problem("name", "\"" + name + "\" is not a node name (letters, digits, '-' and '.')");
     }
     var namespace = section.text("namespace");
     if (namespace.isEmpty()) {
       namespace = InCluster.namespace().orElse("metallb-system");
     }
     if (!DNS_LABEL.matcher(namespace).matches()) {
-      section.problem("namespace", "\"" + namespace + "\" is no namespace name");
+      section.problem("namespace", "\"" + namespace + "\" is not a namespace name");
     }
     return new Node(name, namespace);
   }
@@ -251,8 +245,7 @@ public record Settings(
     if (deadline.compareTo(interval.multipliedBy(HelloSettings.LEAST_INTERVALS)) < 0) {
       section.problem(
           "hello-deadline",
-          ("%s is less than five times hello-interval (%s); one lost datagram would look like a"
-                  + " death")
+          ("%s is less than five times hello-interval (%s); one lost datagram would look like a node failure")
               .formatted(Section.text(deadline), Section.text(interval)));
     }
     var stalled =
@@ -261,8 +254,7 @@ public record Settings(
     if (stalled.compareTo(deadline) < 0) {
       section.problem(
           "stalled-deadline",
-          ("%s is less than hello-deadline (%s); a process that stands still is waited for at least"
-                  + " as long as a dead one")
+          ("%s is less than hello-deadline (%s); a stalled process must get at least as much time as a dead one")
               .formatted(Section.text(stalled), Section.text(deadline)));
     }
     return new Liveness(interval, deadline, stalled, section.flag("check-forwarding"));
@@ -289,7 +281,7 @@ public record Settings(
     var duration = section.duration("lease-duration", LeaseSettings.LEAST_DURATION, most);
     var renew = section.duration("lease-renew-deadline", LeaseSettings.LEAST_TENURE, most);
     var retry = section.duration("lease-retry-period", Duration.ofMillis(100), most);
-    // A user who sets some of the three need not know the others' defaults, which make room.
+    // If the user sets only some of the three, the defaults of the others are adjusted to fit.
     var renewIsFree = section.isDefault("lease-renew-deadline");
     var durationIsFree = section.isDefault("lease-duration");
     var ceiling = !renewIsFree ? renew : durationIsFree ? most : duration;

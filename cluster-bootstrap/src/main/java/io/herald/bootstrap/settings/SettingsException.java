@@ -2,7 +2,7 @@ package io.herald.bootstrap.settings;
 
 import java.util.List;
 
-/** The settings cannot be used; {@link #problems()} names each key, its fault and the fix. */
+/** Reports invalid settings. {@link #problems()} names each key, its error and the fix. */
 public final class SettingsException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
@@ -13,7 +13,6 @@ public final class SettingsException extends RuntimeException {
     this.problems = List.copyOf(problems);
   }
 
-  /** One sentence for each fault: key, what is wrong, what to do. */
   public List<String> problems() {
     return problems;
   }

@@ -15,12 +15,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/**
- * Reads the settings from their layers. It sees only the environment that it is given, so tests can
- * control it.
- */
+/** Reads the settings from their layers. The environment is passed in, so tests can set it. */
 public final class SettingsLoader {
-  /** MetalLB's variable to our key; of two for one key the first that is set wins. */
+  /** Maps MetalLB's variables to Herald's keys. The first variable that is set wins. */
   private static final Map<String, String> METALLB = new LinkedHashMap<>();
 
   static {
@@ -30,11 +27,11 @@ public final class SettingsLoader {
     METALLB.put("METALLB_ML_BIND_ADDR", "herald.network.host");
   }
 
-  /** What Kubernetes injects into every pod for a Service whose name begins with herald. */
+  /** Matches the variables that Kubernetes injects for a Service whose name starts with herald. */
   private static final Pattern SERVICE_LINK =
       Pattern.compile("HERALD(_.*)?_(SERVICE_.*|PORT(_\\d+.*)?)");
 
-  /** Such a variable's value, when its name happens to be one of ours (HERALD_METRICS_PORT). */
+  /** Matches the value of such a variable, whose name can be a setting (HERALD_METRICS_PORT). */
   private static final Pattern SERVICE_LINK_VALUE = Pattern.compile("(tcp|udp|sctp)://.*");
 
   private final Map<String, String> environment;
@@ -42,8 +39,9 @@ public final class SettingsLoader {
   private final Optional<Path> file;
 
   /**
-   * @param environment the process's environment variables
-   * @param commandLine full key ({@code herald.node.name}) to value
+   * Creates a loader.
+   *
+   * @param commandLine values by full key, such as {@code herald.node.name}
    * @param file a HOCON file, if one was named
    */
   public SettingsLoader(
@@ -56,7 +54,7 @@ public final class SettingsLoader {
   /**
    * Reads every layer and validates the result.
    *
-   * @throws SettingsException naming every key at fault, its layer and the fix
+   * @throws SettingsException naming every invalid key, its layer and the fix
    */
   public Settings load() {
     var user =
@@ -72,14 +70,14 @@ public final class SettingsLoader {
     }
   }
 
-  /** Variables that look like settings of ours but are not, with the nearest that is. */
+  /** Returns a warning for each unknown {@code HERALD_} variable, with the nearest known one. */
   public List<String> suspectVariables() {
     var known = KnownKeys.ALL.keySet().stream().map(KnownKeys::variable).toList();
     return environment.keySet().stream()
         .filter(name -> name.startsWith("HERALD_") && !known.contains(name))
         .filter(name -> !SERVICE_LINK.matcher(name).matches())
         .sorted()
-        .map(name -> name + " is no setting; did you mean " + nearestVariable(name) + "?")
+        .map(name -> name + " is not a setting; did you mean " + nearestVariable(name) + "?")
         .toList();
   }
 

@@ -1,8 +1,7 @@
 /**
- * The settings of a speaker: one tree of records, read once. {@code herald-settings.conf} is the
- * only list of keys, defaults and explanations; {@link
- * io.herald.bootstrap.settings.SettingsReference} turns it into the reference page, which also has
- * the order of the layers.
+ * The settings of a speaker, read once into a tree of records. {@code herald-settings.conf} is the
+ * only list of keys, defaults and explanations. {@link
+ * io.herald.bootstrap.settings.SettingsReference} generates the reference page from it.
  */
 @NullMarked
 package io.herald.bootstrap.settings;

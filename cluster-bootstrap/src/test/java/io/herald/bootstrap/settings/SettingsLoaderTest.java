@@ -110,16 +110,16 @@ class SettingsLoaderTest {
       textBlock =
           """
           HERALD_NODE_NAME                        |                 | herald.node.name: not set
-          HERALD_NODE_NAME                        | a b             | herald.node.name: "a b" is no node name
-          HERALD_NODE_NAMESPACE                   | Big             | herald.node.namespace: "Big" is no namespace name
-          HERALD_NETWORK_HOST                     | 0.0.0.0         | herald.network.host: 0.0.0.0 is no address that others can reach
-          HERALD_NETWORK_MESH_PORT                | 70000           | herald.network.mesh-port: 70000 is no port
+          HERALD_NODE_NAME                        | a b             | herald.node.name: "a b" is not a node name
+          HERALD_NODE_NAMESPACE                   | Big             | herald.node.namespace: "Big" is not a namespace name
+          HERALD_NETWORK_HOST                     | 0.0.0.0         | herald.network.host: 0.0.0.0 is not an address that others can reach
+          HERALD_NETWORK_MESH_PORT                | 70000           | herald.network.mesh-port: 70000 is not a port
           HERALD_NETWORK_MESH_PORT                | many            | herald.network.mesh-port
           HERALD_NETWORK_MESH_PORT                | 8558            | herald.network.management-port: is the same as mesh-port
-          HERALD_NETWORK_EXCLUDED_INTERFACES      | ^(              | herald.network.excluded-interfaces: "^(" is no regular expression
+          HERALD_NETWORK_EXCLUDED_INTERFACES      | ^(              | herald.network.excluded-interfaces: "^(" is not a regular expression
           HERALD_DISCOVERY_METHOD                 | dns             | herald.discovery.method: "dns" is unknown; give one of [kubernetes, list]
           HERALD_DISCOVERY_METHOD                 | list            | herald.discovery.contact-points: empty
-          HERALD_DISCOVERY_CONTACT_POINTS         | a:b             | herald.discovery.contact-points: "a:b" is no address
+          HERALD_DISCOVERY_CONTACT_POINTS         | a:b             | herald.discovery.contact-points: "a:b" is not an address
           HERALD_LIVENESS_HELLO_DEADLINE          | 240ms           | herald.liveness.hello-deadline: 240ms is less than five times
           HERALD_LIVENESS_HELLO_DEADLINE          | 99ms            | herald.liveness.hello-deadline: 99ms is out of range; give 100ms to 60s
           HERALD_LIVENESS_HELLO_INTERVAL          | 19ms            | herald.liveness.hello-interval: 19ms is out of range; give 20ms to 5s
@@ -241,7 +241,7 @@ class SettingsLoaderTest {
 
     assertThat(new SettingsLoader(environment, Map.of(), Optional.empty()).suspectVariables())
         .containsExactly(
-            "HERALD_NETWORK_MESHPORT is no setting; did you mean HERALD_NETWORK_MESH_PORT?");
+            "HERALD_NETWORK_MESHPORT is not a setting; did you mean HERALD_NETWORK_MESH_PORT?");
   }
 
   @Test

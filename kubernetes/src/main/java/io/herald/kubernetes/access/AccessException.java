@@ -3,7 +3,7 @@ package io.herald.kubernetes.access;
 import io.herald.kubernetes.client.ApiProblem;
 import java.io.IOException;
 
-/** The API server does not answer, or refuses; the message says what was asked and why not. */
+/** Reports a failed request to the API server. The message names the request and the cause. */
 public final class AccessException extends IOException {
   private static final long serialVersionUID = 1;
 
@@ -16,17 +16,17 @@ public final class AccessException extends IOException {
     reason = problem.message();
   }
 
-  /** Why, without what was asked. */
+  /** Returns the cause without the request. */
   public String reason() {
     return reason;
   }
 
-  /** Whether there is no such object, or no such kind. */
+  /** Returns whether the object or its kind does not exist. */
   public boolean isNotFound() {
     return kind == ApiProblem.Kind.NOT_FOUND;
   }
 
-  /** Whether the user has no right to it. */
+  /** Returns whether the user lacks the permission. */
   public boolean isForbidden() {
     return kind == ApiProblem.Kind.FORBIDDEN;
   }

@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/** Reads and changes objects with the rights of the user who runs a command. Thread-safe. */
+/** Reads and changes objects with the permissions of the CLI's user. Thread-safe. */
 public final class ClusterAccess implements AutoCloseable {
 
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
@@ -34,39 +34,35 @@ public final class ClusterAccess implements AutoCloseable {
     return new ClusterAccess(ApiConnection.openFromAfar(kubeconfig));
   }
 
-  /** The server's address. */
+  /** Returns the API server's address. */
   public String server() {
     return connection.server();
   }
 
-  /** The object, or the answer, at {@code path}. */
+  /** Returns the JSON object at {@code path}. */
   public Tree get(String path) throws AccessException {
     return ask("read", path, () -> Tree.of(connection.get(path, Map.of(), TIMEOUT)));
   }
 
-  /** All objects of a list. */
+  /** Returns all objects of a list. */
   public List<Tree> list(String path) throws AccessException {
     return list(path, Map.of());
   }
 
-  /** The objects of a list that {@code query} selects. */
+  /** Returns the objects of a list that {@code query} selects. */
   public List<Tree> list(String path, Map<String, String> query) throws AccessException {
     List<Tree> objects = new ArrayList<>();
     each(path, query, object -> objects.add(Tree.of(object)));
     return objects;
   }
 
-  /** Hands over the objects of a list one by one, as they come in. */
+  /** Streams the objects of a list to the consumer as they arrive. */
   public void each(String path, Map<String, String> query, Consumer<JsonObject> take)
       throws AccessException {
     ask("list", path, () -> connection.list(path, query, Selection.ALL, take, TIMEOUT));
   }
 
-  /**
-   * Changes fields of an object.
-   *
-   * @param change a merge patch: what is null in it is removed
-   */
+  /** Applies a merge patch to an object. A null value removes its field. */
   public void patch(String path, Map<String, ?> change) throws AccessException {
     JsonObject body =
         new GsonBuilder().serializeNulls().create().toJsonTree(change).getAsJsonObject();
@@ -77,9 +73,9 @@ public final class ClusterAccess implements AutoCloseable {
   }
 
   /**
-   * The answer at {@code path} as text: a log, or what a pod says through the server's proxy.
+   * Returns the response at {@code path} as text, such as a log or a proxied reply of a pod.
    *
-   * @param headers what the request carries besides credentials
+   * @param headers the request's headers, besides the credentials
    */
   public String text(
       String path, Map<String, String> query, Map<String, String> headers, Duration timeout)

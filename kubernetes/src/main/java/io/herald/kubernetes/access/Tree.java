@@ -13,10 +13,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A JSON object whose form is not certain: a field that is missing, or has another form than
- * expected, reads as empty.
+ * A JSON object without a schema. A missing or wrongly typed field reads as empty.
  *
- * @param fields texts, numbers, booleans, lists and maps
+ * @param fields strings, numbers, booleans, lists and maps
  */
 public record Tree(Map<String, Object> fields) {
 
@@ -26,9 +25,9 @@ public record Tree(Map<String, Object> fields) {
       new GsonBuilder().setObjectToNumberStrategy(ToNumberPolicy.LONG_OR_DOUBLE).create();
 
   /**
-   * Reads text.
+   * Parses JSON text.
    *
-   * @throws IllegalArgumentException when it is no JSON object
+   * @throws IllegalArgumentException if it is not a JSON object
    */
   public static Tree parse(String json) {
     try {
@@ -36,12 +35,11 @@ public record Tree(Map<String, Object> fields) {
         return of(map);
       }
     } catch (JsonParseException e) {
-      throw new IllegalArgumentException("no JSON: " + e.getMessage(), e);
+      throw new IllegalArgumentException("not JSON: " + e.getMessage(), e);
     }
-    throw new IllegalArgumentException("no JSON object");
+    throw new IllegalArgumentException("not a JSON object");
   }
 
-  /** The same object. */
   public static Tree of(JsonObject object) {
     return of((Map<?, ?>) GSON.fromJson(object, Object.class));
   }
@@ -57,12 +55,11 @@ public record Tree(Map<String, Object> fields) {
     return new Tree(Collections.unmodifiableMap(fields));
   }
 
-  /** Whether there is something under this name. */
   public boolean has(String name) {
     return fields.containsKey(name);
   }
 
-  /** The object at this path; {@link #EMPTY} when there is none. */
+  /** Returns the object at this path, or {@link #EMPTY} if there is none. */
   public Tree at(String... path) {
     Tree tree = this;
     for (String name : path) {
@@ -71,27 +68,27 @@ public record Tree(Map<String, Object> fields) {
     return tree;
   }
 
-  /** The text, number or boolean under this name, as text; empty when there is none. */
+  /** Returns a string, number or boolean field as text, or an empty string if it is missing. */
   public String text(String name) {
     return scalar(fields.get(name));
   }
 
-  /** The whole number under this name; 0 when there is none. */
+  /** Returns an integer field, or 0 if it is missing. */
   public long number(String name) {
     return fields.get(name) instanceof Number number ? number.longValue() : 0;
   }
 
-  /** Whether there is a {@code true} under this name. */
+  /** Returns whether the field is {@code true}. */
   public boolean flag(String name) {
     return Boolean.TRUE.equals(fields.get(name));
   }
 
-  /** The texts in the list under this name. */
+  /** Returns the scalars in a list field as text. */
   public List<String> texts(String name) {
     return list(name).stream().map(Tree::scalar).filter(text -> !text.isEmpty()).toList();
   }
 
-  /** The objects in the list under this name. */
+  /** Returns the objects in a list field. */
   public List<Tree> objects(String name) {
     List<Tree> objects = new ArrayList<>();
     for (Object item : list(name)) {

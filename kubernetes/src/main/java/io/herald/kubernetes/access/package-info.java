@@ -1,4 +1,4 @@
-/** The API server for commands of people: plain trees, and whatever a path names. */
+/** Generic access to the API server for the CLI, by path and with untyped JSON. */
 @NullMarked
 package io.herald.kubernetes.access;
 

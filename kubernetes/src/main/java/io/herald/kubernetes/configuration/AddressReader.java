@@ -22,9 +22,9 @@ final class AddressReader {
       "give a CIDR such as 192.168.10.0/24 or a range such as 192.168.10.5-192.168.10.9";
 
   /**
-   * The ranges of a pool, without addresses that no Service can have. A pool needs an entry.
+   * Reads the ranges of a pool, without the addresses that no Service can use.
    *
-   * @param entries receives the ranges, to be compared with those of other pools
+   * @param entries receives the ranges, for the check of overlaps between pools
    */
   static List<IpRange> ranges(ObjectRef object, String pool, Fields fields, List<Entry> entries) {
     List<String> texts =
@@ -56,10 +56,10 @@ final class AddressReader {
 
   private static String reason(String text, IllegalArgumentException e) {
     String odd = Value.oddLetter(text);
-    return quoted(text) + (odd.isEmpty() ? ": " + e.getMessage() : " is no range" + odd);
+    return quoted(text) + (odd.isEmpty() ? ": " + e.getMessage() : " is not a range" + odd);
   }
 
-  /** Reports what is special about an entry, and returns the part that can be given out. */
+  /** Reports special addresses in an entry, and returns the part that can be allocated. */
   private static List<IpRange> usable(Fields pool, int index, String text, IpRange range) {
     List<IpRange> usable = SpecialAddresses.withoutUnusable(range);
     Optional<SpecialAddresses> special = SpecialAddresses.ofAll(range);
@@ -83,7 +83,7 @@ final class AddressReader {
           Severity.WARNING,
           FIELD,
           index,
-          quoted(text) + " reaches over addresses that no host can have; they are left out",
+          quoted(text) + " includes addresses that no host can have; they are left out",
           "give the addresses of the nodes' network that nothing else uses");
     }
     return usable;
@@ -99,7 +99,7 @@ final class AddressReader {
     if (text.isPresent() && address.isEmpty()) {
       fields.problem(
           field,
-          quoted(text.get()) + " is no IP address" + Value.oddLetter(text.get()),
+          quoted(text.get()) + " is not an IP address" + Value.oddLetter(text.get()),
           isVariable(text.get()) ? VARIABLE_FIX : "give an address such as 10.0.0.1");
     }
     return address;

@@ -25,7 +25,7 @@ final class BgpAdvertisementReader {
     if (!serviceSelectors.isEmpty() && (length != 32 || lengthV6 != 128)) {
       spec.problem(
           "serviceSelectors",
-          "stands beside an aggregation length: a prefix is announced for all of its addresses",
+          "cannot be used with an aggregation length, because a prefix covers all of its addresses",
           "remove it, or aggregationLength and aggregationLengthV6");
     }
     return new BgpAdvertisement(
@@ -66,7 +66,7 @@ final class BgpAdvertisementReader {
       spec.itemProblem(
           "communities",
           index,
-          "\"" + Value.shorten(text) + "\" is no BGP community",
+          "\"" + Value.shorten(text) + "\" is not a BGP community",
           CommunityAliases.FORM);
     } else {
       spec.itemProblem(

@@ -19,7 +19,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** Reads and checks what the v0.9 ConfigMap says about BGP. Pure. */
+/** Reads and validates the BGP sections of the v0.9 ConfigMap. */
 final class BgpReader {
 
   private static final Duration DEFAULT_HOLD_TIME = Duration.ofSeconds(90);
@@ -39,7 +39,7 @@ final class BgpReader {
                       if (read.isEmpty()) {
                         fields.problem(
                             name,
-                            "\"" + Value.shorten(value) + "\" is no BGP community",
+                            "\"" + Value.shorten(value) + "\" is not a BGP community",
                             CommunityAliases.FORM);
                       }
                     }));
@@ -60,7 +60,7 @@ final class BgpReader {
     return profiles;
   }
 
-  /** The peers, called {@code peer1}, {@code peer2} and so on. */
+  /** Reads the peers, and names them {@code peer1}, {@code peer2} and so on. */
   static List<BgpPeer> peers(Fields root, List<BfdProfile> profiles) {
     Set<String> known = new HashSet<>();
     profiles.forEach(profile -> known.add(profile.name()));
@@ -111,7 +111,7 @@ final class BgpReader {
     return peer;
   }
 
-  /** Programs write 0 for the default. */
+  /** Generated configurations use 0 for the default port. */
   private static int port(Fields fields) {
     int port = fields.number("peer-port", 0, 65_535).orElse(0L).intValue();
     return port == 0 ? BgpPeer.DEFAULT_PORT : port;
@@ -134,9 +134,9 @@ final class BgpReader {
   }
 
   /**
-   * The advertisements of one pool; a {@code bgp} pool without any is announced as it is.
+   * Reads the advertisements of one pool. A {@code bgp} pool without any gets a default one.
    *
-   * @param count how many advertisements other pools have, for the names of these
+   * @param count the number of advertisements read so far, used to name the new ones
    */
   static List<BgpAdvertisement> advertisements(
       Fields pool,
@@ -162,7 +162,7 @@ final class BgpReader {
     if (!isBgp && !all.isEmpty()) {
       pool.problem(
           "bgp-advertisements",
-          "stands in a pool of protocol layer2",
+          "is not allowed in a pool of protocol layer2",
           "remove it, or make the pool's protocol bgp");
     }
     if (isBgp && all.isEmpty()) {
@@ -219,7 +219,7 @@ final class BgpReader {
     return announcing(name, pool, length, lengthV6, localPref, resolved);
   }
 
-  /** Stricter than the custom resource: no prefix of the pool may be narrower. */
+  /** Unlike in the custom resource, an aggregate may not be wider than any prefix of the pool. */
   private static int aggregation(Fields fields, String field, int bits, List<IpRange> narrowest) {
     int length = fields.number(field, 1, bits).orElse((long) bits).intValue();
     for (IpRange range : narrowest) {

@@ -20,8 +20,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The rules of BGP that concern more than one object. Peers with the same neighbour, port, VRF, AS
- * number and router ID on one node would be one session twice. Pure.
+ * Checks the BGP rules that span several objects. For example, two peers on one node must differ in
+ * neighbour, port, VRF, AS number or router ID.
  */
 final class BgpRules {
 
@@ -30,8 +30,8 @@ final class BgpRules {
   private final List<ConfigurationProblem> problems = new ArrayList<>();
 
   /**
-   * @param nodes the labels of each; while none is known, as in a file, only the same selector is
-   *     sure to select the same node
+   * @param nodes the labels of each node. If no nodes are known, as when checking a file, only
+   *     equal selectors are assumed to select the same node.
    */
   BgpRules(References references, Collection<Map<String, String>> nodes) {
     this.references = references;
@@ -60,8 +60,6 @@ final class BgpRules {
       problems.add(new ConfigurationProblem(references.ref(kind, name), field, message, fix));
     }
   }
-
-  // ---- peers
 
   private record Session(
       BgpPeer.Neighbour neighbour, int port, String vrf, long asn, Optional<Object> routerId) {}
@@ -105,8 +103,6 @@ final class BgpRules {
                         && LabelSelector.anyMatches(other, labels));
   }
 
-  // ---- advertisements
-
   private void checkAggregation(List<BgpAdvertisement> ads, AddressPool pool) {
     for (IpFamily family : IpFamily.values()) {
       int least =
@@ -141,7 +137,7 @@ final class BgpRules {
             ConfigurationProblem.warning(
                 references.ref("BGPAdvertisement", ad.name()),
                 "spec",
-                "says the same as " + references.ref("BGPAdvertisement", same.name()),
+                "duplicates " + references.ref("BGPAdvertisement", same.name()),
                 "remove one of them"));
       }
     }
@@ -206,9 +202,7 @@ final class BgpRules {
     return one.isEmpty() || other.isEmpty() || !Collections.disjoint(one, other);
   }
 
-  // ---- BFD
-
-  /** The echo function (RFC 5880, section 6.4) exists for IPv4 only. */
+  /** Rejects BFD echo mode (RFC 5880, section 6.4) for IPv6, where it is not supported. */
   private void checkEcho(List<BgpAdvertisement> ads, AddressPool pool, Configuration read) {
     if (!pool.has(IpFamily.IPV6)) {
       return;
@@ -226,7 +220,7 @@ final class BgpRules {
             "BGPPeer",
             peer.name(),
             "spec.bfdProfile",
-            "%s has echoMode, which is for IPv4 alone, and %s has IPv6 addresses"
+            "%s has echoMode, which supports only IPv4, and %s has IPv6 addresses"
                 .formatted(
                     references.ref("BFDProfile", echo.get().name()),
                     references.ref("IPAddressPool", pool.name())),

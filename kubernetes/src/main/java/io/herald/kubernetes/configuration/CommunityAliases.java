@@ -7,9 +7,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The names for BGP communities, from the custom resource Community. A name whose value is invalid
- * still counts as defined, so that its users are not reported too. A name wins over the value that
- * it may look like.
+ * The aliases for BGP communities, from the custom resource Community. An alias with an invalid
+ * value still counts as defined, so that its uses cause no further errors. An alias takes
+ * precedence over a literal community with the same text.
  */
 final class CommunityAliases {
 
@@ -36,20 +36,20 @@ final class CommunityAliases {
     Optional<String> text = fields.requiredText("value", FORM);
     Optional<BgpCommunity> value = text.flatMap(BgpCommunity::tryParse);
     if (text.isPresent() && value.isEmpty()) {
-      fields.problem("value", "\"" + Value.shorten(text.get()) + "\" is no BGP community", FORM);
+      fields.problem("value", "\"" + Value.shorten(text.get()) + "\" is not a BGP community", FORM);
     }
     return value;
   }
 
   private void checkName(ObjectRef object, Fields fields, String alias) {
     if (alias.isBlank()) {
-      fields.warning("name", "is missing, so that nobody will use the value", "give it a name");
+      fields.warning("name", "is missing, so the value cannot be used", "give it a name");
     }
     ObjectRef owner = owners.putIfAbsent(alias, object);
     if (owner != null) {
       fields.problem(
           "name",
-          "\"" + Value.shorten(alias) + "\" stands twice, here and in " + owner,
+          "\"" + Value.shorten(alias) + "\" appears twice, here and in " + owner,
           "remove or rename one of them");
     }
   }

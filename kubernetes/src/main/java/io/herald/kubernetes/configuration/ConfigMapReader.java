@@ -19,8 +19,8 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Reads the v0.9 ConfigMap: strict YAML, every key of that era. Each pool of protocol {@code
- * layer2} gets an advertisement of its own; {@code bgp} pools bring theirs. Pure.
+ * Reads the v0.9 ConfigMap as strict YAML. Each {@code layer2} pool gets its own L2Advertisement;
+ * {@code bgp} pools list their advertisements themselves.
  */
 public final class ConfigMapReader {
 
@@ -54,7 +54,7 @@ public final class ConfigMapReader {
         read.bgp());
   }
 
-  /** As {@link #read}, but in the order of the text. */
+  /** Works like {@link #read}, but keeps the order of the text. */
   static Reading readInOrder(ConfigMapSource source) {
     ConfigMapReader reader = new ConfigMapReader(source);
     if (source.flaw().isPresent()) {
@@ -100,7 +100,7 @@ public final class ConfigMapReader {
     return Reading.of(new Configuration(pools, l2Advertisements, bgp), problems.found());
   }
 
-  /** Reads one pool with its advertisements; returns its name. */
+  /** Reads one pool with its advertisements, and returns its name. */
   private String pool(Fields fields, Map<String, BgpCommunity> communities) {
     String name = fields.requiredText("name", "give the pool a name").orElse("");
     Optional<String> protocol = protocol(fields);

@@ -9,7 +9,7 @@ import java.util.Optional;
  * The v0.9 ConfigMap.
  *
  * @param text the value of its data key {@link #KEY}
- * @param flaw why that value is no text, if it is none
+ * @param flaw why that value cannot be decoded as text, if that is the case
  */
 public record ConfigMapSource(ObjectRef ref, Optional<String> text, Optional<String> flaw) {
 
@@ -20,10 +20,8 @@ public record ConfigMapSource(ObjectRef ref, Optional<String> text, Optional<Str
   }
 
   /**
-   * A ConfigMap on the server. {@code kubectl create configmap --from-file} puts what is not UTF-8
-   * under {@code binaryData}.
-   *
-   * @param binaryData in base64
+   * Reads a ConfigMap from the API server. {@code kubectl create configmap --from-file} stores a
+   * file that is not UTF-8 under {@code binaryData}, in base64.
    */
   public static ConfigMapSource of(
       ObjectRef ref, Optional<String> data, Optional<String> binaryData) {
@@ -38,7 +36,7 @@ public record ConfigMapSource(ObjectRef ref, Optional<String> text, Optional<Str
     }
   }
 
-  /** Whether there is a value, even one that is no text. */
+  /** Returns whether the key has a value, even one that cannot be decoded. */
   public boolean hasValue() {
     return text.isPresent() || flaw.isPresent();
   }

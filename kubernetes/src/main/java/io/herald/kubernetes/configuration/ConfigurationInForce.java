@@ -21,27 +21,27 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The configuration in force. Pools, layer 2 and BGP each keep their last valid state. If both
- * sources exist, the custom resources count. Not thread-safe.
+ * Tracks the active configuration. Pools, layer 2 and BGP each keep their last valid state. Custom
+ * resources take precedence over the ConfigMap. Not thread-safe.
  *
- * <p>A change that takes something away waits until the sources have been quiet for a while: {@code
- * kubectl apply} of several files is several changes, and no Service shall lose its address between
- * the first pool of a new configuration and the last. A new pool without an advertisement waits
- * too, or thousands of Services would report that nobody announces them. So do warnings, since most
- * are about an object that is still to come. Everything else counts at once.
+ * <p>A change that removes something is debounced, because {@code kubectl apply} of several files
+ * arrives as several changes, and no Service may lose its address in between. A new pool without an
+ * advertisement is debounced too, or thousands of Services would report that they are not
+ * announced. So are warnings, which mostly concern an object that is about to be created. All other
+ * changes apply at once.
  *
- * <p>If a definition is deleted, its objects go with it and do not come back with it. Nobody has
- * decided anything about pools or advertisements then, so the last ones stay in force until there
- * is an object of that kind again.
+ * <p>Deleting a CRD deletes its objects, and reinstalling it does not restore them. That is not a
+ * decision to remove the pools or advertisements, so the last ones stay active until an object of
+ * that kind exists again.
  */
 public final class ConfigurationInForce {
 
   private static final Logger LOG = LoggerFactory.getLogger(ConfigurationInForce.class);
 
-  /** How long the sources must be quiet before something is taken away. */
+  /** How long the sources must be unchanged before a removal is applied. */
   static final Duration QUIET = Duration.ofSeconds(1);
 
-  /** How long a source that never gets quiet can delay that. */
+  /** The longest delay of a removal, even if the sources keep changing. */
   static final Duration LONGEST_WAIT = Duration.ofSeconds(5);
 
   private final ObjectRef expected;
@@ -61,22 +61,22 @@ public final class ConfigurationInForce {
   private @Nullable PendingWarnings pendingWarnings;
 
   /**
-   * Nothing is in force yet.
+   * Starts without an active configuration.
    *
-   * @param expected the ConfigMap that would be read, to name it when there is none
+   * @param expected the ConfigMap to name in the error if there is no configuration
    */
   public ConfigurationInForce(ObjectRef expected, LongSupplier nanoTime) {
     this(expected, nanoTime, false, () -> false, unused -> {});
   }
 
   /**
-   * Nothing is in force yet, but may have been before.
+   * Starts without an active configuration, with what the previous allocator recorded.
    *
-   * @param fromResources whether custom resources were in force last, and their kind existed: if
-   *     there are none now, they were deleted
-   * @param definitionsAreNew whether they were deleted together with their definition while nobody
-   *     was watching; asked once, when it matters
-   * @param source receives the next allocator's {@code fromResources} when it changes
+   * @param fromResources whether custom resources were last active and their CRD existed, which
+   *     means that they were deleted if there are none now
+   * @param definitionsAreNew whether they were deleted with their CRD while no allocator was
+   *     watching; called only when the answer is needed
+   * @param source receives {@code fromResources} for the next allocator when it changes
    */
   public ConfigurationInForce(
       ObjectRef expected,
@@ -91,22 +91,22 @@ public final class ConfigurationInForce {
     this.source = source;
   }
 
-  /** Whether custom resources are in force, or were before. */
+  /** Returns whether the active or last known configuration came from custom resources. */
   public boolean isFromResources() {
     return fromResources;
   }
 
-  /** The last valid parts; empty until there are some. */
+  /** Returns the last valid parts, or empty if there never were any. */
   public Optional<Configuration> inForce() {
     return inForce;
   }
 
-  /** What is wrong with the newest input, errors first. */
+  /** Returns the problems of the latest input, errors first. */
   public List<ConfigurationProblem> problems() {
     return Stream.concat(errors.stream(), warnings.stream()).toList();
   }
 
-  /** What was read last but is not in force yet, for Services that need an address now. */
+  /** Returns what was read but is not active yet, for Services that need an address now. */
   public ComingConfiguration coming() {
     Pending next = pending;
     return next == null || inForce.isEmpty()
@@ -132,7 +132,7 @@ public final class ConfigurationInForce {
     long now = nanoTime.getAsLong();
     pendingWarnings = pendingWarnings(reading.warnings(), now);
     boolean resources = ConfigurationReader.resourcesCount(input) || fromEmptiedResources(input);
-    // Parts of two sources do not fit together: the other one counts when all of it is valid.
+    // Parts of two sources cannot be mixed, so switch only when the new source is fully valid.
     boolean otherSource = inForce.isPresent() && fromResources != resources;
     Optional<Configuration> next =
         otherSource ? reading.configuration() : reading.completedBy(inForce);
@@ -150,7 +150,7 @@ public final class ConfigurationInForce {
         : reading;
   }
 
-  /** A part does not count as read if its objects went with their kind's definition. */
+  /** Discards each part whose objects were deleted together with their CRD. */
   private Reading withoutBlank(Reading reading, ConfigurationInput input, Configuration last) {
     Reading read = reading;
     if (input.isBlank("L2Advertisement") && !last.l2Advertisements().isEmpty()) {
@@ -169,14 +169,14 @@ public final class ConfigurationInForce {
     return new ConfigurationProblem(
         expected,
         "",
-        "every %s is gone, together with the definition of that kind".formatted(kind),
+        "every %s was deleted together with its CRD".formatted(kind),
         "install Herald's custom resource definitions if they are missing, and create each %s again"
             .formatted(kind));
   }
 
   /**
-   * Whoever deletes the last pool means it, even if nobody was watching then; whoever removes the
-   * kind itself may not. If there never was a pool, one is still to come.
+   * Returns whether the last pool was deleted on purpose, even while no allocator was watching.
+   * This is not the case if the CRD was deleted, or if there never was a pool.
    */
   private boolean fromEmptiedResources(ConfigurationInput input) {
     return fromResources
@@ -197,8 +197,8 @@ public final class ConfigurationInForce {
   }
 
   /**
-   * The pools in force without the deleted ones, while the others cannot be read: Services keep
-   * their addresses from these pools, but no other Service gets one.
+   * Returns the active pools without the deleted ones, for use while the new pools are invalid.
+   * Services keep their addresses from a deleted pool, but no other Service gets one.
    */
   private Optional<Configuration> remaining(ConfigurationInput input) {
     if (inForce.isEmpty() || (!fromResources && input.configMap().isPresent())) {
@@ -233,7 +233,7 @@ public final class ConfigurationInForce {
     if (found.equals(warnings)) {
       return null;
     }
-    // What is mended is mended at once.
+    // Warnings that were fixed are cleared at once.
     return new PendingWarnings(found, warnings.containsAll(found) ? now : now + QUIET.toNanos());
   }
 
@@ -244,7 +244,8 @@ public final class ConfigurationInForce {
                 .orElseGet(() -> next.pools().isEmpty())
             || ConfigurationRules.gainsUnannouncedPool(inForce, next);
     long first = pending == null ? now : pending.firstChange;
-    // The last of a kind may be going with its definition, or a backup may just be coming back.
+    // Wait longer for the last object of a kind: its CRD may be in the middle of being deleted, or
+    // a backup may be being restored.
     Duration quiet = isEmptied(next) ? LONGEST_WAIT : QUIET;
     long due = Math.min(now + quiet.toNanos(), first + LONGEST_WAIT.toNanos());
     return new Pending(next, resources, first, waits ? due : now);
@@ -260,7 +261,7 @@ public final class ConfigurationInForce {
     return !some.l2Advertisements().isEmpty() || !some.bgp().advertisements().isEmpty();
   }
 
-  /** Puts waiting changes in force when they are due. */
+  /** Applies the pending changes that are due. */
   public void settle() {
     long now = nanoTime.getAsLong();
     Pending next = pending;
@@ -294,7 +295,7 @@ public final class ConfigurationInForce {
     }
   }
 
-  /** Whether {@link #settle} would change something now. */
+  /** Returns whether {@link #settle} would change something now. */
   public boolean isDue() {
     long now = nanoTime.getAsLong();
     return due().anyMatch(due -> now - due >= 0);

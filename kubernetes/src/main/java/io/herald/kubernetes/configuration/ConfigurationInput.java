@@ -6,13 +6,11 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Everything that configures Herald at one moment.
+ * Everything that configures Herald at one point in time.
  *
  * @param resources every custom resource of group {@code metallb.io}
- * @param nodeLabels the labels of each Node by name; while empty, any two node selectors may select
- *     the same node
- * @param blank the kinds without objects because their definition is or was missing, and nobody has
- *     created one since
+ * @param nodeLabels the labels of each Node, by name; empty if the nodes are unknown
+ * @param blank the kinds whose CRD is or was missing, and that have had no object since
  */
 public record ConfigurationInput(
     Optional<ConfigMapSource> configMap,
@@ -26,7 +24,7 @@ public record ConfigurationInput(
     blank = Set.copyOf(blank);
   }
 
-  /** Of a server that knows every kind. */
+  /** Creates the input for a cluster that has all CRDs. */
   public ConfigurationInput(
       Optional<ConfigMapSource> configMap,
       List<ResourceSource> resources,
@@ -34,7 +32,7 @@ public record ConfigurationInput(
     this(configMap, resources, nodeLabels, Set.of());
   }
 
-  /** Whether there are no objects because the kind is missing, and nobody deleted them. */
+  /** Returns whether the kind has no objects because its CRD is or was missing. */
   boolean isBlank(String kind) {
     return blank.contains(kind);
   }

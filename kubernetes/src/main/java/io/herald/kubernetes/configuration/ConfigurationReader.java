@@ -6,8 +6,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Reads and checks a whole configuration from whichever source counts. Pure, so the allocator and
- * the command line find the same in the same objects.
+ * Reads and validates a whole configuration from the source that takes precedence. It is pure, so
+ * the allocator and the command line find the same problems in the same objects.
  */
 public final class ConfigurationReader {
 
@@ -29,15 +29,13 @@ public final class ConfigurationReader {
         || problem.message().startsWith(References.NO_COMMUNITY);
   }
 
-  /**
-   * The custom resources count as soon as there is an IPAddressPool; until then the ConfigMap does.
-   */
+  /** Returns whether the custom resources are used, which needs at least one IPAddressPool. */
   public static boolean resourcesCount(ConfigurationInput input) {
     return !input.ofKind("IPAddressPool").isEmpty();
   }
 
   /**
-   * Reads the source that counts, and warns about the other.
+   * Reads the source that takes precedence, and warns about the other.
    *
    * @param namespace where Herald looks for its configuration
    */
@@ -46,7 +44,7 @@ public final class ConfigurationReader {
   }
 
   /**
-   * @param expected the ConfigMap that would be read, to name it when there is none
+   * @param expected the ConfigMap to name in the error if there is no configuration
    */
   static Reading read(ConfigurationInput input, ObjectRef expected) {
     Reading reading =
@@ -61,7 +59,7 @@ public final class ConfigurationReader {
     return reading.withProblems(problems);
   }
 
-  /** The pools may be in another file, or not created yet. */
+  /** Still validates the other objects: the pools may be in another file, or not created yet. */
   private static Reading withoutPools(ConfigurationInput input, ObjectRef expected) {
     List<ConfigurationProblem> problems = new ArrayList<>(List.of(nothing(expected)));
     problems.addAll(CustomResourceReader.read(input).errors());
@@ -75,10 +73,10 @@ public final class ConfigurationReader {
         NOTHING,
         "create an IPAddressPool and an L2Advertisement in namespace "
             + expected.namespace()
-            + ", the only one that counts");
+            + ", the only one that Herald reads");
   }
 
-  /** Names the source that does not count when there are two. */
+  /** Reports which source is ignored if both exist. */
   private static List<ConfigurationProblem> ignored(ConfigurationInput input) {
     if (input.configMap().isEmpty() || input.resources().isEmpty()) {
       return List.of();
@@ -92,7 +90,7 @@ public final class ConfigurationReader {
                 "delete it when all of it has become custom resources")
             : ConfigurationProblem.ignored(
                 configMap,
-                "counts alone: the custom resources are ignored while there is no IPAddressPool",
+                "is the only source in use: the custom resources are ignored while there is no IPAddressPool",
                 "write its pools as IPAddressPools, or delete the other custom resources"));
   }
 }

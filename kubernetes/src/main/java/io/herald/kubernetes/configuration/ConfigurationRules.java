@@ -19,13 +19,13 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** The rules that concern more than one object, and what a change of configuration takes away. */
+/** Checks that pools do not overlap, and detects what a configuration change removes. */
 public final class ConfigurationRules {
 
   private ConfigurationRules() {}
 
   /**
-   * Two entries must not share an address, within one pool or across pools.
+   * Finds entries that share an address, within one pool or across pools.
    *
    * @return one problem for each entry that overlaps an earlier one; at most {@link Problems#LIMIT}
    */
@@ -62,16 +62,10 @@ public final class ConfigurationRules {
         "leave the shared addresses in one of them");
   }
 
-  /**
-   * One entry of a pool's addresses.
-   *
-   * @param field its path in {@code object}
-   */
+  /** One entry of a pool's addresses. {@code field} is its path in {@code object}. */
   record Entry(ObjectRef object, String pool, String field, IpRange range) {}
 
-  /**
-   * Whether {@code after} lacks an address, or the announcing of a pool, that {@code before} had.
-   */
+  /** Returns whether the change removes an address or stops announcing a pool. */
   public static boolean losesSomething(Configuration before, Configuration after) {
     return losesAddresses(before, after) || losesAnnouncing(before, after);
   }
@@ -92,7 +86,7 @@ public final class ConfigurationRules {
         && candidate.getValue().contains(range.last());
   }
 
-  /** The same addresses in as few ranges as possible. */
+  /** Merges overlapping and adjacent ranges. */
   private static List<IpRange> merged(List<IpRange> ranges) {
     List<IpRange> merged = new ArrayList<>();
     for (IpRange range : ranges.stream().sorted().toList()) {
@@ -114,10 +108,7 @@ public final class ConfigurationRules {
             && lower.last().next().equals(upper.first()));
   }
 
-  /**
-   * Whether there is a new pool that nothing announces. Usually its advertisement is created a
-   * moment later.
-   */
+  /** Detects a new pool without an advertisement, which is usually created a moment later. */
   static boolean gainsUnannouncedPool(Optional<Configuration> before, Configuration after) {
     Set<String> known = new HashSet<>(announced(after));
     before.ifPresent(old -> old.pools().forEach(pool -> known.add(pool.name())));
@@ -130,7 +121,7 @@ public final class ConfigurationRules {
     return !announced(after).containsAll(announced(before));
   }
 
-  /** The names of the announced pools. Thousands may each have their own advertisement. */
+  /** Returns the names of the announced pools. It must scale to thousands of advertisements. */
   private static Set<String> announced(Configuration configuration) {
     Set<String> named = new HashSet<>();
     List<L2Advertisement> others = new ArrayList<>();

@@ -22,10 +22,10 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * Reads all custom resources of group {@code metallb.io} as one configuration; an invalid object
- * makes its part invalid. Everything that the server's schema checks is checked again, since
- * somebody else's definitions may be installed. Unknown fields of objects on a server are ignored,
- * since a newer definition may add some. Pure.
+ * Reads all custom resources of group {@code metallb.io} as one configuration. An invalid object
+ * invalidates its part. The checks of the CRD schemas are repeated, because other CRDs may be
+ * installed. Unknown fields of objects from an API server are ignored, because a newer CRD may add
+ * some.
  */
 public final class CustomResourceReader {
 
@@ -82,12 +82,12 @@ public final class CustomResourceReader {
     Configuration read = new Configuration(pools, l2Advertisements, bgp());
     References references = new References(input);
     problems.addAll(references.check(read));
-    // Nobody wants to mend one mistake to hear of the next.
+    // Check the valid objects now, so that users see all errors in one pass.
     problems.addAll(new BgpRules(references, input.nodeLabels().values()).check(sound(read)));
     return Reading.of(read, problems);
   }
 
-  /** What was read from objects without an error of their own. */
+  /** Returns the configuration without the objects that have an error. */
   private Configuration sound(Configuration read) {
     Set<String> wrong = new HashSet<>();
     problems.stream()
@@ -131,7 +131,7 @@ public final class CustomResourceReader {
         peers, advertisements, profiles, aliases.values(), objects("BGPPeer"));
   }
 
-  /** Reads every object of a kind by name, so that the order of arrival does not matter. */
+  /** Reads the objects of a kind sorted by name, so that their order of arrival is irrelevant. */
   private <T> List<T> each(String kind, BiFunction<ResourceSource, Fields, T> reader) {
     List<T> read = new ArrayList<>();
     for (ResourceSource source : byName(kind)) {

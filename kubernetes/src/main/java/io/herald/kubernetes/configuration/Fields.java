@@ -14,7 +14,7 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads a map's fields by name and reports what is wrong with them. A wrong field reads as absent,
+ * Reads the fields of a map by name and reports their problems. An invalid field reads as absent,
  * so that one pass finds every problem.
  */
 final class Fields {
@@ -39,7 +39,7 @@ final class Fields {
     return of(value, path, problems, false);
   }
 
-  /** As {@link #of}, for an object of the API, where only a string is a text. */
+  /** Works like {@link #of} for an API object, where a string field accepts only a string. */
   static Fields ofResource(Value value, String path, Problems problems) {
     return of(value, path, problems, true);
   }
@@ -54,7 +54,7 @@ final class Fields {
     return new Fields(path, value.line(), Map.of(), problems, typed);
   }
 
-  /** The field's key in this source: the ConfigMap has {@code hold-time} for {@code holdTime}. */
+  /** Returns the field's key here: the ConfigMap has {@code hold-time} for {@code holdTime}. */
   String key(String field) {
     return typed ? field : field.replaceAll("([a-z])([A-Z])", "$1-$2").toLowerCase(Locale.ROOT);
   }
@@ -108,17 +108,17 @@ final class Fields {
     return value == null || (value instanceof Value.Scalar scalar && scalar.text().isBlank());
   }
 
-  /** A text; in a ConfigMap, numbers and truth values are taken as they were written. */
+  /** Reads a string. In a ConfigMap, numbers and booleans are accepted as they were written. */
   Optional<String> text(String field) {
     Value value = get(field);
     if (value == null || isText(value)) {
       return Optional.ofNullable((Value.Scalar) value).map(Value.Scalar::text);
     }
-    problem(field, Value.asWritten(value) + " is not a text", textFix(value));
+    problem(field, Value.asWritten(value) + " is not a string", textFix(value));
     return Optional.empty();
   }
 
-  /** The value as written, if it is a number, in quotes or not. */
+  /** Returns the value as written if it is a number, quoted or not. */
   Optional<String> numeral(String field) {
     return get(field) instanceof Value.Scalar scalar
             && scalar.text().matches("\\d{1,18}(\\.\\d{1,9})?")
@@ -140,7 +140,7 @@ final class Fields {
     return value instanceof Value.Scalar ? "put it in quotes" : "give a single value";
   }
 
-  /** Somebody who sees the right value in the message needs a word about its quotes. */
+  /** Adds a hint if the value is wrong only because it is quoted. */
   private static String withoutQuotes(Value value, String right) {
     boolean isQuoted =
         value instanceof Value.Scalar scalar
@@ -165,13 +165,13 @@ final class Fields {
     if (value != null) {
       problem(
           field,
-          Value.describe(value) + " is not a truth value",
+          Value.describe(value) + " is not a boolean",
           "write true or false" + withoutQuotes(value, "(?i)true|false"));
     }
     return Optional.empty();
   }
 
-  /** A whole number within bounds, both included. */
+  /** Reads an integer within inclusive bounds. */
   Optional<Long> number(String field, long least, long most) {
     Value value = get(field);
     if (value == null) {
@@ -207,14 +207,14 @@ final class Fields {
     return List.of();
   }
 
-  /** An item that is no text reads as empty, so that the others keep their index. */
+  /** An item that is not a string reads as empty, so that the others keep their index. */
   List<String> texts(String field) {
     List<String> texts = new ArrayList<>();
     for (Value item : items(field)) {
       if (isText(item)) {
         texts.add(((Value.Scalar) item).text());
       } else {
-        itemProblem(field, texts.size(), Value.asWritten(item) + " is not a text", textFix(item));
+        itemProblem(field, texts.size(), Value.asWritten(item) + " is not a string", textFix(item));
         texts.add("");
       }
     }
@@ -235,7 +235,10 @@ final class Fields {
     for (int i = 0; i < texts.size(); i++) {
       if (!seen.add(texts.get(i))) {
         itemProblem(
-            field, i, "\"" + Value.shorten(texts.get(i)) + "\" stands twice", "remove one of them");
+            field,
+            i,
+            "\"" + Value.shorten(texts.get(i)) + "\" appears twice",
+            "remove one of them");
       }
     }
     return texts;
@@ -262,7 +265,7 @@ final class Fields {
     return texts;
   }
 
-  /** Reports every field that was never asked for. Call last. */
+  /** Reports every field that has not been read, so it must be called last. */
   void refuseUnknown() {
     for (Map.Entry<String, Value> entry : entries.entrySet()) {
       if (!known.contains(entry.getKey())) {

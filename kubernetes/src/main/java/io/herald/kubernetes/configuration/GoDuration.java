@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Durations as Go writes them: {@code 90s}, {@code 1m30s}, {@code 1.5h}, {@code 0}. */
+/** Parses durations in Go's format: {@code 90s}, {@code 1m30s}, {@code 1.5h}, {@code 0}. */
 final class GoDuration {
 
   private static final Pattern PART =
@@ -27,7 +27,7 @@ final class GoDuration {
 
   private GoDuration() {}
 
-  /** From 0 to about 292 years; empty for other text. */
+  /** Returns empty unless the text is a duration from 0 to about 292 years. */
   static Optional<Duration> parse(String signed) {
     String text = signed.startsWith("+") ? signed.substring(1) : signed;
     if (text.equals("0")) {

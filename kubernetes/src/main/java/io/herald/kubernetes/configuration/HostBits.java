@@ -7,20 +7,20 @@ import java.util.List;
 
 /**
  * Warns about a CIDR with host bits, such as 10.0.0.240/24, which means the whole network. It is
- * valid, so only {@code herald check} reports it and a running speaker does not. Pure.
+ * valid, so only {@code herald check} reports it and a running speaker does not.
  */
 public final class HostBits {
 
   private HostBits() {}
 
-  /** The warnings about an IPAddressPool. */
+  /** Returns the warnings about an IPAddressPool. */
   public static List<ConfigurationProblem> of(ResourceSource pool) {
     Problems problems = new Problems(pool.ref());
     check(Fields.ofResource(pool.spec(), "spec", problems));
     return warnings(problems);
   }
 
-  /** The warnings about the pools of a ConfigMap. */
+  /** Returns the warnings about the pools of a ConfigMap. */
   public static List<ConfigurationProblem> of(ConfigMapSource configMap) {
     Problems problems = new Problems(configMap.ref());
     Value root = YamlTree.parse(configMap.text().orElse(""), new Problems(configMap.ref()));
@@ -28,7 +28,7 @@ public final class HostBits {
     return warnings(problems);
   }
 
-  /** The readers report the errors. */
+  /** Drops the errors, which the readers already report. */
   private static List<ConfigurationProblem> warnings(Problems problems) {
     return problems.found().stream().filter(problem -> !problem.isError()).toList();
   }
@@ -40,7 +40,7 @@ public final class HostBits {
       try {
         cidr = Cidr.parse(texts.get(i).strip());
       } catch (IllegalArgumentException e) {
-        continue; // A range, or an error that the readers report.
+        continue; // This is a range, or an error that the readers report.
       }
       if (!cidr.address().equals(cidr.network())) {
         pool.itemProblem(

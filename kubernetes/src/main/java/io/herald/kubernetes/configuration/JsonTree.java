@@ -9,7 +9,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Turns JSON, which the API server has bounded in size and depth, into {@link Value}s. */
+/** Converts JSON into {@link Value}s. The API server has already limited its size and depth. */
 final class JsonTree {
 
   private JsonTree() {}

@@ -32,8 +32,8 @@ import java.util.TreeMap;
 
 /**
  * Converts the v0.9 ConfigMap to equivalent custom resources. Pools and BFD profiles keep their
- * names as far as Kubernetes allows; everything else is numbered in the order of the text. The
- * result is read back, and refused if the readers would refuse it. Pure.
+ * names where Kubernetes allows it; other objects are numbered in the order of the text. The result
+ * is validated like any other configuration.
  */
 public final class LegacyConverter {
 
@@ -54,7 +54,7 @@ public final class LegacyConverter {
   }
 
   /**
-   * @param namespace of the custom resources
+   * @param namespace the namespace of the new custom resources
    */
   public static Conversion convert(ConfigMapSource source, String namespace) {
     Reading reading = ConfigMapReader.readInOrder(source);
@@ -65,12 +65,12 @@ public final class LegacyConverter {
   }
 
   /**
-   * The result.
+   * The result of a conversion.
    *
-   * @param resources trees of maps, lists, texts, numbers and truth values, in the order in which
-   *     to apply them; none if the ConfigMap is invalid
-   * @param problems errors that prevent the conversion, what was left out, and, as warnings, what
-   *     has another name now or is not announced
+   * @param resources trees of maps, lists, strings, numbers and booleans, in the order in which to
+   *     apply them; empty if the ConfigMap is invalid
+   * @param problems the errors that prevent the conversion, and what was left out, was renamed or
+   *     is not announced
    */
   public record Conversion(
       List<Map<String, Object>> resources, List<ConfigurationProblem> problems) {
@@ -82,8 +82,8 @@ public final class LegacyConverter {
   }
 
   private Conversion convert(Configuration read, List<ConfigurationProblem> found) {
-    // That BGP announces nothing yet is said of the pool that comes out, what is odd about an
-    // address of the text, which has its line.
+    // Avoid duplicates. A missing BGP peer is reported for the converted pool, and an unusual
+    // address for the original text, which has line numbers.
     found.stream().filter(warning -> !warning.field().endsWith(".protocol")).forEach(problems::add);
     poolNames = names(read.pools().stream().map(AddressPool::name).toList(), "pool");
     profileNames =
@@ -109,7 +109,7 @@ public final class LegacyConverter {
     return new Conversion(refused ? List.of() : resources, problems);
   }
 
-  /** Reads the result as if its author applied it, so that nothing is overlooked. */
+  /** Validates the result as if it had been applied. */
   private Reading readBack() {
     List<ResourceSource> sources = new ArrayList<>();
     for (Map<String, Object> resource : resources) {
@@ -127,7 +127,7 @@ public final class LegacyConverter {
     return CustomResourceReader.read(new ConfigurationInput(Optional.empty(), sources, Map.of()));
   }
 
-  /** Advertisements cannot refer to the others by name, and get their values. */
+  /** Drops the aliases that cannot be referred to by name. Their values are used instead. */
   private static Map<String, BgpCommunity> usable(Map<String, BgpCommunity> aliases) {
     Map<String, BgpCommunity> usable = new TreeMap<>(aliases);
     usable.keySet().removeIf(name -> name.isBlank() || name.contains(":"));
@@ -176,7 +176,7 @@ public final class LegacyConverter {
     return names;
   }
 
-  /** Lower-case letters, digits and dashes, starting with one of the former two. */
+  /** Converts a name into a valid Kubernetes object name. */
   static String resourceName(String name, String otherwise) {
     String text = name.toLowerCase(Locale.ROOT).replaceAll("[^a-z0-9.-]", "-");
     text = text.replaceFirst("^[^a-z0-9]+", "");
@@ -214,7 +214,7 @@ public final class LegacyConverter {
     add("v1beta2", "BGPPeer", peer.name(), spec);
   }
 
-  /** Without a keepalive time the custom resource uses a third of the hold time. */
+  /** Omits the keepalive time if it is the default, a third of the hold time. */
   private static void times(BgpPeer peer, Map<String, Object> spec) {
     Duration hold = peer.holdTime().orElse(Duration.ZERO);
     spec.put("holdTime", goDuration(hold));
@@ -253,7 +253,7 @@ public final class LegacyConverter {
     return tree;
   }
 
-  /** A pool without valid addresses is left out, since a custom resource needs some. */
+  /** Skips a pool without valid addresses, because an IPAddressPool needs at least one. */
   private void pool(AddressPool pool) {
     if (pool.ranges().isEmpty()) {
       return;
@@ -265,7 +265,7 @@ public final class LegacyConverter {
     add("v1beta1", "IPAddressPool", poolNames.getOrDefault(pool.name(), pool.name()), spec);
   }
 
-  /** A CIDR if the range is one. */
+  /** Formats the range as a CIDR if possible. */
   private static String text(IpRange range) {
     int prefix = Prefixes.longest(range);
     BigInteger size = BigInteger.ONE.shiftLeft(range.family().bits() - prefix);
@@ -313,7 +313,7 @@ public final class LegacyConverter {
     add("v1beta1", "BFDProfile", profileNames.getOrDefault(profile.name(), ""), spec);
   }
 
-  /** Leaves out a value that the field has by default. */
+  /** Omits a value that equals the field's default. */
   private static void put(Map<String, Object> spec, String field, Object value, Object standard) {
     if (!value.equals(standard)) {
       spec.put(field, value);

@@ -11,8 +11,8 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Reads the custom resource BGPPeer. Both versions have the same schema and meaning. {@code
- * peerPort: 0}, the default in v1beta1, comes from a server in either version.
+ * Reads the custom resource BGPPeer. Both versions have the same schema and meaning. An API server
+ * can return {@code peerPort: 0}, the default in v1beta1, in either version.
  */
 final class PeerReader {
 
@@ -32,10 +32,10 @@ final class PeerReader {
     if (multiHop && remoteAs.equals(new RemoteAs.Fixed(myAsn))) {
       spec.problem("ebgpMultiHop", "is for peers of another AS", "remove it");
     } else if (multiHop && remoteAs == RemoteAs.Dynamic.INTERNAL) {
-      spec.warning("ebgpMultiHop", "is without effect with peers of the same AS", "remove it");
+      spec.warning("ebgpMultiHop", "has no effect for peers of the same AS", "remove it");
     }
     if (spec.flag("disableMP").orElse(false)) {
-      spec.warning("disableMP", "is deprecated and without effect", "remove it");
+      spec.warning("disableMP", "is deprecated and has no effect", "remove it");
     }
     Times times = Timers.times(spec, Optional.empty());
     return new BgpPeer(
@@ -72,7 +72,7 @@ final class PeerReader {
       spec.problem(
           "peerASN",
           number.isPresent()
-              ? "stands beside dynamicASN"
+              ? "cannot be used with dynamicASN"
               : "is missing, and dynamicASN is missing too",
           "give exactly one of the two");
     }
@@ -99,7 +99,7 @@ final class PeerReader {
       spec.problem(
           "peerAddress",
           address.isPresent()
-              ? "stands beside interface"
+              ? "cannot be used with interface"
               : "is missing, and interface is missing too",
           "give exactly one of the two");
     }
@@ -134,7 +134,7 @@ final class PeerReader {
     Optional<String> secret = reference.flatMap(fields -> nonEmpty(fields, "name"));
     reference.ifPresent(fields -> checkSecret(source, fields, secret));
     if (password.isPresent() && secret.isPresent()) {
-      spec.problem("password", "stands beside passwordSecret", "give one of the two");
+      spec.problem("password", "cannot be used with passwordSecret", "give one of the two");
     }
     return secret.isPresent()
         ? secret.map(Authentication.Secret::new)

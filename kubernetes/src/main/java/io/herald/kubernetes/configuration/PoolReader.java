@@ -13,7 +13,7 @@ final class PoolReader {
   private PoolReader() {}
 
   /**
-   * @param entries receives the pool's addresses, to be compared with those of other pools
+   * @param entries receives the pool's addresses, for the check of overlaps between pools
    */
   static AddressPool pool(
       ResourceSource source, Fields spec, List<ConfigurationRules.Entry> entries) {
@@ -41,7 +41,7 @@ final class PoolReader {
         priority,
         namespaces,
         namespaceSelectors,
-        // With nothing said about Services the pool is for each of them, but its priority counts.
+        // Without any selector the pool matches every Service, and its priority still applies.
         forEveryService ? List.of(LabelSelector.EVERYTHING) : serviceSelectors);
   }
 }

@@ -3,12 +3,12 @@ package io.herald.kubernetes.configuration;
 import io.herald.actors.net.IpRange;
 import java.math.BigInteger;
 
-/** The fewest prefixes that make up a range of addresses. */
+/** Finds the extreme prefix lengths in the minimal list of CIDRs that covers a range. */
 final class Prefixes {
 
   private Prefixes() {}
 
-  /** The length of the smallest prefix, which lies at one of the range's ends. */
+  /** Returns the length of the longest prefix, which lies at one end of the range. */
   static int longest(IpRange range) {
     BigInteger first = first(range);
     BigInteger afterLast = afterLast(range);
@@ -19,7 +19,7 @@ final class Prefixes {
     return range.family().bits() - Math.min(bits, afterLast.getLowestSetBit());
   }
 
-  /** The length of the widest prefix: the largest aligned block within the range. */
+  /** Returns the length of the shortest prefix: the largest aligned block within the range. */
   static int shortest(IpRange range) {
     BigInteger first = first(range);
     BigInteger afterLast = afterLast(range);
@@ -30,7 +30,7 @@ final class Prefixes {
     return range.family().bits() - bits;
   }
 
-  /** The start of the first aligned block of {@code 2^bits} addresses. */
+  /** Returns the start of the first aligned block of {@code 2^bits} addresses. */
   private static BigInteger blockFrom(BigInteger first, int bits) {
     BigInteger below = BigInteger.ONE.shiftLeft(bits).subtract(BigInteger.ONE);
     return first.add(below).shiftRight(bits).shiftLeft(bits);

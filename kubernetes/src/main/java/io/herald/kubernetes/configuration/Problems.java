@@ -9,7 +9,7 @@ import java.util.List;
 /** Collects the problems of one object: the first {@link #LIMIT} errors, and as many warnings. */
 final class Problems {
 
-  /** Nobody reads more, and each may become an event. */
+  /** The number is limited because each problem may become an event. */
   static final int LIMIT = 20;
 
   private final ObjectRef object;
@@ -32,7 +32,7 @@ final class Problems {
     }
   }
 
-  /** If a reader fails, that is an error of this object only. */
+  /** Runs a reader, and turns its failure into an error of this object only. */
   void within(Runnable reading) {
     try {
       reading.run();

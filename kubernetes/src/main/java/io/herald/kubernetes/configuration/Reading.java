@@ -13,11 +13,11 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The valid parts of a configuration, and the problems of the others. An error about BGP stops no
- * pool, and one about layer 2 no other part. BGP is only valid together with the pools, which its
- * rules look at.
+ * The valid parts of a configuration, and the problems of the others. A BGP error does not affect
+ * the pools, and a layer 2 error affects no other part. BGP is valid only if the pools are, because
+ * its rules depend on them.
  *
- * @param refused the pools as far as they could be read, when one of them has an error
+ * @param refused the pools as far as they could be read, if one of them has an error
  * @param problems errors and warnings
  */
 public record Reading(
@@ -73,17 +73,15 @@ public record Reading(
     return Stream.concat(problems.stream(), Stream.of(another)).toList();
   }
 
-  /** Present when every part is valid. */
+  /** Returns the configuration if every part is valid. */
   public Optional<Configuration> configuration() {
     return pools.flatMap(
         some -> layer2.flatMap(ads -> bgp.map(routes -> new Configuration(some, ads, routes))));
   }
 
   /**
-   * The valid parts, completed from {@code base}. Without a base, pools and layer 2 must be valid:
-   * otherwise every address would be withdrawn.
-   *
-   * @param base the last valid configuration
+   * Returns the valid parts, completed from {@code base}, the last valid configuration. Without a
+   * base, pools and layer 2 must be valid, or every address would be withdrawn.
    */
   Optional<Configuration> completedBy(Optional<Configuration> base) {
     Optional<Configuration> completed = completed(pools, base);
@@ -91,7 +89,7 @@ public record Reading(
         layer2.isEmpty()
             && base.isPresent()
             && completed.filter(c -> ConfigurationRules.losesAnnouncing(base.get(), c)).isPresent();
-    // Who renames a pool and has a mistake in its advertisement would have it announced by nobody.
+    // Keep the old pools, or a renamed pool with an invalid advertisement would go unannounced.
     return silences ? completed(Optional.empty(), base) : completed;
   }
 

@@ -15,15 +15,14 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Checks the names by which objects refer to each other. A peer's BFD profile must exist. A missing
- * pool or peer in an advertisement is only a warning, as the rest holds without it. Pure.
+ * Checks the references between objects. A peer's BFD profile must exist. A missing pool or peer in
+ * an advertisement is only a warning, because the rest of the advertisement still applies.
  */
 final class References {
 
-  private static final String SILENT = "its addresses are given out, and nobody answers for them";
+  private static final String SILENT = "its addresses are assigned, but not announced";
 
-  /** What is wrong with a pool that only BGP would announce. */
-  static final String NO_NEIGHBOUR = "there is no neighbour to tell over BGP: " + SILENT;
+  static final String NO_NEIGHBOUR = "there is no BGP peer: " + SILENT;
 
   static final String NO_PROFILE = "there is no BFDProfile ";
   static final String NO_COMMUNITY = "no Community defines ";
@@ -38,7 +37,6 @@ final class References {
     }
   }
 
-  /** The object must exist. */
   ObjectRef ref(String kind, String name) {
     ObjectRef ref = of(kind).get(name);
     if (ref == null) {
@@ -82,7 +80,7 @@ final class References {
                         ref(kind, name),
                         field,
                         "there is no " + wantedKind + " \"" + Value.shorten(one) + "\"",
-                        "create it, or remove the name; the rest of the advertisement holds"))
+                        "create it, or remove the name; the rest of the advertisement still applies"))
             .toList();
   }
 

@@ -6,7 +6,7 @@ import java.util.stream.Stream;
 
 /** The custom resources of group {@code metallb.io} that configure Herald. */
 public enum ResourceKind {
-  /** Comes first: the pools decide whether the custom resources count at all. */
+  /** Pools come first, because they decide whether the custom resources are used at all. */
   POOLS("IPAddressPool", "ipaddresspools", "v1beta1"),
   L2_ADVERTISEMENTS("L2Advertisement", "l2advertisements", "v1beta1"),
   /** The server converts objects written as v1beta1. */
@@ -37,7 +37,7 @@ public enum ResourceKind {
     return version;
   }
 
-  /** The versions in which objects may be written, as in {@code apiVersion}. */
+  /** Returns the accepted values of {@code apiVersion}. */
   List<String> versions() {
     return Stream.of("v1beta1", version).distinct().map("metallb.io/"::concat).toList();
   }

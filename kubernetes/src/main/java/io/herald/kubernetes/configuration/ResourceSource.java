@@ -7,8 +7,8 @@ import java.util.Map;
 /**
  * A custom resource of group {@code metallb.io}.
  *
- * @param asWritten whether it comes straight from its author and not from an API server: then an
- *     unknown field is an error, as with {@code kubectl}
+ * @param asWritten whether it comes from a file rather than an API server, in which case an unknown
+ *     field is an error, as with {@code kubectl}
  */
 public record ResourceSource(
     ObjectRef ref, Map<String, String> labels, Value spec, boolean asWritten) {

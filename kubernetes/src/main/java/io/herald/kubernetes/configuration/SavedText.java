@@ -18,7 +18,7 @@ public final class SavedText {
 
   private static final char MARK = '\uFEFF';
 
-  /** Concatenated files bring their marks along. */
+  /** Concatenated files can have a byte order mark at the start of any line. */
   private static final Pattern MARKS = Pattern.compile("(?m)^" + MARK + "+");
 
   private SavedText() {}
@@ -36,7 +36,6 @@ public final class SavedText {
     return withoutMarks(out.toString());
   }
 
-  /** Removes byte order marks at the beginning of lines. */
   static String withoutMarks(String text) {
     return text.indexOf(MARK) < 0 ? text : MARKS.matcher(text).replaceAll("");
   }
@@ -78,7 +77,7 @@ public final class SavedText {
               .formatted(charset.name(), wrong & 0xFF, read.length() - start + 1);
     }
 
-    /** The line of the first unreadable byte, from 1. */
+    /** Returns the line of the first invalid byte, counted from 1. */
     public int line() {
       return line;
     }

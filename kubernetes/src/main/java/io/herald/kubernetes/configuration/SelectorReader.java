@@ -11,8 +11,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Reads label selectors, whose rules are the same in both sources except for the spelling of keys.
- * A repeated expression or value counts once.
+ * Reads label selectors. The ConfigMap and the custom resources differ only in the spelling of
+ * keys. A repeated expression or value counts once.
  */
 final class SelectorReader {
 
@@ -33,7 +33,7 @@ final class SelectorReader {
       LabelSelector selector = read(fields);
       if (!seen.add(selector)) {
         owner.itemProblem(
-            field, selectors.size(), "the same selector stands twice", "remove one of them");
+            field, selectors.size(), "the same selector appears twice", "remove one of them");
       }
       selectors.add(selector);
     }
@@ -90,7 +90,7 @@ final class SelectorReader {
     if (!LabelSyntax.isKey(key)) {
       fields.problem(
           field,
-          "\"" + Value.shorten(key) + "\" is no label key",
+          "\"" + Value.shorten(key) + "\" is not a label key",
           "a key is up to 63 letters, digits, '-', '_' and '.', with an optional DNS prefix and /");
     }
   }
@@ -99,7 +99,7 @@ final class SelectorReader {
     if (!LabelSyntax.isValue(value)) {
       fields.problem(
           field,
-          "\"" + Value.shorten(value) + "\" is no label value",
+          "\"" + Value.shorten(value) + "\" is not a label value",
           "a value is up to 63 letters, digits, '-', '_' and '.'");
     }
   }

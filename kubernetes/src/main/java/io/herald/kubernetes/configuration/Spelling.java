@@ -7,12 +7,12 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.IntStream;
 
-/** Guesses what somebody meant to write. Pure. */
+/** Suggests the intended word for a misspelled one. */
 public final class Spelling {
 
   private Spelling() {}
 
-  /** The known word most similar to {@code word}; letter case counts least. */
+  /** Returns the known word most similar to {@code word}. Letter case only breaks ties. */
   public static String nearest(String word, Collection<String> known) {
     return known.stream()
         .sorted()
@@ -22,7 +22,7 @@ public final class Spelling {
         .orElseThrow();
   }
 
-  /** The same, unless none is similar: at most a third of the letters may differ. */
+  /** Returns the nearest known word if at most a third of its letters differ. */
   public static Optional<String> similar(String word, Collection<String> known) {
     return Optional.of(known)
         .filter(words -> !words.isEmpty())
@@ -30,17 +30,17 @@ public final class Spelling {
         .filter(one -> 3 * distance(lower(one), lower(word)) <= one.length());
   }
 
-  /** Whether somebody who wrote {@code word} can only have meant {@code known}. */
+  /** Returns whether the words are at most two edits apart, ignoring case. */
   public static boolean isNearly(String word, String known) {
     return distance(lower(word), lower(known)) <= 2;
   }
 
-  /** Also makes full-width letters, as of Japanese keyboards, plain ones. */
+  /** Also normalizes full-width letters, which Japanese keyboards produce. */
   private static String lower(String word) {
     return Normalizer.normalize(word, Normalizer.Form.NFKC).toLowerCase(Locale.ROOT);
   }
 
-  /** Levenshtein's edit distance. */
+  /** Returns the Levenshtein distance. */
   static int distance(String a, String b) {
     int[] row = IntStream.rangeClosed(0, b.length()).toArray();
     for (int i = 1; i <= a.length(); i++) {

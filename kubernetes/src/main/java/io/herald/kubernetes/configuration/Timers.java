@@ -3,7 +3,7 @@ package io.herald.kubernetes.configuration;
 import java.time.Duration;
 import java.util.Optional;
 
-/** Reads a peer's times, whose rules are the same in both sources except for the names. */
+/** Reads a peer's BGP timers from the ConfigMap or a custom resource. */
 final class Timers {
 
   private static final Duration SHORTEST_HOLD = Duration.ofSeconds(3);
@@ -11,12 +11,14 @@ final class Timers {
 
   private Timers() {}
 
-  /** A duration in Go's format; an empty text means none. */
+  /** Reads a duration in Go's format. An empty string means unset. */
   static Optional<Duration> duration(Fields fields, String field) {
     Optional<String> number = fields.numeral(field);
     if (number.isPresent() && !(number.get().equals("0") && fields.isText(field))) {
       fields.problem(
-          field, number.get() + " is no duration: it has no unit", "write " + number.get() + "s");
+          field,
+          number.get() + " is not a duration: it has no unit",
+          "write " + number.get() + "s");
       return Optional.empty();
     }
     Optional<String> text = fields.text(field).filter(given -> !given.isBlank());
@@ -24,17 +26,17 @@ final class Timers {
     if (text.isPresent() && duration.isEmpty()) {
       fields.problem(
           field,
-          "\"" + Value.shorten(text.get()) + "\" is no duration",
+          "\"" + Value.shorten(text.get()) + "\" is not a duration",
           "give a number and a unit, such as 90s or 1m30s");
     }
     return duration;
   }
 
   /**
-   * Hold time and keepalive time in whole seconds, as the protocol counts them (RFC 4271, section
-   * 4.2). If one is missing it follows from the other: three keepalives fit into the hold time.
+   * Reads the hold time and keepalive time in whole seconds (RFC 4271, section 4.2). If one is
+   * missing, it is derived from the other at a ratio of three to one.
    *
-   * @param standard the hold time if none is given
+   * @param standard the default hold time
    */
   static Times times(Fields fields, Optional<Duration> standard) {
     String hold = fields.key("holdTime");
@@ -59,7 +61,7 @@ final class Timers {
       fields.problem(field, "is below 3 s", "give 0s, or 3s or more");
     }
     if (time.compareTo(LONGEST_HOLD) > 0) {
-      fields.problem(field, "is more than the protocol can say", "give a hold time up to 65535s");
+      fields.problem(field, "is more than BGP allows", "give a hold time up to 65535s");
     }
   }
 
@@ -67,10 +69,6 @@ final class Timers {
     return duration(fields, field).map(time -> Duration.ofSeconds(time.toSeconds()));
   }
 
-  /**
-   * The times of a peer, both or none.
-   *
-   * @param hold after how long a silent session ends; zero for never
-   */
+  /** The timers of a peer. Both are set or neither is; a hold time of zero never expires. */
   record Times(Optional<Duration> hold, Optional<Duration> keepalive) {}
 }

@@ -5,18 +5,18 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 
-/** A tree of plain values from YAML or JSON, with their lines. */
+/** A tree of plain values from YAML or JSON, with their line numbers. */
 public sealed interface Value {
 
-  /** The line in the text, from 1; 0 when unknown. */
+  /** Returns the line number, counted from 1, or 0 if it is unknown. */
   int line();
 
-  /** What a scalar looks like. */
+  /** The type of a scalar. */
   enum Form {
     STRING,
     INTEGER,
     BOOLEAN,
-    /** Something else, such as a fraction. */
+    /** Any other type, such as a fraction. */
     OTHER
   }
 
@@ -41,7 +41,7 @@ public sealed interface Value {
   /** A map in the order of the text. */
   record Mapping(Map<String, Value> entries, int line) implements Value {}
 
-  /** What an error message calls the value. */
+  /** Describes the value for an error message. */
   static String describe(Value value) {
     if (value instanceof Scalar scalar) {
       return "\"" + shorten(scalar.text()) + "\"";
@@ -49,7 +49,7 @@ public sealed interface Value {
     return value instanceof Sequence ? "a list" : value instanceof Mapping ? "a map" : "nothing";
   }
 
-  /** The same, with quotes around texts alone. */
+  /** Works like {@link #describe}, but quotes only strings. */
   static String asWritten(Value value) {
     return value instanceof Scalar scalar && scalar.form() != Form.STRING
         ? shorten(scalar.text())
@@ -57,8 +57,8 @@ public sealed interface Value {
   }
 
   /**
-   * Names the first character of {@code text} that no address has. Word processors and web pages
-   * turn a plain hyphen into a similar dash.
+   * Returns a hint about the first non-ASCII character of {@code text}, if there is one. Word
+   * processors and web pages often turn a hyphen into a dash.
    */
   static String oddLetter(String text) {
     return text.codePoints()
@@ -76,7 +76,7 @@ public sealed interface Value {
   }
 
   static String shorten(String text) {
-    // Half a letter would come out as a question mark.
+    // Count code points, because half a surrogate pair would print as a question mark.
     return text.codePointCount(0, text.length()) > 60
         ? text.substring(0, text.offsetByCodePoints(0, 60)) + "…"
         : text;

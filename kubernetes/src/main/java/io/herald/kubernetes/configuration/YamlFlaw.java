@@ -12,18 +12,13 @@ import org.yaml.snakeyaml.error.Mark;
 import org.yaml.snakeyaml.error.MarkedYAMLException;
 import org.yaml.snakeyaml.reader.StreamReader;
 
-/**
- * Why a text is no YAML.
- *
- * @param line from 1; 0 when unknown
- * @param column from 1; 0 when unknown
- */
+/** A YAML syntax error. Line and column are counted from 1, and are 0 if unknown. */
 public record YamlFlaw(int line, int column, String problem) {
 
-  /** Spaces from word processors and web pages, which YAML takes for letters. */
+  /** Unicode spaces from word processors and web pages, which YAML treats as letters. */
   private static final String ODD_SPACES = "\u00A0\u2002\u2003\u2007\u2009\u200B\u202F\u3000";
 
-  /** What the parser says, and what somebody has to change. The first match counts. */
+  /** Maps the parser's messages to advice for the user. The first match is used. */
   private static final Map<String, String> MEANINGS = new LinkedHashMap<>();
 
   static {
@@ -52,15 +47,15 @@ public record YamlFlaw(int line, int column, String problem) {
   private static final Pattern ESCAPE = Pattern.compile("\\\\U([0-9A-Fa-f]{8})");
 
   /**
-   * Explains what the parser threw. Besides its own exceptions that may be one of the JDK's, as for
-   * {@code "\UFFFFFFFF"}: any text must turn out valid or invalid.
+   * Explains an exception of the parser. For some input, such as {@code "\UFFFFFFFF"}, the parser
+   * throws a JDK exception, which must be reported as a syntax error too.
    */
   public static YamlFlaw of(RuntimeException thrown, String text) {
     if (thrown instanceof MarkedYAMLException marked && marked.getProblemMark() != null) {
       Mark mark = mark(marked);
       if (line(text, mark.getLine()).startsWith("```")) {
         return new YamlFlaw(
-            mark.getLine() + 1, 1, "``` marks code on a web page, and is no part of it; remove it");
+            mark.getLine() + 1, 1, "``` marks code on a web page, and is not YAML; remove it");
       }
       return oddSpace(text, mark.getLine())
           .orElseGet(
@@ -95,7 +90,7 @@ public record YamlFlaw(int line, int column, String problem) {
     return text.lines().skip(number).findFirst().orElse("").strip();
   }
 
-  /** What is not closed is noticed at the end of the text, but the mistake is where it begins. */
+  /** The parser notices an unclosed construct at the end, but the mistake is at its start. */
   private static Mark mark(MarkedYAMLException thrown) {
     String problem = String.valueOf(thrown.getProblem());
     boolean isUnfinished =
@@ -105,7 +100,7 @@ public record YamlFlaw(int line, int column, String problem) {
         : thrown.getProblemMark();
   }
 
-  /** In or before the line at which the parser stopped. */
+  /** Looks for a Unicode space in the line where the parser stopped, or in the one before. */
   private static Optional<YamlFlaw> oddSpace(String text, int atLine) {
     List<String> lines = text.lines().limit(atLine + 1L).toList();
     for (int i = Math.max(0, atLine - 1); i < lines.size(); i++) {
@@ -120,7 +115,7 @@ public record YamlFlaw(int line, int column, String problem) {
     return Optional.empty();
   }
 
-  /** The parser speaks of tokens, blocks and streams. */
+  /** Translates the parser's message, which is about tokens, blocks and streams. */
   private static String words(@Nullable String problem) {
     return MEANINGS.entrySet().stream()
         .filter(meaning -> problem != null && problem.contains(meaning.getKey()))

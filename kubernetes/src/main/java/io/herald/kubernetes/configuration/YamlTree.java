@@ -41,10 +41,7 @@ final class YamlTree {
     this.problems = problems;
   }
 
-  /**
-   * The first document with content, as MetalLB's parser takes it; an empty text is {@link
-   * Value.Null}.
-   */
+  /** Parses the first non-empty document, as MetalLB does. An empty text is a null value. */
   static Value parse(String text, Problems problems) {
     String clean = SavedText.withoutMarks(text);
     try {
@@ -60,12 +57,13 @@ final class YamlTree {
     } catch (TooLargeException e) {
       problems.add("", TOO_LARGE, "write the values out");
     } catch (RuntimeException e) {
-      problems.add("", "is not YAML: " + describe(e, clean), "mind the indentation and the quotes");
+      problems.add(
+          "", "is not YAML: " + describe(e, clean), "check the indentation and the quotes");
     }
     return new Value.Null(1);
   }
 
-  /** An empty document after the first one, such as after a final {@code ---}, does not count. */
+  /** Warns about further documents, except empty ones such as after a trailing {@code ---}. */
   private static void warnOfRest(Iterator<Node> rest, Problems problems) {
     String ignored = "";
     try {
@@ -76,7 +74,7 @@ final class YamlTree {
         }
       }
     } catch (RuntimeException e) {
-      // Were it YAML, it would be ignored as well.
+      // Invalid YAML after the first document is ignored too.
       ignored = "what follows the first document";
     }
     if (!ignored.isEmpty()) {
@@ -124,7 +122,7 @@ final class YamlTree {
     if (tag.equals(Tag.NULL)) {
       return new Value.Null(line);
     }
-    // The text stays as it is: a pool may be called "no".
+    // Keep the original text, because a pool may be called "no".
     return new Value.Scalar(text, FORMS.getOrDefault(tag, Value.Form.OTHER), line);
   }
 
@@ -147,7 +145,7 @@ final class YamlTree {
         int line = tuple.getKeyNode().getStartMark().getLine() + 1;
         problems.add(
             field,
-            "line " + line + ": key \"" + key + "\" stands twice in the same map",
+            "line " + line + ": key \"" + key + "\" appears twice in the same map",
             "remove one of the two");
       } else {
         own.put(key, value);
@@ -162,7 +160,8 @@ final class YamlTree {
       return scalar.getValue();
     }
     int line = node.getStartMark().getLine() + 1;
-    problems.add(path, "line " + line + ": a key that is a list or a map", "keys are words");
+    problems.add(
+        path, "line " + line + ": a key that is a list or a map", "use a string as the key");
     return null;
   }
 

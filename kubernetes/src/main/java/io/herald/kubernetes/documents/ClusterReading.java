@@ -14,8 +14,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Reads documents the way the allocator reads the running cluster. Each reading is a later moment
- * of the same cluster: an invalid configuration leaves the previous one in force. Not thread-safe.
+ * Reads documents as the allocator reads a running cluster. Each call is a later state of the same
+ * cluster, so an invalid configuration leaves the previous one active. Not thread-safe.
  */
 public final class ClusterReading {
 
@@ -41,17 +41,17 @@ public final class ClusterReading {
   }
 
   /**
-   * One moment.
+   * The state of the cluster at one point in time.
    *
-   * @param snapshot what the allocator would decide from
+   * @param snapshot the input for the allocator's decisions
    * @param announcers the node that announces each Service, where known
    */
   public record Moment(ClusterSnapshot snapshot, Map<ServiceKey, String> announcers) {}
 
   /**
-   * Reads the next moment.
+   * Reads the next state.
    *
-   * @throws DocumentException when a document is no object of its kind
+   * @throws DocumentException if a document is not a valid object of its kind
    */
   public Moment read(Documents all) throws DocumentException {
     Documents documents = all.seenBy(namespace, configMap);
@@ -60,7 +60,7 @@ public final class ClusterReading {
       try {
         stored.put(document.content(), document.asWritten());
       } catch (RuntimeException e) {
-        // An API server would refuse it, and DocumentProblems say why.
+        // Skip a document that an API server would reject; DocumentProblems reports it.
         if (!DocumentProblems.isRefused(document)) {
           throw new DocumentException(
               document.position(""), 0, document.ref() + " cannot be read: " + e.getMessage());
@@ -71,7 +71,7 @@ public final class ClusterReading {
     return new Moment(NewServices.complete(snapshot, documents), announcers(documents));
   }
 
-  /** Removed configuration counts only after a quiet period. */
+  /** Advances the simulated clock, because removals are applied only after a delay. */
   private void letTimePass() {
     now += Duration.ofMinutes(1).toNanos();
   }

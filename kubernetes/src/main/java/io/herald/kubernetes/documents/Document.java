@@ -11,20 +11,20 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * An object of the Kubernetes API, and where it comes from.
+ * A Kubernetes object and its origin.
  *
- * @param source a file or a server
- * @param lines of its fields by path, such as {@code spec.addresses[1]}; the empty path is the
- *     whole document
- * @param asWritten whether no API server has checked it yet, so that unknown fields are errors
+ * @param source a file name or a server address
+ * @param lines the line number of each field by path, such as {@code spec.addresses[1]}; the empty
+ *     path is the whole document
+ * @param asWritten whether no API server has validated it yet, so that unknown fields are errors
  */
 public record Document(
     String source, JsonObject content, Map<String, Integer> lines, boolean asWritten) {
 
-  /** The line before the text of MetalLB's configuration, where its lines are those of the file. */
+  /** The key in {@code lines} for the line before the embedded text of the v0.9 configuration. */
   static final String TEXT = "data." + ConfigMapSource.KEY + "|";
 
-  /** A ConfigMap with this text under its key {@code config}. */
+  /** Returns a ConfigMap with this text under its key {@code config}. */
   public static Document ofConfigMap(String source, String name, String text) {
     return new Document(
         source,
@@ -37,32 +37,28 @@ public record Document(
         true);
   }
 
-  /** The same, of a text that is not the file's own. */
+  /** Returns a copy without line numbers, for a text that differs from the file's. */
   public Document withoutLines() {
     return new Document(source, content, Map.of(), asWritten);
   }
 
-  /** The same, as if an API server had accepted it. */
+  /** Returns a copy that is treated as if an API server had accepted it. */
   Document held() {
     return new Document(source, content, lines, false);
   }
 
-  /** Its {@code kind}, empty when it has none. */
   public String kind() {
     return Json.text(content, "kind");
   }
 
-  /** Its {@code apiVersion}, empty when it has none. */
   public String apiVersion() {
     return Json.text(content, "apiVersion");
   }
 
-  /** Its {@code metadata.namespace}, empty when it has none. */
   public String namespace() {
     return Json.text(metadata(), "namespace");
   }
 
-  /** Its {@code metadata.name}, empty when it has none. */
   public String name() {
     return Json.text(metadata(), "name");
   }
@@ -71,7 +67,7 @@ public record Document(
     return new ObjectRef(apiVersion(), kind(), namespace(), name(), Json.text(metadata(), "uid"));
   }
 
-  /** File and line of a field, or of the nearest one around it; the source alone if unknown. */
+  /** Returns the file and line of a field or its nearest parent, or else only the source. */
   public String position(String field) {
     String path = field;
     while (!lines.containsKey(path) && !path.isEmpty()) {
@@ -82,7 +78,7 @@ public record Document(
     return line == null ? source : source + ":" + line;
   }
 
-  /** File and line of a line in the text of MetalLB's configuration; empty if unknown. */
+  /** Returns the position in the file of a line of the embedded v0.9 configuration, if known. */
   public Optional<String> positionInText(int line) {
     return Optional.ofNullable(lines.get(TEXT)).map(before -> source + ":" + (before + line));
   }
@@ -91,7 +87,7 @@ public record Document(
     return Json.child(content, "metadata");
   }
 
-  /** The same object in another namespace. */
+  /** Returns a copy in another namespace. */
   Document in(String namespace) {
     if (content.has("metadata") && !content.get("metadata").isJsonObject()) {
       return this;

@@ -2,7 +2,7 @@ package io.herald.kubernetes.documents;
 
 import java.io.IOException;
 
-/** A text is not YAML or has no Kubernetes objects. The message names source and line. */
+/** Reports that a text is not YAML or not Kubernetes objects, with its source and line. */
 public final class DocumentException extends IOException {
   private static final long serialVersionUID = 1;
 

@@ -17,8 +17,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Finds what keeps Herald or the API server from reading a document at all: a wrong namespace, an
- * unknown kind or version, a misspelt key beside {@code spec}. Pure.
+ * Finds what prevents Herald or the API server from reading a document at all: a wrong namespace,
+ * an unknown kind or version, or a misspelled key next to {@code spec}.
  */
 public final class DocumentProblems {
 
@@ -46,7 +46,7 @@ public final class DocumentProblems {
 
   private static final String GROUP = "metallb.io";
 
-  /** What the API server takes for a name (RFC 1123). */
+  /** Matches a valid object name (RFC 1123). */
   private static final Pattern NAME =
       Pattern.compile("[a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*");
 
@@ -60,7 +60,7 @@ public final class DocumentProblems {
   }
 
   /**
-   * Everything found, in the order of the documents.
+   * Returns all problems, in the order of the documents.
    *
    * @param namespace where Herald reads its configuration
    * @param configMap the name of the v0.9 ConfigMap
@@ -74,7 +74,7 @@ public final class DocumentProblems {
     return List.copyOf(found.problems);
   }
 
-  /** Whether the form of a document, which no API server has seen, is wrong. */
+  /** Returns whether an API server would reject the document because of its structure. */
   static boolean isRefused(Document document) {
     return document.asWritten()
         && (document.name().isEmpty() || !ObjectForm.flaws(document).isEmpty());
@@ -121,23 +121,23 @@ public final class DocumentProblems {
       add(
           document,
           "kind",
-          "\"" + kind + "\" is no kind of v1",
+          "\"" + kind + "\" is not a kind of v1",
           meant.map("write "::concat).orElse("correct it, or give its apiVersion"));
     }
   }
 
-  /** Other groups have kinds of the same names. */
+  /** Reports a misspelled group. Unrelated groups may have kinds with the same names. */
   private void checkGroup(Document document, String kind) {
     String group = document.apiVersion().replaceAll("/.*", "");
     if (!group.equals(GROUP)
         && Spelling.similar(kind, CustomResourceReader.kinds()).isPresent()
         && Spelling.similar(group, List.of(GROUP)).isPresent()) {
       String meant = Spelling.nearest(kind, CustomResourceReader.kinds());
-      add(document, "apiVersion", "\"" + group + "\" is no group", "write " + usual(meant));
+      add(document, "apiVersion", "\"" + group + "\" is not an API group", "write " + usual(meant));
     }
   }
 
-  /** Many programs keep something under this key. */
+  /** Other programs use the key {@code config} too, so the content must look like Herald's. */
   private void checkConfigMap(Document document) {
     boolean isMeantForUs =
         document.asWritten()
@@ -175,7 +175,7 @@ public final class DocumentProblems {
         add(
             document,
             "metadata." + field,
-            "\"" + name + "\" is no name for an object",
+            "\"" + name + "\" is not a valid object name",
             "use only the letters a to z, digits and -, at most " + (mayHaveDots ? 253 : 63));
       }
     }
@@ -204,7 +204,7 @@ public final class DocumentProblems {
               }
             });
     for (String key : Json.child(document.metadata(), "annotations").keySet()) {
-      // Unlike that of a label, its prefix may have capitals.
+      // Unlike a label key, an annotation key may have capitals in its prefix.
       if (!LabelSyntax.isKey(key.toLowerCase(Locale.ROOT))) {
         add(document, "metadata.annotations." + key, "is not a valid annotation key", keyFix);
       }
@@ -223,7 +223,7 @@ public final class DocumentProblems {
       add(
           document,
           "kind",
-          "\"" + object.kind() + "\" is no kind of group metallb.io",
+          "\"" + object.kind() + "\" is not a kind of group metallb.io",
           Spelling.similar(object.kind(), CustomResourceReader.kinds())
               .map("write "::concat)
               .orElse("give one of " + String.join(", ", CustomResourceReader.kinds())));
@@ -236,7 +236,7 @@ public final class DocumentProblems {
     }
   }
 
-  /** In a running cluster the object may be meant for another program: that is a warning. */
+  /** In a running cluster this is only a warning: the object may be for another program. */
   private void checkNamespace(Document document) {
     if (!document.namespace().equals(namespace)) {
       String message = "Herald reads namespace " + namespace + " only";

@@ -53,12 +53,7 @@ public final class DocumentReader {
     this.valueLimit = valueLimit;
   }
 
-  /**
-   * The text of a file in any encoding of Unicode.
-   *
-   * @param source the file's name, for messages
-   * @throws DocumentException when it is in no such encoding
-   */
+  /** Decodes a file in any Unicode encoding. {@code source} names the file in messages. */
   public static String decode(String source, byte[] content) throws DocumentException {
     try {
       return SavedText.decode(content);
@@ -68,14 +63,13 @@ public final class DocumentReader {
   }
 
   /**
-   * Reads a text.
+   * Reads the objects in a text. {@code source} names the file in messages.
    *
-   * @param source the file's name, for messages
-   * @throws DocumentException when it is not YAML, or a document in it is no object
+   * @throws DocumentException if the text is not YAML, or a document in it is not an object
    */
   public static List<Document> read(String source, String text) throws DocumentException {
     List<Document> documents = new ArrayList<>();
-    // A value takes at least one character, unless an alias brings it in.
+    // Without aliases, a text cannot have more values than characters.
     DocumentReader reader = new DocumentReader(source, ALIAS_ALLOWANCE + (long) text.length());
     try {
       for (Node root : yaml().composeAll(new StringReader(text))) {
@@ -102,7 +96,7 @@ public final class DocumentReader {
   private void add(Node node, List<Document> documents, int depth) throws DocumentException {
     count(node, depth);
     if (!(node instanceof MappingNode mapping)) {
-      throw new DocumentException(source, line(node), "is no object: give a map with kind");
+      throw new DocumentException(source, line(node), "is not an object: give a map with kind");
     }
     Node items = value(mapping, "items");
     String kind = value(mapping, "kind") instanceof ScalarNode scalar ? scalar.getValue() : "";
@@ -114,7 +108,7 @@ public final class DocumentReader {
     }
     JsonObject content = (JsonObject) convert(node, 0);
     Map<String, Integer> lines = new HashMap<>(Map.of("", line(node)));
-    // There may be thousands of Services, and no message names a line of theirs.
+    // Skip Services: there may be thousands, and no message refers to their lines.
     if (Documents.isConfiguration(Json.text(content, "apiVersion"), kind)) {
       noteLines(node, "", lines);
     }
@@ -192,7 +186,7 @@ public final class DocumentReader {
         throw new DocumentException(
             source,
             line(key),
-            "key \"%s\" stands twice in the same map; %s"
+            "key \"%s\" appears twice in the same map; %s"
                 .formatted(
                     key.getValue(),
                     startsObject
@@ -210,7 +204,7 @@ public final class DocumentReader {
     if (from instanceof JsonObject object) {
       object.asMap().forEach(into::add);
     } else if (from instanceof JsonArray array) {
-      // The first of several wins.
+      // The first of several merged maps takes precedence.
       for (int i = array.size() - 1; i >= 0; i--) {
         merge(array.get(i), into);
       }
@@ -233,8 +227,8 @@ public final class DocumentReader {
   }
 
   /**
-   * The number that kubectl sends: 80 for {@code 80.0}, {@code 0x50} and {@code 0120}. For kubectl
-   * {@code 1:20} is a string.
+   * Returns the number that kubectl would send: 80 for {@code 80.0}, {@code 0x50} and {@code 0120}.
+   * kubectl treats {@code 1:20} as a string.
    */
   private static Optional<Number> number(String text) {
     if (text.matches("[-+]?(0x\\p{XDigit}{1,15}|0[0-7]{0,20}|[1-9]\\d{0,17})")) {

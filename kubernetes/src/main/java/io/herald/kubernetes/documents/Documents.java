@@ -58,29 +58,29 @@ public final class Documents {
     return List.copyOf(byKey.values());
   }
 
-  /** The document of an object, in any version of its group. */
+  /** Finds the document of an object, in any version of its group. */
   public Optional<Document> find(ObjectRef object) {
     return Optional.ofNullable(byKey.get(Key.of(object)));
   }
 
-  /** The same, as if an API server had accepted them: see {@link Document#asWritten()}. */
+  /** Returns a copy that is treated as if an API server had accepted every document. */
   public Documents held() {
     return of(byKey.values().stream().map(Document::held).toList());
   }
 
-  /** These objects after {@code others} were applied to them. */
+  /** Returns these objects with {@code others} applied on top. */
   public Documents with(Documents others) {
     Map<Key, Document> all = new LinkedHashMap<>(byKey);
     all.putAll(others.byKey);
     return new Documents(all);
   }
 
-  /** The custom resources and ConfigMaps. */
+  /** Returns the custom resources and ConfigMaps. */
   public Documents configuration() {
     return where(true);
   }
 
-  /** The kinds of the objects that do not configure Herald. */
+  /** Returns the kinds of the objects that do not configure Herald. */
   public Set<String> otherKinds() {
     return withoutConfiguration().all().stream()
         .map(Document::kind)
@@ -102,11 +102,7 @@ public final class Documents {
             .toList());
   }
 
-  /**
-   * The namespaces of the objects that configure Herald.
-   *
-   * @param configMap the name of the v0.9 ConfigMap
-   */
+  /** Returns the namespaces of Herald's custom resources and of the named v0.9 ConfigMap. */
   public Set<String> configurationNamespaces(String configMap) {
     return namespaces(
         d ->
@@ -115,7 +111,7 @@ public final class Documents {
   }
 
   /**
-   * The namespace that Herald has to read for these objects; empty when they do not tell.
+   * Infers Herald's namespace from these objects. Returns empty if it is ambiguous.
    *
    * @param configMap the name of the v0.9 ConfigMap
    */
@@ -139,8 +135,8 @@ public final class Documents {
   }
 
   /**
-   * Gives objects without a namespace one: custom resources and ConfigMaps get {@code namespace},
-   * Services get {@code default}.
+   * Fills in missing namespaces: {@code namespace} for custom resources and ConfigMaps, and {@code
+   * default} for Services and EndpointSlices.
    */
   public Documents placedIn(String namespace) {
     List<Document> placed = new ArrayList<>();
@@ -158,7 +154,7 @@ public final class Documents {
     return of(placed);
   }
 
-  /** What Herald reads: it ignores configuration outside its namespace. */
+  /** Drops the configuration that Herald ignores, such as that outside its namespace. */
   public Documents seenBy(String namespace, String configMap) {
     return of(
         byKey.values().stream()
@@ -168,12 +164,12 @@ public final class Documents {
             .toList());
   }
 
-  /** The v0.9 configuration that a ConfigMap holds, if it does. */
+  /** Returns the v0.9 configuration in a ConfigMap, which may be empty. */
   public static ConfigMapSource configMap(Document configMap) {
     return ObjectReader.configMap(configMap.content());
   }
 
-  /** The custom resources of a kind, as the readers take them. */
+  /** Returns the custom resources of a kind as input for the readers. */
   public List<ResourceSource> resources(String kind) {
     return byKey.values().stream()
         .filter(d -> d.kind().equals(kind) && CustomResourceReader.reads(d.ref()))
@@ -184,7 +180,7 @@ public final class Documents {
         .toList();
   }
 
-  /** The custom resources and the Services of type LoadBalancer. */
+  /** Returns the custom resources and the Services of type LoadBalancer. */
   public List<Document> needingPools() {
     return byKey.values().stream()
         .filter(

@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** Reads a running cluster: its configuration, and what that is applied to. */
+/** Reads the configuration, Services and Nodes of a running cluster. */
 public final class LiveCluster {
 
   private final ClusterAccess cluster;
@@ -23,21 +23,16 @@ public final class LiveCluster {
     this.namespace = namespace;
   }
 
-  /**
-   * What was listed.
-   *
-   * @param documents everything that decides about addresses
-   * @param notes what was not read, and why
-   */
+  /** The objects that affect allocation, with notes on what could not be read and why. */
   public record Listing(Documents documents, List<String> notes) {}
 
   /**
-   * Reads everything that decides about addresses, and the custom resources of all namespaces that
-   * the user may read.
+   * Reads every object that affects allocation, and the custom resources of all namespaces that the
+   * user may read.
    *
-   * @param namespace Herald's
+   * @param namespace Herald's namespace
    * @param configMap the name of the v0.9 ConfigMap
-   * @throws IOException when there are no credentials, or the server does not answer or refuses
+   * @throws IOException if there are no credentials, or a request fails
    */
   public static Listing read(Kubeconfig kubeconfig, String namespace, String configMap)
       throws IOException {
@@ -62,9 +57,9 @@ public final class LiveCluster {
   }
 
   /**
-   * Reads the v0.9 ConfigMap alone; the list is empty when there is none.
+   * Reads only the v0.9 ConfigMap. The list is empty if it does not exist.
    *
-   * @throws IOException when there are no credentials, or the server does not answer or refuses
+   * @throws IOException if there are no credentials, or a request fails
    */
   public static List<Document> readConfigMap(
       Kubeconfig kubeconfig, String namespace, String configMap) throws IOException {
@@ -80,7 +75,7 @@ public final class LiveCluster {
     list("v1", "ConfigMap", path, Map.of("fieldSelector", "metadata.name=" + name));
   }
 
-  /** Lists a kind in every namespace, or, where that is forbidden, in Herald's alone. */
+  /** Lists a kind in all namespaces, or only in Herald's if that is forbidden. */
   private void resources(ResourceKind kind) throws AccessException {
     if (notes.isEmpty()) {
       try {
@@ -98,7 +93,7 @@ public final class LiveCluster {
     resources(kind.version(), kind.kind(), kind.path(namespace));
   }
 
-  /** The server need not know the custom resources. */
+  /** A missing CRD is not an error. */
   private void resources(String version, String kind, String path) throws AccessException {
     try {
       list("metallb.io/" + version, kind, path, Map.of());
@@ -114,7 +109,7 @@ public final class LiveCluster {
     cluster.each(path, query, object -> documents.add(document(apiVersion, kind, object)));
   }
 
-  /** The items of a list need not say what they are. */
+  /** The items of a list may lack {@code apiVersion} and {@code kind}. */
   private Document document(String apiVersion, String kind, JsonObject object) {
     object.addProperty("apiVersion", apiVersion);
     object.addProperty("kind", kind);

@@ -16,16 +16,15 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Services that no API server has seen. The families of a Service's cluster addresses decide which
- * addresses it can have, and the API server assigns these. So each gets stand-ins of the families
- * that its cluster would choose, assuming that the cluster has those of the pools, IPv4 first.
- * Pure.
+ * Gives placeholder cluster IPs to Services that come from files. The families of a Service's
+ * cluster IPs decide which addresses it can have, and normally the API server assigns them. The
+ * cluster is assumed to have the families of the pools, IPv4 first.
  */
 final class NewServices {
 
   private NewServices() {}
 
-  /** Adds the stand-ins to the Services among {@code documents} that have no cluster addresses. */
+  /** Adds placeholders to the Services in {@code documents} that have no cluster IPs. */
   static ClusterSnapshot complete(ClusterSnapshot snapshot, Documents documents) {
     List<IpFamily> ofCluster = families(snapshot.configuration());
     Map<ServiceKey, Service> services = new HashMap<>(snapshot.services());

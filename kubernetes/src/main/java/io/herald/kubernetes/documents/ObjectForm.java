@@ -21,10 +21,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/**
- * Finds misspelt fields, and values of another type than the Kubernetes API takes. The client's
- * models say what that is. Pure.
- */
+/** Finds misspelled fields and wrongly typed values, using the Kubernetes client's models. */
 final class ObjectForm {
 
   private static final Map<String, Class<?>> MODELS =
@@ -35,7 +32,7 @@ final class ObjectForm {
           "v1 Service", V1Service.class,
           "discovery.k8s.io/v1 EndpointSlice", V1EndpointSlice.class);
 
-  /** Thousands of Services have the same fields. */
+  /** Caches the fields of each model, because there may be thousands of Services. */
   private static final ClassValue<Map<String, Type>> FIELDS =
       new ClassValue<>() {
         @Override
@@ -58,7 +55,7 @@ final class ObjectForm {
 
   private ObjectForm() {}
 
-  /** Of kinds that Herald does not read, and of custom resources, only {@code metadata}. */
+  /** Checks only the {@code metadata} of custom resources and of kinds that Herald ignores. */
   static List<Flaw> flaws(Document document) {
     ObjectForm form = new ObjectForm();
     Class<?> model = MODELS.get(document.apiVersion() + " " + document.kind());
@@ -83,11 +80,11 @@ final class ObjectForm {
       }
     } else if (type.equals(String.class)) {
       boolean isText = value instanceof JsonPrimitive scalar && scalar.isString();
-      String fix = value.isJsonPrimitive() ? "put it in quotes" : "write a text";
-      require(isText, value, path, "is not a text", fix);
+      String fix = value.isJsonPrimitive() ? "put it in quotes" : "write a string";
+      require(isText, value, path, "is not a string", fix);
     } else if (type.equals(Boolean.class)) {
       boolean isFlag = value instanceof JsonPrimitive scalar && scalar.isBoolean();
-      require(isFlag, value, path, "is not a truth value", "write true or false, without quotes");
+      require(isFlag, value, path, "is not a boolean", "write true or false, without quotes");
     } else if (type.equals(Integer.class) || type.equals(Long.class)) {
       boolean isWhole =
           value instanceof JsonPrimitive scalar
@@ -130,7 +127,7 @@ final class ObjectForm {
       if (known.containsKey(name)) {
         check(entry.getValue(), known.get(name), field);
       } else if (!field.startsWith("status")) {
-        // The server of a newer version may have written the status.
+        // Unknown status fields are allowed, because a newer API server may have written them.
         flaws.add(new Flaw(field, "unknown key \"" + name + "\"", fix(name, known.keySet())));
       }
     }

@@ -33,7 +33,7 @@ final class ResourceLimits {
           Map.entry("preferredNodeSelectors", 1024),
           Map.entry("serviceSelectors", 1024));
 
-  /** For a list, the length of each item. */
+  /** For a list, the limit applies to each item. */
   private static final Map<String, Integer> MAX_LENGTH =
       Map.ofEntries(
           Map.entry("addresses", 90),
@@ -68,7 +68,7 @@ final class ResourceLimits {
   }
 
   private void check(String name, JsonElement value, String path) {
-    // The keys of matchLabels are the user's, not fields.
+    // The keys of matchLabels are label names, not fields.
     if (value instanceof JsonObject object && !name.equals("matchLabels")) {
       object.asMap().forEach((key, child) -> check(key, child, path + "." + key));
     } else if (value instanceof JsonArray list) {

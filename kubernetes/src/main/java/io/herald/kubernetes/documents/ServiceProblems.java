@@ -15,10 +15,10 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 
-/** Finds misspelt words and annotations in a Service, and what the API server rejects. Pure. */
+/** Finds misspelled values and annotations in a Service, and what the API server rejects. */
 final class ServiceProblems {
 
-  /** The words that the API server takes in a field of {@code spec}. */
+  /** The allowed values of the enum fields in {@code spec}. */
   private static final Map<String, List<String>> WORDS =
       Map.of(
           "type", List.of("ClusterIP", "ExternalName", "LoadBalancer", "NodePort"),
@@ -75,14 +75,14 @@ final class ServiceProblems {
               new ConfigurationProblem(
                   service.ref(),
                   "spec." + field,
-                  "\"" + word + "\" is no " + field + " of a Service",
+                  "\"" + word + "\" is not a valid " + field + "",
                   "write " + Spelling.similar(word, words).orElse(String.join(" or ", words))));
         }
       }
     }
   }
 
-  /** The API server's rules for the fields that a load balancer depends on. */
+  /** Applies the API server's rules to the fields that a load balancer depends on. */
   private void checkSpec(JsonObject spec) {
     ServicePorts.flaws(spec).forEach(flaw -> error(flaw.field(), flaw.message(), flaw.fix()));
     if (Set.of("", "ClusterIP", "NodePort", "ExternalName").contains(Json.text(spec, "type"))) {
@@ -129,7 +129,7 @@ final class ServiceProblems {
     }
   }
 
-  /** The annotation of ours that somebody wanted to write; other programs have theirs. */
+  /** Returns the Herald or MetalLB annotation that {@code name} probably misspells. */
   private static Optional<String> meant(String name) {
     if (name.matches("(herald\\.io|metallb\\.io|metallb\\.universe\\.tf)/.*")) {
       return Optional.of(Spelling.nearest(name, ANNOTATIONS));

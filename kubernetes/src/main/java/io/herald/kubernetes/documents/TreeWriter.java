@@ -10,25 +10,25 @@ import org.yaml.snakeyaml.nodes.Node;
 import org.yaml.snakeyaml.nodes.Tag;
 import org.yaml.snakeyaml.representer.Representer;
 
-/** Writes trees of maps, lists, texts, numbers and booleans as YAML or JSON. */
+/** Writes trees of maps, lists, strings, numbers and booleans as YAML or JSON. */
 public final class TreeWriter {
 
-  /** JSON allows them in texts, but some terminals take them for control sequences. */
+  /** JSON allows these characters in strings, but some terminals treat them as control codes. */
   private static final Pattern CONTROLS = Pattern.compile("[\\x7F-\\x{9F}]");
 
   private TreeWriter() {}
 
-  /** One YAML document. */
+  /** Returns one YAML document. */
   public static String yaml(Object tree) {
     return yaml(false).dump(tree);
   }
 
-  /** YAML documents, each after a line {@code ---}. */
+  /** Returns several YAML documents, each after a {@code ---} line. */
   public static String yamlDocuments(Collection<?> trees) {
     return yaml(true).dumpAll(trees.iterator());
   }
 
-  /** Indented JSON with a final newline. */
+  /** Returns indented JSON with a trailing newline. */
   public static String json(Object tree) {
     String json = new GsonBuilder().setPrettyPrinting().disableHtmlEscaping().create().toJson(tree);
     return CONTROLS.matcher(json).replaceAll(TreeWriter::escaped) + "\n";
@@ -47,15 +47,15 @@ public final class TreeWriter {
   }
 
   /**
-   * Quotes every text that a reader might take for something else: kubectl reads {@code y} as a
-   * boolean and {@code 1e3} as a number, which YAML 1.1 does not.
+   * Quotes every string that a parser might read as another type. kubectl reads {@code y} as a
+   * boolean and {@code 1e3} as a number, although YAML 1.1 does not.
    */
   private static final class Quoting extends Representer {
     private static final Pattern PLAIN = Pattern.compile("[A-Za-z][A-Za-z0-9/._-]+");
 
     Quoting(DumperOptions options) {
       super(options);
-      // Otherwise a text with a control character would come out as base64.
+      // Otherwise a string with a control character would be written as base64.
       representers.put(String.class, text -> representScalar(Tag.STR, (String) text));
     }
 

@@ -1,4 +1,4 @@
-/** Clusters read from YAML or JSON files, or from the API server at one moment, for commands. */
+/** Reads a cluster's objects from YAML or JSON files or from the API server, for the CLI. */
 @NullMarked
 package io.herald.kubernetes.documents;
 

@@ -19,39 +19,37 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.spi.LoggingEventBuilder;
 
 /**
- * Contends for the Lease on one thread, and holds it once at most.
+ * Leader election on a Kubernetes Lease. An instance runs on one thread and acquires the Lease at
+ * most once.
  *
- * <p><b>Never two holders.</b> No clock of another machine is trusted. The holder counts from the
- * moment it <em>sent</em> its last successful renewal, and stops a margin before the Lease's
- * duration has passed, whether or not anything answers. Others count from the moment they
- * <em>saw</em> the Lease change, and take it when it has not changed for its whole duration. Every
- * write carries the resource version that it was decided from, so if two take the Lease at once,
- * the server accepts one.
+ * <p><b>Never two holders.</b> No other machine's clock is trusted. The holder counts from the
+ * moment it <em>sent</em> its last successful renewal, and stops a safety margin before the Lease
+ * expires, even if the API server does not answer. Other candidates count from the moment they
+ * <em>saw</em> the Lease change, and acquire it when it has not changed for its whole duration.
+ * Every write carries a resource version, so only one of two concurrent attempts succeeds.
  *
- * <p><b>Lapses.</b> A holder whose renewals do not get through stops writing in time, but goes on
- * renewing. If a renewal then succeeds, nobody else has written the Lease, and so nobody else has
- * allocated: the term goes on. Otherwise an overloaded server would have to list every object again
- * each time.
+ * <p><b>Late renewals.</b> A holder whose renewals fail stops writing in time, but keeps trying to
+ * renew. If a renewal then succeeds, no other process has held the Lease, so the term continues.
+ * Otherwise an overloaded API server would have to list every object again after each delay.
  *
- * <p><b>Terms.</b> Each time the Lease is taken, even by its last holder, {@code leaseTransitions}
- * grows by one, so that no term begins twice. After an etcd was restored or the Lease deleted, old
- * numbers come back. The allocator that sees this ends its term and begins the next above them:
- * {@link #restartAbove}.
+ * <p><b>Terms.</b> Each acquisition, even by the previous holder, increments {@code
+ * leaseTransitions}, so that no term number is used twice. Old numbers come back if etcd is
+ * restored or the Lease is deleted; the allocator then calls {@link #restartAbove}.
  *
- * <p><b>One life.</b> A process that finds its own identity in the Lease takes it at once, as left
- * over from its former life. That life must be over, so after a loss this instance takes nothing
- * more; another one has to be opened.
+ * <p><b>Single use.</b> A process that finds its own identity in the Lease acquires it at once,
+ * because the entry is from its previous run. That run must have ended, so an instance that has
+ * lost the Lease never acquires it again, and a new instance must be created.
  */
 public final class KubernetesLease implements AllocatorLease {
 
   private static final Logger LOG = LoggerFactory.getLogger(KubernetesLease.class);
 
-  /** Longer than passing trouble, or any single step, lasts. */
+  /** This is longer than a transient failure or any single step lasts. */
   private static final Duration PROBLEM_TIMEOUT = Duration.ofSeconds(30);
 
   /**
-   * So many durations after its end a lapsed term may still go on. If it takes longer, the
-   * connection itself may be at fault, for example because the server's certificate was replaced.
+   * An expired term may still resume within this many Lease durations. After that, the connection
+   * itself may be at fault, for example because the server's certificate was replaced.
    */
   private static final int LAPSE = 10;
 
@@ -60,7 +58,7 @@ public final class KubernetesLease implements AllocatorLease {
   private final LeaseObject lease;
   private final Loop loop = new Loop("herald-lease", unused -> round());
 
-  /** The Lease was lost or closed, and is never held again. */
+  /** Whether the Lease was lost or closed. It is then never held again. */
   private volatile boolean over;
 
   private volatile boolean contending;
@@ -68,33 +66,33 @@ public final class KubernetesLease implements AllocatorLease {
   private volatile Standing standing = Standing.IDLE;
   private volatile String inherited = "";
 
-  /** Why the Lease cannot be held; empty while it may be. */
+  /** Why the Lease cannot be held, or empty if there is no such problem. */
   private volatile String obstacle = "";
 
   private volatile long obstacleSince;
   private volatile @Nullable String note;
 
-  /** The next term's number has to be above this; 0 unless another term is asked for. */
+  /** The next term's number must be above this. It is 0 unless a new term was requested. */
   private volatile long surpass;
 
-  // The rest belongs to the thread.
+  // The fields below are used only by the Lease's thread.
   private volatile @Nullable Listener listener;
   private LeaseRecord record;
   private LeaseView view = LeaseView.NONE;
   private long highestTerm;
   private String lastFailure = "";
 
-  /** Where this process stands. */
+  /** The state of this process in the election. */
   public enum Standing {
-    /** Not contending. */
+    /** This process is not a candidate. */
     IDLE,
     /** This process holds the Lease. */
     HELD,
-    /** Another process holds it, or got it first. */
+    /** Another process holds the Lease, or acquired it first. */
     HELD_BY_ANOTHER,
     /** The API answers, but refuses access to the Lease. */
     REFUSED,
-    /** The API does not answer, so nobody knows who holds the Lease. */
+    /** The API does not answer, so the holder is unknown. */
     UNREACHABLE
   }
 
@@ -124,8 +122,8 @@ public final class KubernetesLease implements AllocatorLease {
   }
 
   /**
-   * How much longer the Lease is held without another renewal; zero or less when it is not. Nobody
-   * else can have it for another {@link LeaseSettings#margin} after that.
+   * Returns how much longer the Lease is held without a renewal, or zero or less if it is not held.
+   * No other process can acquire it until {@link LeaseSettings#margin} after that.
    */
   public Duration left() {
     return Duration.ofNanos(nanosLeft());
@@ -136,29 +134,29 @@ public final class KubernetesLease implements AllocatorLease {
     return now == null ? 0 : now.until - System.nanoTime();
   }
 
-  /** Whether {@link #contend} was called: from then on only a holder may write. */
+  /** Returns whether {@link #contend} was called. From then on only the holder may write. */
   public boolean isContending() {
     return contending;
   }
 
-  /** The note that the last holder {@linkplain #leave left} in the Lease; may be empty. */
+  /** Returns the note that the previous holder {@linkplain #leave left}, which may be empty. */
   public String inherited() {
     return inherited;
   }
 
-  /** Leaves a note for the next holder, written with the next renewal. */
+  /** Sets a note for the next holder. It is written with the next renewal. */
   public void leave(String word) {
     note = word;
   }
 
-  /** Only {@link #isHeld} says whether this process may write. */
+  /** Returns the state. Only {@link #isHeld} says whether this process may write. */
   public Standing standing() {
     return standing;
   }
 
   /**
-   * Why the Lease will never be held through this connection, such as an internal error or a
-   * lasting refusal; empty when it may be.
+   * Returns why the Lease can never be held through this connection, such as an internal error or a
+   * persistent refusal. The text is empty if there is no such problem.
    */
   public String problem() {
     String known = obstacle;
@@ -181,7 +179,7 @@ public final class KubernetesLease implements AllocatorLease {
       Tenure now = tenure;
       rest(now == null ? tryToAcquire() : tryToRenew(now));
     } catch (RuntimeException | Error e) {
-      // Above all: a listener or a malformed object must not end the renewing silently.
+      // A failing listener or a malformed object must not stop the renewals silently.
       if (tenure != null) {
         obstacle("renewing the Lease failed: " + e, Duration.ZERO);
         lose("internal error: " + e);
@@ -190,15 +188,13 @@ public final class KubernetesLease implements AllocatorLease {
     }
   }
 
-  /** Ends early on {@link #close} or {@link #restartAbove}; an extra look does no harm. */
+  /** Returns early on {@link #close} or {@link #restartAbove}. An extra poll is harmless. */
   private static void rest(long millis) {
     LockSupport.parkNanos(millis * 1_000_000);
     if (Thread.interrupted()) {
       LOG.trace("woken");
     }
   }
-
-  // ---- Holding ----
 
   /** Returns how many milliseconds to wait. */
   private long tryToRenew(Tenure now) {
@@ -226,7 +222,7 @@ public final class KubernetesLease implements AllocatorLease {
         LOG.atInfo()
             .addKeyValue("lease", lease)
             .addKeyValue("term", now.term)
-            .log("renewed the Lease, which nobody else had");
+            .log("renewed the Lease after it had expired");
       }
       hold(new Tenure(now.term, until(sent)));
       lastFailure = "";
@@ -242,7 +238,7 @@ public final class KubernetesLease implements AllocatorLease {
     return toLeave == null || toLeave.equals(record.note()) ? renewed : renewed.withNote(toLeave);
   }
 
-  /** The fence has closed already, as the time is up. */
+  /** Only updates the state and logs: writes are already fenced, because the time is up. */
   private void lapse(String reason) {
     if (standing == Standing.HELD) {
       standing = Standing.UNREACHABLE;
@@ -251,8 +247,8 @@ public final class KubernetesLease implements AllocatorLease {
   }
 
   /**
-   * How long to wait for an answer. A busy server may take seconds, but a second request needs its
-   * chance before the end.
+   * Returns the timeout of a request. A busy server may take seconds, but there must be time for a
+   * second attempt before the Lease expires.
    */
   private Duration timeout(Duration left) {
     boolean lapsed = left.toMillis() < 1;
@@ -277,13 +273,13 @@ public final class KubernetesLease implements AllocatorLease {
         long untilEnd = (now.until - System.nanoTime()) / 1_000_000;
         return untilEnd <= 0
             ? jittered(Math.max(interval, Math.min(asked, settings.duration().toMillis())))
-            // The next request takes another connection, perhaps to another API server.
+            // Retry soon: the next request uses a new connection, perhaps to another server.
             : Math.min(untilEnd, Math.max(interval / 10, Math.min(asked, untilEnd / 2)));
       }
     }
   }
 
-  /** An operator edited it, our own lost request got through, or somebody took it. */
+  /** Handles a conflict: the Lease was edited, taken, or renewed by a request that timed out. */
   private long lookAgain(Tenure now) {
     try {
       record = lease.get(timeout(Duration.ofNanos(now.until - System.nanoTime())));
@@ -297,7 +293,7 @@ public final class KubernetesLease implements AllocatorLease {
     return 0;
   }
 
-  /** Does nothing when it is over. */
+  /** Records that the Lease is held, unless this instance has finished. */
   private synchronized boolean hold(Tenure gained) {
     if (!over) {
       tenure = gained;
@@ -306,7 +302,7 @@ public final class KubernetesLease implements AllocatorLease {
     return !over;
   }
 
-  /** Ends the contending for good; returns what was held. */
+  /** Leaves the election for good, and returns the term that was held, if any. */
   private synchronized @Nullable Tenure finish() {
     Tenure last = tenure;
     over = true;
@@ -332,8 +328,6 @@ public final class KubernetesLease implements AllocatorLease {
     }
   }
 
-  // ---- Waiting ----
-
   private long tryToAcquire() {
     try {
       Optional<LeaseRecord> found = lease.find(LeaseObject.TIMEOUT);
@@ -355,7 +349,7 @@ public final class KubernetesLease implements AllocatorLease {
     } catch (ApiException e) {
       ApiProblem problem = ApiProblem.of(e);
       switch (problem.kind()) {
-        case CONFLICT -> stand(Standing.HELD_BY_ANOTHER, "another was faster");
+        case CONFLICT -> stand(Standing.HELD_BY_ANOTHER, "another speaker acquired it first");
         case UNREACHABLE, BUSY -> stand(Standing.UNREACHABLE, problem.message());
         default -> stand(Standing.REFUSED, describe(problem));
       }
@@ -408,7 +402,7 @@ public final class KubernetesLease implements AllocatorLease {
         tell(LOG.atError(), why, "the API refuses the Lease");
         obstacle("the API refuses the Lease " + lease + ": " + why, PROBLEM_TIMEOUT);
       }
-      default -> tell(LOG.atWarn(), why, "nobody knows who holds the Lease");
+      default -> tell(LOG.atWarn(), why, "cannot determine who holds the Lease");
     }
   }
 
@@ -437,13 +431,13 @@ public final class KubernetesLease implements AllocatorLease {
     }
   }
 
-  /** Stops without releasing the Lease: others have to wait until it expires. */
+  /** Stops without releasing the Lease, so that others must wait until it expires. */
   public void abandon() {
     finish();
     end();
   }
 
-  /** Returns whether no request of ours is left. */
+  /** Stops the thread, and returns whether it ended with no request in flight. */
   private boolean end() {
     loop.close();
     return loop.join(LeaseObject.TIMEOUT);
@@ -463,20 +457,16 @@ public final class KubernetesLease implements AllocatorLease {
       tell(
           LOG.atInfo(),
           ApiProblem.of(e).message(),
-          "could not release the Lease, others have to wait for its end");
+          "cannot release the Lease; other speakers must wait until it expires");
     }
   }
 
-  /** Takes the Lease on the server. */
+  /** Creates or replaces the Lease on the API server. */
   @FunctionalInterface
   private interface Write {
     LeaseRecord send(LeaseRecord next) throws ApiException;
   }
 
-  /**
-   * Holding the Lease.
-   *
-   * @param until by {@link System#nanoTime}
-   */
+  /** A held term. It is valid until {@code until}, as measured by {@link System#nanoTime}. */
   private record Tenure(long term, long until) {}
 }

@@ -7,10 +7,10 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 
-/** The one Lease object on the server. */
+/** Reads and writes the Lease object on the API server. */
 final class LeaseObject {
 
-  /** For requests that nothing urgent depends on. */
+  /** The timeout of requests that are not urgent. */
   static final Duration TIMEOUT = Duration.ofSeconds(2);
 
   private final ApiConnection connection;
@@ -41,7 +41,7 @@ final class LeaseObject {
     return write("POST", collection, object, TIMEOUT);
   }
 
-  /** Fails if somebody else has written the Lease since {@code object} was read. */
+  /** Fails with a conflict if the Lease has changed since {@code object} was read. */
   LeaseRecord replace(LeaseRecord object, Duration most) throws ApiException {
     return write("PUT", collection + "/" + name, object, most);
   }

@@ -12,7 +12,7 @@ import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.stream.Stream;
 
-/** A Lease object as the server has it. Changed by copying, so that unknown fields stay. */
+/** A Lease object as JSON. Changes are made on copies, which preserves unknown fields. */
 record LeaseRecord(JsonObject object) {
 
   /** The API accepts exactly six digits after the decimal point. */
@@ -21,7 +21,7 @@ record LeaseRecord(JsonObject object) {
 
   private static final String NOTE = "herald.io/configuration-source";
 
-  /** An object that is not on the server yet. */
+  /** Returns an object that does not exist on the server yet. */
   static LeaseRecord fresh(String namespace, String name) {
     return new LeaseRecord(
         Json.object(
@@ -30,28 +30,27 @@ record LeaseRecord(JsonObject object) {
             field("metadata", Json.object(field("name", name), field("namespace", namespace)))));
   }
 
-  /** Empty when nobody holds it. */
+  /** Returns the holder's identity, or an empty string if there is none. */
   String holder() {
     return text("holderIdentity");
   }
 
-  /** How often the Lease has changed hands; 0 for a number that no term can have. */
+  /** Returns how often the Lease was acquired, or 0 if the number is not a valid term. */
   long transitions() {
     long number = number("leaseTransitions");
     return number <= PlanVersion.LAST_TERM ? number : 0;
   }
 
-  /** How long the holder keeps it after a renewal. */
   Duration duration() {
     return Duration.ofSeconds(number("leaseDurationSeconds"));
   }
 
-  /** Changes with each renewal. It does not matter whose clock it is from. */
+  /** The value is only compared for changes, so the holder's clock does not matter. */
   String renewTime() {
     return text("renewTime");
   }
 
-  /** What the last holder left for the next one; may be empty. */
+  /** Returns the previous holder's note for the next one, which may be empty. */
   String note() {
     return Json.text(annotations(object), NOTE);
   }

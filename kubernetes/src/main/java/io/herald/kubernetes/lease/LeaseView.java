@@ -4,15 +4,13 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Since when the Lease has not changed, as seen by a process that does not hold it. Times are
- * nanoseconds of that process's own monotonic clock, so the wait counts from its first look and not
- * from the time that the holder wrote. Pure.
+ * Tracks how long the Lease has been unchanged, as seen by a candidate. Times are nanoseconds of
+ * the candidate's monotonic clock, so the wait does not depend on the holder's timestamps.
  *
- * @param seen the Lease when it was last found changed; {@code null} before the first look
- * @param since when it was first seen like that
+ * @param seen the Lease at its last observed change; {@code null} before the first observation
+ * @param since when that change was observed
  */
 record LeaseView(@Nullable LeaseRecord seen, long since) {
-  /** Before the first look. */
   static final LeaseView NONE = new LeaseView(null, 0);
 
   LeaseView look(LeaseRecord record, long now) {
@@ -20,11 +18,10 @@ record LeaseView(@Nullable LeaseRecord seen, long since) {
   }
 
   /**
-   * How many nanoseconds to wait before taking the Lease; 0 or less for not at all.
+   * Returns how long to wait before acquiring the Lease. Zero or less means no wait.
    *
-   * @param identity the process that wants it; its own name in the Lease is left over from its
-   *     former life
-   * @param own the duration that it would write itself
+   * @param identity the candidate; if it is the holder, the entry is from its previous run
+   * @param own the Lease duration that the candidate would write
    */
   long nanosToWait(String identity, Duration own, long now) {
     LeaseRecord record = seen;
@@ -34,7 +31,7 @@ record LeaseView(@Nullable LeaseRecord seen, long since) {
     if (record.holder().isEmpty() || record.holder().equals(identity)) {
       return 0;
     }
-    // What its holder promised, and never less than we would promise ourselves.
+    // Wait for the holder's Lease duration, but never less than our own.
     long promised = Math.max(record.duration().toNanos(), own.toNanos());
     return promised - (now - since);
   }

@@ -1,16 +1,16 @@
 /**
- * The Lease (coordination.k8s.io/v1) that makes one allocator the only one. {@code KubernetesLease}
- * says why there are never two holders.
+ * The Lease (coordination.k8s.io/v1) that elects a single allocator. {@code KubernetesLease}
+ * explains why there are never two holders.
  *
- * <p>The API server serves Leases of {@code kube-system} before other requests; Herald's wait in
- * the queue of all service accounts. A FlowSchema would change that, but no version of its API is
- * served by all servers from 1.25 on, and {@code kubectl apply -k} fails if one object's kind is
- * unknown. So the Lease is short, 3 s, and its term outlasts an overload.
+ * <p>The API server prioritizes Leases in {@code kube-system}, whereas Herald's requests share the
+ * queue of all service accounts. A FlowSchema would fix that, but no version of its API is served
+ * by all releases from 1.25 on, and {@code kubectl apply -k} fails on an unknown kind. So the Lease
+ * is short (3 s), and a term can resume after an overload.
  *
- * <p>A write that {@code FencedWrites} could not stop in time cannot undo what the next allocator
- * has written, since the patch conflicts. It can put an address on a Service that the next
- * allocator has given to another. Two statuses then name the address until the next pass, which
- * gives one of the Services a new one; the plan has one owner for the address in any case.
+ * <p>A write that {@code FencedWrites} could not stop in time cannot undo the next allocator's
+ * writes, because the patch conflicts. It can give a Service an address that the next allocator has
+ * given to another. Both statuses then show the address until the next pass gives one Service a new
+ * one. The plan always has a single owner for the address.
  */
 @NullMarked
 package io.herald.kubernetes.lease;

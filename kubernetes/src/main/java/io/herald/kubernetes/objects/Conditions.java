@@ -16,14 +16,14 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** The conditions in a status, as JSON. A transition's time changes only with its status. Pure. */
+/** Reads and writes status conditions. A transition time changes only with the status. */
 final class Conditions {
 
   private static final int LONGEST_MESSAGE = 8_000;
 
   private Conditions() {}
 
-  /** What a condition says, except its type and time. */
+  /** A condition without its type and transition time. */
   record Condition(String status, String reason, String message) {}
 
   static Map<String, Condition> read(JsonObject status) {
@@ -39,11 +39,7 @@ final class Conditions {
     return conditions;
   }
 
-  /**
-   * The conditions as JSON.
-   *
-   * @param before the status that they replace
-   */
+  /** Returns the conditions as JSON. {@code before} is the status that they replace. */
   static JsonArray write(Map<String, Condition> conditions, JsonObject before, Instant now) {
     Map<String, JsonObject> earlier = new TreeMap<>();
     Json.objects(before, "conditions")

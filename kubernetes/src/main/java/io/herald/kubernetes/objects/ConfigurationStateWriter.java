@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Keeps the ConfigurationState objects, and the conditions of custom resources with problems, up to
  * date. A new report is written at once. An unchanged one is compared with the server's objects
- * once a minute, which repairs what somebody deleted or edited. Thread-safe.
+ * once a minute, which repairs deleted or edited objects. Thread-safe.
  */
 public final class ConfigurationStateWriter implements AutoCloseable {
 
@@ -34,7 +34,7 @@ public final class ConfigurationStateWriter implements AutoCloseable {
   private static final Duration LIST_TIMEOUT = Duration.ofSeconds(2);
   private static final Selection NAME_AND_STATUS = Selection.of("metadata name", "status");
 
-  /** How long the objects on the server are trusted to be unchanged. */
+  /** How long the objects on the server are assumed to be unchanged. */
   static final Duration TRUST = Duration.ofMinutes(1);
 
   private final ApiConnection connection;
@@ -49,7 +49,7 @@ public final class ConfigurationStateWriter implements AutoCloseable {
   private volatile @Nullable ConfigurationReport latest;
   private volatile @Nullable Written written;
 
-  /** Kinds that may have conditions; at first all, as an earlier allocator may have left some. */
+  /** The kinds that may have conditions. A previous allocator may have left some on any kind. */
   private Set<ResourceKind> withConditions = EnumSet.allOf(ResourceKind.class);
 
   private boolean conditionsForbidden;
@@ -65,8 +65,8 @@ public final class ConfigurationStateWriter implements AutoCloseable {
   }
 
   /**
-   * Whether an earlier allocator has written objects. They are deleted together with Herald's
-   * definitions. Waits for the answer; false without one.
+   * Returns whether a previous allocator has written ConfigurationStates, which are deleted with
+   * Herald's CRDs. Blocks, and returns false if the request fails.
    */
   public boolean exist() {
     try {
@@ -79,7 +79,7 @@ public final class ConfigurationStateWriter implements AutoCloseable {
     }
   }
 
-  /** Notes that this node allocates from now on; returns at once. */
+  /** Records in the background that this node is now the allocator. */
   public void begin() {
     begins = true;
     loop.wake();
@@ -122,7 +122,7 @@ public final class ConfigurationStateWriter implements AutoCloseable {
     written = new Written(report, System.nanoTime());
   }
 
-  /** Asks only for kinds that have, or had, a condition: a valid configuration costs no request. */
+  /** Lists only kinds that have or had a condition, so a valid configuration costs nothing. */
   private void writeConditions(Map<ResourceKind, Map<String, List<ConfigurationProblem>>> problems)
       throws ApiException, FenceClosedException, InterruptedException {
     Set<ResourceKind> kinds = EnumSet.noneOf(ResourceKind.class);
@@ -150,8 +150,8 @@ public final class ConfigurationStateWriter implements AutoCloseable {
   }
 
   /**
-   * The server checks the whole object even if only its status changes, so it may refuse an object
-   * that is older than one of its rules. That object gets no condition; the others do.
+   * The API server validates the whole object on a status update, so it may reject an object that
+   * predates one of its rules. Only that object is left without a condition.
    */
   private void writeConditions(ResourceKind kind, ObjectConditions.Patch patch)
       throws ApiException, FenceClosedException, InterruptedException {
@@ -163,12 +163,10 @@ public final class ConfigurationStateWriter implements AutoCloseable {
             LOG.atWarn()
                 .addKeyValue("object", object)
                 .addKeyValue("reason", problem.message())
-                .log("an object gets no condition, the server refuses it"));
+                .log("the server rejected the condition of an object"));
   }
 
-  /**
-   * Events and ConfigurationStates say the same, so a missing right is no reason to try for ever.
-   */
+  /** A missing permission is not retried: events and ConfigurationStates report the same. */
   private void complainOfConditions(ApiProblem problem) {
     if (!conditionsForbidden) {
       conditionsForbidden = true;
@@ -215,7 +213,7 @@ public final class ConfigurationStateWriter implements AutoCloseable {
                 : "");
   }
 
-  /** Writes nothing more; a running request gets a moment to finish. */
+  /** Stops writing, and waits briefly for a request in flight. */
   @Override
   public void close() {
     loop.close();

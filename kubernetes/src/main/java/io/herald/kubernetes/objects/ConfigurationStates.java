@@ -17,16 +17,16 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Works out the ConfigurationState objects of a report, and the changes that they need on the
- * server. One is called {@code controller}, as with MetalLB, the others {@code speaker-NODE}. All
- * say the same, since one allocator reads the configuration for every speaker. Pure.
+ * Computes the changes that make the ConfigurationState objects match a report. One object is
+ * called {@code controller}, as with MetalLB, and the others {@code speaker-NODE}. All have the
+ * same result, because one allocator reads the configuration for every speaker.
  */
 final class ConfigurationStates {
 
   static final String COMPONENT = "metallb.io/component-type";
   static final String NODE = "metallb.io/node-name";
 
-  /** The condition whose message names the node that allocates. */
+  /** The condition whose message names the allocator's node. */
   static final String ALLOCATING = "allocating";
 
   private static final String CONTROLLER = "controller";
@@ -40,20 +40,16 @@ final class ConfigurationStates {
   sealed interface Change {
     String name();
 
-    /** The object is missing. It is created, then patched, since a create drops the status. */
+    /** Creates a missing object and then patches it, because a create drops the status. */
     record Create(String name, JsonObject object, JsonObject patch) implements Change {}
 
     record Patch(String name, JsonObject patch) implements Change {}
 
-    /** The node is gone. */
+    /** Deletes the object of a node that no longer exists. */
     record Delete(String name) implements Change {}
   }
 
-  /**
-   * The changes after which the server's objects say what the report says.
-   *
-   * @param node the node that allocates
-   */
+  /** Returns the changes that the objects need. {@code node} is the allocator's node. */
   static List<Change> changes(
       ConfigurationReport report,
       String namespace,
@@ -103,8 +99,8 @@ final class ConfigurationStates {
   }
 
   /**
-   * Names the node that allocates now. The rest stays until there is a report: an admission policy
-   * may let only this node write the status of a Service.
+   * Updates only the allocator's node, ahead of the first report, because an admission policy may
+   * allow only that node to write the status of a Service.
    */
   static Optional<Change> begins(String node, List<JsonObject> existing, Instant now) {
     return existing.stream()

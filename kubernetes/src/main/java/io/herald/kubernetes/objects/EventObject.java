@@ -9,7 +9,7 @@ import io.herald.actors.snapshot.ObjectRef;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 
-/** The JSON of a new {@code core/v1} Event. Pure. */
+/** Builds the JSON of a new {@code core/v1} Event. */
 final class EventObject {
 
   private EventObject() {}
@@ -46,7 +46,7 @@ final class EventObject {
     return reference;
   }
 
-  /** In whole seconds, as the API keeps it. */
+  /** Truncates to whole seconds, as the API server does. */
   static String time(Instant when) {
     return when.truncatedTo(ChronoUnit.SECONDS).toString();
   }

@@ -7,8 +7,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Remembers recent events, so that a repeated event only raises a count. After a burst, an object
- * gets one event every five minutes. Not thread-safe.
+ * Aggregates and rate-limits events. A repeated event only increments a count, and after a burst an
+ * object gets one event every five minutes. Not thread-safe.
  */
 final class EventSeries {
 
@@ -31,7 +31,7 @@ final class EventSeries {
     };
   }
 
-  /** Whether the object may have another event at {@code nanos}; if so, counts it. */
+  /** Takes a token from the object's bucket, and returns whether there was one. */
   boolean admit(Event event, long nanos) {
     Bucket bucket = buckets.computeIfAbsent(event.regarding().toString(), key -> new Bucket(nanos));
     return bucket.take(nanos);

@@ -23,9 +23,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Publishes events as {@code core/v1} objects, which every version of kubectl shows under {@code
- * describe}. One thread and a bounded queue: events are for people, and are dropped when too many
- * wait. Thread-safe.
+ * Publishes events as {@code core/v1} objects, which every version of {@code kubectl describe}
+ * shows. Events are informational, so they are dropped when the queue is full. Thread-safe.
  */
 public final class EventWriter implements AutoCloseable {
 
@@ -35,14 +34,14 @@ public final class EventWriter implements AutoCloseable {
   private static final int LONGEST_NAME = 230;
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
-  /** Lets the change that an event is about go first, since somebody waits for it. */
+  /** An event is delayed so that the more urgent change that it describes is written first. */
   private static final Duration COURTESY = Duration.ofMillis(200);
 
   private final ApiConnection connection;
   private final ThreadPoolExecutor thread = Threads.pool("herald-events", 1, QUEUE);
   private final AtomicBoolean complained = new AtomicBoolean();
 
-  /** Only used by the writer's thread. */
+  /** These fields are used only by the writer's thread. */
   private final EventSeries series = new EventSeries();
 
   private final PacedRequests requests = new PacedRequests();
@@ -63,7 +62,7 @@ public final class EventWriter implements AutoCloseable {
     }
   }
 
-  /** Publishes one event and waits until it is written, for {@code timeout} at most. */
+  /** Publishes one event and waits up to {@code timeout} for it to be written. */
   public static void publish(ApiConnection connection, Event event, Duration timeout) {
     EventWriter events = new EventWriter(connection);
     events.publish(event);
@@ -76,7 +75,7 @@ public final class EventWriter implements AutoCloseable {
       LOG.atDebug()
           .addKeyValue("event", event.reason())
           .addKeyValue("object", event.regarding())
-          .log("dropped one of too many events");
+          .log("dropped an event because of the rate limit");
       return;
     }
     try {
@@ -123,7 +122,7 @@ public final class EventWriter implements AutoCloseable {
           connection,
           () -> connection.write("POST", path(event), object, ApiConnection.OBJECT, TIMEOUT));
     } catch (ApiException e) {
-      // An earlier attempt got there, and its answer did not get here.
+      // A conflict means that an earlier attempt succeeded and its response was lost.
       if (ApiProblem.of(e).kind() != ApiProblem.Kind.CONFLICT) {
         throw e;
       }
@@ -131,7 +130,7 @@ public final class EventWriter implements AutoCloseable {
     series.written(event, name, 1, System.nanoTime());
   }
 
-  /** Counts the event on the earlier object; false when the server no longer has that one. */
+  /** Increments the count of an earlier event. Returns false if that event no longer exists. */
   private boolean raise(Event event, EventSeries.Series earlier, Instant when)
       throws ApiException, InterruptedException {
     int count = earlier.count() + 1;
@@ -163,7 +162,7 @@ public final class EventWriter implements AutoCloseable {
     return "/api/v1/namespaces/" + namespace(event) + "/events";
   }
 
-  /** Events about objects without a namespace live in "default". */
+  /** Events about cluster-scoped objects are stored in the namespace "default". */
   private static String namespace(Event event) {
     ObjectRef object = event.regarding();
     return object.namespace().isEmpty() ? "default" : object.namespace();
@@ -177,13 +176,13 @@ public final class EventWriter implements AutoCloseable {
         + Long.toHexString(lastStamp);
   }
 
-  /** Publishes nothing more; gives queued events a second. */
+  /** Stops accepting events, and waits up to a second for the queued ones. */
   @Override
   public void close() {
     close(Duration.ofSeconds(1));
   }
 
-  /** The same, with {@code timeout} for queued events. */
+  /** Stops accepting events, and waits up to {@code timeout} for the queued ones. */
   public void close(Duration timeout) {
     thread.shutdown();
     try {

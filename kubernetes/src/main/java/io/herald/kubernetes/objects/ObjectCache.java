@@ -13,16 +13,13 @@ import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The objects of one kind by name, as last written or as the watch has shown them since.
- * Thread-safe.
- */
+/** Caches the objects of one kind by name, from a watch and from our own writes. Thread-safe. */
 final class ObjectCache<V> implements Sink<Stored<String, V>> {
 
   private final Runnable changed;
   private final Map<String, Entry<V>> objects = new HashMap<>();
 
-  /** UIDs of objects deleted lately: the answer to an earlier write may arrive afterwards. */
+  /** The UIDs of recently deleted objects. A response to an earlier write may still arrive. */
   private final Set<String> gone = Collections.newSetFromMap(new Lately());
 
   private boolean listed;
@@ -38,24 +35,21 @@ final class ObjectCache<V> implements Sink<Stored<String, V>> {
   }
 
   /**
-   * One object.
+   * A cached object.
    *
-   * @param seen the version that the watch showed last; may be empty
-   * @param awaited the version that was written but not shown yet; until then the watch shows older
-   *     ones. Empty for none
+   * @param seen the last resource version from the watch; may be empty
+   * @param awaited the version that was written but has not arrived from the watch; may be empty
    */
   private record Entry<V>(V value, String seen, String awaited) {}
 
   /**
-   * Empty, and not listed yet.
-   *
    * @param changed called after each change from the watch; must not block
    */
   ObjectCache(Runnable changed) {
     this.changed = changed;
   }
 
-  /** Empty until the objects are listed, or while the server does not know the kind. */
+  /** Returns empty until the objects have been listed, or while the CRD is missing. */
   synchronized Optional<Map<String, V>> all() {
     if (!listed) {
       return Optional.empty();
@@ -65,11 +59,7 @@ final class ObjectCache<V> implements Sink<Stored<String, V>> {
     return Optional.of(all);
   }
 
-  /**
-   * Notes a write before the watch shows it.
-   *
-   * @param answer the server's answer with the object
-   */
+  /** Records a write before the watch delivers it. {@code answer} is the server's response. */
   synchronized void wrote(V value, JsonObject answer) {
     JsonObject metadata = answer.getAsJsonObject("metadata");
     String version = metadata.get("resourceVersion").getAsString();

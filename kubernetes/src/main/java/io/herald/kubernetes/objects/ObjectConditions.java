@@ -22,7 +22,7 @@ import java.util.stream.Collectors;
 /**
  * The conditions of custom resources with problems: {@code Valid} is {@code False} where there is
  * an error, {@code WarningsAbsent} where there is a warning. They are removed when the problem is
- * fixed, so that valid objects are never written. Pure.
+ * fixed, so that valid objects are never written.
  */
 final class ObjectConditions {
 
@@ -31,7 +31,7 @@ final class ObjectConditions {
 
   private ObjectConditions() {}
 
-  /** The problems of each object, by kind and name. */
+  /** Groups the problems by the kind and name of their object. */
   static Map<ResourceKind, Map<String, List<ConfigurationProblem>>> byObject(
       Collection<ConfigurationProblem> problems, String namespace) {
     Map<ResourceKind, Map<String, List<ConfigurationProblem>>> found =
@@ -52,11 +52,7 @@ final class ObjectConditions {
 
   record Patch(String name, JsonObject patch) {}
 
-  /**
-   * The patches that the objects of one kind need.
-   *
-   * @param problems by the object's name
-   */
+  /** Returns the patches for the objects of one kind, given their problems by object name. */
   static List<Patch> patches(
       Map<String, List<ConfigurationProblem>> problems, List<JsonObject> objects, Instant now) {
     List<Patch> patches = new ArrayList<>();

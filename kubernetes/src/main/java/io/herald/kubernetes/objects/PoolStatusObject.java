@@ -8,7 +8,7 @@ import io.herald.actors.api.StatusReport.PoolStatus;
 import io.herald.actors.json.Json;
 import java.math.BigDecimal;
 
-/** The {@code status} of an IPAddressPool, as JSON. Pure. */
+/** Reads and writes the {@code status} of an IPAddressPool as JSON. */
 final class PoolStatusObject {
 
   private static final String ASSIGNED_IPV4 = "assignedIPv4";
@@ -18,7 +18,7 @@ final class PoolStatusObject {
 
   private PoolStatusObject() {}
 
-  /** A missing or invalid field differs from every real one. */
+  /** A missing or invalid field reads as -1, so that it differs from every real value. */
   static PoolStatus read(JsonObject object) {
     JsonObject status = Json.child(object, "status");
     return new PoolStatus(

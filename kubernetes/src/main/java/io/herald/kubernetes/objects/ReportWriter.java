@@ -31,7 +31,7 @@ public final class ReportWriter implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(ReportWriter.class);
 
-  /** Lets related reports arrive before anything is written. */
+  /** The debounce delay, which lets related reports arrive before anything is written. */
   private static final Duration SETTLE = Duration.ofMillis(200);
 
   private static final String GROUP = "/apis/metallb.io/v1beta1/namespaces/";
@@ -77,7 +77,7 @@ public final class ReportWriter implements AutoCloseable {
     return new ListWatch<>(connection, kind, objects, settings.watch());
   }
 
-  /** Replaces the last report; returns at once. */
+  /** Replaces the last report and returns at once. */
   public synchronized void report(StatusReport report) {
     if (loop.isClosed()) {
       return;
@@ -204,11 +204,11 @@ public final class ReportWriter implements AutoCloseable {
         .log(
             "status objects are not written{}; will keep trying",
             problem.kind() == ApiProblem.Kind.FORBIDDEN
-                ? ": grant Herald's service account what its role says"
+                ? ": grant Herald's service account the permissions of its role"
                 : "");
   }
 
-  /** Writes nothing more; waits for a running request no longer than it may take. */
+  /** Stops writing, and waits briefly for a request in flight. */
   @Override
   public void close() {
     loop.close();

@@ -6,7 +6,7 @@ import io.herald.kubernetes.client.BackOff;
 import io.kubernetes.client.openapi.ApiException;
 import java.time.Duration;
 
-/** Repeats a request whose failure may pass. */
+/** Retries a request after a transient failure. */
 final class Retries {
 
   private static final int LIMIT = 4;
@@ -16,8 +16,8 @@ final class Retries {
   private Retries() {}
 
   /**
-   * Sends until it succeeds, its failure is final, or it has failed a few times. Gives up at once
-   * when the server is known not to answer.
+   * Sends the request until it succeeds, fails permanently, or runs out of attempts. Gives up at
+   * once if the server is known to be unreachable.
    *
    * @throws ApiException the last failure
    */

@@ -8,9 +8,9 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * That a node announces a Service.
+ * States that a node announces a Service.
  *
- * @param names at layer 2 the interfaces, none for all of them; over BGP the BGPPeers
+ * @param names the interfaces at layer 2 (empty for all), or the BGPPeers for BGP
  */
 record ServiceStatus(Subject subject, SortedSet<String> names) {
 

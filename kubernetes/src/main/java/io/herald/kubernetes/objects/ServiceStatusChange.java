@@ -15,16 +15,16 @@ sealed interface ServiceStatusChange {
   /** No object exists yet. */
   record Create(ServiceStatus status) implements ServiceStatusChange {}
 
-  /** The object says something else, or nothing yet. */
+  /** The object's status is outdated or missing. */
   record Patch(String name, ServiceStatus status) implements ServiceStatusChange {}
 
-  /** The announcement is over, or has another object. */
+  /** The announcement has ended, or the object is a duplicate. */
   record Delete(String name) implements ServiceStatusChange {}
 
   /**
-   * All changes that are needed. An object that fits is kept, whoever made it; one that names no
-   * Service and no node is left alone. Deletions come last, so that a Service that moves always has
-   * an object.
+   * Returns the required changes. A matching object is kept, whoever created it, and one that names
+   * no Service or node is ignored. Deletions come last, so that a Service that moves always has an
+   * object.
    */
   static List<ServiceStatusChange> between(
       Set<ServiceStatus> wanted, Map<String, ServiceStatusObject> objects) {
@@ -32,7 +32,7 @@ sealed interface ServiceStatusChange {
     wanted.forEach(status -> missing.put(status.subject(), status));
     List<ServiceStatusChange> changes = new ArrayList<>();
     List<ServiceStatusChange> deletions = new ArrayList<>();
-    // By name, so that of two that say the same the same one is kept each time.
+    // Sort by name, so that the same one of two duplicates is kept each time.
     new TreeMap<>(objects)
         .forEach(
             (name, object) -> {

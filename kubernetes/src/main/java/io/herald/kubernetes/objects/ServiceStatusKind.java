@@ -4,9 +4,9 @@ import io.herald.actors.json.Json;
 
 /** The two kinds of status objects that say who announces a Service. They differ in one field. */
 enum ServiceStatusKind {
-  /** By ARP and NDP: {@code interfaces}, each an object with a name. */
+  /** Layer 2 has {@code interfaces}, a list of objects with a name. */
   L2("ServiceL2Status", "servicel2statuses", "l2-", "interfaces"),
-  /** Over BGP: {@code peers}, each a name. */
+  /** BGP has {@code peers}, a list of names. */
   BGP("ServiceBGPStatus", "servicebgpstatuses", "bgp-", "peers");
 
   private final String kind;
@@ -33,7 +33,7 @@ enum ServiceStatusKind {
     return prefix;
   }
 
-  /** The field of the status that only this kind has. */
+  /** Returns the name of the status field that only this kind has. */
   String list() {
     return list;
   }

@@ -52,7 +52,7 @@ record ServiceStatusObject(Optional<Subject> labelled, Optional<ServiceStatus> s
     return names;
   }
 
-  /** Whose object this is: by its status, else by its labels. */
+  /** Returns the Service and node from the status, or else from the labels. */
   Optional<Subject> subject() {
     return status.map(ServiceStatus::subject).or(() -> labelled);
   }
@@ -74,7 +74,7 @@ record ServiceStatusObject(Optional<Subject> labelled, Optional<ServiceStatus> s
                 field("labels", labels))));
   }
 
-  /** A node's name may be longer than a label's value; the status has it in full. */
+  /** A node name may be too long for a label value. The status always has the full name. */
   private static void label(JsonObject labels, String name, String value) {
     if (value.length() <= LONGEST_LABEL) {
       labels.addProperty(name, value);
@@ -82,7 +82,7 @@ record ServiceStatusObject(Optional<Subject> labelled, Optional<ServiceStatus> s
   }
 
   static JsonObject patch(ServiceStatusKind kind, ServiceStatus wanted) {
-    // Absent, and so null in a merge patch, when there are none.
+    // An empty list is sent as null, which removes the field in a merge patch.
     JsonArray items = wanted.names().isEmpty() ? null : Json.array(wanted.names(), kind::item);
     return object(
         field(

@@ -21,13 +21,13 @@ import org.jspecify.annotations.Nullable;
  * The patch that writes a Service's addresses, conditions and pool. It is a strategic merge patch,
  * which leaves conditions of other types alone. Its {@code metadata.resourceVersion} is the
  * optimistic lock. {@code ipMode} and {@code ports} of an ingress entry are never sent: servers
- * before 1.29 do not know the first, and newer ones fill it in. Pure.
+ * before 1.29 lack {@code ipMode}, and newer ones default it.
  */
 final class StatusPatch {
 
   static final String POOL = "metallb.io/ip-allocated-from-pool";
 
-  /** The same under the deprecated prefix; removed whenever something else is written. */
+  /** The deprecated form of the annotation is removed whenever anything else is written. */
   static final String DEPRECATED_POOL = "metallb.universe.tf/ip-allocated-from-pool";
 
   private StatusPatch() {}

@@ -24,14 +24,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes the status of Services, a few at a time. Each attempt passes the fence, since a queued
- * update may outlive the right to write. Thread-safe.
+ * Writes the status of Services, several at a time. Each attempt checks the fence, because a queued
+ * update may outlive the Lease. Thread-safe.
  */
 public final class StatusWriter implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(StatusWriter.class);
 
-  /** Most of an answer's time is waiting, and a thousand new Services wait for as many answers. */
+  /** Writes run in parallel because they mostly wait, and there may be thousands. */
   private static final int IN_FLIGHT = 8;
 
   private static final Duration LAST_MOMENT = Duration.ofMillis(500);
@@ -78,7 +78,7 @@ public final class StatusWriter implements AutoCloseable {
       Thread.currentThread().interrupt();
       return new StatusResult.Failed("shutting down");
     } catch (RuntimeException | Error e) {
-      // Thrown further, nobody would ever hear what became of it.
+      // If this were rethrown, the caller's future would never complete.
       LOG.atError()
           .addKeyValue("service", update.service().key())
           .setCause(e)
@@ -114,7 +114,7 @@ public final class StatusWriter implements AutoCloseable {
     };
   }
 
-  /** Fails queued updates; running ones get a moment to finish. */
+  /** Fails the queued updates, and waits briefly for those in flight. */
   @Override
   public void close() {
     threads.shutdown();
@@ -132,7 +132,7 @@ public final class StatusWriter implements AutoCloseable {
     }
   }
 
-  /** Whether {@link #close} cut off a write that the server may still carry out. */
+  /** Returns whether {@link #close} interrupted a write that the server may still apply. */
   public boolean hasCutOff() {
     return cutOff;
   }

@@ -14,8 +14,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Keeps objects up to date on one thread, one request at a time: they are for people, and the
- * status of Services goes first. A failed pass is repeated later. Thread-safe.
+ * Updates informational objects on one thread, one request at a time, so that they do not compete
+ * with the status of Services. A failed pass is retried with backoff. Thread-safe.
  */
 final class WriterLoop implements AutoCloseable {
 
@@ -42,7 +42,7 @@ final class WriterLoop implements AutoCloseable {
   /**
    * The thread starts with the first {@link #wake}.
    *
-   * @param settle lets related changes arrive before a pass
+   * @param settle the debounce delay before a pass
    * @param pass writes everything that differs
    * @param complain called once for each problem that prevents a write
    */
@@ -53,7 +53,7 @@ final class WriterLoop implements AutoCloseable {
     this.loop = new Loop(name, this::round);
   }
 
-  /** Starts a pass soon; returns at once. */
+  /** Schedules a pass and returns at once. */
   synchronized void wake() {
     wake.release();
     if (!started && !closed) {
@@ -76,7 +76,7 @@ final class WriterLoop implements AutoCloseable {
       backOff.reset();
       complaint = "";
     } catch (FenceClosedException e) {
-      // If for good, the writer is about to be closed.
+      // If the Lease is lost for good, this writer is about to be closed.
       tryLater();
     } catch (ApiException e) {
       complain(ApiProblem.of(e));
@@ -100,10 +100,9 @@ final class WriterLoop implements AutoCloseable {
   }
 
   /**
-   * Writes unless the server refused the same change lately, so that a refusal does not hold up the
-   * rest.
+   * Writes a change unless the server recently rejected it, so that it does not block the others.
    *
-   * @param refused called for the first refusal
+   * @param refused called for the first rejection
    */
   void unlessRefused(Object change, Writes write, Consumer<ApiProblem> refused)
       throws ApiException, FenceClosedException, InterruptedException {
@@ -126,7 +125,7 @@ final class WriterLoop implements AutoCloseable {
     }
   }
 
-  /** Writes nothing more; waits for a running request no longer than it may take. */
+  /** Stops writing, and waits briefly for a request in flight. */
   @Override
   public void close() {
     boolean running;

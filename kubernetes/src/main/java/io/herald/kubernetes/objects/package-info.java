@@ -1,12 +1,11 @@
 /**
- * What Herald writes to the Kubernetes API: the status of Services, events, and objects that say
- * what was reported last.
+ * Writes to the Kubernetes API: the status of Services, events, and status objects.
  *
- * <p>Everything but events passes the fence, since a queue may outlive the Lease. Status objects
- * (ServiceL2Status, ServiceBGPStatus, the status of IPAddressPools) are compared with what a watch
- * shows, and ConfigurationStates with a list once a minute. So an object that somebody deleted or
- * edited is repaired, and what MetalLB or a dead node left is adopted if it fits and deleted if
- * not. None of these objects has an owner reference, since the allocator moves between pods.
+ * <p>All writes except events are fenced, because a queue may outlive the Lease. Status objects
+ * (ServiceL2Status, ServiceBGPStatus, the status of IPAddressPools) are compared with a watch, and
+ * ConfigurationStates with a list once a minute. A deleted or edited object is therefore repaired,
+ * and one left by MetalLB or a dead node is adopted if it matches and deleted otherwise. These
+ * objects have no owner reference, because the allocator moves between pods.
  */
 @NullMarked
 package io.herald.kubernetes.objects;

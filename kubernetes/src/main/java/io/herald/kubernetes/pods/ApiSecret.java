@@ -13,7 +13,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/** A Secret that every speaker reads and the first one makes. Thread-safe. */
+/** A Secret that the first speaker creates and every speaker reads. Thread-safe. */
 public final class ApiSecret implements SharedFiles {
   private final ServiceAccount account;
   private final String namespace;

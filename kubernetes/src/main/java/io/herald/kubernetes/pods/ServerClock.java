@@ -7,9 +7,8 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The API server's clock: what it said last, and the time that has passed since. This machine's own
- * may be wrong, and may be put right or wrong at any moment; it counts only until the server has
- * answered. Thread-safe.
+ * Estimates the API server's time from its last response and the time elapsed since. The local
+ * clock may be wrong or may jump, so it is used only until the first response. Thread-safe.
  */
 final class ServerClock {
   private final InstantSource own;
@@ -23,15 +22,15 @@ final class ServerClock {
   }
 
   /**
-   * @param own this machine's clock
-   * @param nanos as {@link System#nanoTime()}, which nobody sets
+   * @param own the local wall clock
+   * @param nanos a monotonic clock, such as {@link System#nanoTime()}
    */
   ServerClock(InstantSource own, LongSupplier nanos) {
     this.own = own;
     this.nanos = nanos;
   }
 
-  /** The server has just said what time it is. */
+  /** Records the time that the server has just reported. */
   void set(Instant time) {
     said = new Said(time, nanos.getAsLong());
   }

@@ -26,10 +26,10 @@ import javax.net.ssl.SSLSocketFactory;
 import javax.net.ssl.TrustManagerFactory;
 
 /**
- * The API server as a pod reaches it with its service account. Token and certificates are read for
- * each request, since the kubelet replaces the hourly tokens.
+ * A minimal API client that uses the pod's service account. The token and certificates are read for
+ * each request, because the kubelet rotates the token.
  *
- * @param folder what is mounted into the pod: {@code token} and {@code ca.crt}
+ * @param folder the mounted directory with {@code token} and {@code ca.crt}
  */
 public record ServiceAccount(URI server, Path folder) {
   private static final Path MOUNTED = Path.of("/var/run/secrets/kubernetes.io/serviceaccount");
@@ -37,17 +37,17 @@ public record ServiceAccount(URI server, Path folder) {
   private static final Duration READ_TIMEOUT = Duration.ofSeconds(3);
 
   /**
-   * What the server answers.
+   * A response of the API server.
    *
    * @param body empty unless the request succeeded
-   * @param date the time by the server's clock, to a second
+   * @param date the server's time, to the second
    */
   record Answer(int status, String body, Optional<Instant> date) {}
 
   /**
-   * The service account of this process's pod.
+   * Returns the service account of this process's pod.
    *
-   * @throws IOException if this is no pod
+   * @throws IOException if the process does not run in a pod
    */
   public static ServiceAccount ofPod(Map<String, String> environment) throws IOException {
     String host = environment.getOrDefault("KUBERNETES_SERVICE_HOST", "");
@@ -60,7 +60,7 @@ public record ServiceAccount(URI server, Path folder) {
     try {
       return new ServiceAccount(URI.create("https://" + Hosts.inUrl(host) + ":" + port), MOUNTED);
     } catch (IllegalArgumentException e) {
-      throw new IOException("KUBERNETES_SERVICE_HOST and _PORT are no address: " + host, e);
+      throw new IOException("KUBERNETES_SERVICE_HOST and _PORT are not an address: " + host, e);
     }
   }
 
@@ -68,11 +68,7 @@ public record ServiceAccount(URI server, Path folder) {
     return send("GET", pathAndQuery, "");
   }
 
-  /**
-   * Sends one request and waits for the answer, some seconds at most.
-   *
-   * @param content JSON; empty for none
-   */
+  /** Sends one request and blocks for a few seconds at most. The JSON content may be empty. */
   Answer send(String method, String pathAndQuery, String content) throws IOException {
     URL url = server.resolve(pathAndQuery).toURL();
     HttpsURLConnection connection = (HttpsURLConnection) url.openConnection(Proxy.NO_PROXY);

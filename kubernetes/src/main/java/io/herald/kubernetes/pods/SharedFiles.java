@@ -5,17 +5,13 @@ import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
 
-/** Files that all speakers have in common. Every call blocks for some seconds at most. */
+/** Files that all speakers share. Every call blocks for a few seconds at most. */
 public interface SharedFiles {
 
-  /**
-   * The files by name.
-   *
-   * @param version for {@link #replace}
-   */
+  /** The files by name, and the version that {@link #replace} checks. */
   record Content(Map<String, byte[]> files, String version) {
 
-    /** Never shows the files' contents. */
+    /** Omits the contents of the files, which are secret. */
     @Override
     public String toString() {
       return "Content[files=" + files.keySet() + ", version=" + version + "]";
@@ -23,18 +19,18 @@ public interface SharedFiles {
   }
 
   /**
-   * Empty when there are no files.
+   * Reads the files. Returns empty if they do not exist.
    *
-   * @throws IOException saying what is in the way, and how to fix it
+   * @throws IOException with the cause and how to fix it
    */
   Optional<Content> read() throws IOException;
 
-  /** The time of whoever keeps the files, which is the same for all speakers. */
+  /** Returns the time of the server that stores the files, which all speakers agree on. */
   Instant now();
 
-  /** Creates the files; false when another speaker was first. */
+  /** Creates the files. Returns false if another speaker has already created them. */
   boolean create(Map<String, byte[]> files) throws IOException;
 
-  /** Replaces the files; false when they have changed since {@code old} was read. */
+  /** Replaces the files. Returns false if they have changed since {@code old} was read. */
   boolean replace(Content old, Map<String, byte[]> files) throws IOException;
 }

@@ -17,18 +17,18 @@ import java.util.function.Predicate;
 public record SpeakerPods(ServiceAccount account, String namespace, String labelSelector) {
   private static final Set<String> ENDED = Set.of("Succeeded", "Failed");
 
-  /** A pod is some 10 KB of JSON, and ten times that when parsed; only its address is kept. */
+  /** Pages are small, because a pod is about 10 KB of JSON and ten times that when parsed. */
   private static final int PAGE = 50;
 
   private static final int MAX_PAGES = 200;
 
   /**
-   * The addresses of all speakers' pods, in order, without those that have ended or have no address
-   * yet. A pod that is being deleted counts while it answers: if all are, one of them may be the
-   * last to know the plan and the key. Blocks for some seconds at most per 50 pods.
+   * Returns the sorted IP addresses of all speaker pods that have one and have not terminated. A
+   * terminating pod is included while it still answers, because it may be the last to have the plan
+   * and the key. Blocks for a few seconds at most per page.
    *
-   * @param answers whether a speaker answers at such a pod's address
-   * @throws IOException saying what is in the way, and how to fix it
+   * @param answers whether a speaker answers at a terminating pod's address
+   * @throws IOException with the cause and how to fix it
    */
   public List<String> addresses(Predicate<String> answers) throws IOException {
     Set<String> addresses = new TreeSet<>();
@@ -37,7 +37,7 @@ public record SpeakerPods(ServiceAccount account, String namespace, String label
     int pages = 0;
     do {
       if (++pages > MAX_PAGES) {
-        throw new IOException(account.server() + " answered a list of pods that does not end");
+        throw new IOException(account.server() + " returned too many pages of pods");
       }
       JsonObject page = list(next);
       addresses.addAll(read(page, false));
@@ -50,7 +50,7 @@ public record SpeakerPods(ServiceAccount account, String namespace, String label
     return List.copyOf(addresses);
   }
 
-  /** The page that the token names; the first for an empty one. */
+  /** Returns the page for a continue token, or the first page for an empty token. */
   private JsonObject list(String token) throws IOException {
     String path = "/api/v1/namespaces/" + namespace + "/pods";
     String selector = URLEncoder.encode(labelSelector, StandardCharsets.UTF_8);
@@ -66,7 +66,7 @@ public record SpeakerPods(ServiceAccount account, String namespace, String label
     try {
       return Json.parse(answer.body());
     } catch (RuntimeException e) {
-      throw new IOException(account.server() + path + " answered no list of pods", e);
+      throw new IOException(account.server() + path + " did not return a list of pods", e);
     }
   }
 
@@ -80,7 +80,7 @@ public record SpeakerPods(ServiceAccount account, String namespace, String label
     };
   }
 
-  /** The addresses of the pods that are being deleted, or of the others. */
+  /** Returns the addresses of either the terminating pods or the others. */
   private Set<String> read(JsonObject list, boolean deleted) throws IOException {
     Set<String> pods = new TreeSet<>();
     try {
@@ -98,7 +98,7 @@ public record SpeakerPods(ServiceAccount account, String namespace, String label
       }
       return pods;
     } catch (RuntimeException e) {
-      throw new IOException(account.server() + " answered no list of pods", e);
+      throw new IOException(account.server() + " did not return a list of pods", e);
     }
   }
 }

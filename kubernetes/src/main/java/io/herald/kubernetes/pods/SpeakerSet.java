@@ -15,11 +15,9 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Asks the API server whether a speaker that ends is followed by another one.
+ * Asks the API server whether a stopping speaker will be replaced by its DaemonSet.
  *
- * @param account how to reach it
- * @param namespace where the speakers' DaemonSet is
- * @param labelSelector finds the DaemonSet and its pods
+ * @param labelSelector selects the DaemonSet and its pods
  */
 public record SpeakerSet(ServiceAccount account, String namespace, String labelSelector) {
   private static final Set<Integer> REFUSED =
@@ -33,10 +31,8 @@ public record SpeakerSet(ServiceAccount account, String namespace, String labelS
           "DoesNotExist", Operator.DOES_NOT_EXIST);
 
   /**
-   * Whether none follows on this node: the DaemonSet is gone, or the node is, or no longer one of
-   * those that it is for. Blocks for some seconds at most.
-   *
-   * @throws IOException if the server does not say
+   * Returns whether no speaker will run on this node again: the DaemonSet or the node was deleted,
+   * or the DaemonSet no longer selects the node. Blocks for a few seconds at most.
    */
   public boolean hasLeft(String node) throws IOException {
     Optional<List<JsonObject>> sets = daemonSets();
@@ -55,10 +51,8 @@ public record SpeakerSet(ServiceAccount account, String namespace, String labelS
   }
 
   /**
-   * Whether none follows on any node: the DaemonSet is gone, or is for no node. Blocks for some
-   * seconds at most.
-   *
-   * @throws IOException if the server does not say
+   * Returns whether no speaker will run on any node again: the DaemonSet was deleted or selects no
+   * node. Blocks for a few seconds at most.
    */
   public boolean hasLeftEverywhere() throws IOException {
     Optional<List<JsonObject>> sets = daemonSets();
@@ -70,7 +64,7 @@ public record SpeakerSet(ServiceAccount account, String namespace, String labelS
             set -> Json.text(Json.child(set, "status"), "desiredNumberScheduled").equals("0"));
   }
 
-  /** Those that are not being deleted; nothing if the server refuses to say. */
+  /** Returns the DaemonSets that are not being deleted, or empty if access is denied. */
   private Optional<List<JsonObject>> daemonSets() throws IOException {
     ServiceAccount.Answer sets = list("/apis/apps/v1/namespaces/" + namespace + "/daemonsets");
     return REFUSED.contains(sets.status())
@@ -82,8 +76,8 @@ public record SpeakerSet(ServiceAccount account, String namespace, String labelS
   }
 
   /**
-   * Rights go with the rest of Herald. Where only that to DaemonSets is missing, the manifests are
-   * of an earlier version, which has no need of it.
+   * Uninstalling Herald removes all its permissions. If only the permission for DaemonSets is
+   * missing, the manifests are from an earlier version that did not need it.
    */
   private boolean hasNoRights() throws IOException {
     return REFUSED.contains(list("/api/v1/namespaces/" + namespace + "/pods").status());
@@ -101,11 +95,11 @@ public record SpeakerSet(ServiceAccount account, String namespace, String labelS
     try {
       return Json.objects(Json.parse(answer.body()), "items");
     } catch (RuntimeException e) {
-      throw new IOException(account.server() + " answered no list", e);
+      throw new IOException(account.server() + " did not return a list", e);
     }
   }
 
-  /** Whether a pod may be on a node with these labels. */
+  /** Returns whether the pod's node selector and required node affinity match these labels. */
   private static boolean isFor(JsonObject pod, Map<String, String> labels) {
     JsonObject affinity = Json.child(Json.child(pod, "affinity"), "nodeAffinity");
     List<JsonObject> terms =
@@ -116,7 +110,7 @@ public record SpeakerSet(ServiceAccount account, String namespace, String labelS
         && (terms.isEmpty() || terms.stream().anyMatch(term -> selector(term).matches(labels)));
   }
 
-  /** Without the comparisons of numbers, which are taken to hold. */
+  /** Ignores the operators Gt and Lt, which are assumed to match. */
   private static LabelSelector selector(JsonObject term) {
     return new LabelSelector(
         Map.of(),

@@ -12,22 +12,21 @@ import java.util.Set;
 
 /** Why a speaker is told to stop. */
 public enum StopReason {
-  /** Its pod is replaced, evicted or deleted: the node goes on, and keeps its addresses. */
+  /** The pod is replaced, evicted or deleted. The node stays up and keeps its addresses. */
   POD_ENDS,
-  /** Its node is about to go, or nothing says that it stays: others must take its addresses. */
+  /** The node is or may be going down, so other nodes must take over its addresses. */
   NODE_ENDS;
 
-  /** What says that a node is going, or gone. */
+  /** These taints mark a node that is shutting down or out of service. */
   private static final Set<String> TAINTS =
       Set.of("node.kubernetes.io/out-of-service", "node.cloudprovider.kubernetes.io/shutdown");
 
   /**
-   * Asks the API server. Blocks for some seconds at most.
+   * Asks the API server for the reason. Blocks for a few seconds at most.
    *
-   * @param namespace of the speakers' pods
-   * @param labelSelector which pods are speakers
-   * @param node the speaker's own
-   * @throws IOException when it does not answer, or may not say
+   * @param namespace the namespace of the speaker pods
+   * @param labelSelector selects the speaker pods
+   * @param node this speaker's node
    */
   public static StopReason ask(
       ServiceAccount account, String namespace, String labelSelector, String node)
@@ -51,16 +50,16 @@ public enum StopReason {
     try {
       return Json.objects(Json.parse(answer.body()), "items");
     } catch (JsonParseException e) {
-      throw new IOException(account.server() + path + " answered no list", e);
+      throw new IOException(account.server() + path + " did not return a list", e);
     }
   }
 
   /**
-   * By what the API server says. Without any sign it is the node that ends: its kubelet shuts it
-   * down, or finds the speaker broken.
+   * Infers the reason. If no pod was deleted, the kubelet is shutting the node down or has found
+   * the speaker unhealthy, and both count as the node ending.
    *
-   * @param nodes the speaker's own, unless it was deleted
-   * @param pods the speakers' on that node
+   * @param nodes this speaker's node, or none if it was deleted
+   * @param pods the speaker pods on that node
    */
   static StopReason of(List<JsonObject> nodes, List<JsonObject> pods) {
     boolean stays = !nodes.isEmpty() && nodes.stream().noneMatch(StopReason::isGoing);

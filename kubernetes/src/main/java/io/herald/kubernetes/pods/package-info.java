@@ -1,6 +1,6 @@
 /**
- * Where the speakers' pods are, for every speaker: so it does without the client library, which
- * takes some 25 MB and otherwise is loaded by the one that allocates only.
+ * The API requests that every speaker makes, such as finding the other speaker pods. They avoid the
+ * client library, which takes about 25 MB and is loaded only by the allocator.
  */
 @NullMarked
 package io.herald.kubernetes.pods;

@@ -15,7 +15,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Reads FRR's own lines from MetalLB's ConfigMap {@code bgpextras}. Thread-safe. */
+/** Reads raw FRR configuration from MetalLB's ConfigMap {@code bgpextras}. Thread-safe. */
 public final class ExtrasReader {
 
   static final String NAME = "bgpextras";
@@ -43,7 +43,7 @@ public final class ExtrasReader {
     } catch (ApiException e) {
       return problem(ApiProblem.of(e));
     } catch (RuntimeException e) {
-      // Its message might have the answer in it, and a password in that.
+      // Omit the exception's message, which might quote a password from the response.
       return refused("cannot be read", "create it again");
     }
   }
@@ -71,8 +71,8 @@ public final class ExtrasReader {
       case NOT_FOUND -> new ExtrasAnswer(expected, Optional.of(""), Optional.empty());
       case FORBIDDEN ->
           refused(
-              "Herald may not read it, so nothing of it is added to FRR's configuration",
-              "apply the overlay with BGP again, which grants that right");
+              "Herald may not read it, so nothing is added to FRR's configuration",
+              "apply the overlay with BGP again, which grants that permission");
       default -> refused("cannot be read: " + problem.message(), "see the API server's log");
     };
   }

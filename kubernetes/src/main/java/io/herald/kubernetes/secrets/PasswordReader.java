@@ -42,7 +42,7 @@ public final class PasswordReader {
     } catch (ApiException e) {
       return problem(secret, ApiProblem.of(e));
     } catch (RuntimeException e) {
-      // Its message might have the answer in it.
+      // Omit the exception's message, which might quote the Secret.
       return PasswordAnswer.refused("Secret \"" + secret + "\" cannot be read");
     }
   }
@@ -70,7 +70,7 @@ public final class PasswordReader {
       case NOT_FOUND -> PasswordAnswer.refused("there is no Secret \"" + secret + "\"");
       case FORBIDDEN ->
           PasswordAnswer.refused(
-              "Herald may not read Secret \"%s\"; the overlays with BGP grant that right"
+              "Herald may not read Secret \"%s\"; the overlays with BGP grant that permission"
                   .formatted(secret));
       default ->
           PasswordAnswer.refused("Secret \"" + secret + "\" cannot be read: " + problem.message());

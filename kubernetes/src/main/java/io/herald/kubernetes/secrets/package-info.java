@@ -1,7 +1,4 @@
-/**
- * Reads what may hold secrets, one object at a time, where somebody uses BGP: the passwords of
- * sessions, and FRR's own lines.
- */
+/** Reads BGP passwords and raw FRR configuration on demand, one object at a time. */
 @NullMarked
 package io.herald.kubernetes.secrets;
 

@@ -299,7 +299,7 @@ class BgpResourcesTest {
         .singleElement()
         .asString()
         .contains("IPAddressPool herald-system/good")
-        .contains("only BGPAdvertisements cover this pool", "no neighbour to tell over BGP");
+        .contains("only BGPAdvertisements cover this pool", "no BGP peer");
     with("BGPPeer/b", "{'myASN':1,'peerASN':2,'peerAddress':'10.9.0.1'}");
     assertThat(read().problems()).isEmpty();
   }

@@ -201,7 +201,7 @@ class ConfigMapReaderTest {
         .hasSize(Problems.LIMIT)
         .first()
         .asString()
-        .contains("address-pools[0].protocol: line 2: there is no neighbour to tell over BGP");
+        .contains("address-pools[0].protocol: line 2: there is no BGP peer");
     assertThat(read(text + "- {name: bad, protocol: layer2, addresses: [x]}\n").errors())
         .extracting(ConfigurationProblem::field)
         .containsExactly("address-pools[21].addresses[0]");

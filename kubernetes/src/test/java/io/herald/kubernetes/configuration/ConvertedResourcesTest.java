@@ -149,7 +149,7 @@ class ConvertedResourcesTest {
       quoteCharacter = '`',
       value = {
         "peer-port: 16385 | BGPPeer herald-system/peer1: spec.peerPort: 16385 is out of range",
-        "bfd-profile: e   | has echoMode, which is for IPv4 alone"
+        "bfd-profile: e   | has echoMode, which supports only IPv4"
       })
   void whatNoResourceCanSay_isAnErrorAndNoOutput(String key, String message) {
     Conversion conversion =

@@ -227,12 +227,12 @@ class CustomResourceReaderTest {
         arguments(
             "{'addresses':['10.0.0.0/24'],'serviceAllocation':{'namespaces':['a','a']}}",
             "spec.serviceAllocation.namespaces[1]",
-            "stands twice"),
+            "appears twice"),
         arguments(
             "{'addresses':['10.0.0.0/24'],'serviceAllocation':{'serviceSelectors':"
                 + "[{'matchLabels':{'a':'b'}},{'matchLabels':{'a':'b'}}]}}",
             "spec.serviceAllocation.serviceSelectors[1]",
-            "stands twice"),
+            "appears twice"),
         arguments(
             "{'addresses':['10.0.0.0/24'],'serviceAllocation':{'namespaceSelectors':"
                 + "[{'matchLabel':{'a':'b'}}]}}",
@@ -248,10 +248,10 @@ class CustomResourceReaderTest {
 
   static Stream<Arguments> invalidAdvertisements() {
     return Stream.of(
-        arguments("{'ipAddressPools':['p','p']}", "spec.ipAddressPools[1]", "stands twice"),
+        arguments("{'ipAddressPools':['p','p']}", "spec.ipAddressPools[1]", "appears twice"),
         arguments("{'ipAddressPoolSelectors':[{},{}]}", "spec.ipAddressPoolSelectors[1]", "twice"),
-        arguments("{'nodeSelectors':[{},{}]}", "spec.nodeSelectors[1]", "stands twice"),
-        arguments("{'serviceSelectors':[{},{}]}", "spec.serviceSelectors[1]", "stands twice"),
+        arguments("{'nodeSelectors':[{},{}]}", "spec.nodeSelectors[1]", "appears twice"),
+        arguments("{'serviceSelectors':[{},{}]}", "spec.serviceSelectors[1]", "appears twice"),
         arguments(
             "{'nodeSelectors':[{'matchExpressions':[{'key':'a','operator':'Exists',"
                 + "'values':['b']}]}]}",
@@ -273,7 +273,7 @@ class CustomResourceReaderTest {
             "{'preferredNodeSelectors':[{'weight':1}]}",
             "spec.preferredNodeSelectors[0].preference",
             "is missing"),
-        arguments("{'interfaces':[['eth0']]}", "spec.interfaces[0]", "is not a text"));
+        arguments("{'interfaces':[['eth0']]}", "spec.interfaces[0]", "is not a string"));
   }
 
   @ParameterizedTest

@@ -98,9 +98,9 @@ class DocumentReaderTest {
         .hasMessageStartingWith("pools.yaml:3: is not YAML");
     assertThatThrownBy(() -> read("kind: A\nkind: B\n"))
         .hasMessage(
-            "pools.yaml:2: key \"kind\" stands twice in the same map; add a line with --- between two objects");
+            "pools.yaml:2: key \"kind\" appears twice in the same map; add a line with --- between two objects");
     assertThatThrownBy(() -> read("kind: A\n---\n- a\n"))
-        .hasMessage("pools.yaml:3: is no object: give a map with kind");
+        .hasMessage("pools.yaml:3: is not an object: give a map with kind");
   }
 
   @Test

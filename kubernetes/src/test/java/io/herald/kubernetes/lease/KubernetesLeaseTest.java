@@ -368,7 +368,7 @@ class KubernetesLeaseTest {
       await().until(() -> lease.standing() == Standing.UNREACHABLE);
       assertThat(logs.lines())
           .anyMatch(line -> line.contains("grant get, create and update on leases"))
-          .anyMatch(line -> line.contains("nobody knows who holds the Lease"));
+          .anyMatch(line -> line.contains("cannot determine who holds the Lease"));
     }
   }
 

@@ -122,7 +122,9 @@ class ObjectConditionsTest {
           .extracting(Logs::text)
           .asString()
           .contains(
-              "gets no condition", "IPAddressPool herald-system/a", "422 peerPort must not be 0");
+              "rejected the condition",
+              "IPAddressPool herald-system/a",
+              "422 peerPort must not be 0");
     }
   }
 
