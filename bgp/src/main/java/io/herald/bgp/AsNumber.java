@@ -9,27 +9,27 @@ final class AsNumber {
 
   private static final Pattern PLAIN = Pattern.compile("\\d{1,10}");
   private static final Pattern DOTTED = Pattern.compile("(\\d{1,5})\\.(\\d{1,5})");
-  private static final long LARGEST = 0xffff_ffffL;
-  private static final long LARGEST_HALF = 0xffff;
+  private static final long MAX_ASN = 0xffff_ffffL;
+  private static final long MAX_HALF = 0xffff;
 
   private AsNumber() {}
 
   static OptionalLong parse(String text) {
     if (PLAIN.matcher(text).matches()) {
-      return upTo(LARGEST, Long.parseLong(text));
+      return upTo(MAX_ASN, Long.parseLong(text));
     }
     Matcher dotted = DOTTED.matcher(text);
     if (!dotted.matches()) {
       return OptionalLong.empty();
     }
-    OptionalLong high = upTo(LARGEST_HALF, Long.parseLong(dotted.group(1)));
-    OptionalLong low = upTo(LARGEST_HALF, Long.parseLong(dotted.group(2)));
+    OptionalLong high = upTo(MAX_HALF, Long.parseLong(dotted.group(1)));
+    OptionalLong low = upTo(MAX_HALF, Long.parseLong(dotted.group(2)));
     return high.isPresent() && low.isPresent()
         ? OptionalLong.of((high.getAsLong() << 16) + low.getAsLong())
         : OptionalLong.empty();
   }
 
-  private static OptionalLong upTo(long most, long number) {
-    return number <= most ? OptionalLong.of(number) : OptionalLong.empty();
+  private static OptionalLong upTo(long max, long number) {
+    return number <= max ? OptionalLong.of(number) : OptionalLong.empty();
   }
 }

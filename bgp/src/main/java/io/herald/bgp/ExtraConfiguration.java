@@ -24,9 +24,9 @@ final class ExtraConfiguration {
 
   private static final Pattern SEPARATOR = Pattern.compile("!.*|#.*|");
 
-  private static final String BELOW = " >> ";
+  private static final String PATH_SEPARATOR = " >> ";
 
-  private static final String EXTRA = "extra ";
+  private static final String KEY_PREFIX = "extra ";
 
   final List<Part> parts = new ArrayList<>();
   final List<String> problems = new ArrayList<>();
@@ -38,7 +38,7 @@ final class ExtraConfiguration {
     boolean indented = false;
     for (String raw : text.lines().toList()) {
       String line = raw.strip();
-      boolean atMargin = raw.startsWith(line);
+      boolean topLevel = raw.startsWith(line);
       if (SEPARATOR.matcher(line).matches()) {
         continue;
       }
@@ -48,10 +48,10 @@ final class ExtraConfiguration {
                 .formatted(SecretText.without(PeerSelection.printable(line))));
         continue;
       }
-      if (atMargin && indented && !line.startsWith("exit")) {
+      if (topLevel && indented && !line.startsWith("exit")) {
         leave(0);
       }
-      indented = !atMargin;
+      indented = !topLevel;
       read(line);
     }
     leave(0);
@@ -88,24 +88,29 @@ final class ExtraConfiguration {
     String first = withoutPassword(lines.get(0));
     List<String> place = new ArrayList<>(path);
     place.add(first);
-    String key = String.join(BELOW, place);
-    String identity = Marks.checksum(withoutPassword(text));
+    String key = String.join(PATH_SEPARATOR, place);
+    String identity = Markers.checksum(withoutPassword(text));
     List<String> all = new ArrayList<>(lines);
     List<String> removal =
         new ArrayList<>(List.of(first.startsWith("no ") ? first.substring(3) : "no " + first));
     boolean bfd = place.get(0).equals("bfd");
     if (!bfd) {
-      String memory = "route-map " + Marks.EXTRA + Marks.checksum(key) + " deny 1";
-      all.addAll(List.of(memory, "description " + identity + " " + key));
-      removal.add("no " + memory);
+      String marker = "route-map " + Markers.EXTRA + Markers.checksum(key) + " deny 1";
+      all.addAll(List.of(marker, "description " + identity + " " + key));
+      removal.add("no " + marker);
     }
     return new Part(
-        bfd ? Part.Kind.EXTRA_BFD : Part.Kind.EXTRA, EXTRA + key, path, all, removal, identity);
+        bfd ? Part.Kind.EXTRA_BFD : Part.Kind.EXTRA,
+        KEY_PREFIX + key,
+        path,
+        all,
+        removal,
+        identity);
   }
 
   /** Returns the first line of a part, taken from its key. */
   static String line(Part part) {
-    return part.key().substring(part.key().lastIndexOf(BELOW) + BELOW.length());
+    return part.key().substring(part.key().lastIndexOf(PATH_SEPARATOR) + PATH_SEPARATOR.length());
   }
 
   static String withoutPassword(String text) {
@@ -113,9 +118,9 @@ final class ExtraConfiguration {
   }
 
   /** Restores a part from the route map description that records it. */
-  static Part recall(String description) {
+  static Part fromDescription(String description) {
     String identity = description.replaceFirst(" .*", "");
-    List<String> place = List.of(description.replaceFirst("\\S* ", "").split(BELOW));
+    List<String> place = List.of(description.replaceFirst("\\S* ", "").split(PATH_SEPARATOR));
     String line = place.get(place.size() - 1);
     Part part = part(place.subList(0, place.size() - 1), List.of(line), line);
     return new Part(part.kind(), part.key(), part.path(), List.of(), part.removal(), identity);

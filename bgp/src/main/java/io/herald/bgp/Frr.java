@@ -1,7 +1,7 @@
 package io.herald.bgp;
 
 import io.herald.actors.text.SecretText;
-import io.herald.bgp.Changes.Change;
+import io.herald.bgp.ConfigDiff.Change;
 import io.herald.bgp.Part.Daemon;
 import io.herald.bgp.VtyClient.Answer;
 import java.io.IOException;
@@ -37,24 +37,24 @@ final class Frr implements AutoCloseable {
   private final Map<String, Set<String>> shown = new HashMap<>();
 
   /** Networks are sent in batches, because a round trip takes milliseconds on a busy node. */
-  static final int TOGETHER = 200;
+  static final int BATCH_SIZE = 200;
 
   private final int maxBatchSize;
-  private final Path bfdd;
-  private final Path supervisor;
+  private final Path bfddSocket;
+  private final Path watchfrrSocket;
   private final Duration timeout;
-  private Map<String, Instance> others = Map.of();
+  private Map<String, ForeignInstance> others = Map.of();
 
   private Frr(Path sockets, Duration timeout, int maxBatchSize) {
     this.maxBatchSize = maxBatchSize;
-    this.bfdd = sockets.resolve("bfdd.vty");
-    this.supervisor = sockets.resolve("watchfrr.vty");
+    this.bfddSocket = sockets.resolve("bfdd.vty");
+    this.watchfrrSocket = sockets.resolve("watchfrr.vty");
     this.timeout = timeout;
   }
 
   /** Connects and reads the running configuration. */
   static Frr connect(Path sockets, Duration timeout) throws IOException {
-    return connect(sockets, timeout, TOGETHER);
+    return connect(sockets, timeout, BATCH_SIZE);
   }
 
   /** Connects like the method above, with a limit on the networks that are sent in one batch. */
@@ -73,9 +73,9 @@ final class Frr implements AutoCloseable {
 
   /** bfdd is optional: it runs only where BFD is used. */
   private void connectBfdd() {
-    if (!daemons.containsKey(Daemon.BFDD) && Files.exists(bfdd)) {
+    if (!daemons.containsKey(Daemon.BFDD) && Files.exists(bfddSocket)) {
       try {
-        daemons.put(Daemon.BFDD, VtyClient.connect(bfdd, timeout));
+        daemons.put(Daemon.BFDD, VtyClient.connect(bfddSocket, timeout));
       } catch (IOException e) {
         log.debug("cannot connect to bfdd", e);
       }
@@ -88,33 +88,33 @@ final class Frr implements AutoCloseable {
     for (VtyClient daemon : daemons.values()) {
       text.append(daemon.ask("show running-config").text()).append('\n');
     }
-    Map<String, Part> told = Map.copyOf(present);
-    RunningConfiguration running = new RunningConfiguration(text.toString(), told.keySet());
+    Map<String, Part> applied = Map.copyOf(present);
+    RunningConfiguration running = new RunningConfiguration(text.toString(), applied.keySet());
     present.clear();
     for (Part part : running.parts) {
-      Part known = told.get(part.key());
+      Part known = applied.get(part.key());
       Set<String> lines = running.lines.getOrDefault(part.key(), Set.of());
       if (known == null) {
         present.put(part.key(), part);
       } else {
-        present.put(part.key(), isAsTold(known, part, lines) ? known : part.altered());
+        present.put(part.key(), isUnchanged(known, part, lines) ? known : part.altered());
       }
     }
     // bfdd does not record extra lines. If it restarts, this connection is replaced anyway.
-    told.values().stream()
+    applied.values().stream()
         .filter(part -> part.kind() == Part.Kind.EXTRA_BFD)
         .forEach(part -> present.put(part.key(), part));
     others = Map.copyOf(running.others);
   }
 
   /** Lines added externally to a neighbour or an instance are tolerated; missing lines are not. */
-  private boolean isAsTold(Part told, Part now, Set<String> lines) {
-    Set<String> first = shown.computeIfAbsent(told.key(), key -> Set.copyOf(lines));
-    return switch (told.kind()) {
-      case POLICY -> now.identity().equals(told.identity()) || lines.equals(first);
-      case NEIGHBOUR -> now.isCalledAs(told) && lines.containsAll(first);
+  private boolean isUnchanged(Part applied, Part now, Set<String> lines) {
+    Set<String> first = shown.computeIfAbsent(applied.key(), key -> Set.copyOf(lines));
+    return switch (applied.kind()) {
+      case POLICY -> now.identity().equals(applied.identity()) || lines.equals(first);
+      case NEIGHBOUR -> now.hasSameDescription(applied) && lines.containsAll(first);
       case INSTANCE, BFD_PROFILE -> lines.containsAll(first);
-      default -> now.identity().equals(told.identity());
+      default -> now.identity().equals(applied.identity());
     };
   }
 
@@ -123,10 +123,10 @@ final class Frr implements AutoCloseable {
    * Only an FRR installed on the node has watchfrr; the sidecar reads no files.
    */
   boolean isStarting() {
-    if (!Files.exists(supervisor)) {
+    if (!Files.exists(watchfrrSocket)) {
       return false;
     }
-    try (VtyClient watchfrr = VtyClient.connect(supervisor, timeout)) {
+    try (VtyClient watchfrr = VtyClient.connect(watchfrrSocket, timeout)) {
       return watchfrr.ask("show watchfrr").text().contains("restart running");
     } catch (IOException e) {
       log.debug("cannot query watchfrr", e);
@@ -145,7 +145,7 @@ final class Frr implements AutoCloseable {
   }
 
   /** Returns the BGP instances that Herald does not own, by VRF. */
-  Map<String, Instance> others() {
+  Map<String, ForeignInstance> others() {
     return others;
   }
 
@@ -154,7 +154,7 @@ final class Frr implements AutoCloseable {
 
   /** Makes Herald's parts in FRR equal to {@code wanted}, and returns those that FRR rejected. */
   List<Refusal> apply(List<Part> wanted) throws IOException {
-    List<Change> changes = Changes.between(present.values(), wanted);
+    List<Change> changes = ConfigDiff.between(present.values(), wanted);
     if (changes.isEmpty()) {
       return List.of();
     }
@@ -163,31 +163,31 @@ final class Frr implements AutoCloseable {
     if (!leaving.isEmpty()) {
       Withdrawal.from(leaving, client(Daemon.BGPD));
     }
-    Set<Daemon> concerned = EnumSet.noneOf(Daemon.class);
+    Set<Daemon> affected = EnumSet.noneOf(Daemon.class);
     for (Change change : changes) {
       Stream.concat(change.old().stream(), change.wanted().stream())
           .map(part -> part.kind().daemon)
           .filter(daemons::containsKey)
-          .forEach(concerned::add);
+          .forEach(affected::add);
     }
-    for (Daemon each : concerned) {
+    for (Daemon each : affected) {
       VtyClient daemon = client(each);
       Answer answer = daemon.ask("configure terminal");
-      if (!answer.isDone()) {
+      if (!answer.isSuccess()) {
         throw new IOException("it cannot be configured now: " + answer.text());
       }
     }
     List<Refusal> refusals = new ArrayList<>();
-    for (List<Change> together : together(changes)) {
-      if (isNetwork(together.get(0))) {
-        refusals.addAll(tellNetworks(together));
+    for (List<Change> batch : batches(changes)) {
+      if (isNetwork(batch.get(0))) {
+        refusals.addAll(applyNetworks(batch));
       } else {
-        Change change = together.get(0);
+        Change change = batch.get(0);
         apply(change)
             .ifPresent(text -> refusals.add(new Refusal(change.wanted().orElseThrow(), text)));
       }
     }
-    for (Daemon each : concerned) {
+    for (Daemon each : affected) {
       client(each).ask("end");
     }
     log.debug("sent {} changes to FRR, which rejected {}", changes.size(), refusals.size());
@@ -207,7 +207,7 @@ final class Frr implements AutoCloseable {
   }
 
   /** Groups consecutive networks of one context. Every other change is a batch of its own. */
-  private List<List<Change>> together(List<Change> changes) {
+  private List<List<Change>> batches(List<Change> changes) {
     List<List<Change>> all = new ArrayList<>();
     for (Change change : changes) {
       List<Change> last = all.isEmpty() ? List.of() : all.get(all.size() - 1);
@@ -224,7 +224,7 @@ final class Frr implements AutoCloseable {
   }
 
   /** Pipelining is safe: if the context cannot be entered, FRR rejects the network lines too. */
-  private List<Refusal> tellNetworks(List<Change> changes) throws IOException {
+  private List<Refusal> applyNetworks(List<Change> changes) throws IOException {
     List<String> lines = new ArrayList<>(part(changes.get(0)).path());
     int first = lines.size();
     for (Change change : changes) {
@@ -244,7 +244,7 @@ final class Frr implements AutoCloseable {
       Answer answer = answers.get(first + i);
       if (changes.get(i).wanted().isEmpty()) {
         present.remove(part.key());
-      } else if (answer.isDone()) {
+      } else if (answer.isSuccess()) {
         present.put(part.key(), part);
       } else {
         refusals.add(new Refusal(part, refusal(part, lines.get(first + i), answer.text())));
@@ -282,15 +282,15 @@ final class Frr implements AutoCloseable {
     if (old.isPresent() && !wanted.kind().overwritten) {
       remove(old.get());
     }
-    Optional<String> refusal = make(wanted);
+    Optional<String> refusal = create(wanted);
     // Roll back, unless the old part was only read from FRR and its lines are unknown.
     if (refusal.isPresent() && old.isPresent() && !old.get().lines().isEmpty()) {
-      make(old.get());
+      create(old.get());
     }
     return refusal;
   }
 
-  private Optional<String> make(Part part) throws IOException {
+  private Optional<String> create(Part part) throws IOException {
     VtyClient daemon = daemons.get(part.kind().daemon);
     if (daemon == null) {
       return Optional.of(
@@ -301,7 +301,7 @@ final class Frr implements AutoCloseable {
     lines.addAll(part.lines());
     for (int i = 0; i < lines.size(); i++) {
       Answer answer = daemon.ask(lines.get(i));
-      if (!answer.isDone()) {
+      if (!answer.isSuccess()) {
         // If the part's first line failed, its removal would delete something else.
         if (i > part.path().size()) {
           remove(part);
@@ -319,7 +319,7 @@ final class Frr implements AutoCloseable {
     if (daemon != null) {
       boolean entered = true;
       for (String line : part.path()) {
-        entered = entered && daemon.ask(line).isDone();
+        entered = entered && daemon.ask(line).isSuccess();
       }
       // Outside its context, the line could mean something else.
       for (String line : entered ? part.removal() : List.<String>of()) {

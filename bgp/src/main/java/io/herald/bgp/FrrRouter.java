@@ -31,21 +31,21 @@ public final class FrrRouter implements Router {
   private static final Logger log = LoggerFactory.getLogger(FrrRouter.class);
 
   /** The time that a new sidecar FRR gets to learn the node's addresses from zebra. */
-  private static final Duration SETTLING = Duration.ofSeconds(1);
+  private static final Duration EXCLUSIVE_STARTUP = Duration.ofSeconds(1);
 
   /** The time that a shared FRR gets to load its files, in case it has no watchfrr to ask. */
-  private static final Duration READING = Duration.ofSeconds(5);
+  private static final Duration SHARED_STARTUP = Duration.ofSeconds(5);
 
   /** The interval between connection attempts while the node has no peers. */
-  private static final Duration IDLE = Duration.ofSeconds(10);
+  private static final Duration IDLE_INTERVAL = Duration.ofSeconds(10);
 
   /** The interval between checks for external changes to the configuration. */
-  private static final Duration REVIEW = Duration.ofSeconds(5);
+  private static final Duration DRIFT_INTERVAL = Duration.ofSeconds(5);
 
   /** The delay between a change and reading it back, as more changes may follow. */
-  private static final Duration QUIET = Duration.ofSeconds(1);
+  private static final Duration VERIFY_DELAY = Duration.ofSeconds(1);
 
-  private static final Duration LONGEST_RETRY = Duration.ofMinutes(5);
+  private static final Duration MAX_BACKOFF = Duration.ofMinutes(5);
 
   private final FrrSettings settings;
   private final RouterListener listener;
@@ -53,27 +53,27 @@ public final class FrrRouter implements Router {
   private final ScheduledExecutorService thread =
       Executors.newSingleThreadScheduledExecutor(work -> Threads.daemon("frr", work));
 
-  private volatile @Nullable NodeRouting wanted;
-  private boolean left;
+  private volatile @Nullable NodeRouting latest;
+  private boolean withdrawn;
 
   // The fields below are accessed only by the thread.
   private @Nullable Frr frr;
   private @Nullable NodeRouting applied;
 
   /** Whether the applied routing has been read back from FRR. */
-  private boolean seen;
+  private boolean verified;
 
   private long appliedAt;
   private Rendering rendering = Rendering.NONE;
-  private int together = Frr.TOGETHER;
+  private int batchSize = Frr.BATCH_SIZE;
   private long connectedAt;
-  private long lostAt = System.nanoTime() - IDLE.toNanos();
+  private long lostAt = System.nanoTime() - IDLE_INTERVAL.toNanos();
   private long polledAt;
   private long retryAt;
   private Duration retry;
   private Set<String> refused = Set.of();
-  private long reviewAt;
-  private Duration review = REVIEW;
+  private long driftCheckAt;
+  private Duration driftInterval = DRIFT_INTERVAL;
   private String problem = "";
   private List<String> refusedExtras = List.of();
   private List<Session> sessions = List.of();
@@ -96,10 +96,10 @@ public final class FrrRouter implements Router {
   @Override
   public void apply(NodeRouting routing) {
     synchronized (this) {
-      if (left) {
+      if (withdrawn) {
         return;
       }
-      wanted = routing;
+      latest = routing;
     }
     try {
       // In a burst, the first run applies the newest routing and the others have nothing to do.
@@ -113,7 +113,7 @@ public final class FrrRouter implements Router {
   public void leave() {
     apply(NodeRouting.NONE);
     synchronized (this) {
-      left = true;
+      withdrawn = true;
     }
     try {
       thread.submit(this::work).get(settings.answerTimeout().toMillis(), TimeUnit.MILLISECONDS);
@@ -127,17 +127,17 @@ public final class FrrRouter implements Router {
   /** Never throws, because the executor would not run it again. */
   private void work() {
     try {
-      NodeRouting order = wanted;
-      if (order != null) {
-        drive(order);
+      NodeRouting desired = latest;
+      if (desired != null) {
+        drive(desired);
       }
     } catch (IOException e) {
       if (e instanceof SocketTimeoutException) {
         // FRR does not guarantee answers to pipelined commands, so the next connection sends them
         // one at a time.
-        together = 1;
+        batchSize = 1;
       }
-      lose(
+      disconnect(
           "FRR does not answer in %s: %s; check that bgpd is running and that Herald may open its socket"
               .formatted(settings.sockets(), e.getMessage()));
     } catch (RuntimeException | Error e) {
@@ -145,70 +145,70 @@ public final class FrrRouter implements Router {
       if (!cause.equals(problem)) {
         log.error("cannot drive FRR; trying again", e);
       }
-      lose(cause);
+      disconnect(cause);
     }
   }
 
-  private void drive(NodeRouting order) throws IOException {
+  private void drive(NodeRouting desired) throws IOException {
     long now = System.nanoTime();
     if (frr == null) {
-      if (order.peers().isEmpty() && now - lostAt < IDLE.toNanos()) {
+      if (desired.peers().isEmpty() && now - lostAt < IDLE_INTERVAL.toNanos()) {
         report("");
         report(List.of());
         return;
       }
       lostAt = now;
-      frr = Frr.connect(settings.sockets(), settings.answerTimeout(), together);
-      together = Frr.TOGETHER;
+      frr = Frr.connect(settings.sockets(), settings.answerTimeout(), batchSize);
+      batchSize = Frr.BATCH_SIZE;
       log.atInfo().addKeyValue("folder", settings.sockets()).log("found FRR");
       connectedAt = now;
       applied = null;
     }
-    Duration startupTimeout = settings.exclusive() ? SETTLING : READING;
-    boolean mayRead = frr.isBlank() && now - connectedAt < startupTimeout.toNanos();
-    if (mayRead || (applied == null && frr.isStarting())) {
+    Duration startupTimeout = settings.exclusive() ? EXCLUSIVE_STARTUP : SHARED_STARTUP;
+    boolean mayBeLoading = frr.isBlank() && now - connectedAt < startupTimeout.toNanos();
+    if (mayBeLoading || (applied == null && frr.isStarting())) {
       frr.read();
       return;
     }
-    boolean changed = !order.equals(applied);
+    boolean changed = !desired.equals(applied);
     if (changed && applied != null && refused.isEmpty()) {
       // Fast path: clients are waiting for this change, so do not read the configuration first.
-      rendering = render(order, frr);
+      rendering = render(desired, frr);
       frr.apply(rendering.parts());
-      applied = order;
+      applied = desired;
       appliedAt = now;
-      seen = false;
+      verified = false;
     }
-    boolean toSee = !seen && (left || now - appliedAt >= QUIET.toNanos());
-    boolean toRetry = !refused.isEmpty() && now - retryAt >= 0;
-    if (!order.equals(applied) || toSee || toRetry) {
-      retry = toRetry && !changed ? longer(retry) : settings.retryInterval();
-      tell(frr, order);
+    boolean shouldVerify = !verified && (withdrawn || now - appliedAt >= VERIFY_DELAY.toNanos());
+    boolean shouldRetry = !refused.isEmpty() && now - retryAt >= 0;
+    if (!desired.equals(applied) || shouldVerify || shouldRetry) {
+      retry = shouldRetry && !changed ? backOff(retry) : settings.retryInterval();
+      reconcile(frr, desired);
       retryAt = System.nanoTime() + retry.toNanos();
     }
     if (now - polledAt >= settings.pollInterval().toNanos()) {
       polledAt = now;
-      look(frr);
+      poll(frr);
     }
   }
 
-  private static Duration longer(Duration retry) {
+  private static Duration backOff(Duration retry) {
     Duration twice = retry.multipliedBy(2);
-    return twice.compareTo(LONGEST_RETRY) < 0 ? twice : LONGEST_RETRY;
+    return twice.compareTo(MAX_BACKOFF) < 0 ? twice : MAX_BACKOFF;
   }
 
   /** Reads FRR's configuration and sends the diff. */
-  private void tell(Frr frr, NodeRouting order) throws IOException {
+  private void reconcile(Frr frr, NodeRouting desired) throws IOException {
     frr.read();
-    rendering = render(order, frr);
+    rendering = render(desired, frr);
     prepareZebra();
     List<Refusal> refusals = frr.apply(rendering.parts());
-    applied = order;
-    seen = true;
+    applied = desired;
+    verified = true;
     refused = refusals.stream().map(refusal -> refusal.part().key()).collect(Collectors.toSet());
     // Back off if FRR accepts a line but does not keep it.
-    review = differs(frr, rendering) ? longer(review) : REVIEW;
-    reviewAt = System.nanoTime() + review.toNanos();
+    driftInterval = differs(frr, rendering) ? backOff(driftInterval) : DRIFT_INTERVAL;
+    driftCheckAt = System.nanoTime() + driftInterval.toNanos();
     List<String> problems = new ArrayList<>(rendering.problems());
     List<String> extras = new ArrayList<>(rendering.refusedExtras());
     refusals.forEach(
@@ -217,8 +217,8 @@ public final class FrrRouter implements Router {
     reportExtras(extras);
   }
 
-  private Rendering render(NodeRouting order, Frr frr) {
-    return Rendering.of(order, frr.others(), settings.routerId().get(), settings.exclusive());
+  private Rendering render(NodeRouting desired, Frr frr) {
+    return Rendering.of(desired, frr.others(), settings.routerId().get(), settings.exclusive());
   }
 
   private void prepareZebra() {
@@ -227,78 +227,79 @@ public final class FrrRouter implements Router {
     }
   }
 
-  private void look(Frr frr) throws IOException {
+  private void poll(Frr frr) throws IOException {
     prepareZebra();
-    List<Session> seen = Sessions.read(frr.neighbours(), rendering.peers());
-    boolean missing = seen.stream().anyMatch(session -> session.state().equals(Sessions.MISSING));
+    List<Session> current = Sessions.read(frr.neighbours(), rendering.peers());
+    boolean missing =
+        current.stream().anyMatch(session -> session.state().equals(Sessions.MISSING));
     if (missing && System.nanoTime() - retryAt >= 0) {
       log.info("FRR has lost some neighbours; reapplying the configuration");
       applied = null;
     }
-    report(seen);
-    if (System.nanoTime() - reviewAt >= 0) {
-      review(frr);
+    report(current);
+    if (System.nanoTime() - driftCheckAt >= 0) {
+      checkDrift(frr);
     }
   }
 
   /** Detects drift. A reload resets FRR to its configuration file, which may be outdated. */
-  private void review(Frr frr) throws IOException {
-    NodeRouting order = applied;
-    if (order != null) {
+  private void checkDrift(Frr frr) throws IOException {
+    NodeRouting desired = applied;
+    if (desired != null) {
       frr.read();
-      if (differs(frr, render(order, frr))) {
+      if (differs(frr, render(desired, frr))) {
         log.info("Herald's configuration in FRR was changed externally; reapplying it");
         applied = null;
       }
     }
-    reviewAt = System.nanoTime() + review.toNanos();
+    driftCheckAt = System.nanoTime() + driftInterval.toNanos();
   }
 
   /** Returns whether FRR differs from {@code wanted}, ignoring the parts that it rejected. */
   private boolean differs(Frr frr, Rendering wanted) {
-    return Changes.between(frr.present(), wanted.parts()).stream()
+    return ConfigDiff.between(frr.present(), wanted.parts()).stream()
         .anyMatch(change -> !isRefused(change));
   }
 
-  private boolean isRefused(Changes.Change change) {
+  private boolean isRefused(ConfigDiff.Change change) {
     return change.wanted().filter(part -> refused.contains(part.key())).isPresent();
   }
 
-  private void lose(String cause) {
+  private void disconnect(String cause) {
     if (frr != null) {
       frr.close();
       frr = null;
     }
-    NodeRouting order = wanted;
+    NodeRouting desired = latest;
     // A node without BGP peers does not need FRR.
-    report(order == null || order.peers().isEmpty() ? "" : cause);
+    report(desired == null || desired.peers().isEmpty() ? "" : cause);
     report(Sessions.unknown(rendering.peers()));
   }
 
   private void report(String cause) {
     if (!cause.equals(problem)) {
       problem = cause;
-      tellListener(() -> listener.problem(cause));
+      notifyListener(() -> listener.problem(cause));
     }
   }
 
   private void reportExtras(List<String> refusals) {
     if (!refusals.equals(refusedExtras)) {
       refusedExtras = List.copyOf(refusals);
-      tellListener(() -> listener.refusedExtras(refusedExtras));
+      notifyListener(() -> listener.refusedExtras(refusedExtras));
     }
   }
 
-  private void report(List<Session> seen) {
-    if (!seen.equals(sessions)) {
-      sessions = seen;
-      tellListener(() -> listener.sessions(seen));
+  private void report(List<Session> current) {
+    if (!current.equals(sessions)) {
+      sessions = current;
+      notifyListener(() -> listener.sessions(current));
     }
   }
 
-  private static void tellListener(Runnable news) {
+  private static void notifyListener(Runnable callback) {
     try {
-      news.run();
+      callback.run();
     } catch (RuntimeException e) {
       log.error("the FRR listener failed", e);
     }

@@ -35,6 +35,6 @@ public record FrrSettings(
         Duration.ofSeconds(1),
         Duration.ofSeconds(10),
         Duration.ofSeconds(5),
-        () -> RouterId.whereFrrHasNone(node));
+        () -> RouterId.fallback(node));
   }
 }

@@ -94,7 +94,7 @@ record Part(
   }
 
   /** Compares the descriptions of two neighbours, ignoring their passwords. */
-  boolean isCalledAs(Part other) {
+  boolean hasSameDescription(Part other) {
     return identity.lines().findFirst().equals(other.identity.lines().findFirst());
   }
 

@@ -33,20 +33,20 @@ final class PeerRendering {
     lines.add(prefix + "shutdown");
     settings(peer).forEach(setting -> lines.add(prefix + setting));
     for (IpFamily family : IpFamily.values()) {
-      lines.add(Marks.addressFamily(family));
+      lines.add(Markers.addressFamily(family));
       if (families(peer).contains(family)) {
         lines.add(prefix + "activate");
         lines.add(prefix + "send-community all");
-        lines.add(prefix + "route-map " + Marks.INBOUND + " in");
-        lines.add(prefix + "route-map " + Marks.outbound(peer.name()) + " out");
+        lines.add(prefix + "route-map " + Markers.INBOUND + " in");
+        lines.add(prefix + "route-map " + Markers.outbound(peer.name()) + " out");
       } else {
         lines.add("no " + prefix + "activate");
       }
       lines.add("exit-address-family");
     }
     // The temporary description marks the neighbour as Herald's, in case the speaker dies midway.
-    String description = prefix + "description " + Marks.HERALD + " ";
-    String identity = Marks.checksum(String.join("\n", lines)) + " " + peer.name();
+    String description = prefix + "description " + Markers.HERALD + " ";
+    String identity = Markers.checksum(String.join("\n", lines)) + " " + peer.name();
     lines.add(1, description + "unfinished");
     String password = password(peer);
     if (!password.isEmpty()) {
@@ -111,7 +111,7 @@ final class PeerRendering {
         .ifPresent(
             profile -> {
               settings.add("bfd");
-              settings.add("bfd profile " + Marks.bfdProfile(profile));
+              settings.add("bfd profile " + Markers.bfdProfile(profile));
             });
     return settings;
   }

@@ -27,11 +27,11 @@ final class PeerSelection {
   /** Linux allows any 15 bytes except slash and space, but the name must be one word to FRR. */
   private static final Pattern INTERFACE = Pattern.compile("[!-~&&[^/\"?]]{1,15}");
 
-  private static final String ONE =
+  private static final String CONFLICT_ADVICE =
       ", and a node can have one; give both the same, or another spec.vrf";
 
   private final Set<String> profiles;
-  private final Map<String, Instance> others;
+  private final Map<String, ForeignInstance> others;
   private final Map<String, BgpPeer> firstInVrf = new HashMap<>();
   private final Map<String, IpAddress> routerIds = new HashMap<>();
   private final Set<String> neighbours = new HashSet<>();
@@ -40,7 +40,7 @@ final class PeerSelection {
   final List<String> refusals = new ArrayList<>();
 
   /** Makes the selection. {@code others} has the BGP instances that Herald does not own, by VRF. */
-  PeerSelection(NodeRouting routing, Map<String, Instance> others) {
+  PeerSelection(NodeRouting routing, Map<String, ForeignInstance> others) {
     this.others = others;
     this.profiles =
         routing.bfdProfiles().stream().map(BfdProfile::name).collect(Collectors.toSet());
@@ -49,7 +49,7 @@ final class PeerSelection {
 
   private void consider(BgpPeer peer) {
     Optional<String> refusal =
-        badText(peer).or(() -> badCombination(peer)).or(() -> excluded(peer));
+        badText(peer).or(() -> badCombination(peer)).or(() -> conflict(peer));
     if (refusal.isPresent()) {
       refusals.add("BGPPeer " + printable(peer.name()) + ": " + refusal.get());
       return;
@@ -57,7 +57,7 @@ final class PeerSelection {
     chosen.add(peer);
     firstInVrf.putIfAbsent(peer.vrf(), peer);
     peer.routerId().ifPresent(id -> routerIds.putIfAbsent(peer.vrf(), id));
-    neighbours.add(place(peer));
+    neighbours.add(neighbourKey(peer));
   }
 
   /** Rejects text that could inject a word or a line into FRR's configuration. */
@@ -121,8 +121,8 @@ final class PeerSelection {
   }
 
   /** Rejects a peer that conflicts with a foreign instance or with a peer chosen earlier. */
-  private Optional<String> excluded(BgpPeer peer) {
-    Instance other = others.get(peer.vrf());
+  private Optional<String> conflict(BgpPeer peer) {
+    ForeignInstance other = others.get(peer.vrf());
     if (other != null && !other.isReadable()) {
       return Optional.of(
           "the FRR that runs on this node has \"%s\", which Herald cannot read: it leaves it alone,"
@@ -143,15 +143,15 @@ final class PeerSelection {
     if (first != null && first.myAsn() != peer.myAsn()) {
       return Optional.of(
           "spec.myASN is %d, but BGPPeer %s has %d%s%s"
-              .formatted(peer.myAsn(), first.name(), first.myAsn(), inVrf(peer), ONE));
+              .formatted(peer.myAsn(), first.name(), first.myAsn(), inVrf(peer), CONFLICT_ADVICE));
     }
     IpAddress routerId = routerIds.get(peer.vrf());
     if (routerId != null && peer.routerId().filter(id -> !id.equals(routerId)).isPresent()) {
       return Optional.of(
           "spec.routerID is %s, but another BGPPeer has %s%s%s"
-              .formatted(peer.routerId().get(), routerId, inVrf(peer), ONE));
+              .formatted(peer.routerId().get(), routerId, inVrf(peer), CONFLICT_ADVICE));
     }
-    if (neighbours.contains(place(peer))) {
+    if (neighbours.contains(neighbourKey(peer))) {
       return Optional.of(
           "another BGPPeer has the neighbour %s%s; remove one of them"
               .formatted(PeerRendering.neighbour(peer), inVrf(peer)));
@@ -159,7 +159,7 @@ final class PeerSelection {
     return Optional.empty();
   }
 
-  private static String place(BgpPeer peer) {
+  private static String neighbourKey(BgpPeer peer) {
     return peer.vrf() + "|" + PeerRendering.neighbour(peer);
   }
 

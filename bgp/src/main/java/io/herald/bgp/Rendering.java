@@ -49,7 +49,7 @@ record Rendering(
 
   /** Renders for an FRR that only Herald uses. */
   static Rendering of(
-      NodeRouting routing, Map<String, Instance> others, Optional<IpAddress> routerId) {
+      NodeRouting routing, Map<String, ForeignInstance> others, Optional<IpAddress> routerId) {
     return of(routing, others, routerId, true);
   }
 
@@ -62,7 +62,7 @@ record Rendering(
    */
   static Rendering of(
       NodeRouting routing,
-      Map<String, Instance> others,
+      Map<String, ForeignInstance> others,
       Optional<IpAddress> routerId,
       boolean exclusive) {
     PeerSelection selection = new PeerSelection(routing, others);
@@ -73,22 +73,22 @@ record Rendering(
         .filter(profile -> peers.stream().anyMatch(peer -> uses(peer, profile)))
         .map(Rendering::bfdProfile)
         .forEach(parts::add);
-    RouteMaps announcements = new RouteMaps(peers, routing.routes());
+    RouteMaps routeMaps = new RouteMaps(peers, routing.routes());
     if (!peers.isEmpty()) {
-      parts.add(Part.policy("route-map " + Marks.INBOUND + " deny 1", List.of()));
+      parts.add(Part.policy("route-map " + Markers.INBOUND + " deny 1", List.of()));
     }
     peers.forEach(
         peer ->
             parts.add(
                 Part.policy(
-                    "route-map " + Marks.outbound(peer.name()) + " deny 65535", List.of())));
-    parts.addAll(announcements.policies());
+                    "route-map " + Markers.outbound(peer.name()) + " deny 65535", List.of())));
+    parts.addAll(routeMaps.policies());
     parts.addAll(instances(peers, others, routerId, exclusive));
-    parts.addAll(announcements.networks());
+    parts.addAll(routeMaps.networks());
     peers.forEach(
-        peer -> parts.add(PeerRendering.render(peer, Marks.instance(peer.myAsn(), peer.vrf()))));
+        peer -> parts.add(PeerRendering.render(peer, Markers.instance(peer.myAsn(), peer.vrf()))));
     for (BgpPeer peer : peers) {
-      Instance other = others.get(peer.vrf());
+      ForeignInstance other = others.get(peer.vrf());
       if (other != null && other.checksNetworks()) {
         problems.add(
             "BGPPeer %s: the FRR that runs on this node announces only what the node has a route"
@@ -125,7 +125,7 @@ record Rendering(
 
   /** Sets every value explicitly, so that older values are overwritten. */
   private static Part bfdProfile(BfdProfile profile) {
-    String header = "profile " + Marks.bfdProfile(profile.name());
+    String header = "profile " + Markers.bfdProfile(profile.name());
     List<String> lines =
         List.of(
             header,
@@ -149,7 +149,7 @@ record Rendering(
   /** Returns an instance for each VRF that does not have a foreign one. */
   private static List<Part> instances(
       List<BgpPeer> peers,
-      Map<String, Instance> others,
+      Map<String, ForeignInstance> others,
       Optional<IpAddress> routerId,
       boolean exclusive) {
     Map<String, Part> instances = new TreeMap<>();
@@ -159,7 +159,7 @@ record Rendering(
             peer.vrf(),
             vrf ->
                 instance(
-                    Marks.instance(peer.myAsn(), vrf),
+                    Markers.instance(peer.myAsn(), vrf),
                     peers.stream()
                         .filter(other -> other.vrf().equals(vrf))
                         .flatMap(other -> other.routerId().stream())
@@ -176,7 +176,7 @@ record Rendering(
     INSTANCE_SETTINGS.stream()
         .filter(setting -> exclusive || !FOR_ALL_NEIGHBOURS.contains(setting))
         .forEach(lines::add);
-    lines.add(Marks.INSTANCE);
+    lines.add(Markers.INSTANCE);
     lines.add(routerId.map(id -> "bgp router-id " + id).orElse("no bgp router-id"));
     return new Part(
         Part.Kind.INSTANCE,

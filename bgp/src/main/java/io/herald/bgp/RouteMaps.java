@@ -28,10 +28,10 @@ import java.util.TreeSet;
 final class RouteMaps {
 
   /** Sequence number 65535 is reserved for the final deny entry. */
-  private static final int NUMBERS = 65534;
+  private static final int MAX_NUMBER = 65534;
 
   /** A tag is this base plus the number, far from the tags that administrators use. */
-  private static final long TAGS = 4_200_000_000L;
+  private static final long TAG_BASE = 4_200_000_000L;
 
   /** Sorts as FRR does, so that its running configuration can be compared. */
   private static final Comparator<BgpCommunity> BY_VALUE =
@@ -79,28 +79,29 @@ final class RouteMaps {
   RouteMaps(Collection<BgpPeer> peers, Collection<Route> routes) {
     Map<String, Map<Cidr, Map<String, Attributes>>> byInstance = new TreeMap<>();
     for (BgpPeer peer : peers) {
-      Map<Cidr, Map<String, Attributes>> told =
+      Map<Cidr, Map<String, Attributes>> advertised =
           byInstance.computeIfAbsent(
-              Marks.instance(peer.myAsn(), peer.vrf()), instance -> new TreeMap<>(ORDER));
+              Markers.instance(peer.myAsn(), peer.vrf()), instance -> new TreeMap<>(ORDER));
       for (Route route : routes) {
         if (route.peers().contains(peer.name())
             && PeerRendering.families(peer).contains(route.prefix().address().family())) {
-          told.computeIfAbsent(route.prefix(), prefix -> new TreeMap<>())
+          advertised
+              .computeIfAbsent(route.prefix(), prefix -> new TreeMap<>())
               .merge(peer.name(), attributes(route, peer), Attributes::merge);
         }
       }
     }
     Map<Map<String, Attributes>, Integer> numbers = number(byInstance.values());
     byInstance.forEach(
-        (instance, told) ->
-            told.forEach(
+        (instance, advertised) ->
+            advertised.forEach(
                 (prefix, attributes) ->
                     networks.add(
                         Part.network(
                             instance,
-                            Marks.addressFamily(prefix.address().family()),
+                            Markers.addressFamily(prefix.address().family()),
                             prefix.toString(),
-                            Marks.announcement(numbers.get(attributes))))));
+                            Markers.tagging(numbers.get(attributes))))));
   }
 
   private static final Comparator<Cidr> ORDER =
@@ -114,40 +115,40 @@ final class RouteMaps {
 
   /** Numbers are derived from a hash of the attributes, so they are stable across restarts. */
   private Map<Map<String, Attributes>, Integer> number(
-      Collection<Map<Cidr, Map<String, Attributes>>> toldByInstance) {
-    Map<String, Map<String, Attributes>> ways = new TreeMap<>();
-    toldByInstance.stream()
-        .flatMap(told -> told.values().stream())
+      Collection<Map<Cidr, Map<String, Attributes>>> byInstance) {
+    Map<String, Map<String, Attributes>> groups = new TreeMap<>();
+    byInstance.stream()
+        .flatMap(advertised -> advertised.values().stream())
         .distinct()
-        .forEach(way -> ways.put(way.toString(), way));
+        .forEach(byPeer -> groups.put(byPeer.toString(), byPeer));
     Map<Map<String, Attributes>, Integer> numbers = new HashMap<>();
     TreeSet<Integer> taken = new TreeSet<>();
-    ways.forEach(
-        (text, way) -> {
-          int number = (int) (Marks.crc(text) % NUMBERS) + 1;
+    groups.forEach(
+        (text, byPeer) -> {
+          int number = (int) (Markers.crc(text) % MAX_NUMBER) + 1;
           while (!taken.add(number)) {
-            number = number % NUMBERS + 1;
+            number = number % MAX_NUMBER + 1;
           }
-          numbers.put(way, number);
-          policies.addAll(policies(number, way));
+          numbers.put(byPeer, number);
+          policies.addAll(policies(number, byPeer));
         });
     return numbers;
   }
 
-  private static List<Part> policies(int number, Map<String, Attributes> way) {
+  private static List<Part> policies(int number, Map<String, Attributes> byPeer) {
     List<Part> policies = new ArrayList<>();
-    way.forEach(
+    byPeer.forEach(
         (peer, attributes) -> {
-          List<String> body = new ArrayList<>(List.of("match tag " + (TAGS + number)));
+          List<String> body = new ArrayList<>(List.of("match tag " + (TAG_BASE + number)));
           body.addAll(attributes.lines());
           policies.add(
-              Part.policy("route-map " + Marks.outbound(peer) + " permit " + number, body));
+              Part.policy("route-map " + Markers.outbound(peer) + " permit " + number, body));
         });
     // Set the tag last, after the route maps that match it.
     policies.add(
         Part.policy(
-            "route-map " + Marks.announcement(number) + " permit 1",
-            List.of("set tag " + (TAGS + number))));
+            "route-map " + Markers.tagging(number) + " permit 1",
+            List.of("set tag " + (TAG_BASE + number))));
     return policies;
   }
 

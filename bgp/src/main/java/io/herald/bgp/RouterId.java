@@ -24,7 +24,7 @@ final class RouterId {
   private RouterId() {}
 
   /** Returns an ID derived from the node's name, or empty if the node has an IPv4 address. */
-  static Optional<IpAddress> whereFrrHasNone(String node) {
+  static Optional<IpAddress> fallback(String node) {
     try {
       boolean hasIpv4 =
           NetworkInterface.networkInterfaces()

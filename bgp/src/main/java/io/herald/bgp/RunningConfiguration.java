@@ -13,18 +13,18 @@ import java.util.stream.Collectors;
 final class RunningConfiguration {
 
   private static final Pattern POLICY =
-      Pattern.compile("route-map " + Marks.HERALD + "-\\S+ (?:permit|deny) \\d+");
-  private static final Pattern PROFILE = Pattern.compile("profile " + Marks.HERALD + "-\\S+");
+      Pattern.compile("route-map " + Markers.HERALD + "-\\S+ (?:permit|deny) \\d+");
+  private static final Pattern PROFILE = Pattern.compile("profile " + Markers.HERALD + "-\\S+");
 
   final List<Part> parts = new ArrayList<>();
 
   /** The instances that Herald does not own, by VRF. */
-  final Map<String, Instance> others = new HashMap<>();
+  final Map<String, ForeignInstance> others = new HashMap<>();
 
   /** The lines that FRR shows for route maps, instances and neighbours, by part key. */
   final Map<String, Set<String>> lines = new HashMap<>();
 
-  private final List<InstanceText> instances = new ArrayList<>();
+  private final List<InstanceParser> instances = new ArrayList<>();
 
   private final Set<String> made;
 
@@ -43,8 +43,8 @@ final class RunningConfiguration {
     List<String> block = new ArrayList<>();
     for (String line : text.lines().toList()) {
       // FRR does not indent some of the separators within a block.
-      boolean goesOn = line.startsWith(" ") || line.equals("!");
-      if (!goesOn && !block.isEmpty()) {
+      boolean continues = line.startsWith(" ") || line.equals("!");
+      if (!continues && !block.isEmpty()) {
         read(block);
         block.clear();
       }
@@ -56,14 +56,14 @@ final class RunningConfiguration {
     instances.forEach(this::assign);
   }
 
-  private void assign(InstanceText instance) {
+  private void assign(InstanceParser instance) {
     String key = instance.key();
     Set<String> extras =
         parts.stream()
             .filter(part -> part.kind() == Part.Kind.EXTRA && part.path().contains(key))
             .map(ExtraConfiguration::line)
             .collect(Collectors.toSet());
-    Optional<Instance> other = instance.somebodyElses(extras);
+    Optional<ForeignInstance> other = instance.asForeign(extras);
     parts.addAll(instance.parts);
     lines.putAll(instance.lines);
     if (other.isPresent()) {
@@ -76,11 +76,11 @@ final class RunningConfiguration {
   private void read(List<String> block) {
     String header = block.get(0);
     List<String> body = block.subList(1, block.size()).stream().map(String::strip).toList();
-    InstanceText.read(header, body, made).ifPresent(instances::add);
-    if (header.startsWith("route-map " + Marks.EXTRA)) {
+    InstanceParser.read(header, body, made).ifPresent(instances::add);
+    if (header.startsWith("route-map " + Markers.EXTRA)) {
       body.stream()
           .filter(line -> line.startsWith("description "))
-          .map(line -> ExtraConfiguration.recall(line.substring("description ".length())))
+          .map(line -> ExtraConfiguration.fromDescription(line.substring("description ".length())))
           .forEach(parts::add);
     } else if (POLICY.matcher(header).matches()) {
       parts.add(Part.policy(header, body));

@@ -12,11 +12,11 @@ import java.util.Set;
 final class Sessions {
 
   /** These reset reasons only reflect that Herald was configuring the neighbour. */
-  private static final Set<String> NO_REASON =
+  private static final Set<String> IGNORED_REASONS =
       Set.of("", "Admin. shutdown", "No AFI/SAFI activated for peer");
 
   /** Explains FRR's reason "Waiting for NHT" (next-hop tracking). */
-  private static final String NO_WAY =
+  private static final String NO_ROUTE =
       "FRR has no route to it; a default route counts only if zebra has \"ip nht resolve-via-default\" or its ipv6 equivalent";
 
   private static final String ESTABLISHED = "Established";
@@ -78,11 +78,11 @@ final class Sessions {
   private static String lastReset(JsonObject neighbour) {
     String cause = Json.text(neighbour, "lastResetDueTo");
     String notification = Json.text(neighbour, "lastNotificationReason");
-    if (NO_REASON.contains(cause)) {
+    if (IGNORED_REASONS.contains(cause)) {
       return "";
     }
     if (cause.equals("Waiting for NHT")) {
-      return NO_WAY;
+      return NO_ROUTE;
     }
     return notification.isEmpty() ? cause : cause + ": " + notification;
   }

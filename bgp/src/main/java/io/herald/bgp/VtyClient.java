@@ -24,7 +24,7 @@ final class VtyClient implements AutoCloseable {
 
   /** A daemon's answer to one command. The status is 0 on success. */
   record Answer(int status, String text) {
-    boolean isDone() {
+    boolean isSuccess() {
       return status == 0;
     }
   }

@@ -25,8 +25,8 @@ final class Withdrawal {
   /** A slower neighbour keeps its routes, because other changes are blocked in the meantime. */
   private static final Duration WITHDRAWAL_TIMEOUT = Duration.ofSeconds(3);
 
-  private static final Duration PAUSE = Duration.ofMillis(20);
-  private static final Pattern PLACE =
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
+  private static final Pattern NEIGHBOUR_KEY =
       Pattern.compile("router bgp \\S+(?: vrf (\\S+))? neighbor (\\S+)");
 
   private final VtyClient bgpd;
@@ -41,18 +41,18 @@ final class Withdrawal {
   }
 
   private void withdraw(List<Part> neighbours) throws IOException {
-    Map<String, Integer> told = new HashMap<>();
+    Map<String, Integer> updatesBefore = new HashMap<>();
     JsonObject before = sessions();
     for (Part neighbour : neighbours) {
       JsonObject session = session(before, neighbour);
       if (prefixes(session) > 0) {
-        told.put(neighbour.key(), updates(session));
-        tellNothing(neighbour);
+        updatesBefore.put(neighbour.key(), updates(session));
+        denyAll(neighbour);
       }
     }
     long deadline = System.nanoTime() + WITHDRAWAL_TIMEOUT.toNanos();
     Set<Part> waiting = new HashSet<>(neighbours);
-    waiting.removeIf(neighbour -> !told.containsKey(neighbour.key()));
+    waiting.removeIf(neighbour -> !updatesBefore.containsKey(neighbour.key()));
     while (!waiting.isEmpty()) {
       if (System.nanoTime() - deadline > 0) {
         log.atWarn()
@@ -67,20 +67,21 @@ final class Withdrawal {
             JsonObject session = session(now, neighbour);
             return !session.has("messageStats")
                 || !Sessions.isEstablished(session)
-                || (prefixes(session) == 0 && updates(session) > told.get(neighbour.key()));
+                || (prefixes(session) == 0
+                    && updates(session) > updatesBefore.get(neighbour.key()));
           });
     }
   }
 
   /** Denies all outbound routes without resetting the session. */
-  private void tellNothing(Part neighbour) throws IOException {
+  private void denyAll(Part neighbour) throws IOException {
     Matcher place = place(neighbour);
     bgpd.ask("configure terminal");
-    if (bgpd.ask(neighbour.path().get(0)).isDone()) {
+    if (bgpd.ask(neighbour.path().get(0)).isSuccess()) {
       for (String family : List.of("ipv4", "ipv6")) {
         bgpd.ask("address-family " + family + " unicast");
         // FRR rejects this for a family that the session does not carry, which is harmless.
-        bgpd.ask("neighbor " + place.group(2) + " route-map " + Marks.INBOUND + " out");
+        bgpd.ask("neighbor " + place.group(2) + " route-map " + Markers.INBOUND + " out");
         bgpd.ask("exit-address-family");
       }
     }
@@ -88,7 +89,7 @@ final class Withdrawal {
   }
 
   private static Matcher place(Part neighbour) {
-    Matcher place = PLACE.matcher(neighbour.key());
+    Matcher place = NEIGHBOUR_KEY.matcher(neighbour.key());
     if (!place.matches()) {
       throw new IllegalArgumentException(neighbour.key());
     }
@@ -115,7 +116,7 @@ final class Withdrawal {
 
   private static void pause() throws IOException {
     try {
-      Thread.sleep(PAUSE.toMillis());
+      Thread.sleep(POLL_INTERVAL.toMillis());
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new IOException("interrupted", e);

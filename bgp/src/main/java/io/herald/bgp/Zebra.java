@@ -37,7 +37,7 @@ final class Zebra implements AutoCloseable {
 
   private final Path sockets;
   private final Duration timeout;
-  private final Set<List<String>> told = new HashSet<>();
+  private final Set<List<String>> sent = new HashSet<>();
   private @Nullable VtyClient client;
 
   Zebra(Path sockets, Duration timeout) {
@@ -59,9 +59,9 @@ final class Zebra implements AutoCloseable {
       // This also detects that zebra has stopped.
       client.ask("enable");
       for (List<String> lines : wanted) {
-        if (!told.contains(lines)) {
-          tell(client, lines);
-          told.add(lines);
+        if (!sent.contains(lines)) {
+          send(client, lines);
+          sent.add(lines);
         }
       }
     } catch (IOException e) {
@@ -92,11 +92,11 @@ final class Zebra implements AutoCloseable {
         : everywhere;
   }
 
-  private static void tell(VtyClient zebra, List<String> lines) throws IOException {
+  private static void send(VtyClient zebra, List<String> lines) throws IOException {
     zebra.ask("configure terminal");
     for (String line : lines) {
       VtyClient.Answer answer = zebra.ask(line);
-      if (!answer.isDone()) {
+      if (!answer.isSuccess()) {
         // This happens with FRR 10 when mgmtd is not running.
         log.atInfo()
             .addKeyValue("line", line)
@@ -109,7 +109,7 @@ final class Zebra implements AutoCloseable {
 
   @Override
   public void close() {
-    told.clear();
+    sent.clear();
     if (client != null) {
       try {
         client.close();

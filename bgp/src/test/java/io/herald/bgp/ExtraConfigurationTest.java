@@ -66,7 +66,8 @@ class ExtraConfigurationTest {
     for (Part part : new ExtraConfiguration(INDENTED).parts) {
       for (String line : part.lines()) {
         if (line.startsWith("description ")) {
-          Part recalled = ExtraConfiguration.recall(line.substring("description ".length()));
+          Part recalled =
+              ExtraConfiguration.fromDescription(line.substring("description ".length()));
           assertThat(recalled).usingRecursiveComparison().ignoringFields("lines").isEqualTo(part);
         }
       }

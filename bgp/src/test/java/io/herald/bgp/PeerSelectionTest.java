@@ -77,7 +77,7 @@ class PeerSelectionTest {
     return peer -> peer.authentication = Optional.of(new Authentication.Password(text));
   }
 
-  private static PeerSelection select(Map<String, Instance> others, BgpPeer... peers) {
+  private static PeerSelection select(Map<String, ForeignInstance> others, BgpPeer... peers) {
     return new PeerSelection(new NodeRouting(List.of(peers), List.of(), List.of(), ""), others);
   }
 
@@ -119,8 +119,8 @@ class PeerSelectionTest {
 
   @Test
   void frrOfSomebodyElse_decidesTheAs() {
-    Map<String, Instance> others =
-        Map.of("", new Instance("router bgp 64999", 64999, "", Set.of(), false));
+    Map<String, ForeignInstance> others =
+        Map.of("", new ForeignInstance("router bgp 64999", 64999, "", Set.of(), false));
     PeerSelection selection = select(others, GOOD);
     assertThat(selection.chosen).isEmpty();
     assertThat(selection.refusals).singleElement().asString().contains("has AS 64999; give that");
@@ -128,7 +128,8 @@ class PeerSelectionTest {
 
   @Test
   void frrOfSomebodyElse_thatCannotBeRead_isNamed() {
-    Instance strange = new Instance("router bgp 64512 in-a-new-way", 0, "", Set.of(), true);
+    ForeignInstance strange =
+        new ForeignInstance("router bgp 64512 in-a-new-way", 0, "", Set.of(), true);
     PeerSelection selection = select(Map.of("", strange), GOOD);
     assertThat(selection.chosen).isEmpty();
     assertThat(selection.refusals)

@@ -92,7 +92,7 @@ class RealFrrIT {
     }
     RunningConfiguration running = new RunningConfiguration(configuration());
     assertThat(running.others).isEmpty();
-    assertThat(Changes.between(running.parts, parts))
+    assertThat(ConfigDiff.between(running.parts, parts))
         .as(() -> configuration())
         .allSatisfy(
             change -> {
@@ -139,7 +139,7 @@ class RealFrrIT {
     List<Part> parts =
         Rendering.of(RoutingCases.ALL.get("plain"), Map.of(), Optional.empty()).parts();
     Part neighbour = parts.get(parts.size() - 1);
-    real.ask("bgpd", "configure terminal", "router bgp 64512", Marks.INSTANCE);
+    real.ask("bgpd", "configure terminal", "router bgp 64512", Markers.INSTANCE);
     List<String> begun = new ArrayList<>(List.of("configure terminal", "router bgp 64512"));
     begun.addAll(neighbour.lines().subList(0, 5));
     real.ask("bgpd", begun.toArray(String[]::new));
@@ -237,7 +237,7 @@ class RealFrrIT {
       assertThat(configuration().lines()).containsAll(theirs.lines().toList());
 
       frr.read();
-      assertThat(Changes.between(frr.present(), rendering.parts())).isEmpty();
+      assertThat(ConfigDiff.between(frr.present(), rendering.parts())).isEmpty();
       frr.apply(List.of());
       assertThat(configuration()).isEqualTo(theirs);
     } finally {

@@ -46,7 +46,7 @@ class RenderingScaleTest {
     for (int run = 0; run < 5; run++) {
       long begun = Pace.cpuTime();
       List<Part> wanted = Rendering.of(more, Map.of(), Optional.empty()).parts();
-      assertThat(Changes.between(present, wanted)).hasSize(alike ? 1 : 4);
+      assertThat(ConfigDiff.between(present, wanted)).hasSize(alike ? 1 : 4);
       best = Math.min(best, (Pace.cpuTime() - begun) / 1_000_000);
     }
     return best;

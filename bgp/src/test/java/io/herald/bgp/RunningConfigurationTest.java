@@ -68,7 +68,8 @@ class RunningConfigurationTest {
     assertThat(running.others)
         .containsOnlyKeys("red")
         .containsValue(
-            new Instance("router bgp 64999 vrf red", 64999, "red", Set.of("10.0.0.7"), true));
+            new ForeignInstance(
+                "router bgp 64999 vrf red", 64999, "red", Set.of("10.0.0.7"), true));
   }
 
   @Test

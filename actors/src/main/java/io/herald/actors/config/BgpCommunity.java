@@ -23,9 +23,9 @@ public record BgpCommunity(List<Long> parts) {
   }
 
   private static boolean areValid(List<Long> parts) {
-    long most = parts.size() == 2 ? 0xffffL : 0xffffffffL;
+    long max = parts.size() == 2 ? 0xffffL : 0xffffffffL;
     return (parts.size() == 2 || parts.size() == 3)
-        && parts.stream().allMatch(part -> part >= 0 && part <= most);
+        && parts.stream().allMatch(part -> part >= 0 && part <= max);
   }
 
   /** Parses {@code 65000:100} or {@code large:65000:1:2}, and returns empty for other text. */

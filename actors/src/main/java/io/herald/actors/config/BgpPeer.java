@@ -62,15 +62,15 @@ public record BgpPeer(
     return with(Optional.of(new Authentication.Password(password)));
   }
 
-  public BgpPeer with(Optional<Authentication> proof) {
-    return with(nodeSelectors, proof);
+  public BgpPeer with(Optional<Authentication> credentials) {
+    return with(nodeSelectors, credentials);
   }
 
   public BgpPeer withNodeSelectors(List<LabelSelector> selectors) {
     return with(selectors, authentication);
   }
 
-  private BgpPeer with(List<LabelSelector> selectors, Optional<Authentication> proof) {
+  private BgpPeer with(List<LabelSelector> selectors, Optional<Authentication> credentials) {
     return new BgpPeer(
         name,
         myAsn,
@@ -84,7 +84,7 @@ public record BgpPeer(
         connectTime,
         routerId,
         selectors,
-        proof,
+        credentials,
         bfdProfile,
         gracefulRestart,
         ebgpMultiHop,

@@ -7,7 +7,7 @@ package io.herald.actors.net;
 public final class Hashes {
 
   /** This is 2^32 divided by the golden ratio, as in Fibonacci hashing. */
-  private static final int GOLDEN = 0x9e3779b9;
+  private static final int GOLDEN_RATIO = 0x9e3779b9;
 
   /** A block has 32 addresses. Larger blocks would make the plan's parts uneven in size. */
   private static final int BLOCK_BITS = 5;
@@ -21,6 +21,6 @@ public final class Hashes {
 
   /** Scatters hashes without introducing collisions. */
   public static int spread(int hash) {
-    return Integer.reverseBytes(hash * GOLDEN) * GOLDEN;
+    return Integer.reverseBytes(hash * GOLDEN_RATIO) * GOLDEN_RATIO;
   }
 }

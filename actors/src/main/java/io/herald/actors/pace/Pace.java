@@ -17,28 +17,28 @@ public final class Pace {
   private static final Duration CREDIT = Duration.ofMillis(500);
 
   /** The ratio of pause to work. */
-  private static final int REST = 4;
+  private static final int PAUSE_RATIO = 4;
 
-  private long seen;
+  private long lastUpdate;
 
   /** The CPU time that has not yet been offset by pauses. */
   private long debt;
 
   public Pace(long now) {
-    seen = now;
+    lastUpdate = now;
   }
 
   /** Records one pass, which used {@code cpu} nanoseconds of CPU time. */
   public void worked(long begun, long cpu, long now) {
     payBack(begun);
     debt += cpu;
-    seen = now;
+    lastUpdate = now;
   }
 
   /** Returns how long to wait before the next pass. */
   public Duration rest(long now) {
     payBack(now);
-    return Duration.ofNanos(Math.max(0, debt - CREDIT.toNanos()) * REST);
+    return Duration.ofNanos(Math.max(0, debt - CREDIT.toNanos()) * PAUSE_RATIO);
   }
 
   /** Returns the CPU time that the calling thread has used, in nanoseconds. */
@@ -47,7 +47,7 @@ public final class Pace {
   }
 
   private void payBack(long now) {
-    debt = Math.max(0, debt - Math.max(0, now - seen) / REST);
-    seen = now;
+    debt = Math.max(0, debt - Math.max(0, now - lastUpdate) / PAUSE_RATIO);
+    lastUpdate = now;
   }
 }

@@ -23,7 +23,7 @@ public final class SecretText {
   public static final String LEFT_OUT = "(left out)";
 
   /** Matches the keywords in the names of secret values. */
-  private static final Pattern WORD =
+  private static final Pattern KEYWORD =
       Pattern.compile(
           "(?i)pass(?:wor[dt]|wd|phrase|code|(?![a-z]))|(?<![a-z])(?:pwd|psk|md5)(?![a-z0-9])"
               + "|secret|token|credential|authori[sz]ation|(?<![a-z])bearer(?![a-z])|key-string"
@@ -31,7 +31,7 @@ public final class SecretText {
               + "|-----BEGIN [A-Z ]{0,30}PRIVATE KEY-----");
 
   /** Every keyword contains one of these. Most log lines have none, and skip the regex. */
-  private static final List<String> SIGNS =
+  private static final List<String> KEYWORD_STEMS =
       List.of(
           "pass", "pwd", "psk", "md5", "secret", "token", "credential", "authori", "bearer", "key");
 
@@ -44,7 +44,7 @@ public final class SecretText {
       Pattern.compile("\\d{1,2} \\S|(?=[^\\s\\d]*+\\d)(?=[^\\sA-Za-z]*+[A-Za-z])[\\w.+/=$-]{12}");
 
   /** These phrases follow the word "password" in Herald's own messages, and are kept. */
-  private static final List<String> OURS =
+  private static final List<String> OWN_PHRASES =
       List.of("is not 1 to 80 printable ASCII characters", "cannot be used with passwordSecret");
 
   /** Matches a reference to an object, which is not secret. */
@@ -56,9 +56,9 @@ public final class SecretText {
       Pattern.compile("eyJ(?<![\\w-]eyJ)[\\w-]{10,}+\\.[\\w.-]++");
 
   /** Shorter runs of base64 characters are treated as ordinary words. */
-  private static final int LEAST_BASE64 = 16;
+  private static final int MIN_BASE64_LENGTH = 16;
 
-  private static final int NESTED = 2;
+  private static final int MAX_NESTING = 2;
 
   private final String text;
   private final StringBuilder out = new StringBuilder();
@@ -83,12 +83,12 @@ public final class SecretText {
   private static String without(String text, int depth) {
     String open = URL.matcher(text).replaceAll(SecretText::withoutUser);
     open = WEB_TOKEN.matcher(open).replaceAll(LEFT_OUT);
-    return new SecretText(depth < NESTED ? withoutBase64(open, depth) : open).read();
+    return new SecretText(depth < MAX_NESTING ? withoutBase64(open, depth) : open).read();
   }
 
   /** Returns whether a field with this name holds a secret. */
   public static boolean isSecret(String name) {
-    return WORD.matcher(name).find() && !isReference(name);
+    return KEYWORD.matcher(name).find() && !isReference(name);
   }
 
   private static boolean isReference(String name) {
@@ -111,7 +111,7 @@ public final class SecretText {
         continue;
       }
       boolean hidden = false;
-      if (i - begin >= LEAST_BASE64) {
+      if (i - begin >= MIN_BASE64_LENGTH) {
         String found = decoded(text.substring(begin, i), depth);
         hidden = found.equals(LEFT_OUT);
         open.append(found);
@@ -153,14 +153,14 @@ public final class SecretText {
 
   private String read() {
     String lower = text.toLowerCase(Locale.ROOT);
-    int[] next = new int[SIGNS.size()];
+    int[] next = new int[KEYWORD_STEMS.size()];
     int begin = 0;
     while (begin < text.length()) {
       int end = text.indexOf('\n', begin);
       String line = text.substring(begin, end < 0 ? text.length() : end);
-      if (!isWithin(line)) {
+      if (!continuesValue(line)) {
         // Lower-casing rarely changes the length. If it does, every line is scanned.
-        if (lower.length() != text.length() || hasSign(lower, next, begin, begin + line.length())) {
+        if (lower.length() != text.length() || hasStem(lower, next, begin, begin + line.length())) {
           line(line);
         } else {
           out.append(line);
@@ -175,15 +175,15 @@ public final class SecretText {
   }
 
   /**
-   * Returns whether one of {@link #SIGNS} occurs between these positions.
+   * Returns whether one of {@link #KEYWORD_STEMS} occurs between these positions.
    *
    * @param next caches the next position of each
    */
-  private static boolean hasSign(String lower, int[] next, int begin, int end) {
+  private static boolean hasStem(String lower, int[] next, int begin, int end) {
     boolean found = false;
     for (int i = 0; i < next.length; i++) {
       if (next[i] < begin || next[i] == 0) {
-        int at = lower.indexOf(SIGNS.get(i), begin);
+        int at = lower.indexOf(KEYWORD_STEMS.get(i), begin);
         next[i] = at < 0 ? Integer.MAX_VALUE : at;
       }
       found |= next[i] < end;
@@ -192,7 +192,7 @@ public final class SecretText {
   }
 
   /** Returns whether the line continues a redacted value from an earlier line. */
-  private boolean isWithin(String line) {
+  private boolean continuesValue(String line) {
     if (!until.isEmpty()) {
       until = line.contains(until) ? "" : until;
       return true;
@@ -215,25 +215,25 @@ public final class SecretText {
   }
 
   private void line(String line) {
-    Matcher words = WORD.matcher(line);
+    Matcher words = KEYWORD.matcher(line);
     int done = 0;
     while (done <= line.length() && words.find(done)) {
       int start = words.start();
-      while (start > done && isOfName(line.charAt(start - 1))) {
+      while (start > done && isNameCharacter(line.charAt(start - 1))) {
         start--;
       }
       int end = words.end();
-      while (end < line.length() && isOfName(line.charAt(end))) {
+      while (end < line.length() && isNameCharacter(line.charAt(end))) {
         end++;
       }
       int value = value(line, start, end);
       out.append(line, done, value < 0 ? end : value);
-      done = value < 0 ? end : leaveOut(line, start, value);
+      done = value < 0 ? end : redactValue(line, start, value);
     }
     out.append(line, Math.min(done, line.length()), line.length());
   }
 
-  private static boolean isOfName(char c) {
+  private static boolean isNameCharacter(char c) {
     return Character.isLetterOrDigit(c) || c == '-' || c == '_' || c == '.';
   }
 
@@ -247,15 +247,15 @@ public final class SecretText {
     while (i < line.length() && "\"'\\ \t".indexOf(line.charAt(i)) >= 0) {
       i++;
     }
-    int sign = sign(line, i);
-    if (sign > 0) {
-      return isReference(name) ? -1 : skipBlanks(line, i + sign);
+    int separator = separator(line, i);
+    if (separator > 0) {
+      return isReference(name) ? -1 : skipBlanks(line, i + separator);
     }
     boolean follows = end < line.length() && Character.isWhitespace(line.charAt(end));
     int next = skipBlanks(line, end);
     if (!follows
         || next == line.length()
-        || OURS.stream().anyMatch(words -> line.startsWith(words, next))) {
+        || OWN_PHRASES.stream().anyMatch(words -> line.startsWith(words, next))) {
       return -1;
     }
     boolean flag = name.startsWith("-");
@@ -267,10 +267,10 @@ public final class SecretText {
   }
 
   /** Returns the length of the name-value separator, which may be URL- or JSON-encoded, or 0. */
-  private static int sign(String line, int at) {
-    for (String sign : List.of("=>", ":=", ":", "=", "%3d", "%3a", "u003d", "u003a")) {
-      if (line.regionMatches(true, at, sign, 0, sign.length())) {
-        return sign.length();
+  private static int separator(String line, int at) {
+    for (String separator : List.of("=>", ":=", ":", "=", "%3d", "%3a", "u003d", "u003a")) {
+      if (line.regionMatches(true, at, separator, 0, separator.length())) {
+        return separator.length();
       }
     }
     return 0;
@@ -285,7 +285,7 @@ public final class SecretText {
   }
 
   /** Writes the replacement for the value, and returns the position after the value. */
-  private int leaveOut(String line, int name, int value) {
+  private int redactValue(String line, int name, int value) {
     Matcher reference = REFERENCE.matcher(line).region(value, line.length());
     if (reference.lookingAt()) {
       out.append(reference.group());

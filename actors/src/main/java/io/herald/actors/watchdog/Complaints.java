@@ -7,7 +7,7 @@ import org.slf4j.Logger;
  * with the number of suppressed errors. Not thread-safe.
  */
 public final class Complaints {
-  private static final long PAUSE_NANOS = 10_000_000_000L;
+  private static final long INTERVAL_NANOS = 10_000_000_000L;
 
   private final Logger log;
   private long next = Long.MIN_VALUE;
@@ -24,7 +24,7 @@ public final class Complaints {
       return;
     }
     log.atError().addKeyValue("leftOut", leftOut).setCause(cause).log(message);
-    next = now + PAUSE_NANOS;
+    next = now + INTERVAL_NANOS;
     leftOut = 0;
   }
 }

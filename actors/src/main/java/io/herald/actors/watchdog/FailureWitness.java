@@ -13,43 +13,43 @@ import java.util.function.Supplier;
  * every announcement.
  */
 public final class FailureWitness<T> extends BehaviorInterceptor<T, T> {
-  private final Consumer<Throwable> told;
+  private final Consumer<Throwable> onFailure;
 
   /**
    * Creates the interceptor for one actor.
    *
-   * @param told called on the actor's thread, before its supervisor decides
+   * @param onFailure called on the actor's thread, before its supervisor decides
    */
-  public FailureWitness(Class<T> messages, Consumer<Throwable> told) {
+  public FailureWitness(Class<T> messages, Consumer<Throwable> onFailure) {
     super(messages);
-    this.told = told;
+    this.onFailure = onFailure;
   }
 
   @Override
   public Behavior<T> aroundStart(TypedActorContext<T> context, PreStartTarget<T> target) {
-    return witnessed(() -> target.start(context));
+    return intercept(() -> target.start(context));
   }
 
   @Override
   public Behavior<T> aroundReceive(
       TypedActorContext<T> context, T message, ReceiveTarget<T> target) {
-    return witnessed(() -> target.apply(context, message));
+    return intercept(() -> target.apply(context, message));
   }
 
   @Override
   public Behavior<T> aroundSignal(
       TypedActorContext<T> context, Signal signal, SignalTarget<T> target) {
-    return witnessed(() -> target.apply(context, signal));
+    return intercept(() -> target.apply(context, signal));
   }
 
-  private Behavior<T> witnessed(Supplier<Behavior<T>> step) {
+  private Behavior<T> intercept(Supplier<Behavior<T>> step) {
     try {
       return step.get();
     } catch (RuntimeException e) {
-      told.accept(e);
+      onFailure.accept(e);
       throw e;
     } catch (LinkageError | StackOverflowError | AssertionError e) {
-      told.accept(e);
+      onFailure.accept(e);
       throw new IllegalStateException(e.toString(), e);
     }
   }

@@ -13,8 +13,8 @@ import org.slf4j.LoggerFactory;
 public final class Loop implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(Loop.class);
-  private static final long FIRST_PAUSE_NANOS = 100_000_000L;
-  private static final long LONGEST_PAUSE_NANOS = 5_000_000_000L;
+  private static final long MIN_BACKOFF_NANOS = 100_000_000L;
+  private static final long MAX_BACKOFF_NANOS = 5_000_000_000L;
 
   @FunctionalInterface
   public interface Round {
@@ -47,14 +47,14 @@ public final class Loop implements AutoCloseable {
   }
 
   private void run() {
-    long pause = FIRST_PAUSE_NANOS;
+    long pause = MIN_BACKOFF_NANOS;
     while (!closed) {
       try {
         progress.begins();
         round.run(progress);
         progress.waits();
         progress.succeeds();
-        pause = FIRST_PAUSE_NANOS;
+        pause = MIN_BACKOFF_NANOS;
       } catch (InterruptedException e) {
         LOG.trace("{} was interrupted", thread.getName(), e);
       } catch (Throwable e) {
@@ -63,7 +63,7 @@ public final class Loop implements AutoCloseable {
           complaints.tell(
               thread.getName() + " failed, trying again", e, System.nanoTime() - origin);
           LockSupport.parkNanos(this, pause);
-          pause = Math.min(2 * pause, LONGEST_PAUSE_NANOS);
+          pause = Math.min(2 * pause, MAX_BACKOFF_NANOS);
         }
       }
     }
@@ -97,9 +97,9 @@ public final class Loop implements AutoCloseable {
   }
 
   /** Waits at most this long for the thread to end, and returns whether it has. */
-  public boolean join(Duration longest) {
+  public boolean join(Duration timeout) {
     try {
-      thread.join(Math.max(1, longest.toMillis()));
+      thread.join(Math.max(1, timeout.toMillis()));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

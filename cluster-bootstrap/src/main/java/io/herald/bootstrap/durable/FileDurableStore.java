@@ -40,26 +40,26 @@ import scala.jdk.javaapi.CollectionConverters;
  */
 public final class FileDurableStore extends AbstractActor {
   /** A key with this suffix matches all keys with the same prefix. */
-  private static final String ANY = "*";
+  private static final String WILDCARD = "*";
 
   /** The keys that a speaker needs after a restart. */
   public static final List<String> KEYS =
       List.of(
-          PlanParts.PREFIX + ANY,
-          ReplicatedReports.SPEAKER_PREFIX + ANY,
-          TableReplica.ROUTING.prefix() + ANY,
+          PlanParts.PREFIX + WILDCARD,
+          ReplicatedReports.SPEAKER_PREFIX + WILDCARD,
+          TableReplica.ROUTING.prefix() + WILDCARD,
           MeshSecret.KEY.id());
 
   private static final Logger LOG = LoggerFactory.getLogger(FileDurableStore.class);
 
   /** The files contain secrets: the hello key and BGP passwords. */
-  private static final FileAttribute<?> FOR_THE_OWNER =
+  private static final FileAttribute<?> OWNER_ONLY =
       PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"));
 
   private final Path folder;
   private final SerializerWithStringManifest serializer;
   private final String manifest;
-  private boolean complained;
+  private boolean warned;
 
   /** Akka calls it through reflection, with {@code akka.cluster.distributed-data.durable}. */
   public FileDurableStore(Config config) throws NotSerializableException {
@@ -80,25 +80,25 @@ public final class FileDurableStore extends AbstractActor {
   }
 
   private void load() {
-    Map<String, DurableDataEnvelope> kept = new HashMap<>();
-    for (String key : keptKeys()) {
-      read(folder.resolve(key), key, kept);
+    Map<String, DurableDataEnvelope> stored = new HashMap<>();
+    for (String key : storedKeys()) {
+      read(folder.resolve(key), key, stored);
     }
-    if (!kept.isEmpty()) {
+    if (!stored.isEmpty()) {
       LOG.atInfo()
           .addKeyValue("folder", folder)
-          .addKeyValue("keys", kept.keySet())
+          .addKeyValue("keys", stored.keySet())
           .log("restoring the state saved before the restart");
     }
     getSender()
         .tell(
             new DurableStore.LoadData(
-                scala.collection.immutable.Map.from(CollectionConverters.asScala(kept))),
+                scala.collection.immutable.Map.from(CollectionConverters.asScala(stored))),
             getSelf());
     getSender().tell(DurableStore.LoadAllCompleted$.MODULE$, getSelf());
   }
 
-  private List<String> keptKeys() {
+  private List<String> storedKeys() {
     if (!Files.isDirectory(folder)) {
       return List.of();
     }
@@ -115,15 +115,15 @@ public final class FileDurableStore extends AbstractActor {
   }
 
   private static boolean matches(String name, String key) {
-    return key.endsWith(ANY)
-        ? name.startsWith(key.substring(0, key.length() - ANY.length()))
+    return key.endsWith(WILDCARD)
+        ? name.startsWith(key.substring(0, key.length() - WILDCARD.length()))
         : name.equals(key);
   }
 
   /** The gzip checksum detects a damaged file. */
-  private void read(Path file, String key, Map<String, DurableDataEnvelope> kept) {
+  private void read(Path file, String key, Map<String, DurableDataEnvelope> stored) {
     try (InputStream in = new GZIPInputStream(Files.newInputStream(file))) {
-      kept.put(key, (DurableDataEnvelope) serializer.fromBinary(in.readAllBytes(), manifest));
+      stored.put(key, (DurableDataEnvelope) serializer.fromBinary(in.readAllBytes(), manifest));
     } catch (IOException | RuntimeException e) {
       LOG.atWarn()
           .addKeyValue("file", file)
@@ -144,9 +144,9 @@ public final class FileDurableStore extends AbstractActor {
       } else {
         write(store.key(), serializer.toBinary(store.data()));
       }
-      complained = false;
+      warned = false;
     } catch (IOException | RuntimeException e) {
-      complain(e);
+      warnOnce(e);
     }
   }
 
@@ -163,7 +163,7 @@ public final class FileDurableStore extends AbstractActor {
     Path next = folder.resolve("." + key);
     Files.createDirectories(folder);
     Files.deleteIfExists(next);
-    Files.createFile(next, FOR_THE_OWNER);
+    Files.createFile(next, OWNER_ONLY);
     try (OutputStream out = new GZIPOutputStream(Files.newOutputStream(next))) {
       out.write(bytes);
     }
@@ -171,9 +171,9 @@ public final class FileDurableStore extends AbstractActor {
   }
 
   /** Logs only once, until a write succeeds again. */
-  private void complain(Exception e) {
-    if (!complained) {
-      complained = true;
+  private void warnOnce(Exception e) {
+    if (!warned) {
+      warned = true;
       LOG.atWarn()
           .addKeyValue("folder", folder)
           .addKeyValue("reason", e)

@@ -19,7 +19,7 @@ import java.util.function.Supplier;
  * node. If the speakers have no key, every request is allowed.
  */
 public final class Access extends AllDirectives {
-  private static final String REFUSAL =
+  private static final String FORBIDDEN_MESSAGE =
       "This page needs a token: use kubectl herald, or send the output of \"kubectl herald token\" in"
           + " the header Herald-Token. On the node itself, use 127.0.0.1. See docs/security.md\n";
 
@@ -31,7 +31,8 @@ public final class Access extends AllDirectives {
 
   public Route guarded(Supplier<Route> inner) {
     return extractRequest(
-        request -> isAllowed(request) ? inner.get() : complete(StatusCodes.FORBIDDEN, REFUSAL));
+        request ->
+            isAllowed(request) ? inner.get() : complete(StatusCodes.FORBIDDEN, FORBIDDEN_MESSAGE));
   }
 
   boolean isAllowed(HttpRequest request) {

@@ -71,10 +71,11 @@ final class AllocatorFormat {
   }
 
   private static <K extends Comparable<K>, V> JsonElement reasons(
-      String subject, Map<K, V> reasons, Function<V, String> words) {
+      String subject, Map<K, V> reasons, Function<V, String> describe) {
     return array(
         new TreeMap<>(reasons).entrySet(),
         entry ->
-            object(field(subject, entry.getKey()), field("reason", words.apply(entry.getValue()))));
+            object(
+                field(subject, entry.getKey()), field("reason", describe.apply(entry.getValue()))));
   }
 }

@@ -31,9 +31,9 @@ public final class Health {
   private Health() {}
 
   public static ReadinessCheckSetup readiness(StateRegistry state) {
-    var told = new AtomicReference<Map<String, String>>(Map.of());
+    var lastLogged = new AtomicReference<Map<String, String>>(Map.of());
     return ReadinessCheckSetup.create(
-        system -> List.of(() -> CompletableFuture.completedFuture(ready(state, told))));
+        system -> List.of(() -> CompletableFuture.completedFuture(ready(state, lastLogged))));
   }
 
   /** Returns the liveness check, which also sends the root actor a {@code ping} message. */
@@ -43,9 +43,10 @@ public final class Health {
   }
 
   /** Logs each change, so that the last line explains a stalled rolling update. */
-  private static boolean ready(StateRegistry state, AtomicReference<Map<String, String>> told) {
+  private static boolean ready(
+      StateRegistry state, AtomicReference<Map<String, String>> lastLogged) {
     var problems = state.notReady();
-    if (!problems.equals(told.getAndSet(problems))) {
+    if (!problems.equals(lastLogged.getAndSet(problems))) {
       LOG.atInfo()
           .addKeyValue("problems", problems)
           .log(problems.isEmpty() ? "ready" : "not ready");

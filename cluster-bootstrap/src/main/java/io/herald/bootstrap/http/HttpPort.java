@@ -14,7 +14,7 @@ import akka.japi.function.Function;
 import akka.stream.KillSwitches;
 import akka.stream.javadsl.Flow;
 import akka.stream.javadsl.Sink;
-import io.herald.bootstrap.connections.Callers;
+import io.herald.bootstrap.connections.ConnectionLimiter;
 import java.util.concurrent.CompletionStage;
 import java.util.function.UnaryOperator;
 
@@ -28,24 +28,25 @@ final class HttpPort {
   private static final int MAX_CONNECTIONS = 256;
 
   private final ActorSystem<?> system;
-  private final Callers callers;
+  private final ConnectionLimiter callers;
   private final Function<HttpRequest, CompletionStage<HttpResponse>> answer;
 
   private HttpPort(ActorSystem<?> system, Route route) {
     this.system = system;
-    this.callers = Callers.of(system.classicSystem(), MAX_CONNECTIONS);
+    this.callers = ConnectionLimiter.of(system.classicSystem(), MAX_CONNECTIONS);
     this.answer = route.function(system);
   }
 
-  /** Listens until the actor system terminates. {@code more} can enable HTTPS. */
+  /** Listens until the actor system terminates. {@code customize} can enable HTTPS. */
   static CompletionStage<ServerBinding> open(
       ActorSystem<?> system,
       String host,
       int port,
-      UnaryOperator<ServerBuilder> more,
+      UnaryOperator<ServerBuilder> customize,
       Route route) {
     HttpPort opened = new HttpPort(system, route);
-    return more.apply(Http.get(system).newServerAt(host, port))
+    return customize
+        .apply(Http.get(system).newServerAt(host, port))
         .connectionSource()
         .to(Sink.foreach(opened::serve))
         .run(system);
@@ -53,7 +54,7 @@ final class HttpPort {
 
   private void serve(IncomingConnection connection) {
     var end = KillSwitches.shared("caller");
-    Callers.Caller caller = callers.enter(end::shutdown);
+    ConnectionLimiter.Connection caller = callers.enter(end::shutdown);
     RemoteAddress from = RemoteAddress.create(connection.remoteAddress());
     connection.handleWith(
         Flow.of(HttpRequest.class)
@@ -61,7 +62,7 @@ final class HttpPort {
             .mapAsync(
                 1,
                 request -> {
-                  caller.spoke();
+                  caller.onRequest();
                   return answer.apply(request.addAttribute(AttributeKeys.remoteAddress, from));
                 })
             .watchTermination(

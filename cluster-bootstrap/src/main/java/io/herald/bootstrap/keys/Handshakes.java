@@ -6,7 +6,7 @@ import akka.actor.ActorRef;
 import akka.actor.ActorSystem;
 import akka.stream.impl.FanIn;
 import akka.stream.impl.io.TLSActor;
-import io.herald.bootstrap.connections.Callers;
+import io.herald.bootstrap.connections.ConnectionLimiter;
 import java.util.Optional;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
@@ -28,10 +28,10 @@ final class Handshakes {
    */
   private static final int MAX_HANDSHAKES = 256;
 
-  private final Callers callers;
+  private final ConnectionLimiter callers;
 
   Handshakes(ActorSystem system) {
-    callers = Callers.of(system, MAX_HANDSHAKES);
+    callers = ConnectionLimiter.of(system, MAX_HANDSHAKES);
   }
 
   /** Call it where the engine of a new connection is made, which may stay after its handshake. */

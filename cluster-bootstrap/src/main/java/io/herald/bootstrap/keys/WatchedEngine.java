@@ -1,6 +1,6 @@
 package io.herald.bootstrap.keys;
 
-import io.herald.bootstrap.connections.Callers;
+import io.herald.bootstrap.connections.ConnectionLimiter;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 import javax.net.ssl.SSLEngine;
@@ -28,11 +28,11 @@ final class WatchedEngine extends SSLEngine {
 
   private final SSLEngine tls;
   private final Rules rules;
-  private final Optional<Callers.Caller> caller;
+  private final Optional<ConnectionLimiter.Connection> caller;
   private boolean established;
 
   /** {@code caller} is told how the handshake goes, and released at its end. */
-  WatchedEngine(SSLEngine tls, Rules rules, Optional<Callers.Caller> caller) {
+  WatchedEngine(SSLEngine tls, Rules rules, Optional<ConnectionLimiter.Connection> caller) {
     this.tls = tls;
     this.rules = rules;
     this.caller = caller;
@@ -62,14 +62,14 @@ final class WatchedEngine extends SSLEngine {
       SSLEngineResult result = step.take();
       if (!established && result.getHandshakeStatus() == HandshakeStatus.FINISHED) {
         established = true;
-        caller.ifPresent(Callers.Caller::release);
+        caller.ifPresent(ConnectionLimiter.Connection::release);
       } else if (!established && result.bytesConsumed() > 0) {
-        caller.ifPresent(Callers.Caller::began);
+        caller.ifPresent(ConnectionLimiter.Connection::onData);
       }
       return result;
     } catch (SSLException e) {
       if (!established) {
-        caller.ifPresent(Callers.Caller::release);
+        caller.ifPresent(ConnectionLimiter.Connection::release);
         rules.failed(e);
       }
       throw e;

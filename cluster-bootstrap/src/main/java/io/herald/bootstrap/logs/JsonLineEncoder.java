@@ -35,7 +35,7 @@ public final class JsonLineEncoder extends EncoderBase<ILoggingEvent> {
         Json.object(
             Json.field("ts", event.getInstant().truncatedTo(ChronoUnit.MICROS)),
             Json.field("level", event.getLevel().toString().toLowerCase(Locale.ROOT)),
-            Json.field("caller", lastName(event.getLoggerName())),
+            Json.field("caller", simpleName(event.getLoggerName())),
             Json.field("msg", event.getFormattedMessage()));
     if (event.getKeyValuePairs() != null) {
       event.getKeyValuePairs().forEach(pair -> line.add(pair.key, value(pair.value)));
@@ -55,7 +55,7 @@ public final class JsonLineEncoder extends EncoderBase<ILoggingEvent> {
             : new JsonPrimitive(String.valueOf(value));
   }
 
-  private static String lastName(String logger) {
+  private static String simpleName(String logger) {
     return logger.substring(logger.lastIndexOf('.') + 1);
   }
 }

@@ -28,7 +28,7 @@ public final class Logs {
 
   /** Logs JSON lines to standard output from now on, uncaught exceptions included. */
   public static void start(LogLevel level) {
-    Thread.setDefaultUncaughtExceptionHandler(Logs::ended);
+    Thread.setDefaultUncaughtExceptionHandler(Logs::logUncaught);
     var context = (LoggerContext) LoggerFactory.getILoggerFactory();
     context.reset();
     var encoder = new JsonLineEncoder();
@@ -39,7 +39,7 @@ public final class Logs {
     appender.setEncoder(encoder);
     boolean verbose = level == LogLevel.ALL || level == LogLevel.DEBUG;
     if (!verbose) {
-      appender.addFilter(new FormingNoise());
+      appender.addFilter(new BootstrapLogFilter());
     }
     appender.start();
     var root = context.getLogger(Logger.ROOT_LOGGER_NAME);
@@ -47,11 +47,11 @@ public final class Logs {
     // Logback has the same names, except for NONE.
     root.setLevel(Level.toLevel(level.name(), Level.OFF));
     if (!verbose) {
-      LIBRARIES.forEach((name, least) -> atLeast(context.getLogger(name), least, root.getLevel()));
+      LIBRARIES.forEach((name, min) -> atLeast(context.getLogger(name), min, root.getLevel()));
     }
   }
 
-  private static void ended(Thread thread, Throwable failure) {
+  private static void logUncaught(Thread thread, Throwable failure) {
     LoggerFactory.getLogger(Logs.class)
         .atError()
         .addKeyValue("thread", thread.getName())
@@ -59,7 +59,7 @@ public final class Logs {
         .log("a thread died of an uncaught exception");
   }
 
-  private static void atLeast(Logger logger, Level least, Level root) {
-    logger.setLevel(least.isGreaterOrEqual(root) ? least : root);
+  private static void atLeast(Logger logger, Level min, Level root) {
+    logger.setLevel(min.isGreaterOrEqual(root) ? min : root);
   }
 }

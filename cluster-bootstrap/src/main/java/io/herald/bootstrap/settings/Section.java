@@ -62,8 +62,8 @@ record Section(Config config, String path, List<String> problems) {
     return config.getValue(key(name)).origin().resource() != null;
   }
 
-  Duration duration(String name, Duration least, Duration most) {
-    return within(name, read(() -> config.getDuration(key(name)), least), least, most);
+  Duration duration(String name, Duration min, Duration max) {
+    return within(name, read(() -> config.getDuration(key(name)), min), min, max);
   }
 
   List<String> texts(String name) {
@@ -95,20 +95,20 @@ record Section(Config config, String path, List<String> problems) {
     }
   }
 
-  private Duration within(String name, Duration value, Duration least, Duration most) {
-    if (value.compareTo(least) < 0 || value.compareTo(most) > 0) {
-      problem(name, text(value) + " is out of range; give " + text(least) + " to " + text(most));
-      return least;
+  private Duration within(String name, Duration value, Duration min, Duration max) {
+    if (value.compareTo(min) < 0 || value.compareTo(max) > 0) {
+      problem(name, text(value) + " is out of range; give " + text(min) + " to " + text(max));
+      return min;
     }
     return value;
   }
 
-  private <T> T read(Supplier<T> getter, T standIn) {
+  private <T> T read(Supplier<T> getter, T fallback) {
     try {
       return getter.get();
     } catch (ConfigException e) {
       problems.add(e.getMessage());
-      return standIn;
+      return fallback;
     }
   }
 

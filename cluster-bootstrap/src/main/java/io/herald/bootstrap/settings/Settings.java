@@ -277,27 +277,27 @@ public record Settings(
   }
 
   private static Allocator allocator(Section section) {
-    var most = Duration.ofMinutes(5);
-    var duration = section.duration("lease-duration", LeaseSettings.LEAST_DURATION, most);
-    var renew = section.duration("lease-renew-deadline", LeaseSettings.LEAST_TENURE, most);
-    var retry = section.duration("lease-retry-period", Duration.ofMillis(100), most);
+    var max = Duration.ofMinutes(5);
+    var duration = section.duration("lease-duration", LeaseSettings.LEAST_DURATION, max);
+    var renew = section.duration("lease-renew-deadline", LeaseSettings.LEAST_TENURE, max);
+    var retry = section.duration("lease-retry-period", Duration.ofMillis(100), max);
     // If the user sets only some of the three, the defaults of the others are adjusted to fit.
-    var renewIsFree = section.isDefault("lease-renew-deadline");
-    var durationIsFree = section.isDefault("lease-duration");
-    var ceiling = !renewIsFree ? renew : durationIsFree ? most : duration;
+    var renewIsDefault = section.isDefault("lease-renew-deadline");
+    var durationIsDefault = section.isDefault("lease-duration");
+    var ceiling = !renewIsDefault ? renew : durationIsDefault ? max : duration;
     if (section.isDefault("lease-retry-period") && retry.compareTo(ceiling) >= 0) {
       retry = ceiling.dividedBy(3);
     }
-    if (renewIsFree && renew.compareTo(retry) <= 0) {
+    if (renewIsDefault && renew.compareTo(retry) <= 0) {
       renew = retry.plusSeconds(1);
     }
-    if (renewIsFree && !durationIsFree && renew.compareTo(duration) >= 0) {
+    if (renewIsDefault && !durationIsDefault && renew.compareTo(duration) >= 0) {
       renew = retry.plus(duration.minus(retry).dividedBy(2));
     }
-    if (durationIsFree && duration.compareTo(renew) <= 0) {
+    if (durationIsDefault && duration.compareTo(renew) <= 0) {
       duration = renew.plusSeconds(1);
     }
-    if (renewIsFree && retry.compareTo(duration) >= 0) {
+    if (renewIsDefault && retry.compareTo(duration) >= 0) {
       section.problem("lease-retry-period", "must be shorter than lease-duration");
     } else if (renew.compareTo(duration) >= 0) {
       section.problem("lease-renew-deadline", "must be shorter than lease-duration");

@@ -74,7 +74,7 @@ class FormingLogTest {
       awaitLine("waiting for a connection to TCP port " + network.meshPort() + " of 127.0.0.2");
       awaitLine("No coordinator found");
     }
-    var filter = new FormingNoise();
+    var filter = new BootstrapLogFilter();
     assertThat(lines)
         .filteredOn(line -> filter.decide(line) != FilterReply.DENY)
         .extracting(ILoggingEvent::getFormattedMessage)

@@ -55,7 +55,7 @@ final class AddressReader {
   }
 
   private static String reason(String text, IllegalArgumentException e) {
-    String odd = Value.oddLetter(text);
+    String odd = Value.nonAsciiHint(text);
     return quoted(text) + (odd.isEmpty() ? ": " + e.getMessage() : " is not a range" + odd);
   }
 
@@ -99,7 +99,7 @@ final class AddressReader {
     if (text.isPresent() && address.isEmpty()) {
       fields.problem(
           field,
-          quoted(text.get()) + " is not an IP address" + Value.oddLetter(text.get()),
+          quoted(text.get()) + " is not an IP address" + Value.nonAsciiHint(text.get()),
           isVariable(text.get()) ? VARIABLE_FIX : "give an address such as 10.0.0.1");
     }
     return address;

@@ -67,7 +67,7 @@ final class BgpAdvertisementReader {
           "communities",
           index,
           "\"" + Value.shorten(text) + "\" is not a BGP community",
-          CommunityAliases.FORM);
+          CommunityAliases.FORMAT_HINT);
     } else {
       spec.itemProblem(
           "communities",
@@ -89,7 +89,7 @@ final class BgpAdvertisementReader {
         number(fields, "minimumTtl", 1, 254));
   }
 
-  private static Optional<Integer> number(Fields fields, String field, int least, int most) {
-    return fields.number(fields.key(field), least, most).map(Long::intValue);
+  private static Optional<Integer> number(Fields fields, String field, int min, int max) {
+    return fields.number(fields.key(field), min, max).map(Long::intValue);
   }
 }

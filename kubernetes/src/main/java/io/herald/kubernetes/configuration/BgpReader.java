@@ -40,7 +40,7 @@ final class BgpReader {
                         fields.problem(
                             name,
                             "\"" + Value.shorten(value) + "\" is not a BGP community",
-                            CommunityAliases.FORM);
+                            CommunityAliases.FORMAT_HINT);
                       }
                     }));
     return communities;
@@ -55,7 +55,7 @@ final class BgpReader {
         fields.problem("name", "two profiles are called \"" + name + "\"", "rename one of them");
       }
       profiles.add(BgpAdvertisementReader.bfdProfile(name, fields));
-      fields.refuseUnknown();
+      fields.rejectUnknown();
     }
     return profiles;
   }
@@ -107,7 +107,7 @@ final class BgpReader {
             multiHop,
             "",
             false);
-    fields.refuseUnknown();
+    fields.rejectUnknown();
     return peer;
   }
 
@@ -130,7 +130,7 @@ final class BgpReader {
     if (!fields.has(field)) {
       fields.problem(field, "is missing", "give an AS number");
     }
-    return fields.number(field, 1, PeerReader.LARGEST_ASN).orElse(0L);
+    return fields.number(field, 1, PeerReader.MAX_ASN).orElse(0L);
   }
 
   /**
@@ -166,12 +166,12 @@ final class BgpReader {
           "remove it, or make the pool's protocol bgp");
     }
     if (isBgp && all.isEmpty()) {
-      all.add(announcing("bgpadvertisement" + (count + 1), name, 32, 128, 0, Set.of()));
+      all.add(forPool("bgpadvertisement" + (count + 1), name, 32, 128, 0, Set.of()));
     }
     return all;
   }
 
-  private static BgpAdvertisement announcing(
+  private static BgpAdvertisement forPool(
       String name,
       String pool,
       int length,
@@ -215,8 +215,8 @@ final class BgpReader {
       }
     }
     long localPref = fields.number("localpref", 0, 0xffffffffL).orElse(0L);
-    fields.refuseUnknown();
-    return announcing(name, pool, length, lengthV6, localPref, resolved);
+    fields.rejectUnknown();
+    return forPool(name, pool, length, lengthV6, localPref, resolved);
   }
 
   /** Unlike in the custom resource, an aggregate may not be wider than any prefix of the pool. */

@@ -38,25 +38,25 @@ final class BgpRules {
     this.nodes = nodes;
   }
 
-  /** Returns at most {@link Problems#LIMIT} problems. */
+  /** Returns at most {@link Problems#MAX_PROBLEMS} problems. */
   List<ConfigurationProblem> check(Configuration read) {
     checkSessions(read.bgp().peers());
-    checkTwins(read.bgp().advertisements());
+    checkDuplicates(read.bgp().advertisements());
     for (AddressPool pool : read.pools()) {
-      if (problems.size() >= Problems.LIMIT) {
+      if (problems.size() >= Problems.MAX_PROBLEMS) {
         break;
       }
       List<BgpAdvertisement> ads =
           read.bgp().advertisements().stream().filter(ad -> ad.covers(pool)).toList();
       checkAggregation(ads, pool);
-      checkPairs(ads, pool);
+      checkLocalPref(ads, pool);
       checkEcho(ads, pool, read);
     }
-    return problems.stream().distinct().limit(Problems.LIMIT).toList();
+    return problems.stream().distinct().limit(Problems.MAX_PROBLEMS).toList();
   }
 
   private void add(String kind, String name, String field, String message, String fix) {
-    if (problems.size() < 10 * Problems.LIMIT) {
+    if (problems.size() < 10 * Problems.MAX_PROBLEMS) {
       problems.add(new ConfigurationProblem(references.ref(kind, name), field, message, fix));
     }
   }
@@ -76,7 +76,7 @@ final class BgpRules {
               peer.routerId().map(Object.class::cast));
       List<BgpPeer> same = known.computeIfAbsent(session, key -> new ArrayList<>());
       same.stream()
-          .filter(other -> meet(peer.nodeSelectors(), other.nodeSelectors()))
+          .filter(other -> shareNode(peer.nodeSelectors(), other.nodeSelectors()))
           .findFirst()
           .ifPresent(other -> duplicate(peer, other));
       same.add(peer);
@@ -92,7 +92,7 @@ final class BgpRules {
         "remove one of them, or give them different nodeSelectors, vrf, myASN or routerID");
   }
 
-  private boolean meet(List<LabelSelector> one, List<LabelSelector> other) {
+  private boolean shareNode(List<LabelSelector> one, List<LabelSelector> other) {
     return one.isEmpty()
         || other.isEmpty()
         || (nodes.isEmpty() && !Collections.disjoint(one, other))
@@ -105,30 +105,30 @@ final class BgpRules {
 
   private void checkAggregation(List<BgpAdvertisement> ads, AddressPool pool) {
     for (IpFamily family : IpFamily.values()) {
-      int least =
+      int minLength =
           pool.ranges().stream()
               .filter(range -> range.family() == family)
               .mapToInt(Prefixes::shortest)
               .max()
               .orElse(0);
       ads.stream()
-          .filter(ad -> ad.aggregationLength(family) < least)
-          .limit(Problems.LIMIT)
-          .forEach(ad -> tooWide(ad, family, least, pool));
+          .filter(ad -> ad.aggregationLength(family) < minLength)
+          .limit(Problems.MAX_PROBLEMS)
+          .forEach(ad -> tooWide(ad, family, minLength, pool));
     }
   }
 
-  private void tooWide(BgpAdvertisement ad, IpFamily family, int least, AddressPool pool) {
+  private void tooWide(BgpAdvertisement ad, IpFamily family, int minLength, AddressPool pool) {
     add(
         "BGPAdvertisement",
         ad.name(),
         family == IpFamily.IPV4 ? "spec.aggregationLength" : "spec.aggregationLengthV6",
         "/%d would announce more than the addresses of %s"
             .formatted(ad.aggregationLength(family), references.ref("IPAddressPool", pool.name())),
-        "give at least " + least);
+        "give at least " + minLength);
   }
 
-  private void checkTwins(List<BgpAdvertisement> ads) {
+  private void checkDuplicates(List<BgpAdvertisement> ads) {
     Map<BgpAdvertisement, BgpAdvertisement> known = new HashMap<>();
     for (BgpAdvertisement ad : ads) {
       BgpAdvertisement same = known.putIfAbsent(unnamed(ad), ad);
@@ -143,12 +143,14 @@ final class BgpRules {
     }
   }
 
-  private void checkPairs(List<BgpAdvertisement> ads, AddressPool pool) {
+  private void checkLocalPref(List<BgpAdvertisement> ads, AddressPool pool) {
     List<BgpAdvertisement> plain =
         ads.stream().filter(ad -> ad.serviceSelectors().isEmpty()).toList();
     boolean allTheSame =
         plain.stream().mapToLong(BgpAdvertisement::localPref).distinct().limit(2).count() < 2;
-    for (int i = 1; !allTheSame && i < plain.size() && problems.size() < Problems.LIMIT; i++) {
+    for (int i = 1;
+        !allTheSame && i < plain.size() && problems.size() < Problems.MAX_PROBLEMS;
+        i++) {
       BgpAdvertisement later = plain.get(i);
       plain.subList(0, i).stream()
           .filter(earlier -> conflict(earlier, later, pool))
@@ -187,8 +189,8 @@ final class BgpRules {
   private boolean conflict(BgpAdvertisement a, BgpAdvertisement b, AddressPool pool) {
     return a.localPref() != b.localPref()
         && announceTheSame(a, b, pool)
-        && peersMeet(a.peers(), b.peers())
-        && meet(a.nodeSelectors(), b.nodeSelectors());
+        && sharePeer(a.peers(), b.peers())
+        && shareNode(a.nodeSelectors(), b.nodeSelectors());
   }
 
   private static boolean announceTheSame(BgpAdvertisement a, BgpAdvertisement b, AddressPool pool) {
@@ -198,7 +200,7 @@ final class BgpRules {
                 pool.has(family) && a.aggregationLength(family) == b.aggregationLength(family));
   }
 
-  private static boolean peersMeet(Set<String> one, Set<String> other) {
+  private static boolean sharePeer(Set<String> one, Set<String> other) {
     return one.isEmpty() || other.isEmpty() || !Collections.disjoint(one, other);
   }
 

@@ -13,7 +13,7 @@ import java.util.Optional;
  */
 final class CommunityAliases {
 
-  static final String FORM =
+  static final String FORMAT_HINT =
       "give two numbers up to 65535 such as 65000:100, or large: and three numbers such as"
           + " large:65000:1:2";
 
@@ -27,16 +27,17 @@ final class CommunityAliases {
       checkName(object, fields, alias);
       value.ifPresent(known -> values.putIfAbsent(alias, known));
       if (strict) {
-        fields.refuseUnknown();
+        fields.rejectUnknown();
       }
     }
   }
 
   private static Optional<BgpCommunity> value(Fields fields) {
-    Optional<String> text = fields.requiredText("value", FORM);
+    Optional<String> text = fields.requiredText("value", FORMAT_HINT);
     Optional<BgpCommunity> value = text.flatMap(BgpCommunity::tryParse);
     if (text.isPresent() && value.isEmpty()) {
-      fields.problem("value", "\"" + Value.shorten(text.get()) + "\" is not a BGP community", FORM);
+      fields.problem(
+          "value", "\"" + Value.shorten(text.get()) + "\" is not a BGP community", FORMAT_HINT);
     }
     return value;
   }

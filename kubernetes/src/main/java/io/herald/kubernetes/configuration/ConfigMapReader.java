@@ -87,7 +87,7 @@ public final class ConfigMapReader {
         fields.problem("name", "two pools are called \"" + name + "\"", "rename one of them");
       }
     }
-    root.refuseUnknown();
+    root.rejectUnknown();
     ConfigurationRules.overlaps(entries)
         .forEach(problem -> problems.add(problem.field(), problem.message(), problem.fix()));
     BgpConfiguration bgp =
@@ -118,7 +118,7 @@ public final class ConfigMapReader {
     if (!isBgp) {
       l2Advertisements.add(announcing(name));
     }
-    fields.refuseUnknown();
+    fields.rejectUnknown();
     pools.add(new AddressPool(name, Map.of(), ranges, autoAssign, avoidBuggyIps, Optional.empty()));
     return name;
   }

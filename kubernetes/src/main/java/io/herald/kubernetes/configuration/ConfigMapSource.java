@@ -1,7 +1,7 @@
 package io.herald.kubernetes.configuration;
 
 import io.herald.actors.snapshot.ObjectRef;
-import io.herald.kubernetes.configuration.SavedText.NoTextException;
+import io.herald.kubernetes.configuration.TextDecoder.NoTextException;
 import java.util.Base64;
 import java.util.Optional;
 
@@ -30,7 +30,7 @@ public record ConfigMapSource(ObjectRef ref, Optional<String> text, Optional<Str
     }
     try {
       byte[] content = Base64.getMimeDecoder().decode(binaryData.get());
-      return new ConfigMapSource(ref, Optional.of(SavedText.decode(content)));
+      return new ConfigMapSource(ref, Optional.of(TextDecoder.decode(content)));
     } catch (NoTextException | IllegalArgumentException e) {
       return new ConfigMapSource(ref, Optional.empty(), Optional.of(e.getMessage()));
     }

@@ -39,16 +39,16 @@ public final class ConfigurationInForce {
   private static final Logger LOG = LoggerFactory.getLogger(ConfigurationInForce.class);
 
   /** How long the sources must be unchanged before a removal is applied. */
-  static final Duration QUIET = Duration.ofSeconds(1);
+  static final Duration DEBOUNCE = Duration.ofSeconds(1);
 
   /** The longest delay of a removal, even if the sources keep changing. */
-  static final Duration LONGEST_WAIT = Duration.ofSeconds(5);
+  static final Duration MAX_DEBOUNCE = Duration.ofSeconds(5);
 
   private final ObjectRef expected;
   private final LongSupplier nanoTime;
   private final Consumer<Boolean> source;
-  private final BooleanSupplier definitionsAreNew;
-  private @Nullable Boolean toldSource;
+  private final BooleanSupplier crdsRecreated;
+  private @Nullable Boolean recordedSource;
 
   private Optional<Configuration> inForce = Optional.empty();
   private List<ConfigurationProblem> errors = List.of();
@@ -74,20 +74,20 @@ public final class ConfigurationInForce {
    *
    * @param fromResources whether custom resources were last active and their CRD existed, which
    *     means that they were deleted if there are none now
-   * @param definitionsAreNew whether they were deleted with their CRD while no allocator was
-   *     watching; called only when the answer is needed
+   * @param crdsRecreated whether they were deleted with their CRD while no allocator was watching;
+   *     called only when the answer is needed
    * @param source receives {@code fromResources} for the next allocator when it changes
    */
   public ConfigurationInForce(
       ObjectRef expected,
       LongSupplier nanoTime,
       boolean fromResources,
-      BooleanSupplier definitionsAreNew,
+      BooleanSupplier crdsRecreated,
       Consumer<Boolean> source) {
     this.expected = expected;
     this.nanoTime = nanoTime;
     this.fromResources = fromResources;
-    this.definitionsAreNew = definitionsAreNew;
+    this.crdsRecreated = crdsRecreated;
     this.source = source;
   }
 
@@ -118,20 +118,20 @@ public final class ConfigurationInForce {
     if (inForce.isEmpty()
         && pending == null
         && fromEmptiedResources(input)
-        && definitionsAreNew.getAsBoolean()) {
+        && crdsRecreated.getAsBoolean()) {
       fromResources = false;
-      tellSource(false);
+      recordSource(false);
     }
     Reading reading = read(input);
     refused = reading.refused();
     remaining = reading.pools().isPresent() ? Optional.empty() : remaining(input);
     onErrors(reading.errors());
     if (fromResources && inForce.isPresent() && isBlankOfPools(input)) {
-      tellSource(false);
+      recordSource(false);
     }
     long now = nanoTime.getAsLong();
     pendingWarnings = pendingWarnings(reading.warnings(), now);
-    boolean resources = ConfigurationReader.resourcesCount(input) || fromEmptiedResources(input);
+    boolean resources = ConfigurationReader.usesResources(input) || fromEmptiedResources(input);
     // Parts of two sources cannot be mixed, so switch only when the new source is fully valid.
     boolean otherSource = inForce.isPresent() && fromResources != resources;
     Optional<Configuration> next =
@@ -145,7 +145,7 @@ public final class ConfigurationInForce {
         fromEmptiedResources(input)
             ? CustomResourceReader.read(input)
             : ConfigurationReader.read(input, expected);
-    return fromResources && inForce.isPresent() && ConfigurationReader.resourcesCount(input)
+    return fromResources && inForce.isPresent() && ConfigurationReader.usesResources(input)
         ? withoutBlank(reading, input, inForce.get())
         : reading;
   }
@@ -154,18 +154,18 @@ public final class ConfigurationInForce {
   private Reading withoutBlank(Reading reading, ConfigurationInput input, Configuration last) {
     Reading read = reading;
     if (input.isBlank("L2Advertisement") && !last.l2Advertisements().isEmpty()) {
-      read = read.withoutLayer2(gone("L2Advertisement"));
+      read = read.withoutLayer2(crdDeleted("L2Advertisement"));
     }
     if (input.isBlank("BGPAdvertisement") && !last.bgp().advertisements().isEmpty()) {
-      read = read.withoutBgp(gone("BGPAdvertisement"));
+      read = read.withoutBgp(crdDeleted("BGPAdvertisement"));
     }
     if (input.isBlank("BGPPeer") && !last.bgp().peers().isEmpty()) {
-      read = read.withoutBgp(gone("BGPPeer"));
+      read = read.withoutBgp(crdDeleted("BGPPeer"));
     }
     return read;
   }
 
-  private ConfigurationProblem gone(String kind) {
+  private ConfigurationProblem crdDeleted(String kind) {
     return new ConfigurationProblem(
         expected,
         "",
@@ -180,7 +180,7 @@ public final class ConfigurationInForce {
    */
   private boolean fromEmptiedResources(ConfigurationInput input) {
     return fromResources
-        && !ConfigurationReader.resourcesCount(input)
+        && !ConfigurationReader.usesResources(input)
         && input.configMap().isEmpty()
         && !input.isBlank("IPAddressPool");
   }
@@ -189,9 +189,9 @@ public final class ConfigurationInForce {
     return input.configMap().isEmpty() && input.isBlank("IPAddressPool");
   }
 
-  private void tellSource(boolean resources) {
-    if (!Boolean.valueOf(resources).equals(toldSource)) {
-      toldSource = resources;
+  private void recordSource(boolean resources) {
+    if (!Boolean.valueOf(resources).equals(recordedSource)) {
+      recordedSource = resources;
       source.accept(resources);
     }
   }
@@ -234,7 +234,7 @@ public final class ConfigurationInForce {
       return null;
     }
     // Warnings that were fixed are cleared at once.
-    return new PendingWarnings(found, warnings.containsAll(found) ? now : now + QUIET.toNanos());
+    return new PendingWarnings(found, warnings.containsAll(found) ? now : now + DEBOUNCE.toNanos());
   }
 
   private Pending pending(Configuration next, boolean resources, long now) {
@@ -246,8 +246,8 @@ public final class ConfigurationInForce {
     long first = pending == null ? now : pending.firstChange;
     // Wait longer for the last object of a kind: its CRD may be in the middle of being deleted, or
     // a backup may be being restored.
-    Duration quiet = isEmptied(next) ? LONGEST_WAIT : QUIET;
-    long due = Math.min(now + quiet.toNanos(), first + LONGEST_WAIT.toNanos());
+    Duration quiet = isEmptied(next) ? MAX_DEBOUNCE : DEBOUNCE;
+    long due = Math.min(now + quiet.toNanos(), first + MAX_DEBOUNCE.toNanos());
     return new Pending(next, resources, first, waits ? due : now);
   }
 
@@ -268,8 +268,8 @@ public final class ConfigurationInForce {
     if (next != null && now - next.due >= 0) {
       pending = null;
       fromResources = next.fromResources;
-      tellSource(fromResources);
-      putInForce(next.configuration);
+      recordSource(fromResources);
+      activate(next.configuration);
     }
     PendingWarnings found = pendingWarnings;
     if (found != null && now - found.due >= 0) {
@@ -282,7 +282,7 @@ public final class ConfigurationInForce {
     }
   }
 
-  private void putInForce(Configuration next) {
+  private void activate(Configuration next) {
     if (!inForce.equals(Optional.of(next))) {
       inForce = Optional.of(next);
       LOG.atInfo()

@@ -13,14 +13,14 @@ public final class ConfigurationReader {
 
   public static final String CONFIG_MAP = "config";
 
-  private static final String NOTHING =
+  private static final String NO_CONFIGURATION =
       "there is no configuration: neither an IPAddressPool nor this ConfigMap";
 
   private ConfigurationReader() {}
 
   /** Whether the problem is that there are no pools at all. */
   public static boolean isLackOfPools(ConfigurationProblem problem) {
-    return problem.message().equals(NOTHING);
+    return problem.message().equals(NO_CONFIGURATION);
   }
 
   /** Whether the problem is a reference to a BFDProfile or Community that does not exist. */
@@ -30,7 +30,7 @@ public final class ConfigurationReader {
   }
 
   /** Returns whether the custom resources are used, which needs at least one IPAddressPool. */
-  public static boolean resourcesCount(ConfigurationInput input) {
+  public static boolean usesResources(ConfigurationInput input) {
     return !input.ofKind("IPAddressPool").isEmpty();
   }
 
@@ -48,7 +48,7 @@ public final class ConfigurationReader {
    */
   static Reading read(ConfigurationInput input, ObjectRef expected) {
     Reading reading =
-        resourcesCount(input)
+        usesResources(input)
             ? CustomResourceReader.read(input)
             : input
                 .configMap()
@@ -70,7 +70,7 @@ public final class ConfigurationReader {
     return new ConfigurationProblem(
         expected,
         "",
-        NOTHING,
+        NO_CONFIGURATION,
         "create an IPAddressPool and an L2Advertisement in namespace "
             + expected.namespace()
             + ", the only one that Herald reads");
@@ -83,7 +83,7 @@ public final class ConfigurationReader {
     }
     ObjectRef configMap = input.configMap().get().ref();
     return List.of(
-        resourcesCount(input)
+        usesResources(input)
             ? ConfigurationProblem.ignored(
                 configMap,
                 "is ignored: there are IPAddressPools, and custom resources come first",

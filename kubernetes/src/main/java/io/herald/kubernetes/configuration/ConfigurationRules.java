@@ -27,7 +27,8 @@ public final class ConfigurationRules {
   /**
    * Finds entries that share an address, within one pool or across pools.
    *
-   * @return one problem for each entry that overlaps an earlier one; at most {@link Problems#LIMIT}
+   * @return one problem for each entry that overlaps an earlier one; at most {@link
+   *     Problems#MAX_PROBLEMS}
    */
   static List<ConfigurationProblem> overlaps(List<Entry> entries) {
     List<Entry> sorted =
@@ -38,7 +39,7 @@ public final class ConfigurationRules {
     Entry widest = null;
     for (Entry entry : sorted) {
       if (widest != null && widest.range().overlaps(entry.range())) {
-        if (problems.size() < Problems.LIMIT) {
+        if (problems.size() < Problems.MAX_PROBLEMS) {
           problems.add(overlap(entry, widest));
         }
       }

@@ -83,31 +83,32 @@ public final class CustomResourceReader {
     References references = new References(input);
     problems.addAll(references.check(read));
     // Check the valid objects now, so that users see all errors in one pass.
-    problems.addAll(new BgpRules(references, input.nodeLabels().values()).check(sound(read)));
+    problems.addAll(
+        new BgpRules(references, input.nodeLabels().values()).check(withoutInvalid(read)));
     return Reading.of(read, problems);
   }
 
   /** Returns the configuration without the objects that have an error. */
-  private Configuration sound(Configuration read) {
-    Set<String> wrong = new HashSet<>();
+  private Configuration withoutInvalid(Configuration read) {
+    Set<String> invalid = new HashSet<>();
     problems.stream()
         .filter(ConfigurationProblem::isInvalidating)
-        .forEach(problem -> wrong.add(problem.object().kind() + "/" + problem.object().name()));
+        .forEach(problem -> invalid.add(problem.object().kind() + "/" + problem.object().name()));
     BgpConfiguration bgp = read.bgp();
     return new Configuration(
-        without(wrong, "IPAddressPool", read.pools(), AddressPool::name),
+        without(invalid, "IPAddressPool", read.pools(), AddressPool::name),
         read.l2Advertisements(),
         new BgpConfiguration(
-            without(wrong, "BGPPeer", bgp.peers(), BgpPeer::name),
-            without(wrong, "BGPAdvertisement", bgp.advertisements(), BgpAdvertisement::name),
-            without(wrong, "BFDProfile", bgp.bfdProfiles(), BfdProfile::name),
+            without(invalid, "BGPPeer", bgp.peers(), BgpPeer::name),
+            without(invalid, "BGPAdvertisement", bgp.advertisements(), BgpAdvertisement::name),
+            without(invalid, "BFDProfile", bgp.bfdProfiles(), BfdProfile::name),
             bgp.communities(),
             bgp.peerObjects()));
   }
 
   private static <T> List<T> without(
-      Set<String> wrong, String kind, List<T> all, Function<T, String> name) {
-    return all.stream().filter(one -> !wrong.contains(kind + "/" + name.apply(one))).toList();
+      Set<String> invalid, String kind, List<T> all, Function<T, String> name) {
+    return all.stream().filter(one -> !invalid.contains(kind + "/" + name.apply(one))).toList();
   }
 
   private BgpConfiguration bgp() {
@@ -141,7 +142,7 @@ public final class CustomResourceReader {
             Fields fields = Fields.ofResource(source.spec(), "spec", found);
             read.add(reader.apply(source, fields));
             if (source.asWritten()) {
-              fields.refuseUnknown();
+              fields.rejectUnknown();
             }
           });
       problems.addAll(found.found());

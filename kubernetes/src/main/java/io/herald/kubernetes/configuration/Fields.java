@@ -172,18 +172,18 @@ final class Fields {
   }
 
   /** Reads an integer within inclusive bounds. */
-  Optional<Long> number(String field, long least, long most) {
+  Optional<Long> number(String field, long min, long max) {
     Value value = get(field);
     if (value == null) {
       return Optional.empty();
     }
-    String fix = "give a whole number from " + least + " to " + most;
+    String fix = "give a whole number from " + min + " to " + max;
     if (value instanceof Value.Scalar scalar
         && scalar.form() == Value.Form.INTEGER
         && scalar.text().matches("-?\\d{1,40}")) {
       BigInteger number = new BigInteger(scalar.text());
-      if (number.compareTo(BigInteger.valueOf(least)) >= 0
-          && number.compareTo(BigInteger.valueOf(most)) <= 0) {
+      if (number.compareTo(BigInteger.valueOf(min)) >= 0
+          && number.compareTo(BigInteger.valueOf(max)) <= 0) {
         return Optional.of(number.longValueExact());
       }
       problem(field, number + " is out of range", fix);
@@ -266,7 +266,7 @@ final class Fields {
   }
 
   /** Reports every field that has not been read, so it must be called last. */
-  void refuseUnknown() {
+  void rejectUnknown() {
     for (Map.Entry<String, Value> entry : entries.entrySet()) {
       if (!known.contains(entry.getKey())) {
         problem(

@@ -38,7 +38,7 @@ final class L2AdvertisementReader {
       weight.ifPresent(
           w -> preference.ifPresent(p -> preferred.add(new PreferredNode(w.intValue(), p))));
       if (strict) {
-        fields.refuseUnknown();
+        fields.rejectUnknown();
       }
     }
     return preferred;

@@ -37,7 +37,7 @@ import java.util.TreeMap;
  */
 public final class LegacyConverter {
 
-  private static final int LONGEST_NAME = 63;
+  private static final int MAX_NAME_LENGTH = 63;
 
   private final ObjectRef source;
   private final String namespace;
@@ -88,7 +88,7 @@ public final class LegacyConverter {
     poolNames = names(read.pools().stream().map(AddressPool::name).toList(), "pool");
     profileNames =
         names(read.bgp().bfdProfiles().stream().map(BfdProfile::name).toList(), "bfd-profile");
-    poolNames.forEach(this::mentionPool);
+    poolNames.forEach(this::warnIfRenamed);
     Map<String, BgpCommunity> aliases = usable(read.bgp().communities());
     aliases.forEach((name, value) -> communityNames.putIfAbsent(value, name));
     read.bgp().peers().forEach(this::peer);
@@ -134,7 +134,7 @@ public final class LegacyConverter {
     return usable;
   }
 
-  private void mentionPool(String name, String now) {
+  private void warnIfRenamed(String name, String now) {
     if (!now.equals(name)) {
       problems.add(
           ConfigurationProblem.warning(
@@ -162,14 +162,14 @@ public final class LegacyConverter {
   }
 
   /** Maps each name to a unique one that Kubernetes accepts. */
-  private static Map<String, String> names(List<String> given, String otherwise) {
+  private static Map<String, String> names(List<String> given, String fallback) {
     Map<String, String> names = new LinkedHashMap<>();
     Set<String> taken = new HashSet<>();
     for (String each : given) {
-      String wanted = resourceName(each, otherwise);
+      String wanted = resourceName(each, fallback);
       String name = wanted;
       for (int i = 2; !taken.add(name); i++) {
-        name = cut(wanted, LONGEST_NAME - 4) + "-" + i;
+        name = truncate(wanted, MAX_NAME_LENGTH - 4) + "-" + i;
       }
       names.put(each, name);
     }
@@ -177,14 +177,14 @@ public final class LegacyConverter {
   }
 
   /** Converts a name into a valid Kubernetes object name. */
-  static String resourceName(String name, String otherwise) {
+  static String resourceName(String name, String fallback) {
     String text = name.toLowerCase(Locale.ROOT).replaceAll("[^a-z0-9.-]", "-");
     text = text.replaceFirst("^[^a-z0-9]+", "");
-    text = cut(text, LONGEST_NAME).replaceAll("\\.[^a-z0-9]+|[^a-z0-9]+\\.", "-");
-    return text.isEmpty() ? otherwise : text;
+    text = truncate(text, MAX_NAME_LENGTH).replaceAll("\\.[^a-z0-9]+|[^a-z0-9]+\\.", "-");
+    return text.isEmpty() ? fallback : text;
   }
 
-  private static String cut(String text, int length) {
+  private static String truncate(String text, int length) {
     return text.substring(0, Math.min(text.length(), length)).replaceFirst("[^a-z0-9]+$", "");
   }
 
@@ -314,8 +314,9 @@ public final class LegacyConverter {
   }
 
   /** Omits a value that equals the field's default. */
-  private static void put(Map<String, Object> spec, String field, Object value, Object standard) {
-    if (!value.equals(standard)) {
+  private static void put(
+      Map<String, Object> spec, String field, Object value, Object defaultValue) {
+    if (!value.equals(defaultValue)) {
       spec.put(field, value);
     }
   }

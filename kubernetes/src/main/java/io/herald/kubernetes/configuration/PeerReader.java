@@ -16,9 +16,9 @@ import java.util.Optional;
  */
 final class PeerReader {
 
-  static final long LARGEST_ASN = 0xffffffffL;
-  private static final int LARGEST_PORT = 16_384;
-  private static final long LONGEST_CONNECT_TIME = 65_535;
+  static final long MAX_ASN = 0xffffffffL;
+  private static final int MAX_PORT = 16_384;
+  private static final long MAX_CONNECT_SECONDS = 65_535;
 
   private PeerReader() {}
 
@@ -26,7 +26,7 @@ final class PeerReader {
     if (!spec.has("myASN")) {
       spec.problem("myASN", "is missing", "give the AS number of the nodes");
     }
-    long myAsn = spec.number("myASN", 1, LARGEST_ASN).orElse(1L);
+    long myAsn = spec.number("myASN", 1, MAX_ASN).orElse(1L);
     RemoteAs remoteAs = remoteAs(spec);
     boolean multiHop = spec.flag("ebgpMultiHop").orElse(false);
     if (multiHop && remoteAs.equals(new RemoteAs.Fixed(myAsn))) {
@@ -42,7 +42,7 @@ final class PeerReader {
         source.ref().name(),
         myAsn,
         remoteAs,
-        spec.number("localASN", 1, LARGEST_ASN),
+        spec.number("localASN", 1, MAX_ASN),
         neighbour(spec),
         AddressReader.address(spec, "sourceAddress"),
         port(source, spec),
@@ -64,7 +64,7 @@ final class PeerReader {
   }
 
   private static RemoteAs remoteAs(Fields spec) {
-    Optional<Long> given = spec.number("peerASN", 0, LARGEST_ASN);
+    Optional<Long> given = spec.number("peerASN", 0, MAX_ASN);
     boolean isUnreadable = given.isEmpty() && spec.has("peerASN");
     Optional<Long> number = given.filter(asn -> asn != 0);
     Optional<String> dynamic = nonEmpty(spec, "dynamicASN");
@@ -112,7 +112,7 @@ final class PeerReader {
   private static int port(ResourceSource source, Fields spec) {
     boolean zeroRefused =
         source.asWritten() && !source.ref().apiVersion().equals("metallb.io/v1beta1");
-    int port = spec.number("peerPort", zeroRefused ? 1 : 0, LARGEST_PORT).orElse(0L).intValue();
+    int port = spec.number("peerPort", zeroRefused ? 1 : 0, MAX_PORT).orElse(0L).intValue();
     return port == 0 ? BgpPeer.DEFAULT_PORT : port;
   }
 
@@ -120,7 +120,7 @@ final class PeerReader {
     Optional<Duration> time = Timers.duration(spec, "connectTime");
     if (time.isPresent()
         && (time.get().toSeconds() < 1
-            || time.get().compareTo(Duration.ofSeconds(LONGEST_CONNECT_TIME)) > 0
+            || time.get().compareTo(Duration.ofSeconds(MAX_CONNECT_SECONDS)) > 0
             || time.get().getNano() != 0)) {
       spec.problem(
           "connectTime", "is not 1 s to 65535 s in whole seconds", "give a time such as 10s");
@@ -152,7 +152,7 @@ final class PeerReader {
           "put it in namespace " + own);
     }
     if (source.asWritten()) {
-      reference.refuseUnknown();
+      reference.rejectUnknown();
     }
   }
 }

@@ -33,7 +33,7 @@ final class PoolReader {
     List<LabelSelector> namespaceSelectors = SelectorReader.distinct(fields, "namespaceSelectors");
     List<LabelSelector> serviceSelectors = SelectorReader.distinct(fields, "serviceSelectors");
     if (strict) {
-      fields.refuseUnknown();
+      fields.rejectUnknown();
     }
     boolean forEveryService =
         namespaces.isEmpty() && namespaceSelectors.isEmpty() && serviceSelectors.isEmpty();

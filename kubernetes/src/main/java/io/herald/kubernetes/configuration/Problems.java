@@ -6,11 +6,14 @@ import io.herald.actors.snapshot.ObjectRef;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Collects the problems of one object: the first {@link #LIMIT} errors, and as many warnings. */
+/**
+ * Collects the problems of one object: the first {@link #MAX_PROBLEMS} errors, and as many
+ * warnings.
+ */
 final class Problems {
 
   /** The number is limited because each problem may become an event. */
-  static final int LIMIT = 20;
+  static final int MAX_PROBLEMS = 20;
 
   private final ObjectRef object;
   private final List<ConfigurationProblem> found = new ArrayList<>();
@@ -27,7 +30,7 @@ final class Problems {
   void add(Severity severity, String field, String message, String fix) {
     ConfigurationProblem problem = new ConfigurationProblem(object, field, message, fix, severity);
     boolean isError = problem.isError();
-    if (found.stream().filter(other -> other.isError() == isError).count() < LIMIT) {
+    if (found.stream().filter(other -> other.isError() == isError).count() < MAX_PROBLEMS) {
       found.add(problem);
     }
   }

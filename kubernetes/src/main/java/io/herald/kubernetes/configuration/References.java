@@ -20,9 +20,9 @@ import java.util.TreeSet;
  */
 final class References {
 
-  private static final String SILENT = "its addresses are assigned, but not announced";
+  private static final String UNANNOUNCED = "its addresses are assigned, but not announced";
 
-  static final String NO_NEIGHBOUR = "there is no BGP peer: " + SILENT;
+  static final String NO_NEIGHBOUR = "there is no BGP peer: " + UNANNOUNCED;
 
   static final String NO_PROFILE = "there is no BFDProfile ";
   static final String NO_COMMUNITY = "no Community defines ";
@@ -62,7 +62,7 @@ final class References {
     read.pools().stream()
         .filter(pool -> read.l2Advertisements().stream().noneMatch(ad -> ad.covers(pool)))
         .filter(pool -> read.bgp().peers().isEmpty() || !read.isAdvertised(pool))
-        .limit(Problems.LIMIT)
+        .limit(Problems.MAX_PROBLEMS)
         .forEach(pool -> problems.add(unannounced(pool, read.isAdvertised(pool))));
     return problems;
   }
@@ -73,7 +73,7 @@ final class References {
     return new TreeSet<>(wanted)
         .stream()
             .filter(one -> !of(wantedKind).containsKey(one))
-            .limit(Problems.LIMIT)
+            .limit(Problems.MAX_PROBLEMS)
             .map(
                 one ->
                     ConfigurationProblem.warning(
@@ -103,7 +103,7 @@ final class References {
         "",
         overBgp
             ? "only BGPAdvertisements cover this pool, and " + NO_NEIGHBOUR
-            : "no advertisement covers this pool: " + SILENT,
+            : "no advertisement covers this pool: " + UNANNOUNCED,
         overBgp
             ? "create a BGPPeer, or an L2Advertisement"
             : "create an L2Advertisement; one with an empty spec covers every pool");

@@ -52,7 +52,7 @@ final class SelectorReader {
     for (Fields expression : fields.maps(fields.key("matchExpressions"))) {
       requirement(expression).ifPresent(requirements::add);
     }
-    fields.refuseUnknown();
+    fields.rejectUnknown();
     return new LabelSelector(labels, requirements.stream().distinct().toList());
   }
 
@@ -71,7 +71,7 @@ final class SelectorReader {
     List<String> values = fields.texts("values");
     values.forEach(value -> checkValue(fields, "values", value));
     operator.ifPresent(known -> checkCount(fields, known, values));
-    fields.refuseUnknown();
+    fields.rejectUnknown();
     return key.isEmpty() || operator.isEmpty()
         ? Optional.empty()
         : Optional.of(new Requirement(key.get(), operator.get(), new HashSet<>(values)));

@@ -6,8 +6,8 @@ import java.util.Optional;
 /** Reads a peer's BGP timers from the ConfigMap or a custom resource. */
 final class Timers {
 
-  private static final Duration SHORTEST_HOLD = Duration.ofSeconds(3);
-  private static final Duration LONGEST_HOLD = Duration.ofSeconds(65_535);
+  private static final Duration MIN_HOLD_TIME = Duration.ofSeconds(3);
+  private static final Duration MAX_HOLD_TIME = Duration.ofSeconds(65_535);
 
   private Timers() {}
 
@@ -36,12 +36,12 @@ final class Timers {
    * Reads the hold time and keepalive time in whole seconds (RFC 4271, section 4.2). If one is
    * missing, it is derived from the other at a ratio of three to one.
    *
-   * @param standard the default hold time
+   * @param defaultHold the default hold time
    */
-  static Times times(Fields fields, Optional<Duration> standard) {
+  static Times times(Fields fields, Optional<Duration> defaultHold) {
     String hold = fields.key("holdTime");
     String keepalive = fields.key("keepaliveTime");
-    Optional<Duration> holdTime = wholeSeconds(fields, hold).or(() -> standard);
+    Optional<Duration> holdTime = wholeSeconds(fields, hold).or(() -> defaultHold);
     Optional<Duration> keepaliveTime = wholeSeconds(fields, keepalive);
     String origin = holdTime.isPresent() ? hold : keepalive;
     Optional<Duration> effective = holdTime.or(() -> keepaliveTime.map(t -> t.multipliedBy(3)));
@@ -57,10 +57,10 @@ final class Timers {
   }
 
   private static void checkHold(Fields fields, String field, Duration time) {
-    if (!time.isZero() && time.compareTo(SHORTEST_HOLD) < 0) {
+    if (!time.isZero() && time.compareTo(MIN_HOLD_TIME) < 0) {
       fields.problem(field, "is below 3 s", "give 0s, or 3s or more");
     }
-    if (time.compareTo(LONGEST_HOLD) > 0) {
+    if (time.compareTo(MAX_HOLD_TIME) > 0) {
       fields.problem(field, "is more than BGP allows", "give a hold time up to 65535s");
     }
   }

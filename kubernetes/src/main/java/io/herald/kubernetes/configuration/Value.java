@@ -60,7 +60,7 @@ public sealed interface Value {
    * Returns a hint about the first non-ASCII character of {@code text}, if there is one. Word
    * processors and web pages often turn a hyphen into a dash.
    */
-  static String oddLetter(String text) {
+  static String nonAsciiHint(String text) {
     return text.codePoints()
         .filter(letter -> letter > 0x7E)
         .mapToObj(

@@ -27,8 +27,8 @@ import org.yaml.snakeyaml.representer.Representer;
  */
 final class YamlTree {
 
-  private static final int DEPTH_LIMIT = 20;
-  private static final int VALUE_LIMIT = 200_000;
+  private static final int MAX_DEPTH = 20;
+  private static final int MAX_VALUES = 200_000;
   private static final Map<Tag, Value.Form> FORMS =
       Map.of(Tag.STR, Value.Form.STRING, Tag.INT, Value.Form.INTEGER, Tag.BOOL, Value.Form.BOOLEAN);
 
@@ -43,7 +43,7 @@ final class YamlTree {
 
   /** Parses the first non-empty document, as MetalLB does. An empty text is a null value. */
   static Value parse(String text, Problems problems) {
-    String clean = SavedText.withoutMarks(text);
+    String clean = TextDecoder.withoutMarks(text);
     try {
       Iterator<Node> documents = yaml().composeAll(new StringReader(clean)).iterator();
       while (documents.hasNext()) {
@@ -85,21 +85,21 @@ final class YamlTree {
 
   private static Yaml yaml() {
     LoaderOptions options = new LoaderOptions();
-    options.setNestingDepthLimit(DEPTH_LIMIT);
-    options.setMaxAliasesForCollections(VALUE_LIMIT);
+    options.setNestingDepthLimit(MAX_DEPTH);
+    options.setMaxAliasesForCollections(MAX_VALUES);
     DumperOptions unused = new DumperOptions();
     return new Yaml(new SafeConstructor(options), new Representer(unused), unused, options);
   }
 
   private static String describe(RuntimeException thrown, String text) {
-    YamlFlaw flaw = YamlFlaw.of(thrown, text);
+    YamlError flaw = YamlError.of(thrown, text);
     return flaw.line() == 0
         ? flaw.problem()
         : "line %d, column %d: %s".formatted(flaw.line(), flaw.column(), flaw.problem());
   }
 
   private Value convert(Node node, String path, int depth) {
-    if (depth > DEPTH_LIMIT || ++values > VALUE_LIMIT) {
+    if (depth > MAX_DEPTH || ++values > MAX_VALUES) {
       throw new TooLargeException();
     }
     int line = node.getStartMark() == null ? 0 : node.getStartMark().getLine() + 1;

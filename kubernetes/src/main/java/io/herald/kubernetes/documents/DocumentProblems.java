@@ -77,7 +77,7 @@ public final class DocumentProblems {
   /** Returns whether an API server would reject the document because of its structure. */
   static boolean isRefused(Document document) {
     return document.asWritten()
-        && (document.name().isEmpty() || !ObjectForm.flaws(document).isEmpty());
+        && (document.name().isEmpty() || !SchemaCheck.flaws(document).isEmpty());
   }
 
   private void check(Document document) {
@@ -85,7 +85,7 @@ public final class DocumentProblems {
     if (kind.isEmpty()) {
       add(document, "kind", "is missing", "give kind and apiVersion");
     } else if (document.apiVersion().isEmpty()) {
-      add(document, "apiVersion", "is missing", "give one, such as " + usual(kind));
+      add(document, "apiVersion", "is missing", "give one, such as " + preferredVersion(kind));
     } else if (Documents.isResource(document.apiVersion(), kind)) {
       checkKind(document);
       checkNamespace(document);
@@ -104,7 +104,7 @@ public final class DocumentProblems {
       checkGroup(document, kind);
     }
     if (document.asWritten()) {
-      for (ObjectForm.Flaw flaw : ObjectForm.flaws(document)) {
+      for (SchemaCheck.Flaw flaw : SchemaCheck.flaws(document)) {
         add(document, flaw.field(), flaw.message(), flaw.fix());
       }
       checkName(document);
@@ -116,7 +116,11 @@ public final class DocumentProblems {
     Optional<String> meant =
         Spelling.similar(kind, Stream.concat(CORE.stream(), ours.stream()).toList());
     if (meant.filter(ours::contains).isPresent()) {
-      add(document, "apiVersion", "is not that of " + meant.get(), "give " + usual(meant.get()));
+      add(
+          document,
+          "apiVersion",
+          "is not that of " + meant.get(),
+          "give " + preferredVersion(meant.get()));
     } else {
       add(
           document,
@@ -133,7 +137,11 @@ public final class DocumentProblems {
         && Spelling.similar(kind, CustomResourceReader.kinds()).isPresent()
         && Spelling.similar(group, List.of(GROUP)).isPresent()) {
       String meant = Spelling.nearest(kind, CustomResourceReader.kinds());
-      add(document, "apiVersion", "\"" + group + "\" is not an API group", "write " + usual(meant));
+      add(
+          document,
+          "apiVersion",
+          "\"" + group + "\" is not an API group",
+          "write " + preferredVersion(meant));
     }
   }
 
@@ -211,7 +219,7 @@ public final class DocumentProblems {
     }
   }
 
-  private static String usual(String kind) {
+  private static String preferredVersion(String kind) {
     List<String> versions = CustomResourceReader.versions(kind);
     return versions.isEmpty() ? "v1" : versions.get(versions.size() - 1);
   }

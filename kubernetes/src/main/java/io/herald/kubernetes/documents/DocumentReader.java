@@ -6,9 +6,9 @@ import com.google.gson.JsonNull;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonPrimitive;
 import io.herald.actors.json.Json;
-import io.herald.kubernetes.configuration.SavedText;
-import io.herald.kubernetes.configuration.SavedText.NoTextException;
-import io.herald.kubernetes.configuration.YamlFlaw;
+import io.herald.kubernetes.configuration.TextDecoder;
+import io.herald.kubernetes.configuration.TextDecoder.NoTextException;
+import io.herald.kubernetes.configuration.YamlError;
 import java.io.StringReader;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -36,12 +36,12 @@ import org.yaml.snakeyaml.representer.Representer;
  */
 public final class DocumentReader {
 
-  private static final int DEPTH_LIMIT = 100;
+  private static final int MAX_DEPTH = 100;
 
   /** How many values aliases may add to those in the text. */
-  private static final int ALIAS_ALLOWANCE = 100_000;
+  private static final int MAX_ALIASED_VALUES = 100_000;
 
-  private static final int SIZE_LIMIT = 512 << 20;
+  private static final int MAX_CODE_POINTS = 512 << 20;
   private static final Set<String> TRUE = Set.of("true", "yes", "on", "y");
 
   private final String source;
@@ -56,7 +56,7 @@ public final class DocumentReader {
   /** Decodes a file in any Unicode encoding. {@code source} names the file in messages. */
   public static String decode(String source, byte[] content) throws DocumentException {
     try {
-      return SavedText.decode(content);
+      return TextDecoder.decode(content);
     } catch (NoTextException e) {
       throw new DocumentException(source, e.line(), e.problem() + "; save the file as UTF-8");
     }
@@ -70,7 +70,7 @@ public final class DocumentReader {
   public static List<Document> read(String source, String text) throws DocumentException {
     List<Document> documents = new ArrayList<>();
     // Without aliases, a text cannot have more values than characters.
-    DocumentReader reader = new DocumentReader(source, ALIAS_ALLOWANCE + (long) text.length());
+    DocumentReader reader = new DocumentReader(source, MAX_ALIASED_VALUES + (long) text.length());
     try {
       for (Node root : yaml().composeAll(new StringReader(text))) {
         if (!root.getTag().equals(Tag.NULL)) {
@@ -78,7 +78,7 @@ public final class DocumentReader {
         }
       }
     } catch (RuntimeException e) {
-      YamlFlaw flaw = YamlFlaw.of(e, text);
+      YamlError flaw = YamlError.of(e, text);
       throw new DocumentException(source, flaw.line(), "is not YAML: " + flaw.problem());
     }
     return documents;
@@ -86,9 +86,9 @@ public final class DocumentReader {
 
   private static Yaml yaml() {
     LoaderOptions options = new LoaderOptions();
-    options.setNestingDepthLimit(DEPTH_LIMIT);
-    options.setMaxAliasesForCollections(ALIAS_ALLOWANCE);
-    options.setCodePointLimit(SIZE_LIMIT);
+    options.setNestingDepthLimit(MAX_DEPTH);
+    options.setMaxAliasesForCollections(MAX_ALIASED_VALUES);
+    options.setCodePointLimit(MAX_CODE_POINTS);
     DumperOptions unused = new DumperOptions();
     return new Yaml(new SafeConstructor(options), new Representer(unused), unused, options);
   }
@@ -150,7 +150,7 @@ public final class DocumentReader {
   }
 
   private void count(Node node, int depth) throws DocumentException {
-    if (depth > DEPTH_LIMIT || ++values > valueLimit) {
+    if (depth > MAX_DEPTH || ++values > valueLimit) {
       throw new DocumentException(
           source, line(node), "is nested too deeply, or its aliases (*) expand too far");
     }

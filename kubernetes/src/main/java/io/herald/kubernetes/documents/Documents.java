@@ -22,7 +22,7 @@ import java.util.stream.Stream;
 /** The objects of a cluster, or of files to be applied to one; each name occurs once. */
 public final class Documents {
 
-  private static final Set<String> OF_OBJECTS = Set.of("apiVersion", "kind", "metadata", "spec");
+  private static final Set<String> OBJECT_KEYS = Set.of("apiVersion", "kind", "metadata", "spec");
   private static final String GROUP = "metallb.io/";
 
   private final Map<Key, Document> byKey;
@@ -43,7 +43,7 @@ public final class Documents {
     return !documents.isEmpty()
         && documents.stream()
             .map(one -> one.content().keySet())
-            .allMatch(keys -> Collections.disjoint(keys, OF_OBJECTS));
+            .allMatch(keys -> Collections.disjoint(keys, OBJECT_KEYS));
   }
 
   static boolean isConfiguration(String apiVersion, String kind) {

@@ -5,7 +5,7 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonPrimitive;
 import io.herald.actors.json.Json;
-import io.herald.kubernetes.documents.ObjectForm.Flaw;
+import io.herald.kubernetes.documents.SchemaCheck.Flaw;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

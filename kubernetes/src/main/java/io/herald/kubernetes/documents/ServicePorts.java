@@ -5,15 +5,15 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonPrimitive;
 import io.herald.actors.json.Json;
-import io.herald.kubernetes.documents.ObjectForm.Flaw;
+import io.herald.kubernetes.documents.SchemaCheck.Flaw;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
 /**
- * Finds what the API server rejects in the ports of a Service. {@link ObjectForm} reports values of
- * the wrong type. Pure.
+ * Finds what the API server rejects in the ports of a Service. {@link SchemaCheck} reports values
+ * of the wrong type. Pure.
  */
 final class ServicePorts {
 

@@ -19,7 +19,7 @@ import java.util.function.Consumer;
 final class ServiceProblems {
 
   /** The allowed values of the enum fields in {@code spec}. */
-  private static final Map<String, List<String>> WORDS =
+  private static final Map<String, List<String>> ENUMS =
       Map.of(
           "type", List.of("ClusterIP", "ExternalName", "LoadBalancer", "NodePort"),
           "externalTrafficPolicy", List.of("Cluster", "Local"),
@@ -54,7 +54,7 @@ final class ServiceProblems {
 
   static List<ConfigurationProblem> of(Document service) {
     ServiceProblems found = new ServiceProblems(service);
-    found.checkWords();
+    found.checkEnums();
     found.checkAnnotations();
     found.checkLabels();
     if (service.asWritten()) {
@@ -63,10 +63,10 @@ final class ServiceProblems {
     return List.copyOf(found.problems);
   }
 
-  private void checkWords() {
+  private void checkEnums() {
     JsonObject spec = Json.child(service.content(), "spec");
-    for (String field : new TreeSet<>(WORDS.keySet())) {
-      List<String> words = WORDS.get(field);
+    for (String field : new TreeSet<>(ENUMS.keySet())) {
+      List<String> words = ENUMS.get(field);
       List<String> given =
           field.equals("ipFamilies") ? Json.texts(spec, field) : List.of(Json.text(spec, field));
       for (String word : given) {

@@ -51,7 +51,7 @@ public final class KubernetesLease implements AllocatorLease {
    * An expired term may still resume within this many Lease durations. After that, the connection
    * itself may be at fault, for example because the server's certificate was replaced.
    */
-  private static final int LAPSE = 10;
+  private static final int MAX_LAPSE_DURATIONS = 10;
 
   private final LeaseSettings settings;
   private final String namespace;
@@ -59,21 +59,21 @@ public final class KubernetesLease implements AllocatorLease {
   private final Loop loop = new Loop("herald-lease", unused -> round());
 
   /** Whether the Lease was lost or closed. It is then never held again. */
-  private volatile boolean over;
+  private volatile boolean finished;
 
   private volatile boolean contending;
-  private volatile @Nullable Tenure tenure;
+  private volatile @Nullable HeldTerm held;
   private volatile Standing standing = Standing.IDLE;
   private volatile String inherited = "";
 
   /** Why the Lease cannot be held, or empty if there is no such problem. */
-  private volatile String obstacle = "";
+  private volatile String blocker = "";
 
-  private volatile long obstacleSince;
+  private volatile long reportBlockerAt;
   private volatile @Nullable String note;
 
   /** The next term's number must be above this. It is 0 unless a new term was requested. */
-  private volatile long surpass;
+  private volatile long termFloor;
 
   // The fields below are used only by the Lease's thread.
   private volatile @Nullable Listener listener;
@@ -104,15 +104,15 @@ public final class KubernetesLease implements AllocatorLease {
   }
 
   @Override
-  public void contend(Listener hears) {
-    listener = hears;
+  public void contend(Listener target) {
+    listener = target;
     contending = true;
     loop.start();
   }
 
   @Override
   public void restartAbove(long term) {
-    surpass = term;
+    termFloor = term;
     loop.wake();
   }
 
@@ -130,7 +130,7 @@ public final class KubernetesLease implements AllocatorLease {
   }
 
   private long nanosLeft() {
-    Tenure now = tenure;
+    HeldTerm now = held;
     return now == null ? 0 : now.until - System.nanoTime();
   }
 
@@ -145,8 +145,8 @@ public final class KubernetesLease implements AllocatorLease {
   }
 
   /** Sets a note for the next holder. It is written with the next renewal. */
-  public void leave(String word) {
-    note = word;
+  public void leave(String text) {
+    note = text;
   }
 
   /** Returns the state. Only {@link #isHeld} says whether this process may write. */
@@ -159,29 +159,29 @@ public final class KubernetesLease implements AllocatorLease {
    * persistent refusal. The text is empty if there is no such problem.
    */
   public String problem() {
-    String known = obstacle;
-    return !known.isEmpty() && System.nanoTime() - obstacleSince >= 0
+    String known = blocker;
+    return !known.isEmpty() && System.nanoTime() - reportBlockerAt >= 0
         ? known
-        : over ? "" : loop.problem(PROBLEM_TIMEOUT);
+        : finished ? "" : loop.problem(PROBLEM_TIMEOUT);
   }
 
-  private void obstacle(String what, Duration timeout) {
-    obstacleSince = System.nanoTime() + timeout.toNanos();
-    obstacle = what;
+  private void setBlocker(String what, Duration timeout) {
+    reportBlockerAt = System.nanoTime() + timeout.toNanos();
+    blocker = what;
   }
 
   private void round() {
-    if (over) {
+    if (finished) {
       loop.close();
       return;
     }
     try {
-      Tenure now = tenure;
-      rest(now == null ? tryToAcquire() : tryToRenew(now));
+      HeldTerm now = held;
+      pause(now == null ? tryToAcquire() : tryToRenew(now));
     } catch (RuntimeException | Error e) {
       // A failing listener or a malformed object must not stop the renewals silently.
-      if (tenure != null) {
-        obstacle("renewing the Lease failed: " + e, Duration.ZERO);
+      if (held != null) {
+        setBlocker("renewing the Lease failed: " + e, Duration.ZERO);
         lose("internal error: " + e);
       }
       throw e;
@@ -189,7 +189,7 @@ public final class KubernetesLease implements AllocatorLease {
   }
 
   /** Returns early on {@link #close} or {@link #restartAbove}. An extra poll is harmless. */
-  private static void rest(long millis) {
+  private static void pause(long millis) {
     LockSupport.parkNanos(millis * 1_000_000);
     if (Thread.interrupted()) {
       LOG.trace("woken");
@@ -197,13 +197,13 @@ public final class KubernetesLease implements AllocatorLease {
   }
 
   /** Returns how many milliseconds to wait. */
-  private long tryToRenew(Tenure now) {
+  private long tryToRenew(HeldTerm now) {
     long sent = System.nanoTime();
     Duration left = Duration.ofNanos(now.until - sent);
     if (left.toMillis() < 1) {
       String reason =
           lastFailure.isEmpty() ? "it was not renewed in time" : "not renewed: " + lastFailure;
-      if (left.negated().compareTo(settings.duration().multipliedBy(LAPSE)) > 0) {
+      if (left.negated().compareTo(settings.duration().multipliedBy(MAX_LAPSE_DURATIONS)) > 0) {
         lose(reason);
         return 0;
       }
@@ -211,7 +211,7 @@ public final class KubernetesLease implements AllocatorLease {
     }
     try {
       LeaseRecord renewed = renewed();
-      long floor = surpass;
+      long floor = termFloor;
       if (floor >= now.term) {
         record = lease.replace(renewed.numbered(floor), timeout(left));
         lose("its number was not above %d, the last term's".formatted(floor));
@@ -224,7 +224,7 @@ public final class KubernetesLease implements AllocatorLease {
             .addKeyValue("term", now.term)
             .log("renewed the Lease after it had expired");
       }
-      hold(new Tenure(now.term, until(sent)));
+      hold(new HeldTerm(now.term, until(sent)));
       lastFailure = "";
       return settings.renewInterval().toMillis();
     } catch (ApiException e) {
@@ -242,7 +242,7 @@ public final class KubernetesLease implements AllocatorLease {
   private void lapse(String reason) {
     if (standing == Standing.HELD) {
       standing = Standing.UNREACHABLE;
-      tell(LOG.atWarn(), reason, "nothing is written until the Lease is renewed again");
+      logReason(LOG.atWarn(), reason, "nothing is written until the Lease is renewed again");
     }
   }
 
@@ -257,11 +257,11 @@ public final class KubernetesLease implements AllocatorLease {
     return lapsed || timeout.compareTo(left) < 0 ? timeout : left;
   }
 
-  private long onRenewalRefused(Tenure now, ApiProblem problem) {
+  private long onRenewalRefused(HeldTerm now, ApiProblem problem) {
     lastFailure = describe(problem);
     switch (problem.kind()) {
       case CONFLICT -> {
-        return lookAgain(now);
+        return onConflict(now);
       }
       case NOT_FOUND -> {
         lose("the Lease was deleted");
@@ -280,7 +280,7 @@ public final class KubernetesLease implements AllocatorLease {
   }
 
   /** Handles a conflict: the Lease was edited, taken, or renewed by a request that timed out. */
-  private long lookAgain(Tenure now) {
+  private long onConflict(HeldTerm now) {
     try {
       record = lease.get(timeout(Duration.ofNanos(now.until - System.nanoTime())));
       if (!record.holder().equals(settings.identity()) || record.transitions() != now.term) {
@@ -294,19 +294,19 @@ public final class KubernetesLease implements AllocatorLease {
   }
 
   /** Records that the Lease is held, unless this instance has finished. */
-  private synchronized boolean hold(Tenure gained) {
-    if (!over) {
-      tenure = gained;
+  private synchronized boolean hold(HeldTerm gained) {
+    if (!finished) {
+      held = gained;
       standing = Standing.HELD;
     }
-    return !over;
+    return !finished;
   }
 
   /** Leaves the election for good, and returns the term that was held, if any. */
-  private synchronized @Nullable Tenure finish() {
-    Tenure last = tenure;
-    over = true;
-    tenure = null;
+  private synchronized @Nullable HeldTerm finish() {
+    HeldTerm last = held;
+    finished = true;
+    held = null;
     standing = Standing.IDLE;
     return last;
   }
@@ -314,16 +314,16 @@ public final class KubernetesLease implements AllocatorLease {
   private void lose(String reason) {
     view = LeaseView.NONE;
     lastFailure = "";
-    Tenure now = tenure == null ? null : finish();
+    HeldTerm now = held == null ? null : finish();
     if (now != null) {
       LOG.atWarn()
           .addKeyValue("lease", lease)
           .addKeyValue("term", now.term)
           .addKeyValue("reason", reason)
           .log("lost the Lease");
-      Listener hears = listener;
-      if (hears != null) {
-        hears.onLost(reason);
+      Listener target = listener;
+      if (target != null) {
+        target.onLost(reason);
       }
     }
   }
@@ -339,19 +339,19 @@ public final class KubernetesLease implements AllocatorLease {
         return settings.renewInterval().toMillis();
       }
       highestTerm = Math.max(highestTerm, record.transitions());
-      view = view.look(record, System.nanoTime());
+      view = view.observe(record, System.nanoTime());
       if (nanosToWait() <= 0) {
         take(next -> lease.replace(next, LeaseObject.TIMEOUT));
         return settings.renewInterval().toMillis();
       }
-      stand(Standing.HELD_BY_ANOTHER, "held by " + record.holder());
-      return untilNextLook();
+      setStanding(Standing.HELD_BY_ANOTHER, "held by " + record.holder());
+      return untilNextPoll();
     } catch (ApiException e) {
       ApiProblem problem = ApiProblem.of(e);
       switch (problem.kind()) {
-        case CONFLICT -> stand(Standing.HELD_BY_ANOTHER, "another speaker acquired it first");
-        case UNREACHABLE, BUSY -> stand(Standing.UNREACHABLE, problem.message());
-        default -> stand(Standing.REFUSED, describe(problem));
+        case CONFLICT -> setStanding(Standing.HELD_BY_ANOTHER, "another speaker acquired it first");
+        case UNREACHABLE, BUSY -> setStanding(Standing.UNREACHABLE, problem.message());
+        default -> setStanding(Standing.REFUSED, describe(problem));
       }
       return jittered(settings.renewInterval().toMillis());
     }
@@ -361,7 +361,7 @@ public final class KubernetesLease implements AllocatorLease {
     return view.nanosToWait(settings.identity(), settings.duration(), System.nanoTime());
   }
 
-  private long untilNextLook() {
+  private long untilNextPoll() {
     long interval = jittered(settings.renewInterval().toMillis());
     long left = nanosToWait();
     return left <= 0 ? interval : Math.min(left / 1_000_000 + 1, interval);
@@ -379,34 +379,34 @@ public final class KubernetesLease implements AllocatorLease {
     highestTerm = term;
     inherited = record.note();
     view = LeaseView.NONE;
-    Tenure taken = new Tenure(term, until(sent));
+    HeldTerm taken = new HeldTerm(term, until(sent));
     if (taken.until - System.nanoTime() <= 0 || !hold(taken)) {
       return;
     }
     LOG.atInfo().addKeyValue("lease", lease).addKeyValue("term", term).log("acquired the Lease");
-    Listener hears = listener;
-    if (hears != null) {
-      hears.onAcquired(term);
+    Listener target = listener;
+    if (target != null) {
+      target.onAcquired(term);
     }
   }
 
-  private void stand(Standing now, String why) {
+  private void setStanding(Standing now, String why) {
     if (standing == now) {
       return;
     }
     standing = now;
-    obstacle = "";
+    blocker = "";
     switch (now) {
-      case HELD_BY_ANOTHER -> tell(LOG.atInfo(), why, "waiting for the Lease");
+      case HELD_BY_ANOTHER -> logReason(LOG.atInfo(), why, "waiting for the Lease");
       case REFUSED -> {
-        tell(LOG.atError(), why, "the API refuses the Lease");
-        obstacle("the API refuses the Lease " + lease + ": " + why, PROBLEM_TIMEOUT);
+        logReason(LOG.atError(), why, "the API refuses the Lease");
+        setBlocker("the API refuses the Lease " + lease + ": " + why, PROBLEM_TIMEOUT);
       }
-      default -> tell(LOG.atWarn(), why, "cannot determine who holds the Lease");
+      default -> logReason(LOG.atWarn(), why, "cannot determine who holds the Lease");
     }
   }
 
-  private void tell(LoggingEventBuilder line, String reason, String message) {
+  private void logReason(LoggingEventBuilder line, String reason, String message) {
     line.addKeyValue("lease", lease).addKeyValue("reason", reason).log(message);
   }
 
@@ -425,7 +425,7 @@ public final class KubernetesLease implements AllocatorLease {
 
   @Override
   public void close() {
-    Tenure last = finish();
+    HeldTerm last = finish();
     if (end() && last != null) {
       release(last);
     }
@@ -443,7 +443,7 @@ public final class KubernetesLease implements AllocatorLease {
     return loop.join(LeaseObject.TIMEOUT);
   }
 
-  private void release(Tenure last) {
+  private void release(HeldTerm last) {
     try {
       LeaseRecord now = lease.get(LeaseObject.TIMEOUT);
       if (now.holder().equals(settings.identity()) && now.transitions() == last.term) {
@@ -454,7 +454,7 @@ public final class KubernetesLease implements AllocatorLease {
             .log("released the Lease");
       }
     } catch (ApiException e) {
-      tell(
+      logReason(
           LOG.atInfo(),
           ApiProblem.of(e).message(),
           "cannot release the Lease; other speakers must wait until it expires");
@@ -468,5 +468,5 @@ public final class KubernetesLease implements AllocatorLease {
   }
 
   /** A held term. It is valid until {@code until}, as measured by {@link System#nanoTime}. */
-  private record Tenure(long term, long until) {}
+  private record HeldTerm(long term, long until) {}
 }

@@ -25,12 +25,12 @@ final class LeaseObject {
     this.collection = "/apis/coordination.k8s.io/v1/namespaces/" + namespace + "/leases";
   }
 
-  Optional<LeaseRecord> find(Duration most) throws ApiException {
-    return ApiProblem.ifFound(() -> get(most));
+  Optional<LeaseRecord> find(Duration timeout) throws ApiException {
+    return ApiProblem.ifFound(() -> get(timeout));
   }
 
-  LeaseRecord get(Duration most) throws ApiException {
-    return new LeaseRecord(connection.get(collection + "/" + name, Map.of(), atLeast(most)));
+  LeaseRecord get(Duration timeout) throws ApiException {
+    return new LeaseRecord(connection.get(collection + "/" + name, Map.of(), atLeast(timeout)));
   }
 
   LeaseRecord fresh() {
@@ -42,19 +42,19 @@ final class LeaseObject {
   }
 
   /** Fails with a conflict if the Lease has changed since {@code object} was read. */
-  LeaseRecord replace(LeaseRecord object, Duration most) throws ApiException {
-    return write("PUT", collection + "/" + name, object, most);
+  LeaseRecord replace(LeaseRecord object, Duration timeout) throws ApiException {
+    return write("PUT", collection + "/" + name, object, timeout);
   }
 
-  private LeaseRecord write(String method, String path, LeaseRecord changed, Duration most)
+  private LeaseRecord write(String method, String path, LeaseRecord changed, Duration timeout)
       throws ApiException {
     return new LeaseRecord(
-        connection.write(method, path, changed.object(), ApiConnection.OBJECT, atLeast(most)));
+        connection.write(method, path, changed.object(), ApiConnection.OBJECT, atLeast(timeout)));
   }
 
   /** Zero would mean no timeout at all. */
-  private static Duration atLeast(Duration most) {
-    return most.toMillis() < 1 ? Duration.ofMillis(1) : most;
+  private static Duration atLeast(Duration timeout) {
+    return timeout.toMillis() < 1 ? Duration.ofMillis(1) : timeout;
   }
 
   @Override

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 record LeaseView(@Nullable LeaseRecord seen, long since) {
   static final LeaseView NONE = new LeaseView(null, 0);
 
-  LeaseView look(LeaseRecord record, long now) {
+  LeaseView observe(LeaseRecord record, long now) {
     return seen != null && record.isUnchangedSince(seen) ? this : new LeaseView(record, now);
   }
 
@@ -32,7 +32,7 @@ record LeaseView(@Nullable LeaseRecord seen, long since) {
       return 0;
     }
     // Wait for the holder's Lease duration, but never less than our own.
-    long promised = Math.max(record.duration().toNanos(), own.toNanos());
-    return promised - (now - since);
+    long duration = Math.max(record.duration().toNanos(), own.toNanos());
+    return duration - (now - since);
   }
 }

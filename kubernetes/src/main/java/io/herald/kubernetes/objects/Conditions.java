@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /** Reads and writes status conditions. A transition time changes only with the status. */
 final class Conditions {
 
-  private static final int LONGEST_MESSAGE = 8_000;
+  private static final int MAX_MESSAGE_LENGTH = 8_000;
 
   private Conditions() {}
 
@@ -74,6 +74,6 @@ final class Conditions {
   }
 
   static String shorten(String text) {
-    return text.length() <= LONGEST_MESSAGE ? text : text.substring(0, LONGEST_MESSAGE) + "…";
+    return text.length() <= MAX_MESSAGE_LENGTH ? text : text.substring(0, MAX_MESSAGE_LENGTH) + "…";
   }
 }

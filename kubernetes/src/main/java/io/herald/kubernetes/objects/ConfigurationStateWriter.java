@@ -35,7 +35,7 @@ public final class ConfigurationStateWriter implements AutoCloseable {
   private static final Selection NAME_AND_STATUS = Selection.of("metadata name", "status");
 
   /** How long the objects on the server are assumed to be unchanged. */
-  static final Duration TRUST = Duration.ofMinutes(1);
+  static final Duration RESYNC_INTERVAL = Duration.ofMinutes(1);
 
   private final ApiConnection connection;
   private final String namespace;
@@ -43,7 +43,7 @@ public final class ConfigurationStateWriter implements AutoCloseable {
   private final FencedWrites fenced;
   private final WriterLoop loop =
       new WriterLoop(
-          "herald-config-state", Duration.ZERO, this::write, ConfigurationStateWriter::complain);
+          "herald-config-state", Duration.ZERO, this::write, ConfigurationStateWriter::logFailure);
 
   private volatile boolean begins;
   private volatile @Nullable ConfigurationReport latest;
@@ -96,7 +96,7 @@ public final class ConfigurationStateWriter implements AutoCloseable {
     Written last = written;
     return last != null
         && last.report().equals(report)
-        && System.nanoTime() - last.nanos() < TRUST.toNanos();
+        && System.nanoTime() - last.nanos() < RESYNC_INTERVAL.toNanos();
   }
 
   private void write() throws ApiException, FenceClosedException, InterruptedException {
@@ -144,7 +144,7 @@ public final class ConfigurationStateWriter implements AutoCloseable {
       if (ApiProblem.of(e).kind() != ApiProblem.Kind.FORBIDDEN) {
         throw e;
       }
-      complainOfConditions(ApiProblem.of(e));
+      logForbidden(ApiProblem.of(e));
     }
     withConditions = problems.keySet();
   }
@@ -167,7 +167,7 @@ public final class ConfigurationStateWriter implements AutoCloseable {
   }
 
   /** A missing permission is not retried: events and ConfigurationStates report the same. */
-  private void complainOfConditions(ApiProblem problem) {
+  private void logForbidden(ApiProblem problem) {
     if (!conditionsForbidden) {
       conditionsForbidden = true;
       LOG.atWarn()
@@ -198,7 +198,7 @@ public final class ConfigurationStateWriter implements AutoCloseable {
     return "/apis/metallb.io/v1beta1/namespaces/" + namespace + "/configurationstates";
   }
 
-  private static void complain(ApiProblem problem) {
+  private static void logFailure(ApiProblem problem) {
     if (problem.kind() == ApiProblem.Kind.NOT_FOUND) {
       LOG.debug("the server does not know ConfigurationStates");
       return;

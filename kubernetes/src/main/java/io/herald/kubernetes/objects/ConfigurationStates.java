@@ -32,8 +32,8 @@ final class ConfigurationStates {
   private static final String CONTROLLER = "controller";
   private static final String SPEAKER = "speaker-";
   private static final String API_VERSION = "metallb.io/v1beta1";
-  private static final int LONGEST_NAME = 253;
-  private static final int LONGEST_LABEL = 63;
+  private static final int MAX_NAME_LENGTH = 253;
+  private static final int MAX_LABEL_LENGTH = 63;
 
   private ConfigurationStates() {}
 
@@ -64,7 +64,7 @@ final class ConfigurationStates {
     Map<String, Map<String, Condition>> wanted = new TreeMap<>(Map.of(CONTROLLER, controller));
     report.speakers().stream()
         .map(SPEAKER::concat)
-        .filter(name -> name.length() <= LONGEST_NAME)
+        .filter(name -> name.length() <= MAX_NAME_LENGTH)
         .forEach(name -> wanted.put(name, conditions(report, false)));
     wanted.forEach(
         (name, conditions) -> {
@@ -130,7 +130,7 @@ final class ConfigurationStates {
     boolean isSpeaker = name.startsWith(SPEAKER);
     JsonObject labels = object(field(COMPONENT, isSpeaker ? "speaker" : CONTROLLER));
     String node = name.substring(isSpeaker ? SPEAKER.length() : name.length());
-    if (!node.isEmpty() && node.length() <= LONGEST_LABEL) {
+    if (!node.isEmpty() && node.length() <= MAX_LABEL_LENGTH) {
       labels.addProperty(NODE, node);
     }
     return object(

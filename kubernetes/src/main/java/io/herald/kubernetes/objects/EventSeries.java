@@ -17,7 +17,7 @@ final class EventSeries {
 
   static final int BURST = 25;
   static final Duration REFILL = Duration.ofMinutes(5);
-  private static final int REMEMBERED = 4096;
+  private static final int CACHE_SIZE = 4096;
 
   private final Map<Event, Series> series = recent();
   private final Map<String, Bucket> buckets = recent();
@@ -26,7 +26,7 @@ final class EventSeries {
     return new LinkedHashMap<>(16, 0.75f, true) {
       @Override
       protected boolean removeEldestEntry(Map.Entry<K, V> eldest) {
-        return size() > REMEMBERED;
+        return size() > CACHE_SIZE;
       }
     };
   }

@@ -29,17 +29,17 @@ import org.slf4j.LoggerFactory;
 public final class EventWriter implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(EventWriter.class);
-  private static final int QUEUE = 20_000;
-  private static final int LONGEST_MESSAGE = 1000;
-  private static final int LONGEST_NAME = 230;
+  private static final int QUEUE_SIZE = 20_000;
+  private static final int MAX_MESSAGE_LENGTH = 1000;
+  private static final int MAX_NAME_LENGTH = 230;
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
   /** An event is delayed so that the more urgent change that it describes is written first. */
-  private static final Duration COURTESY = Duration.ofMillis(200);
+  private static final Duration DELAY = Duration.ofMillis(200);
 
   private final ApiConnection connection;
-  private final ThreadPoolExecutor thread = Threads.pool("herald-events", 1, QUEUE);
-  private final AtomicBoolean complained = new AtomicBoolean();
+  private final ThreadPoolExecutor thread = Threads.pool("herald-events", 1, QUEUE_SIZE);
+  private final AtomicBoolean warned = new AtomicBoolean();
 
   /** These fields are used only by the writer's thread. */
   private final EventSeries series = new EventSeries();
@@ -54,11 +54,11 @@ public final class EventWriter implements AutoCloseable {
 
   public void publish(Event event) {
     Instant when = Instant.now();
-    long due = System.nanoTime() + COURTESY.toNanos();
+    long due = System.nanoTime() + DELAY.toNanos();
     try {
       thread.execute(() -> write(event, when, due));
     } catch (RejectedExecutionException e) {
-      complain(event, QUEUE + " events are waiting, or Herald is shutting down");
+      warnDropped(event, QUEUE_SIZE + " events are waiting, or Herald is shutting down");
     }
   }
 
@@ -83,16 +83,16 @@ public final class EventWriter implements AutoCloseable {
       long begun = requests.next();
       try {
         Optional<EventSeries.Series> earlier = series.find(event, now);
-        if (earlier.isEmpty() || !raise(event, earlier.get(), when)) {
+        if (earlier.isEmpty() || !increment(event, earlier.get(), when)) {
           create(event, when);
         }
       } finally {
         requests.answered(begun);
       }
-      complained.set(false);
+      warned.set(false);
     } catch (ApiException e) {
       ApiProblem problem = ApiProblem.of(e);
-      complain(
+      warnDropped(
           event,
           problem.kind() == ApiProblem.Kind.FORBIDDEN
               ? problem.message() + "; grant create and patch on events to Herald's service account"
@@ -104,8 +104,8 @@ public final class EventWriter implements AutoCloseable {
     }
   }
 
-  private void complain(Event event, String reason) {
-    if (!complained.getAndSet(true)) {
+  private void warnDropped(Event event, String reason) {
+    if (!warned.getAndSet(true)) {
       LOG.atWarn()
           .addKeyValue("event", event.reason())
           .addKeyValue("object", event.regarding())
@@ -131,7 +131,7 @@ public final class EventWriter implements AutoCloseable {
   }
 
   /** Increments the count of an earlier event. Returns false if that event no longer exists. */
-  private boolean raise(Event event, EventSeries.Series earlier, Instant when)
+  private boolean increment(Event event, EventSeries.Series earlier, Instant when)
       throws ApiException, InterruptedException {
     int count = earlier.count() + 1;
     JsonObject patch =
@@ -153,9 +153,9 @@ public final class EventWriter implements AutoCloseable {
 
   private static String shorten(Event event) {
     String message = event.message();
-    return message.length() <= LONGEST_MESSAGE
+    return message.length() <= MAX_MESSAGE_LENGTH
         ? message
-        : message.substring(0, LONGEST_MESSAGE) + "…";
+        : message.substring(0, MAX_MESSAGE_LENGTH) + "…";
   }
 
   private static String path(Event event) {
@@ -171,7 +171,7 @@ public final class EventWriter implements AutoCloseable {
   private String name(Event event) {
     String object = event.regarding().name();
     lastStamp = Math.max(lastStamp + 1, ChronoUnit.NANOS.between(Instant.EPOCH, Instant.now()));
-    return object.substring(0, Math.min(object.length(), LONGEST_NAME))
+    return object.substring(0, Math.min(object.length(), MAX_NAME_LENGTH))
         + "."
         + Long.toHexString(lastStamp);
   }

@@ -20,11 +20,11 @@ final class ObjectCache<V> implements Sink<Stored<String, V>> {
   private final Map<String, Entry<V>> objects = new HashMap<>();
 
   /** The UIDs of recently deleted objects. A response to an earlier write may still arrive. */
-  private final Set<String> gone = Collections.newSetFromMap(new Lately());
+  private final Set<String> deletedUids = Collections.newSetFromMap(new RecentUids());
 
   private boolean listed;
 
-  private static final class Lately extends LinkedHashMap<String, Boolean> {
+  private static final class RecentUids extends LinkedHashMap<String, Boolean> {
     private static final int MAX_ENTRIES = 1000;
     private static final long serialVersionUID = 1;
 
@@ -64,7 +64,7 @@ final class ObjectCache<V> implements Sink<Stored<String, V>> {
     JsonObject metadata = answer.getAsJsonObject("metadata");
     String version = metadata.get("resourceVersion").getAsString();
     String name = metadata.get("name").getAsString();
-    if (metadata.has("uid") && gone.contains(metadata.get("uid").getAsString())) {
+    if (metadata.has("uid") && deletedUids.contains(metadata.get("uid").getAsString())) {
       return;
     }
     Entry<V> before = objects.get(name);
@@ -80,7 +80,7 @@ final class ObjectCache<V> implements Sink<Stored<String, V>> {
   public void replaceAll(List<Stored<String, V>> all) {
     synchronized (this) {
       objects.clear();
-      all.forEach(this::show);
+      all.forEach(this::observe);
       listed = true;
     }
     changed.run();
@@ -91,14 +91,14 @@ final class ObjectCache<V> implements Sink<Stored<String, V>> {
     boolean different;
     synchronized (this) {
       Entry<V> before = objects.get(object.key());
-      different = !Objects.equals(value(before), value(show(object)));
+      different = !Objects.equals(value(before), value(observe(object)));
     }
     if (different) {
       changed.run();
     }
   }
 
-  private Entry<V> show(Stored<String, V> object) {
+  private Entry<V> observe(Stored<String, V> object) {
     String name = object.key();
     String version = object.version();
     Entry<V> before = objects.get(name);
@@ -121,7 +121,7 @@ final class ObjectCache<V> implements Sink<Stored<String, V>> {
     synchronized (this) {
       objects.remove(object.key());
       if (!object.uid().isEmpty()) {
-        gone.add(object.uid());
+        deletedUids.add(object.uid());
       }
     }
     changed.run();

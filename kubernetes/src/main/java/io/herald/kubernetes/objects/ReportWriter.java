@@ -32,14 +32,14 @@ public final class ReportWriter implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ReportWriter.class);
 
   /** The debounce delay, which lets related reports arrive before anything is written. */
-  private static final Duration SETTLE = Duration.ofMillis(200);
+  private static final Duration DEBOUNCE = Duration.ofMillis(200);
 
   private static final String GROUP = "/apis/metallb.io/v1beta1/namespaces/";
 
   private final String namespace;
   private final FencedWrites fenced;
   private final WriterLoop loop =
-      new WriterLoop("herald-report", SETTLE, this::write, ReportWriter::complain);
+      new WriterLoop("herald-report", DEBOUNCE, this::write, ReportWriter::logFailure);
 
   private final List<Statuses> statuses =
       Stream.of(ServiceStatusKind.values())
@@ -198,7 +198,7 @@ public final class ReportWriter implements AutoCloseable {
     return GROUP + namespace + "/" + plural;
   }
 
-  private static void complain(ApiProblem problem) {
+  private static void logFailure(ApiProblem problem) {
     LOG.atWarn()
         .addKeyValue("reason", problem.message())
         .log(

@@ -9,9 +9,9 @@ import java.time.Duration;
 /** Retries a request after a transient failure. */
 final class Retries {
 
-  private static final int LIMIT = 4;
-  private static final Duration FIRST_WAIT = Duration.ofMillis(100);
-  private static final Duration LONGEST_WAIT = Duration.ofSeconds(2);
+  private static final int MAX_ATTEMPTS = 4;
+  private static final Duration MIN_BACKOFF = Duration.ofMillis(100);
+  private static final Duration MAX_BACKOFF = Duration.ofSeconds(2);
 
   private Retries() {}
 
@@ -23,19 +23,21 @@ final class Retries {
    */
   static <T> T send(ApiConnection connection, Request<T> request)
       throws ApiException, InterruptedException {
-    BackOff backOff = new BackOff(FIRST_WAIT, LONGEST_WAIT);
+    BackOff backOff = new BackOff(MIN_BACKOFF, MAX_BACKOFF);
     for (int attempt = 1; ; attempt++) {
       try {
         return request.send();
       } catch (ApiException e) {
         ApiProblem problem = ApiProblem.of(e);
-        if (!problem.isPassing() || attempt == LIMIT || !connection.reachability().isReachable()) {
+        if (!problem.isPassing()
+            || attempt == MAX_ATTEMPTS
+            || !connection.reachability().isReachable()) {
           throw e;
         }
         Duration wait = backOff.next();
         Duration asked = problem.retryAfter().orElse(Duration.ZERO);
         Duration longer = asked.compareTo(wait) > 0 ? asked : wait;
-        Thread.sleep(Math.min(longer.toMillis(), LONGEST_WAIT.toMillis()));
+        Thread.sleep(Math.min(longer.toMillis(), MAX_BACKOFF.toMillis()));
       }
     }
   }

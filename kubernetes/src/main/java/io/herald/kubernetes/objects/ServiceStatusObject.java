@@ -25,7 +25,7 @@ record ServiceStatusObject(Optional<Subject> labelled, Optional<ServiceStatus> s
   static final String SERVICE_NAME = "metallb.io/service-name";
   static final String SERVICE_NAMESPACE = "metallb.io/service-namespace";
 
-  private static final int LONGEST_LABEL = 63;
+  private static final int MAX_LABEL_LENGTH = 63;
 
   static ServiceStatusObject read(ServiceStatusKind kind, JsonObject object) {
     JsonObject labels = Json.child(Json.child(object, "metadata"), "labels");
@@ -76,7 +76,7 @@ record ServiceStatusObject(Optional<Subject> labelled, Optional<ServiceStatus> s
 
   /** A node name may be too long for a label value. The status always has the full name. */
   private static void label(JsonObject labels, String name, String value) {
-    if (value.length() <= LONGEST_LABEL) {
+    if (value.length() <= MAX_LABEL_LENGTH) {
       labels.addProperty(name, value);
     }
   }

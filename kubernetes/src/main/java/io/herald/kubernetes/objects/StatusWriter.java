@@ -32,14 +32,14 @@ public final class StatusWriter implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(StatusWriter.class);
 
   /** Writes run in parallel because they mostly wait, and there may be thousands. */
-  private static final int IN_FLIGHT = 8;
+  private static final int MAX_IN_FLIGHT = 8;
 
-  private static final Duration LAST_MOMENT = Duration.ofMillis(500);
+  private static final Duration CLOSE_TIMEOUT = Duration.ofMillis(500);
 
   private final ApiConnection connection;
   private final FencedWrites fenced;
   private final ThreadPoolExecutor threads =
-      Threads.pool("herald-status", IN_FLIGHT, Integer.MAX_VALUE);
+      Threads.pool("herald-status", MAX_IN_FLIGHT, Integer.MAX_VALUE);
 
   private volatile boolean cutOff;
 
@@ -122,7 +122,7 @@ public final class StatusWriter implements AutoCloseable {
     threads.getQueue().drainTo(waiting);
     waiting.forEach(Runnable::run);
     try {
-      cutOff = !threads.awaitTermination(LAST_MOMENT.toMillis(), TimeUnit.MILLISECONDS);
+      cutOff = !threads.awaitTermination(CLOSE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
     } catch (InterruptedException e) {
       cutOff = true;
       Thread.currentThread().interrupt();

@@ -19,16 +19,16 @@ import java.util.function.Consumer;
  */
 final class WriterLoop implements AutoCloseable {
 
-  private static final Duration LAST_MOMENT = Duration.ofSeconds(2);
+  private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
 
   @FunctionalInterface
   interface Writes {
     void run() throws ApiException, FenceClosedException, InterruptedException;
   }
 
-  private final Duration settle;
+  private final Duration debounce;
   private final Writes pass;
-  private final Consumer<ApiProblem> complain;
+  private final Consumer<ApiProblem> onProblem;
   private final Loop loop;
   private final Semaphore wake = new Semaphore(0);
   private final BackOff backOff = new BackOff(Duration.ofSeconds(1), Duration.ofSeconds(30));
@@ -37,19 +37,19 @@ final class WriterLoop implements AutoCloseable {
   private final PacedRequests requests = new PacedRequests();
   private boolean started;
   private volatile boolean closed;
-  private String complaint = "";
+  private String lastProblem = "";
 
   /**
    * The thread starts with the first {@link #wake}.
    *
-   * @param settle the debounce delay before a pass
+   * @param debounce the debounce delay before a pass
    * @param pass writes everything that differs
-   * @param complain called once for each problem that prevents a write
+   * @param onProblem called once for each problem that prevents a write
    */
-  WriterLoop(String name, Duration settle, Writes pass, Consumer<ApiProblem> complain) {
-    this.settle = settle;
+  WriterLoop(String name, Duration debounce, Writes pass, Consumer<ApiProblem> onProblem) {
+    this.debounce = debounce;
     this.pass = pass;
-    this.complain = complain;
+    this.onProblem = onProblem;
     this.loop = new Loop(name, this::round);
   }
 
@@ -69,17 +69,17 @@ final class WriterLoop implements AutoCloseable {
   private void round(Progress progress) throws InterruptedException {
     progress.waits();
     wake.acquire();
-    TimeUnit.NANOSECONDS.sleep(settle.toNanos());
+    TimeUnit.NANOSECONDS.sleep(debounce.toNanos());
     wake.drainPermits();
     try {
       pass.run();
       backOff.reset();
-      complaint = "";
+      lastProblem = "";
     } catch (FenceClosedException e) {
       // If the Lease is lost for good, this writer is about to be closed.
       tryLater();
     } catch (ApiException e) {
-      complain(ApiProblem.of(e));
+      onProblem(ApiProblem.of(e));
       tryLater();
     } catch (RuntimeException | Error e) {
       wake.release();
@@ -92,10 +92,10 @@ final class WriterLoop implements AutoCloseable {
     wake.release();
   }
 
-  private void complain(ApiProblem problem) {
-    if (!complaint.equals(problem.message()) && problem.kind() != ApiProblem.Kind.UNREACHABLE) {
-      complaint = problem.message();
-      complain.accept(problem);
+  private void onProblem(ApiProblem problem) {
+    if (!lastProblem.equals(problem.message()) && problem.kind() != ApiProblem.Kind.UNREACHABLE) {
+      lastProblem = problem.message();
+      onProblem.accept(problem);
     }
   }
 
@@ -135,7 +135,7 @@ final class WriterLoop implements AutoCloseable {
     }
     if (running) {
       loop.close();
-      loop.join(LAST_MOMENT);
+      loop.join(CLOSE_TIMEOUT);
     }
   }
 }

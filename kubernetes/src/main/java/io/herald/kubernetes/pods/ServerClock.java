@@ -13,9 +13,9 @@ import org.jspecify.annotations.Nullable;
 final class ServerClock {
   private final InstantSource own;
   private final LongSupplier nanos;
-  private volatile @Nullable Said said;
+  private volatile @Nullable Sample sample;
 
-  private record Said(Instant time, long at) {}
+  private record Sample(Instant time, long at) {}
 
   ServerClock() {
     this(InstantSource.system(), System::nanoTime);
@@ -32,11 +32,11 @@ final class ServerClock {
 
   /** Records the time that the server has just reported. */
   void set(Instant time) {
-    said = new Said(time, nanos.getAsLong());
+    sample = new Sample(time, nanos.getAsLong());
   }
 
   Instant now() {
-    var last = said;
+    var last = sample;
     return last == null
         ? own.instant()
         : last.time().plus(Duration.ofNanos(nanos.getAsLong() - last.at()));

@@ -15,10 +15,10 @@ import java.util.function.Predicate;
 
 /** Asks the API server for the speakers' pods. */
 public record SpeakerPods(ServiceAccount account, String namespace, String labelSelector) {
-  private static final Set<String> ENDED = Set.of("Succeeded", "Failed");
+  private static final Set<String> TERMINAL_PHASES = Set.of("Succeeded", "Failed");
 
   /** Pages are small, because a pod is about 10 KB of JSON and ten times that when parsed. */
-  private static final int PAGE = 50;
+  private static final int PAGE_SIZE = 50;
 
   private static final int MAX_PAGES = 200;
 
@@ -57,7 +57,7 @@ public record SpeakerPods(ServiceAccount account, String namespace, String label
     String from =
         token.isEmpty() ? "" : "&continue=" + URLEncoder.encode(token, StandardCharsets.UTF_8);
     ServiceAccount.Answer answer =
-        account.get(path + "?labelSelector=" + selector + "&limit=" + PAGE + from);
+        account.get(path + "?labelSelector=" + selector + "&limit=" + PAGE_SIZE + from);
     if (answer.status() != HttpURLConnection.HTTP_OK) {
       throw new IOException(
           "%s%s answered %d%s"
@@ -91,7 +91,8 @@ public record SpeakerPods(ServiceAccount account, String namespace, String label
         JsonObject status = Json.child(pod.getAsJsonObject(), "status");
         JsonObject metadata = Json.child(pod.getAsJsonObject(), "metadata");
         boolean mayRun =
-            !ENDED.contains(Json.text(status, "phase")) && !Json.text(status, "podIP").isEmpty();
+            !TERMINAL_PHASES.contains(Json.text(status, "phase"))
+                && !Json.text(status, "podIP").isEmpty();
         if (mayRun && metadata.has("deletionTimestamp") == deleted) {
           pods.add(Json.text(status, "podIP"));
         }

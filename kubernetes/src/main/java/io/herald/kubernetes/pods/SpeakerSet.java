@@ -37,7 +37,7 @@ public record SpeakerSet(ServiceAccount account, String namespace, String labelS
   public boolean hasLeft(String node) throws IOException {
     Optional<List<JsonObject>> sets = daemonSets();
     if (sets.isEmpty()) {
-      return hasNoRights();
+      return hasNoPermissions();
     }
     String name = URLEncoder.encode("metadata.name=" + node, StandardCharsets.UTF_8);
     List<JsonObject> pods =
@@ -47,7 +47,7 @@ public record SpeakerSet(ServiceAccount account, String namespace, String labelS
     return pods.isEmpty()
         || items(account.get("/api/v1/nodes?fieldSelector=" + name)).stream()
             .map(found -> Json.map(Json.child(found, "metadata"), "labels"))
-            .noneMatch(labels -> pods.stream().anyMatch(pod -> isFor(pod, labels)));
+            .noneMatch(labels -> pods.stream().anyMatch(pod -> canRunOn(pod, labels)));
   }
 
   /**
@@ -57,7 +57,7 @@ public record SpeakerSet(ServiceAccount account, String namespace, String labelS
   public boolean hasLeftEverywhere() throws IOException {
     Optional<List<JsonObject>> sets = daemonSets();
     if (sets.isEmpty()) {
-      return hasNoRights();
+      return hasNoPermissions();
     }
     return sets.get().stream()
         .allMatch(
@@ -79,7 +79,7 @@ public record SpeakerSet(ServiceAccount account, String namespace, String labelS
    * Uninstalling Herald removes all its permissions. If only the permission for DaemonSets is
    * missing, the manifests are from an earlier version that did not need it.
    */
-  private boolean hasNoRights() throws IOException {
+  private boolean hasNoPermissions() throws IOException {
     return REFUSED.contains(list("/api/v1/namespaces/" + namespace + "/pods").status());
   }
 
@@ -100,7 +100,7 @@ public record SpeakerSet(ServiceAccount account, String namespace, String labelS
   }
 
   /** Returns whether the pod's node selector and required node affinity match these labels. */
-  private static boolean isFor(JsonObject pod, Map<String, String> labels) {
+  private static boolean canRunOn(JsonObject pod, Map<String, String> labels) {
     JsonObject affinity = Json.child(Json.child(pod, "affinity"), "nodeAffinity");
     List<JsonObject> terms =
         Json.objects(

@@ -62,13 +62,13 @@ public enum StopReason {
    * @param pods the speaker pods on that node
    */
   static StopReason of(List<JsonObject> nodes, List<JsonObject> pods) {
-    boolean stays = !nodes.isEmpty() && nodes.stream().noneMatch(StopReason::isGoing);
+    boolean stays = !nodes.isEmpty() && nodes.stream().noneMatch(StopReason::isGoingDown);
     boolean deleted =
         pods.stream().anyMatch(pod -> Json.child(pod, "metadata").has("deletionTimestamp"));
     return stays && deleted ? POD_ENDS : NODE_ENDS;
   }
 
-  private static boolean isGoing(JsonObject node) {
+  private static boolean isGoingDown(JsonObject node) {
     JsonObject spec = Json.child(node, "spec");
     return Json.text(spec, "unschedulable").equals("true")
         || Json.objects(spec, "taints").stream()

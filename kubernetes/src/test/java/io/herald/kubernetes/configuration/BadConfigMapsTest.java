@@ -79,13 +79,13 @@ class BadConfigMapsTest {
     Configuration before = state.inForce().orElseThrow();
 
     state.onInput(input(bad.text()));
-    now += ConfigurationInForce.LONGEST_WAIT.toNanos();
+    now += ConfigurationInForce.MAX_DEBOUNCE.toNanos();
     state.settle();
     assertThat(state.inForce()).contains(before);
     assertThat(state.problems()).anyMatch(ConfigurationProblem::isError);
 
     state.onInput(input(GOOD));
-    now += ConfigurationInForce.LONGEST_WAIT.toNanos();
+    now += ConfigurationInForce.MAX_DEBOUNCE.toNanos();
     state.settle();
     assertThat(state.inForce()).contains(before);
     assertThat(state.problems()).isEmpty();

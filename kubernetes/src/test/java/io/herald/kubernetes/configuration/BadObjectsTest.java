@@ -64,13 +64,13 @@ class BadObjectsTest {
     Configuration before = state.inForce().orElseThrow();
 
     state.onInput(input(bad.resources()));
-    now += ConfigurationInForce.LONGEST_WAIT.toNanos();
+    now += ConfigurationInForce.MAX_DEBOUNCE.toNanos();
     state.settle();
     assertThat(state.inForce()).contains(before);
     assertThat(state.problems()).anyMatch(ConfigurationProblem::isError);
 
     state.onInput(input(BadObjects.GOOD));
-    now += ConfigurationInForce.LONGEST_WAIT.toNanos();
+    now += ConfigurationInForce.MAX_DEBOUNCE.toNanos();
     state.settle();
     assertThat(state.inForce()).contains(before);
     assertThat(state.problems()).isEmpty();

@@ -193,12 +193,12 @@ class ConfigMapReaderTest {
   @Test
   void read_poolsOfProtocolBgpWithoutPeers_areWarnedOf_andHideNoError() {
     StringBuilder text = new StringBuilder("address-pools:\n");
-    for (int i = 0; i <= Problems.LIMIT; i++) {
+    for (int i = 0; i <= Problems.MAX_PROBLEMS; i++) {
       text.append("- {name: p%d, protocol: bgp, addresses: [10.0.%d.0/24]}\n".formatted(i, i));
     }
     assertThat(read(text.toString()).configuration()).isPresent();
     assertThat(read(text.toString()).warnings())
-        .hasSize(Problems.LIMIT)
+        .hasSize(Problems.MAX_PROBLEMS)
         .first()
         .asString()
         .contains("address-pools[0].protocol: line 2: there is no BGP peer");

@@ -160,7 +160,7 @@ class ConfigurationInForceTest {
     state.onInput(input(null, List.of(pool("b", "10.0.1.0/24")), List.of(announcesAll())));
     assertThat(pools()).containsExactly("a", "b");
     assertThat(state.millisUntilDue().orElseThrow()).isBetween(900L, 1001L);
-    pass(ConfigurationInForce.QUIET);
+    pass(ConfigurationInForce.DEBOUNCE);
     assertThat(pools()).containsExactly("b");
     assertThat(state.millisUntilDue()).isEmpty();
   }
@@ -194,7 +194,7 @@ class ConfigurationInForceTest {
     assertThat(pools()).as("the pool is not announced yet").containsExactly("old");
     pass(Duration.ofMillis(300));
     state.onInput(input(LAYER2, List.of(other, same), List.of(announcesAll())));
-    pass(ConfigurationInForce.QUIET);
+    pass(ConfigurationInForce.DEBOUNCE);
     assertThat(pools()).containsExactly("other", "same");
   }
 
@@ -213,7 +213,7 @@ class ConfigurationInForceTest {
     state.onInput(input(LAYER2, List.of(pool("cr", "10.5.0.0/24")), List.of(announcesAll())));
     assertThat(pools()).containsExactly("cr");
     assertThat(state.problems()).as("not while files are being applied").isEmpty();
-    pass(ConfigurationInForce.QUIET);
+    pass(ConfigurationInForce.DEBOUNCE);
     assertThat(state.problems())
         .singleElement()
         .satisfies(
@@ -238,7 +238,7 @@ class ConfigurationInForceTest {
   void advertisementsWithoutPools_besideAConfigMap_areIgnoredAndItIsSaid() {
     state.onInput(input(LAYER2, List.of(), List.of(announcesAll())));
     assertThat(pools()).containsExactly("old");
-    pass(ConfigurationInForce.QUIET);
+    pass(ConfigurationInForce.DEBOUNCE);
     assertThat(state.problems())
         .singleElement()
         .asString()
@@ -264,7 +264,7 @@ class ConfigurationInForceTest {
     assertThat(state.coming().soon()).isTrue();
     assertThat(ranges(state.coming().successor())).containsExactly("10.0.1.0-10.0.1.1");
 
-    pass(ConfigurationInForce.QUIET);
+    pass(ConfigurationInForce.DEBOUNCE);
     assertThat(ranges(state.inForce())).containsExactly("10.0.1.0-10.0.1.1");
     assertThat(state.coming()).isEqualTo(ComingConfiguration.NONE);
   }
@@ -417,7 +417,7 @@ class ConfigurationInForceTest {
   void lastPoolDeleted_isMeantAndCounts() {
     state.onInput(input(null, List.of(pool("a", "10.0.0.0/24")), List.of(announcesAll())));
     state.onInput(input(null, List.of(), List.of()));
-    pass(ConfigurationInForce.LONGEST_WAIT);
+    pass(ConfigurationInForce.MAX_DEBOUNCE);
     assertThat(state.inForce().orElseThrow().pools()).isEmpty();
     assertThat(state.problems()).isEmpty();
   }

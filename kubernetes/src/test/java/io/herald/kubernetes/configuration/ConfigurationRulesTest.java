@@ -83,7 +83,7 @@ class ConfigurationRulesTest {
       entries.add(new Entry(ConfigMapReaderTest.REF, "p", "f" + i, new IpRange(first, last)));
     }
     long start = System.nanoTime();
-    assertThat(ConfigurationRules.overlaps(entries)).hasSize(Problems.LIMIT);
+    assertThat(ConfigurationRules.overlaps(entries)).hasSize(Problems.MAX_PROBLEMS);
     assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(Duration.ofSeconds(5));
   }
 

@@ -65,7 +65,7 @@ class ReaderFuzzTest {
   private static void check(Reading reading) {
     assertThat(reading.configuration().isPresent())
         .isEqualTo(reading.problems().stream().noneMatch(ConfigurationProblem::isInvalidating));
-    assertThat(reading.problems()).hasSizeLessThanOrEqualTo(4 * Problems.LIMIT + 40);
+    assertThat(reading.problems()).hasSizeLessThanOrEqualTo(4 * Problems.MAX_PROBLEMS + 40);
     assertThat(reading.problems()).allSatisfy(p -> assertThat(p.toString()).isNotBlank());
   }
 
@@ -238,7 +238,7 @@ class ReaderFuzzTest {
     long start = System.nanoTime();
     Reading reading = CustomResourceReaderTest.read(resources);
     assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(Duration.ofSeconds(10));
-    assertThat(reading.errors()).hasSizeBetween(1, Problems.LIMIT);
+    assertThat(reading.errors()).hasSizeBetween(1, Problems.MAX_PROBLEMS);
   }
 
   private static final String PEER =

@@ -36,8 +36,8 @@ class LeaseViewTest {
       String first, int seconds, String second, int renewal, long now, long expected) {
     LeaseView view =
         LeaseView.NONE
-            .look(lease(first, seconds, 1), ns(1000))
-            .look(lease(second, seconds, renewal), ns(2000));
+            .observe(lease(first, seconds, 1), ns(1000))
+            .observe(lease(second, seconds, renewal), ns(2000));
 
     assertThat(view.nanosToWait("me", OWN, ns(now))).isEqualTo(ns(expected));
   }
@@ -73,7 +73,7 @@ class LeaseViewTest {
         if (now == nextLook) {
           // The answer takes a while; what it shows is as old as that.
           long answered = now + random.nextInt(200);
-          view = view.look(lease("a", 5, renewal), ns(answered));
+          view = view.observe(lease("a", 5, renewal), ns(answered));
           nextLook = answered + 1 + random.nextInt(1000);
           wanted = view.nanosToWait("me", OWN, ns(answered)) <= 0;
           if (wanted) {

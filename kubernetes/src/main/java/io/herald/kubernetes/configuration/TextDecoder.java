@@ -14,14 +14,14 @@ import java.util.regex.Pattern;
  * or the zero bytes of the first character (YAML 1.2, section 5.2) show it. PowerShell's {@code >}
  * writes UTF-16. Legacy code pages cannot be told apart, so they are refused.
  */
-public final class SavedText {
+public final class TextDecoder {
 
-  private static final char MARK = '\uFEFF';
+  private static final char BOM = '\uFEFF';
 
   /** Concatenated files can have a byte order mark at the start of any line. */
-  private static final Pattern MARKS = Pattern.compile("(?m)^" + MARK + "+");
+  private static final Pattern LEADING_BOMS = Pattern.compile("(?m)^" + BOM + "+");
 
-  private SavedText() {}
+  private TextDecoder() {}
 
   public static String decode(byte[] bytes) throws NoTextException {
     Charset charset = charset(bytes);
@@ -37,7 +37,7 @@ public final class SavedText {
   }
 
   static String withoutMarks(String text) {
-    return text.indexOf(MARK) < 0 ? text : MARKS.matcher(text).replaceAll("");
+    return text.indexOf(BOM) < 0 ? text : LEADING_BOMS.matcher(text).replaceAll("");
   }
 
   private static Charset charset(byte[] bytes) {

@@ -6,12 +6,12 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-class CallersTest {
+class ConnectionLimiterTest {
   private final List<Runnable> later = new ArrayList<>();
   private final List<String> ended = new ArrayList<>();
-  private final Callers callers = new Callers(2, later::add);
+  private final ConnectionLimiter callers = new ConnectionLimiter(2, later::add);
 
-  private Callers.Caller enter(String name) {
+  private ConnectionLimiter.Connection enter(String name) {
     return callers.enter(() -> ended.add(name));
   }
 
@@ -19,7 +19,7 @@ class CallersTest {
   void oneTooMany_whoSaidNothingForLongestGoes() {
     var first = enter("first");
     enter("second");
-    first.spoke();
+    first.onRequest();
 
     enter("third");
     assertThat(ended).containsExactly("second");
@@ -33,7 +33,7 @@ class CallersTest {
   void oneTooMany_whoHasBegunStays_butNotForEver() {
     var begun = enter("begun");
     enter("silent");
-    begun.began();
+    begun.onData();
 
     enter("third");
     assertThat(ended).containsExactly("silent");
@@ -49,7 +49,7 @@ class CallersTest {
   @Test
   void whoSaysNothingInTime_goes_once() {
     enter("silent");
-    enter("speaks").spoke();
+    enter("speaks").onRequest();
 
     later.forEach(Runnable::run);
     later.forEach(Runnable::run);

@@ -9,7 +9,7 @@ import java.util.List;
  * Drops the warnings that Akka repeats every few seconds until a speaker has joined a cluster.
  * Herald itself logs once what the speaker is waiting for.
  */
-final class FormingNoise extends Filter<ILoggingEvent> {
+final class BootstrapLogFilter extends Filter<ILoggingEvent> {
   private static final List<String> REPEATED =
       List.of(
           "No coordinator found to register",

@@ -11,10 +11,10 @@ import java.util.Set;
  * @param neighbours the neighbours that Herald does not own
  * @param checksNetworks whether it announces only prefixes that the node has a route for
  */
-record Instance(
+record ForeignInstance(
     String header, long asn, String vrf, Set<String> neighbours, boolean checksNetworks) {
 
-  Instance {
+  ForeignInstance {
     neighbours = Set.copyOf(neighbours);
   }
 

@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
  * Parses one {@code router bgp} block of the running configuration and finds Herald's lines in it.
  * The keys of its parts do not depend on the notation of the AS number.
  */
-final class InstanceText {
+final class InstanceParser {
 
   /** FRR 9 and later can append {@code as-notation}. */
   private static final Pattern HEADER =
@@ -27,13 +27,13 @@ final class InstanceText {
 
   private static final Pattern NEIGHBOUR = Pattern.compile("neighbor (\\S+) (.+)");
   private static final Pattern NETWORK =
-      Pattern.compile("network (\\S+) route-map (" + Marks.HERALD + "-\\d+)");
+      Pattern.compile("network (\\S+) route-map (" + Markers.HERALD + "-\\d+)");
 
   /** Matches lines that only structure the block. */
   private static final Pattern STRUCTURE =
       Pattern.compile("|!|exit|address-family ipv[46] unicast|exit-address-family");
 
-  private static final String DESCRIPTION = "description " + Marks.HERALD + " ";
+  private static final String DESCRIPTION = "description " + Markers.HERALD + " ";
   private static final String ROUTER_ID = "bgp router-id ";
 
   private final String header;
@@ -53,30 +53,31 @@ final class InstanceText {
   /** The lines of the instance's settings and of each of Herald's neighbours, by part key. */
   final Map<String, Set<String>> lines = new HashMap<>();
 
-  private InstanceText(String header, String vrf, long asn) {
+  private InstanceParser(String header, String vrf, long asn) {
     this.header = header;
     this.vrf = vrf;
     this.asn = asn;
   }
 
   /** Parses a block. Returns empty for a view, or a block that is not a BGP instance. */
-  static Optional<InstanceText> read(String header, List<String> body, Set<String> made) {
+  static Optional<InstanceParser> read(String header, List<String> body, Set<String> made) {
     if (!header.startsWith("router bgp ") || VIEW.matcher(header).matches()) {
       return Optional.empty();
     }
     Matcher known = HEADER.matcher(header);
     if (known.matches()) {
       String vrf = known.group(2) == null ? "" : known.group(2);
-      InstanceText text = new InstanceText(header, vrf, AsNumber.parse(known.group(1)).orElse(0));
+      InstanceParser text =
+          new InstanceParser(header, vrf, AsNumber.parse(known.group(1)).orElse(0));
       text.read(body, made);
       return Optional.of(text);
     }
     Matcher vrf = VRF.matcher(header);
-    return Optional.of(new InstanceText(header, vrf.matches() ? vrf.group(1) : "", 0));
+    return Optional.of(new InstanceParser(header, vrf.matches() ? vrf.group(1) : "", 0));
   }
 
   String key() {
-    return Marks.instance(asn, vrf);
+    return Markers.instance(asn, vrf);
   }
 
   private void read(List<String> body, Set<String> made) {
@@ -90,7 +91,7 @@ final class InstanceText {
     for (String line : body) {
       Matcher neighbour = NEIGHBOUR.matcher(line);
       Matcher network = NETWORK.matcher(line);
-      if (line.equals(Marks.INSTANCE)) {
+      if (line.equals(Markers.INSTANCE)) {
         marked = true;
       } else if (neighbour.matches()) {
         String name = neighbour.group(1);
@@ -135,7 +136,7 @@ final class InstanceText {
     own.retainAll(Rendering.INSTANCE_SETTINGS);
     lines.put(key(), own);
     neighbours.removeAll(descriptions.keySet());
-    neighbours.remove(Marks.HERALD);
+    neighbours.remove(Markers.HERALD);
     checksNetworks = !body.contains(Rendering.NO_IMPORT_CHECK);
   }
 
@@ -153,7 +154,7 @@ final class InstanceText {
    *
    * @param extras the instance's lines from the extra configuration
    */
-  Optional<Instance> somebodyElses(Set<String> extras) {
+  Optional<ForeignInstance> asForeign(Set<String> extras) {
     Set<String> foreign = new HashSet<>(neighbours);
     foreign.removeIf(
         name -> extras.stream().anyMatch(line -> line.startsWith("neighbor " + name + " ")));
@@ -163,6 +164,6 @@ final class InstanceText {
             && others.stream().map(ExtraConfiguration::withoutPassword).allMatch(extras::contains);
     return isHeralds
         ? Optional.empty()
-        : Optional.of(new Instance(header, asn, vrf, foreign, checksNetworks));
+        : Optional.of(new ForeignInstance(header, asn, vrf, foreign, checksNetworks));
   }
 }

@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-class ChangesTest {
+class ConfigDiffTest {
 
   private static final Route OLD = RoutingCases.route("192.0.2.1/32", 0, "65000:1", "tor");
   private static final Route NEW = RoutingCases.route("192.0.2.1/32", 0, "65000:2", "tor");
@@ -31,7 +31,7 @@ class ChangesTest {
 
   /** What is done, without the numbers that routes are known by. */
   private static List<String> steps(List<Part> present, List<Part> wanted) {
-    return Changes.between(present, wanted).stream()
+    return ConfigDiff.between(present, wanted).stream()
         .map(
             change ->
                 (change.wanted().isEmpty() ? "- " : change.old().isEmpty() ? "+ " : "~ ")
@@ -57,7 +57,7 @@ class ChangesTest {
             .map(prefix -> RoutingCases.route(prefix, 0, "", "tor"))
             .toArray(Route[]::new);
     List<Part> before = parts(64512, Arrays.copyOf(routes, 1000));
-    assertThat(Changes.between(before, parts(64512, routes)))
+    assertThat(ConfigDiff.between(before, parts(64512, routes)))
         .singleElement()
         .satisfies(change -> assertThat(change.wanted().orElseThrow().lines()).hasSize(1));
   }

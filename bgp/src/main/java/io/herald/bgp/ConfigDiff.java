@@ -14,12 +14,12 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /** Computes the diff from FRR's running configuration to the desired one. */
-final class Changes {
+final class ConfigDiff {
 
   /** Adds {@code wanted}, removes {@code old}, or replaces one with the other. */
   record Change(Optional<Part> old, Optional<Part> wanted) {}
 
-  private Changes() {}
+  private ConfigDiff() {}
 
   /**
    * Returns the changes in the order in which to apply them. Additions come before removals, so
@@ -27,8 +27,8 @@ final class Changes {
    */
   static List<Change> between(Collection<Part> present, List<Part> wanted) {
     List<Change> changes = new ArrayList<>();
-    Map<String, Part> left = new HashMap<>();
-    present.forEach(part -> left.put(part.key(), part));
+    Map<String, Part> remaining = new HashMap<>();
+    present.forEach(part -> remaining.put(part.key(), part));
     Set<String> wantedKeys = wanted.stream().map(Part::key).collect(Collectors.toSet());
 
     // FRR allows one instance per VRF, so the old one is removed first, with all its contents.
@@ -39,32 +39,33 @@ final class Changes {
             .filter(other -> other.kind() == Kind.EXTRA && other.isWithin(part))
             .forEach(extra -> changes.add(new Change(Optional.of(extra), Optional.empty())));
         changes.add(new Change(Optional.of(part), Optional.empty()));
-        left.values().removeIf(other -> other == part || other.isWithin(part));
+        remaining.values().removeIf(other -> other == part || other.isWithin(part));
       }
     }
 
-    Set<Part> made = new HashSet<>();
+    Set<Part> recreated = new HashSet<>();
     for (Part part : wanted) {
-      Part old = left.remove(part.key());
+      Part old = remaining.remove(part.key());
       if (old == null
           || !old.identity().equals(part.identity())
           || (part.kind() == Kind.EXTRA
-              && made.stream().anyMatch(neighbour -> isOn(part, neighbour)))) {
+              && recreated.stream().anyMatch(neighbour -> configures(part, neighbour)))) {
         changes.add(new Change(Optional.ofNullable(old), Optional.of(part)));
         if (part.kind() == Kind.NEIGHBOUR) {
-          made.add(part);
+          recreated.add(part);
         }
       }
     }
 
-    List<Part> gone = new ArrayList<>(left.values());
-    gone.sort(Collections.reverseOrder(Comparator.comparing(Part::kind).thenComparing(Part::key)));
-    gone.forEach(part -> changes.add(new Change(Optional.of(part), Optional.empty())));
+    List<Part> removed = new ArrayList<>(remaining.values());
+    removed.sort(
+        Collections.reverseOrder(Comparator.comparing(Part::kind).thenComparing(Part::key)));
+    removed.forEach(part -> changes.add(new Change(Optional.of(part), Optional.empty())));
     return changes;
   }
 
   /** An extra line on a neighbour is lost when the neighbour is recreated. */
-  private static boolean isOn(Part extra, Part neighbour) {
+  private static boolean configures(Part extra, Part neighbour) {
     return extra.path().containsAll(neighbour.path())
         && (neighbour.path().get(0) + " " + extra.lines().get(0)).startsWith(neighbour.key() + " ");
   }

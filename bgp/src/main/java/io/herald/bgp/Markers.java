@@ -5,7 +5,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.zip.CRC32;
 
 /** The names that identify Herald's parts in an FRR configuration that others may share. */
-final class Marks {
+final class Markers {
 
   /** The prefix of route map names, BFD profile names and neighbour descriptions. */
   static final String HERALD = "herald";
@@ -19,9 +19,9 @@ final class Marks {
   /** The prefix of the route maps that record the lines of the extra configuration. */
   static final String EXTRA = HERALD + "-extra-";
 
-  private static final int PROFILE_LENGTH = 63;
+  private static final int MAX_PROFILE_LENGTH = 63;
 
-  private Marks() {}
+  private Markers() {}
 
   /** Returns the name of a neighbour's outbound route map. */
   static String outbound(String peer) {
@@ -29,15 +29,15 @@ final class Marks {
   }
 
   /** Returns the name of the route map that tags all prefixes with the same attributes. */
-  static String announcement(int number) {
+  static String tagging(int number) {
     return HERALD + "-" + number;
   }
 
   static String bfdProfile(String name) {
     String full = HERALD + "-" + name;
-    return full.length() <= PROFILE_LENGTH
+    return full.length() <= MAX_PROFILE_LENGTH
         ? full
-        : full.substring(0, PROFILE_LENGTH - 9) + "-" + checksum(full);
+        : full.substring(0, MAX_PROFILE_LENGTH - 9) + "-" + checksum(full);
   }
 
   static String instance(long asn, String vrf) {

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.herald.actors.snapshot.ObjectRef;
-import io.herald.kubernetes.configuration.SavedText.NoTextException;
+import io.herald.kubernetes.configuration.TextDecoder.NoTextException;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-class SavedTextTest {
+class TextDecoderTest {
 
   private static final String TEXT = "name: Büro 🖧\r\naddresses: [10.0.0.0/24]\r\n";
 
@@ -24,31 +24,31 @@ class SavedTextTest {
   @ParameterizedTest
   @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE", "UTF-32LE", "UTF-32BE"})
   void unicode_withAndWithoutAMark_isReadAlike(String charset) throws Exception {
-    assertThat(SavedText.decode(saved(TEXT, charset))).isEqualTo(TEXT);
-    assertThat(SavedText.decode(saved("\uFEFF" + TEXT, charset))).isEqualTo(TEXT);
-    assertThat(SavedText.decode(saved("\uFEFF", charset))).isEmpty();
+    assertThat(TextDecoder.decode(saved(TEXT, charset))).isEqualTo(TEXT);
+    assertThat(TextDecoder.decode(saved("\uFEFF" + TEXT, charset))).isEqualTo(TEXT);
+    assertThat(TextDecoder.decode(saved("\uFEFF", charset))).isEmpty();
   }
 
   @Test
   void shortTexts_areText() throws Exception {
-    assertThat(SavedText.decode(new byte[0])).isEmpty();
-    assertThat(SavedText.decode(saved("a", "UTF-8"))).isEqualTo("a");
-    assertThat(SavedText.decode(saved("a", "UTF-16LE"))).isEqualTo("a");
+    assertThat(TextDecoder.decode(new byte[0])).isEmpty();
+    assertThat(TextDecoder.decode(saved("a", "UTF-8"))).isEqualTo("a");
+    assertThat(TextDecoder.decode(saved("a", "UTF-16LE"))).isEqualTo("a");
   }
 
   /** As {@code cat} makes of files that each begin with one. */
   @Test
   void marksWithinTheText_atTheBeginningOfALine_areNone() throws Exception {
-    assertThat(SavedText.decode(saved("\uFEFFa: 1\n---\n\uFEFFb: 2\n", "UTF-8")))
+    assertThat(TextDecoder.decode(saved("\uFEFFa: 1\n---\n\uFEFFb: 2\n", "UTF-8")))
         .isEqualTo("a: 1\n---\nb: 2\n");
   }
 
   @Test
   void legacyCodePage_isRefusedWithThePlace() {
-    assertThatThrownBy(() -> SavedText.decode(saved("a: 1\r\nname: Büro\r\n", "windows-1252")))
+    assertThatThrownBy(() -> TextDecoder.decode(saved("a: 1\r\nname: Büro\r\n", "windows-1252")))
         .isInstanceOf(NoTextException.class)
         .hasMessage("line 2: is not UTF-8 text: there is a byte 0xFC in column 8");
-    assertThatThrownBy(() -> SavedText.decode(saved("ü", "windows-1252")))
+    assertThatThrownBy(() -> TextDecoder.decode(saved("ü", "windows-1252")))
         .hasMessage("line 1: is not UTF-8 text: there is a byte 0xFC in column 1");
   }
 

@@ -22,7 +22,7 @@ import java.util.List;
 import java.util.Map;
 
 /** Finds misspelled fields and wrongly typed values, using the Kubernetes client's models. */
-final class ObjectForm {
+final class SchemaCheck {
 
   private static final Map<String, Class<?>> MODELS =
       Map.of(
@@ -53,11 +53,11 @@ final class ObjectForm {
 
   private final List<Flaw> flaws = new ArrayList<>();
 
-  private ObjectForm() {}
+  private SchemaCheck() {}
 
   /** Checks only the {@code metadata} of custom resources and of kinds that Herald ignores. */
   static List<Flaw> flaws(Document document) {
-    ObjectForm form = new ObjectForm();
+    SchemaCheck form = new SchemaCheck();
     Class<?> model = MODELS.get(document.apiVersion() + " " + document.kind());
     if (model != null) {
       form.check(document.content(), model, "");
