@@ -138,7 +138,7 @@ public final class FrrRouter implements Router {
         batchSize = 1;
       }
       disconnect(
-          "FRR does not answer in %s: %s; check that bgpd is running and that Herald may open its socket"
+          "FRR does not answer in %s: %s; check that bgpd runs and Herald may open its socket"
               .formatted(settings.sockets(), e.getMessage()));
     } catch (RuntimeException | Error e) {
       String cause = "cannot drive FRR: " + e;

@@ -17,7 +17,8 @@ final class Sessions {
 
   /** Explains FRR's reason "Waiting for NHT" (next-hop tracking). */
   private static final String NO_ROUTE =
-      "FRR has no route to it; a default route counts only if zebra has \"ip nht resolve-via-default\" or its ipv6 equivalent";
+      "FRR has no route to it; a default route counts only if zebra has"
+          + " \"ip nht resolve-via-default\" or its ipv6 equivalent";
 
   private static final String ESTABLISHED = "Established";
 

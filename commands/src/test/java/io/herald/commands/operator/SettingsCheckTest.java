@@ -45,7 +45,7 @@ class SettingsCheckTest {
 
   @ParameterizedTest
   @CsvSource({
-    "HERALD_LOG_LEVL, debug, HERALD_LOG_LEVL is no setting, mean HERALD_LOG_LEVEL",
+    "HERALD_LOG_LEVL, debug, HERALD_LOG_LEVL is not a setting, mean HERALD_LOG_LEVEL",
     "log-level, debug, log-level is no variable, docs/settings.md",
     "METALLB_BGP_TYPE, frr, has no effect here, remove it",
     "HERALD_LOG_LEVEL, loud, \"loud\", no speaker starts",

@@ -90,7 +90,7 @@ public final class ConfigurationReader {
                 "delete it when all of it has become custom resources")
             : ConfigurationProblem.ignored(
                 configMap,
-                "is the only source in use: the custom resources are ignored while there is no IPAddressPool",
+                "is used alone: the custom resources are ignored while there is no IPAddressPool",
                 "write its pools as IPAddressPools, or delete the other custom resources"));
   }
 }

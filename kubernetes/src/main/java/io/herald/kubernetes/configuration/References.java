@@ -16,7 +16,7 @@ import java.util.TreeSet;
 
 /**
  * Checks the references between objects. A peer's BFD profile must exist. A missing pool or peer in
- * an advertisement is only a warning, because the rest of the advertisement still applies.
+ * an advertisement is only a warning, because the rest still applies.
  */
 final class References {
 
@@ -80,7 +80,7 @@ final class References {
                         ref(kind, name),
                         field,
                         "there is no " + wantedKind + " \"" + Value.shorten(one) + "\"",
-                        "create it, or remove the name; the rest of the advertisement still applies"))
+                        "create it, or remove the name; the rest still applies"))
             .toList();
   }
 
