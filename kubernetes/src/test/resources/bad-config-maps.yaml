@@ -129,7 +129,7 @@
       addresses: [10.0.0.0/24]
       avoid-buggy-ips: 1
   field: 'address-pools[0].avoid-buggy-ips'
-  says: 'not a truth'
+  says: 'not a boolean'
 - text: 'address-pools: [{name: p, protocol: layer2, addresses: [10.0.0.0/24], bgp-advertisements: [{localpref: 1}]}]'
   field: 'address-pools[0].bgp-advertisements'
   says: 'protocol layer2'
@@ -241,7 +241,7 @@
       peer-address: 10.0.0.1
       hold-time: fast
   field: 'peers[0].hold-time'
-  says: 'no duration'
+  says: 'not a duration'
 - text: |
     peers:
     - my-asn: 1
@@ -257,7 +257,7 @@
       peer-address: 10.0.0.1
       router-id: here
   field: 'peers[0].router-id'
-  says: 'no IP address'
+  says: 'not an IP address'
 - text: |
     peers:
     - my-asn: 1
@@ -273,7 +273,7 @@
       peer-address: 10.0.0.1
       node-selectors: [{match-labels: {'bad key': x}}]
   field: 'peers[0].node-selectors[0].match-labels'
-  says: 'no label key'
+  says: 'not a label key'
 - text: |
     peers:
     - my-asn: 1
@@ -318,7 +318,7 @@
     peers:
     - {my-asn: 1, peer-asn: 2, peer-address: 10.0.0.1, source-address: 10.0.0.0/8}
   field: 'peers[0].source-address'
-  says: 'no IP address'
+  says: 'not an IP address'
 - text: |
     peers:
     - {my-asn: 1, peer-asn: 2, peer-address: ""}
@@ -338,12 +338,12 @@
     peers:
     - {my-asn: 1, peer-asn: 2, peer-address: 10.0.0.1, hold-time: -1s}
   field: 'peers[0].hold-time'
-  says: 'no duration'
+  says: 'not a duration'
 - text: |
     peers:
     - {my-asn: 1, peer-asn: 2, peer-address: 10.0.0.1, keepalive-time: soon}
   field: 'peers[0].keepalive-time'
-  says: 'no duration'
+  says: 'not a duration'
 - text: |
     peers:
     - {my-asn: 1, peer-asn: 2, peer-address: 10.0.0.1, password: [a]}
@@ -379,7 +379,7 @@
       peer-address: 10.0.0.1
       node-selectors: [{match-labels: {a: 'not ok'}}]
   field: 'peers[0].node-selectors[0].match-labels'
-  says: 'no label value'
+  says: 'not a label value'
 - text: |
     peers:
     - my-asn: 1

@@ -219,7 +219,7 @@ class CustomResourceReaderTest {
         arguments("{'addresses':['10.0.0.0/33']}", "spec.addresses[0]", "/33"),
         arguments("{'addresses':['10.0.0.5-10.0.0.1']}", "spec.addresses[0]", "ends before"),
         arguments("{'addresses':['10.0.0.0/24','10.0.0.0/24']}", "spec.addresses[1]", "overlaps"),
-        arguments("{'addresses':['10.0.0.0/24'],'autoAssign':'yes'}", "spec.autoAssign", "truth"),
+        arguments("{'addresses':['10.0.0.0/24'],'autoAssign':'yes'}", "spec.autoAssign", "boolean"),
         arguments(
             "{'addresses':['10.0.0.0/24'],'serviceAllocation':{'priority':'high'}}",
             "spec.serviceAllocation.priority",
@@ -260,7 +260,7 @@ class CustomResourceReaderTest {
         arguments(
             "{'nodeSelectors':[{'matchLabels':{'a':'not ok'}}]}",
             "spec.nodeSelectors[0].matchLabels",
-            "no label value"),
+            "not a label value"),
         arguments(
             "{'preferredNodeSelectors':[{'preference':{}}]}",
             "spec.preferredNodeSelectors[0].weight",
