@@ -41,6 +41,8 @@ class ManualIT {
           entry("ip neighbour ", "ServicesIT asks for the same, on the client"),
           entry("kubectl herald", "OperatorIT"),
           entry("ln ", "OperatorIT"),
+          entry("kubectl -n herald-system create rolebinding", "OperatorIT"),
+          entry("kubectl create clusterrolebinding", "OperatorIT"),
           entry("kubectl delete --ignore-not-found", "UninstallIT"),
           entry("kubectl delete ipaddresspools", "UninstallIT"),
           entry("kubectl get ipaddresspools", "UninstallIT"),

@@ -2,6 +2,7 @@ package io.herald.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.herald.commands.HeraldCommand;
 import io.herald.lab.Checkout;
 import io.herald.lab.Lab;
@@ -75,9 +76,12 @@ class OperatorIT {
 
   /** What the plugin says; that kubectl finds and starts it, the examples show. */
   private ProgramResult operator(String command) {
+    return operator(command, herald.cluster().controlPlane().kubeconfig());
+  }
+
+  private static ProgramResult operator(String command, Path kubeconfig) {
     var said = new StringWriter();
-    var arguments =
-        (command + " --kubeconfig=" + herald.cluster().controlPlane().kubeconfig()).split(" ");
+    var arguments = (command + " --kubeconfig=" + kubeconfig).split(" ");
     var line =
         HeraldCommand.commandLine().setOut(new PrintWriter(said)).setErr(new PrintWriter(said));
     return new ProgramResult(line.execute(arguments), said.toString());
@@ -116,6 +120,38 @@ class OperatorIT {
             "speakers/k8s-node/metrics.txt",
             "speakers/k8s-node/log.txt",
             "objects/services.yaml");
+  }
+
+  /** The roles are bound with the commands of docs/security.md. */
+  @Test
+  void viewerRole_isEnoughToLook_andGivesNoAccessToTheKey(@TempDir Path folder) throws Exception {
+    herald.apply(LAN);
+    herald.web("web", 2);
+    herald.awaitPage(herald.awaitAddress("web"));
+    var config = Json.read(herald.kubectl("config view --raw --flatten -o json"));
+    ((ObjectNode) config.at("/users/0/user")).put("as", "alice");
+    var alice = Files.writeString(folder.resolve("alice.json"), config.toString());
+    assertThat(operator("status", alice).exit()).as("without the roles").isEqualTo(2);
+
+    new Manual("docs/security.md").kubectl("Read-only access").forEach(herald::kubectl);
+    try {
+      TestCluster.poll(
+          "the roles to take effect",
+          () -> Optional.of(operator("status", alice)).filter(result -> result.exit() < 2));
+      assertThat(operator("explain default/web", alice).output())
+          .contains("is announced at " + WEB);
+      var doctor = operator("doctor", alice);
+      assertThat(doctor.exit()).as(doctor.output()).isLessThan(2);
+      assertThat(doctor.output()).doesNotContain("not looked at", "403");
+      assertThat(operator("token", alice).output()).isEqualTo(operator("token").output());
+      assertLivePageWorks(alice);
+
+      assertThat(operator("drain k8s-node", alice).exit()).isEqualTo(2);
+      var key = "--as=alice -n herald-system get secret herald-speakers";
+      assertThat(herald.cluster().kubectl(key.split(" ")).output()).contains("Forbidden");
+    } finally {
+      herald.kubectl("-n herald-system delete rolebinding,clusterrolebinding herald-viewer");
+    }
   }
 
   /** The node keeps its clients while they are connected; who asks anew finds another node. */
@@ -243,12 +279,16 @@ class OperatorIT {
   /** The page as a browser gets it; how it looks and works there, {@code PageTest} shows. */
   @Test
   void page_comesThroughTheApiServer_withEverySpeakersWord() throws Exception {
+    assertLivePageWorks(herald.cluster().controlPlane().kubeconfig());
+  }
+
+  private void assertLivePageWorks(Path kubeconfig) throws Exception {
     var program =
         new ProcessBuilder(
                 Checkout.file("bin/kubectl-herald").toString(),
                 "ui",
                 "--port=0",
-                "--kubeconfig=" + herald.cluster().controlPlane().kubeconfig())
+                "--kubeconfig=" + kubeconfig)
             .redirectErrorStream(true)
             .start();
     try (var output = program.inputReader(StandardCharsets.UTF_8)) {
