@@ -11,13 +11,11 @@ public final class MetricsReference {
 
       <!-- Generated from cluster-bootstrap/src/main/java/io/herald/bootstrap/metrics/Catalogue.java by MetricsReferenceTest. -->
 
-      Every speaker serves `GET /metrics` on the management port (8558), and on
-      `herald.metrics.port` as well if that is set. Metrics that MetalLB has keep its names and
-      labels, so dashboards and alerts written for it go on working. Values are read at the moment
-      of the scrape: a series ends with the Service, address, pool or interface that it is about.
+      Every speaker serves `/metrics` on port 8558; see [Scraping](operating.md#scraping). A series disappears with
+      its Service, address, pool or interface.
 
-      To have Prometheus collect them: [scraping](operating.md#scraping). Alerts and a Grafana
-      dashboard are in [manifests/monitoring](../manifests/monitoring).
+      Metrics that start with `metallb_` have MetalLB's names and labels. Dashboards that use other MetalLB
+      metrics, such as `metallb_bgp_updates_total` or `frrk8s_*`, need changes.
       """;
 
   private MetricsReference() {}
@@ -27,7 +25,7 @@ public final class MetricsReference {
     StringBuilder page = new StringBuilder(INTRODUCTION);
     for (Catalogue.Group group : Catalogue.GROUPS) {
       page.append("\n## ").append(group.title()).append("\n\n").append(group.where());
-      page.append("\n\n| name | type | labels | meaning |\n|---|---|---|---|\n");
+      page.append("\n\n| Name | Type | Labels | Description |\n|---|---|---|---|\n");
       group.metrics().forEach(metric -> page.append(row(metric)));
     }
     return page.toString();

@@ -35,7 +35,7 @@ final class ContractTable {
       Matcher heading = SECTION.matcher(line);
       if (heading.matches()) {
         section = heading.group(1);
-      } else if (line.startsWith("| ") && !line.startsWith("| fact |")) {
+      } else if (line.startsWith("| ") && !line.startsWith("| MetalLB |")) {
         List<String> cells =
             Arrays.stream(line.split("\\|", -1)).map(String::strip).skip(1).toList();
         assertThat(cells)

@@ -21,7 +21,7 @@ class ContractTest {
     count("2.", 8, 7, 5, 1, 6, 6, 3, 4);
     count("3.", 3, 8, 6, 5, 4, 4, 8, 3, 10);
     count("4.", 6, 10, 10, 11, 3);
-    FACTS.put("5.3", 16);
+    FACTS.put("5.1", 16);
   }
 
   private static final Pattern REFERENCE =
