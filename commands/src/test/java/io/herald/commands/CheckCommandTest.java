@@ -8,8 +8,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.PrintWriter;
 import java.io.Writer;
+import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeEach;
@@ -343,6 +345,25 @@ class CheckCommandTest {
 
     assertThat(check(IN_ORDER, service)).as(commands.out()).isEqualTo(status);
     assertThat(check(pool + number + "\n")).as(commands.out()).isEqualTo(status);
+  }
+
+  /**
+   * The limit is several times what a linear check needs, and half of what a quadratic one does.
+   */
+  @Test
+  void thirtyThousandServices_takeLinearTime() throws Exception {
+    var services =
+        new StringBuilder(
+            POOL.formatted("a", "10.0.0.0/16") + "---\n" + ADVERTISEMENT.formatted("{}"));
+    for (int i = 0; i < 30_000; i++) {
+      services.append("---\n").append(SERVICE.formatted("").replace("name: web", "name: web" + i));
+    }
+    long begun = ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime();
+
+    assertThat(check(services.toString())).isZero();
+
+    long used = ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime() - begun;
+    assertThat(Duration.ofNanos(used)).as("CPU time").isLessThan(Duration.ofSeconds(40));
   }
 
   @Test
