@@ -63,9 +63,12 @@ final class DoctorCommand extends OperatorCommand {
         Checkup.troubles(
             new Checkup.Evidence(
                 speakers, nodes, survey.metrics(speakers), survey.members(speakers), workloads)));
-    if (DeadEndpointsCheck.isWanted(speakers)) {
-      deadEndpoints(survey, progress, workloads).ifPresent(troubles::add);
-    }
+    deadEndpointRights(survey, progress, workloads)
+        .flatMap(
+            DeadEndpointsCheck.isWanted(speakers)
+                ? DeadEndpointsCheck::trouble
+                : DeadEndpointsCheck::leftover)
+        .ifPresent(troubles::add);
     troubles.sort(Comparator.comparing(trouble -> !trouble.error()));
     if (troubles.isEmpty() && output.isTable()) {
       say("No problems found with " + count(speakers.all().size(), "speaker") + ".");
@@ -105,8 +108,8 @@ final class DoctorCommand extends OperatorCommand {
         .findFirst();
   }
 
-  /** What keeps the speakers from declaring pods of dead nodes not ready. */
-  private static Optional<Trouble> deadEndpoints(
+  /** Empty if the user may not read them. */
+  private static Optional<DeadEndpointsCheck.Rights> deadEndpointRights(
       Survey survey, Progress progress, List<Tree> workloads) throws IOException {
     String account =
         daemonSet(survey, workloads)
@@ -114,7 +117,7 @@ final class DoctorCommand extends OperatorCommand {
             .orElse("speaker");
     try {
       String roles = "/apis/rbac.authorization.k8s.io/v1/clusterrole";
-      return DeadEndpointsCheck.trouble(
+      return Optional.of(
           new DeadEndpointsCheck.Rights(
               survey.namespace(),
               account,

@@ -14,6 +14,11 @@ public final class DeadEndpointsCheck {
   private static final String HARM =
       ": when a node dies, Services send connections to its pods for some 50 s";
 
+  private static final String UNRESTRICTED =
+      "the speakers may change the status of every pod: the admission policy "
+          + POLICY
+          + " is missing";
+
   private DeadEndpointsCheck() {}
 
   /**
@@ -64,6 +69,22 @@ public final class DeadEndpointsCheck {
         .anyMatch(view -> view.state().at("speaker").flag("withdrawDeadEndpoints"));
   }
 
+  /**
+   * For speakers with the feature turned off: pruning may have left the permission unrestricted.
+   */
+  public static Optional<Trouble> leftover(Rights rights) {
+    if (!rights.mayPatch() || rights.hasPolicy()) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        Trouble.warning(
+            "cluster",
+            UNRESTRICTED,
+            "kubectl delete clusterrolebinding "
+                + POLICY
+                + ", or whichever binding lets the speakers patch pods/status"));
+  }
+
   /** What is missing. */
   public static Optional<Trouble> trouble(Rights rights) {
     if (rights.policyBindings().isEmpty()) {
@@ -78,10 +99,7 @@ public final class DeadEndpointsCheck {
       return Optional.empty();
     }
     String reason =
-        right
-            ? "the speakers may change the status of every pod: the admission policy %s is missing"
-                .formatted(POLICY)
-            : "the speakers have no right to withdraw dead endpoints" + HARM;
+        right ? UNRESTRICTED : "the speakers have no right to withdraw dead endpoints" + HARM;
     String folder =
         rights.namespace().equals("metallb-system") ? "right-in-metallb-system" : "right";
     return Optional.of(Trouble.warning("cluster", reason, FOLDER + "policy && " + FOLDER + folder));

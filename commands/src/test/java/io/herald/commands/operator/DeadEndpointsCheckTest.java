@@ -21,6 +21,11 @@ class DeadEndpointsCheckTest {
 
   private static Optional<Trouble> trouble(
       String namespace, boolean policy, String boundTo, String role) {
+    return DeadEndpointsCheck.trouble(rights(namespace, policy, boundTo, role));
+  }
+
+  private static DeadEndpointsCheck.Rights rights(
+      String namespace, boolean policy, String boundTo, String role) {
     Tree binding =
         Tree.parse(
             """
@@ -28,13 +33,20 @@ class DeadEndpointsCheckTest {
              "subjects": [{"kind": "ServiceAccount", "name": "speaker", "namespace": "%s"}]}
             """
                 .formatted(role, boundTo));
-    return DeadEndpointsCheck.trouble(
-        new DeadEndpointsCheck.Rights(
-            namespace,
-            "speaker",
-            Optional.of(policy ? List.of(POLICY) : List.of()),
-            List.of(ROLE),
-            List.of(binding)));
+    return new DeadEndpointsCheck.Rights(
+        namespace,
+        "speaker",
+        Optional.of(policy ? List.of(POLICY) : List.of()),
+        List.of(ROLE),
+        List.of(binding));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"false, herald-system, true", "true, herald-system, false", "false, other, false"})
+  void featureOff_onlyAnUnrestrictedPermissionIsReported(
+      boolean policy, String boundTo, boolean reported) {
+    var rights = rights("herald-system", policy, boundTo, "herald-dead-endpoints");
+    assertThat(DeadEndpointsCheck.leftover(rights).isPresent()).isEqualTo(reported);
   }
 
   @Test
