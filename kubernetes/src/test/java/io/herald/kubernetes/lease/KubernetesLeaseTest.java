@@ -57,7 +57,6 @@ class KubernetesLeaseTest {
       one.close();
     }
     server.close();
-    Awaitility.reset();
   }
 
   private KubernetesLease lease(String identity) throws Exception {
