@@ -95,6 +95,12 @@ public final class ClusterCommand implements Callable<Integer> {
               + " 10.20.0.0/24; the client and the pools stay on the LAN")
   private boolean clusterNetwork;
 
+  @Option(
+      names = "--control-plane-on-nodes",
+      description =
+          "run etcd, API server, controllers and scheduler on each of the first three nodes, as k3s and Talos do")
+  private boolean controlPlaneOnNodes;
+
   /** Runs the command line. */
   public static void main(String[] arguments) {
     System.exit(LabCommand.commandLine(new ClusterCommand()).execute(arguments));
@@ -102,7 +108,8 @@ public final class ClusterCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws Exception {
-    var options = new ClusterOptions(nodes, proxy, images, kubernetes, clusterNetwork);
+    var options =
+        new ClusterOptions(nodes, proxy, images, kubernetes, clusterNetwork, controlPlaneOnNodes);
     UntilInterrupted.run(
         () -> RealCluster.start(options),
         cluster ->

@@ -1,5 +1,6 @@
 package io.herald.cluster;
 
+import io.herald.lab.network.LabException;
 import java.nio.file.Path;
 import java.util.List;
 
@@ -12,16 +13,29 @@ import java.util.List;
  * @param kubernetes a version such as 1.29.4, or empty for the one that is built
  * @param clusterNetwork whether node IPs, pod routes, the API server and the speakers are on a
  *     second interface and switch
+ * @param controlPlaneOnNodes whether each of the first three nodes runs etcd and the control plane,
+ *     instead of a host of their own
  */
 public record ClusterOptions(
-    int nodes, ProxyMode proxy, List<Path> images, String kubernetes, boolean clusterNetwork) {
+    int nodes,
+    ProxyMode proxy,
+    List<Path> images,
+    String kubernetes,
+    boolean clusterNetwork,
+    boolean controlPlaneOnNodes) {
+  static final int CONTROL_PLANE_NODES = 3;
+
   public ClusterOptions {
+    if (controlPlaneOnNodes && nodes < CONTROL_PLANE_NODES) {
+      throw new LabException(
+          "a control plane on the nodes needs at least " + CONTROL_PLANE_NODES + " nodes");
+    }
     images = List.copyOf(images);
   }
 
   /** A cluster with everything on the LAN. */
   public ClusterOptions(int nodes, ProxyMode proxy, List<Path> images, String kubernetes) {
-    this(nodes, proxy, images, kubernetes, false);
+    this(nodes, proxy, images, kubernetes, false, false);
   }
 
   /** Three nodes that forward by iptables, as most clusters do. */
@@ -31,12 +45,18 @@ public record ClusterOptions(
 
   /** The same with these images. */
   public ClusterOptions withImages(List<Path> archives) {
-    return new ClusterOptions(nodes, proxy, archives, kubernetes, clusterNetwork);
+    return new ClusterOptions(
+        nodes, proxy, archives, kubernetes, clusterNetwork, controlPlaneOnNodes);
   }
 
   /** The same with a separate cluster network, or with everything on the LAN. */
   public ClusterOptions withClusterNetwork(boolean separate) {
-    return new ClusterOptions(nodes, proxy, images, kubernetes, separate);
+    return new ClusterOptions(nodes, proxy, images, kubernetes, separate, controlPlaneOnNodes);
+  }
+
+  /** The same with the control plane on the first three nodes. */
+  public ClusterOptions withControlPlaneOnNodes() {
+    return new ClusterOptions(nodes, proxy, images, kubernetes, clusterNetwork, true);
   }
 
   /** A control plane of this version alone. */

@@ -19,8 +19,9 @@ record ClusterOrders(RealCluster cluster) implements Orders {
       case "power-off-leader" ->
           Orders.said(
               () -> {
-                cluster.node(subject).powerOff();
+                var node = cluster.node(subject);
                 cluster.controlPlane().replaceControllers();
+                node.powerOff();
               },
               subject + " has no power, and the leading controller manager is gone");
       case "power-on" ->

@@ -5,6 +5,7 @@ import io.herald.lab.fault.NodeSoftware;
 import io.herald.lab.network.AddressPlan;
 import io.herald.lab.network.ControlGroups;
 import io.herald.lab.network.Daemon;
+import io.herald.lab.network.Host;
 import io.herald.lab.network.LabDirectory;
 import io.herald.lab.network.LabException;
 import io.herald.lab.node.Node;
@@ -16,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 
 /**
@@ -24,7 +26,7 @@ import java.util.stream.Stream;
  * resource {@code machine}. Thread-safe.
  */
 public final class Machine implements NodeSoftware {
-  private static final List<String> PROGRAMS = List.of(CONTAINERD, KUBELET, KUBE_PROXY);
+
   private static final Duration IMPORT_LIMIT = Duration.ofMinutes(2);
 
   private final Node node;
@@ -32,6 +34,8 @@ public final class Machine implements NodeSoftware {
   private final Path programs;
   private ProxyMode proxy;
   private final Daemon machine;
+  private final List<String> installed =
+      new CopyOnWriteArrayList<>(List.of(CONTAINERD, KUBELET, KUBE_PROXY));
 
   /**
    * @param disk the folder that is the node's /var
@@ -139,8 +143,8 @@ public final class Machine implements NodeSoftware {
   }
 
   private Stream<ProcessHandle> processesOf(String program) {
-    if (!PROGRAMS.contains(program)) {
-      throw new LabException("a node has no " + program + "; it has " + PROGRAMS);
+    if (!installed.contains(program)) {
+      throw new LabException("a node has no " + program + "; it has " + installed);
     }
     return processes()
         .filter(process -> process.info().command().orElse("").endsWith("/" + program));
@@ -182,6 +186,16 @@ public final class Machine implements NodeSoftware {
     Templates.write(lib.resolve("kubelet.conf"), credentials.kubeconfig(user, apiServer));
     Templates.write(
         lib.resolve("kube-proxy.conf"), credentials.kubeconfig("CN=system:kube-proxy", apiServer));
+  }
+
+  /** Adds a program that runs from the machine's next start on. */
+  void addProgram(String program, List<String> arguments) {
+    Templates.write(disk.resolve("lib/programs").resolve(program), String.join("\n", arguments));
+    installed.add(program);
+  }
+
+  Host host() {
+    return node.host();
   }
 
   /** Empties the disk of a node without power, but for its configuration. */

@@ -76,27 +76,29 @@ public final class RealCluster implements Rig, AutoCloseable {
     if (!options.proxy().isPossible(lan.host(HostNames.API).namespace())) {
       throw new LabException("this machine's kernel cannot do " + options.proxy());
     }
-    controlPlane =
-        opened.add(
-            new ControlPlane(
-                lan.host(HostNames.API),
-                directory.path().resolve("kubernetes"),
-                directory.disk().resolve("etcd"),
-                logs,
-                programs,
-                credentials));
+
     nodes = nodes(options.nodes(), logs);
     realisticNetwork = RealisticNetwork.install(nodes, plan.floating());
     images.add(programs.resolve("box.tar"));
     images.add(programs.resolve("nginx.tar"));
     images.addAll(options.images());
     for (var node : nodes) {
-      var disk = directory.disk().resolve(node.name());
-      var machine = new Machine(node, disk, programs, options.proxy());
-      machine.install(credentials, controlPlane.url());
+      machines.add(
+          new Machine(node, directory.disk().resolve(node.name()), programs, options.proxy()));
+    }
+    var api = lan.host(HostNames.API);
+    var keys = directory.path().resolve("kubernetes");
+    controlPlane =
+        opened.add(
+            options.controlPlaneOnNodes()
+                ? ControlPlane.onNodes(
+                    api, keys, machines.subList(0, ClusterOptions.CONTROL_PLANE_NODES), credentials)
+                : ControlPlane.onHost(
+                    api, keys, directory.disk().resolve("etcd"), logs, programs, credentials));
+    for (var machine : machines) {
+      machine.install(credentials, controlPlane.urlFor(machine.host()));
       images.forEach(machine::load);
       machine.start();
-      machines.add(machine);
     }
     kubectl = new Kubectl(programs.resolve("kubectl").toString(), controlPlane.kubeconfig());
     var observer = plan.observer();
@@ -148,12 +150,15 @@ public final class RealCluster implements Rig, AutoCloseable {
             "route replace " + pods.ipv6() + " via " + addresses.ipv6());
   }
 
-  /** Sets up anew a node that has no power, with another address and nothing on its disk. */
+  /**
+   * Sets up anew a node that has no power and no control plane, with another address and nothing on
+   * its disk.
+   */
   public void readdress(Node node, HostAddresses addresses) {
     node.host().readdress(addresses);
     machine(node).forget();
     images.forEach(machine(node)::load);
-    machine(node).install(credentials, controlPlane.url());
+    machine(node).install(credentials, controlPlane.urlFor(node.host()));
     routePods(lan.host(HostNames.API), node);
     nodes.stream()
         .filter(other -> other != node && other.host().powered())

@@ -14,6 +14,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
 
 /** Measures rows, one after the other, on one cluster. Each row undoes its fault. */
 record Measurements(RealCluster cluster, WebServices services, PodWatch pods) {
@@ -38,7 +39,11 @@ record Measurements(RealCluster cluster, WebServices services, PodWatch pods) {
    * @param limit how long to watch if the clients do not recover
    */
   Results.Failure failure(Row row, Duration limit) {
-    var owner = awaitBaseline();
+    return failure(row, awaitBaseline(), limit);
+  }
+
+  /** The same for the node that {@link #awaitBaseline(Supplier)} has just returned. */
+  Results.Failure failure(Row row, Node owner, Duration limit) {
     boolean allocator = allocates(owner);
     var traffic = new Traffic(cluster.client(), owner);
     long since = System.nanoTime();
@@ -95,12 +100,16 @@ record Measurements(RealCluster cluster, WebServices services, PodWatch pods) {
     return percent;
   }
 
-  /** Waits until one node announces all addresses and no request is lost; returns that node. */
   private Node awaitBaseline() {
+    return awaitBaseline(services::gatherOnOneNode);
+  }
+
+  /** Waits until one node announces all addresses and no request is lost; returns that node. */
+  Node awaitBaseline(Supplier<Node> gather) {
     return Lab.poll(
         "one node that serves all addresses without loss",
         RECOVERY_TIMEOUT,
-        () -> Optional.of(services.gatherOnOneNode()).filter(this::servesAll));
+        () -> Optional.of(gather.get()).filter(this::servesAll));
   }
 
   private boolean servesAll(Node owner) {

@@ -8,6 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -49,7 +50,7 @@ record Results(
       parts.add(
           "## The announcing node fails\n\nSeconds since the fault. Each address gets 10 requests a"
               + " second, with a timeout of 1 s.\n\n"
-              + failureTable());
+              + failureTable(failures, Results::title));
     }
     if (!falseAlarms.isEmpty()) {
       parts.add("## False alarms\n\n" + falseAlarmTable());
@@ -65,7 +66,8 @@ record Results(
     return String.join("\n", parts);
   }
 
-  private MarkdownTable failureTable() {
+  /** A table of failures, each under the title that {@code titles} gives it. */
+  static MarkdownTable failureTable(List<Failure> failures, Function<Failure, String> titles) {
     var table =
         new MarkdownTable(
             "failure",
@@ -75,7 +77,7 @@ record Results(
             "another node answers",
             "pods marked not ready");
     for (var failure : failures) {
-      var title = failure.row().description() + (failure.allocator() ? " (had the allocator)" : "");
+      var title = titles.apply(failure);
       for (var seen : failure.seen()) {
         boolean first = seen.equals(failure.seen().get(0));
         table.row(
@@ -90,6 +92,10 @@ record Results(
       }
     }
     return table;
+  }
+
+  private static String title(Failure failure) {
+    return failure.row().description() + (failure.allocator() ? " (had the allocator)" : "");
   }
 
   private MarkdownTable falseAlarmTable() {

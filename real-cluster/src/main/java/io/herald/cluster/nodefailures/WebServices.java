@@ -44,11 +44,24 @@ final class WebServices {
    * @return that node
    */
   Node gatherOnOneNode() {
+    awaitHealth();
+    return moveAllTo(cluster.answerers().await(Target.CLUSTER_IPV4.address(), TIMEOUT));
+  }
+
+  /** The same with a node of the caller's choice. */
+  Node gatherOn(Node owner) {
+    awaitHealth();
+    return moveAllTo(owner);
+  }
+
+  private void awaitHealth() {
     speakers.awaitMembers(cluster.nodes().size());
     speakers.awaitReady();
     kubectl("rollout status daemonset/web --timeout=240s");
     awaitStandbys();
-    var owner = cluster.answerers().await(Target.CLUSTER_IPV4.address(), TIMEOUT);
+  }
+
+  private Node moveAllTo(Node owner) {
     if (!announcesAll(owner)) {
       kubectl("label nodes -l kubernetes.io/hostname!=" + owner + " " + EXCLUDE + "=");
       Lab.poll(

@@ -39,7 +39,8 @@ record RealTroubledCluster(RealCluster cluster, Map<String, WrongClocks> clocks)
     var usual = ClusterOptions.usual();
     var cluster =
         RealCluster.start(
-            new ClusterOptions(nodes, usual.proxy(), images, usual.kubernetes(), clusterNetwork));
+            new ClusterOptions(nodes, usual.proxy(), images, usual.kubernetes())
+                .withClusterNetwork(clusterNetwork));
     try {
       cluster.installHerald();
       return new RealTroubledCluster(cluster, giveClocks(cluster));

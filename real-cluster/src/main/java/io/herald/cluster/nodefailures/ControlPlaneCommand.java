@@ -1,0 +1,144 @@
+package io.herald.cluster.nodefailures;
+
+import io.herald.cluster.ClusterOptions;
+import io.herald.cluster.ControlPlane;
+import io.herald.cluster.RealCluster;
+import io.herald.lab.Checkout;
+import io.herald.lab.ClusterApi;
+import io.herald.lab.Lab;
+import io.herald.lab.apiserver.Json;
+import io.herald.lab.bench.Machine;
+import io.herald.lab.bench.Report;
+import io.herald.lab.cli.LabCommand;
+import io.herald.lab.network.LabException;
+import io.herald.lab.node.Node;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.LocalTime;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** {@code bin/bench control-plane}. */
+@Command(
+    name = "bench control-plane",
+    mixinStandardHelpOptions = true,
+    sortOptions = false,
+    description = {
+      "Runs etcd and the control plane on all three nodes of a real Kubernetes, powers each node off in turn while it announces all addresses, and measures what clients lose.",
+      "",
+      "A round takes some three minutes. Leaves a page as target/bench/control-plane.md, and the logs beside it."
+    })
+public final class ControlPlaneCommand implements Callable<Integer> {
+  private static final String NAME = "control-plane";
+
+  /** Longer than Kubernetes takes to notice a dead node by itself. */
+  private static final Duration MAX_WATCH = Duration.ofSeconds(90);
+
+  private static final Duration RECOVERY_TIMEOUT = Duration.ofMinutes(4);
+  private static final String CONTROLLERS_LEASE =
+      "/apis/coordination.k8s.io/v1/namespaces/kube-system/leases/kube-controller-manager";
+  private static final String API_SERVERS =
+      "/apis/discovery.k8s.io/v1/namespaces/default/endpointslices/kubernetes";
+
+  @Option(
+      names = "--rounds",
+      defaultValue = "1",
+      description = "how often each node loses power (default: ${DEFAULT-VALUE})")
+  private int rounds;
+
+  @Option(
+      names = "--image",
+      paramLabel = "TAR",
+      description = "Herald's image archive (default: the one that bin/image makes)")
+  private Path image = Checkout.file("cluster-bootstrap/target/herald-image.tar");
+
+  private final Machine machine = Machine.now();
+
+  /** Each failure, with the leaders that died with the node. */
+  private final Map<Results.Failure, List<String>> failures = new LinkedHashMap<>();
+
+  /** Runs the command line. */
+  public static void main(String[] arguments) {
+    System.exit(LabCommand.commandLine(new ControlPlaneCommand()).execute(arguments));
+  }
+
+  @Override
+  public Integer call() throws Exception {
+    if (rounds < 1) {
+      throw new LabException("--rounds: at least 1");
+    }
+    if (!Files.isRegularFile(image)) {
+      throw new LabException("--image: there is no file " + image);
+    }
+    var options = ClusterOptions.usual().withImages(List.of(image)).withControlPlaneOnNodes();
+    var pods = new PodWatch();
+    try (var cluster = RealCluster.start(options);
+        var api = ClusterApi.open(Optional.of(cluster.controlPlane().kubeconfig()));
+        var ignored = pods.start(api)) {
+      try {
+        cluster.installHerald();
+        var measurements = new Measurements(cluster, WebServices.start(cluster), pods);
+        for (int round = 0; round < rounds; round++) {
+          cluster.nodes().forEach(node -> measure(measurements, api, node));
+        }
+      } finally {
+        cluster.keepLogs(Files.createDirectories(Report.folder().resolve(NAME + "-logs")));
+      }
+    }
+    System.out.println(write());
+    return 0;
+  }
+
+  private void measure(Measurements measurements, ClusterApi api, Node node) {
+    int servers = measurements.cluster().nodes().size();
+    Lab.poll(
+        "all API servers in the Service kubernetes",
+        RECOVERY_TIMEOUT,
+        () -> api.get(API_SERVERS).filter(slice -> slice.path("endpoints").size() == servers));
+    measurements.awaitBaseline(() -> measurements.services().gatherOn(node));
+    var leaders = leadersOn(api, node);
+    System.err.printf("%tT  %s loses power%n", LocalTime.now(), node);
+    var failure = measurements.failure(Row.POWER, node, MAX_WATCH);
+    if (failure.allocator()) {
+      leaders.add("allocator");
+    }
+    failures.put(failure, leaders);
+    write();
+  }
+
+  private static List<String> leadersOn(ClusterApi api, Node node) {
+    var leaders = new ArrayList<String>();
+    if (ControlPlane.leadsEtcd(node.host())) {
+      leaders.add("etcd");
+    }
+    var holder =
+        api.get(CONTROLLERS_LEASE).map(lease -> Json.text(lease, "spec", "holderIdentity"));
+    if (holder.orElse("").startsWith(node.name() + "_")) {
+      leaders.add("controller manager");
+    }
+    return leaders;
+  }
+
+  private String write() {
+    var all = List.copyOf(failures.keySet());
+    var page =
+        "Seconds since the node lost power; the leaders that were on it are in parentheses. Each address gets 10 requests a second, with a timeout of 1 s.\n\n"
+            + Results.failureTable(all, this::title);
+    var data =
+        all.stream().map(each -> Map.of("failure", each, "leaders", failures.get(each))).toList();
+    return Report.of(NAME, machine, page, data).write();
+  }
+
+  private String title(Results.Failure failure) {
+    var leaders = failures.getOrDefault(failure, List.of());
+    return "%s (%s)"
+        .formatted(failure.node(), leaders.isEmpty() ? "none" : String.join(", ", leaders));
+  }
+}
