@@ -26,6 +26,7 @@ import java.util.function.Consumer;
 import okhttp3.Call;
 import okhttp3.ConnectionPool;
 import okhttp3.Dispatcher;
+import okhttp3.Interceptor;
 import okhttp3.OkHttpClient;
 import okhttp3.Response;
 import okhttp3.ResponseBody;
@@ -81,29 +82,48 @@ public final class ApiConnection implements AutoCloseable {
   private final Line requests;
   private final Line bulk;
 
-  private ApiConnection(ApiClient client, Duration pingInterval, Duration bulkPingInterval) {
+  private ApiConnection(ApiClient client, Line requests, Line bulk) {
     this.client = client;
-    this.requests = new Line(client.getHttpClient(), pingInterval);
-    this.bulk = new Line(client.getHttpClient(), bulkPingInterval);
+    this.requests = requests;
+    this.bulk = bulk;
     this.reachability = new Reachability(client.getBasePath());
   }
 
   public static ApiConnection open(Kubeconfig kubeconfig) throws IOException {
+    ApiClient client = client(kubeconfig, PING_INTERVAL, CONNECT_TIMEOUT, new ConnectRetries());
     return new ApiConnection(
-        client(kubeconfig, PING_INTERVAL, CONNECT_TIMEOUT), PING_INTERVAL, BULK_PING_INTERVAL);
+        client, new Line(client, PING_INTERVAL), new Line(client, BULK_PING_INTERVAL));
+  }
+
+  /**
+   * As {@link #open}, for a few urgent requests that may be sent twice. They all share one
+   * connection, so that a server is found only once, and they are repeated at once after a server
+   * error.
+   */
+  public static ApiConnection openForUrgentTask(Kubeconfig kubeconfig) throws IOException {
+    ApiClient client =
+        client(
+            kubeconfig,
+            BULK_PING_INTERVAL,
+            CONNECT_TIMEOUT,
+            new ServerErrorRetries(),
+            new ConnectRetries());
+    Line line = new Line(client, BULK_PING_INTERVAL);
+    return new ApiConnection(client, line, line);
   }
 
   /** As {@link #open}, for a command run anywhere: a slow connection is no dead server. */
   public static ApiConnection openFromAfar(Kubeconfig kubeconfig) throws IOException {
-    return new ApiConnection(
-        client(kubeconfig, FAR_TIMEOUT, FAR_TIMEOUT), FAR_TIMEOUT, FAR_TIMEOUT);
+    ApiClient client = client(kubeconfig, FAR_TIMEOUT, FAR_TIMEOUT);
+    return new ApiConnection(client, new Line(client, FAR_TIMEOUT), new Line(client, FAR_TIMEOUT));
   }
 
   private static ApiClient client(
-      Kubeconfig kubeconfig, Duration pingInterval, Duration connectTimeout) throws IOException {
+      Kubeconfig kubeconfig, Duration pingInterval, Duration connectTimeout, Interceptor... retries)
+      throws IOException {
     ApiClient client = Credentials.client(kubeconfig, pingInterval);
     client.setUserAgent("herald");
-    OkHttpClient http =
+    OkHttpClient.Builder http =
         client
             .getHttpClient()
             .newBuilder()
@@ -111,9 +131,9 @@ public final class ApiConnection implements AutoCloseable {
             // Trying two addresses at once takes a thread for each new connection.
             .fastFallback(false)
             // Every call is synchronous: this dispatcher never starts a thread.
-            .dispatcher(new Dispatcher())
-            .build();
-    client.setHttpClient(http);
+            .dispatcher(new Dispatcher());
+    http.interceptors().addAll(List.of(retries));
+    client.setHttpClient(http.build());
     return client;
   }
 
@@ -391,9 +411,13 @@ public final class ApiConnection implements AutoCloseable {
     /** Replaced when its connection can no longer be trusted. */
     private volatile OkHttpClient client;
 
-    Line(OkHttpClient client, Duration pingInterval) {
+    Line(ApiClient api, Duration pingInterval) {
       this.client =
-          client.newBuilder().pingInterval(pingInterval).connectionPool(newPool()).build();
+          api.getHttpClient()
+              .newBuilder()
+              .pingInterval(pingInterval)
+              .connectionPool(newPool())
+              .build();
     }
 
     private static ConnectionPool newPool() {

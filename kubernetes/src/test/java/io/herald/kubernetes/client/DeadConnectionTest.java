@@ -130,6 +130,16 @@ class DeadConnectionTest {
   }
 
   @Test
+  void urgentTask_listsAndWritesOverOneConnection() throws Exception {
+    try (ApiConnection urgent = ApiConnection.openForUrgentTask(file)) {
+      JsonObject object = JsonParser.parseString("{\"metadata\": {}}").getAsJsonObject();
+      urgent.write("PUT", "/lease", object, ApiConnection.OBJECT, WAIT_TIMEOUT);
+      urgent.list("/leases", Map.of(), Selection.ALL, item -> {}, WAIT_TIMEOUT);
+    }
+    assertThat(wires.connections()).isEqualTo(1);
+  }
+
+  @Test
   void serverLosesPower_theLeaseIsRenewedThroughAnotherConnection() {
     List<String> losses = new CopyOnWriteArrayList<>();
     lease.contend(

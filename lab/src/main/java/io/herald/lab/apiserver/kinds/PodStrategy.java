@@ -15,6 +15,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class PodStrategy implements Strategy {
   private static final String REASON = "HeraldNodeIsSilent";
+  private static final String DENIED =
+      "ValidatingAdmissionPolicy 'herald-dead-endpoints' with binding 'herald-dead-endpoints' denied request: ";
   private static final List<String> BY_THE_SERVER =
       List.of("managedFields", "resourceVersion", "generation");
 
@@ -29,9 +31,11 @@ final class PodStrategy implements Strategy {
     boolean restored =
         isMarked(old) && is(pod, "Ready", "True") && is(pod, "ContainersReady", "True");
     if (!withdrawn && !restored) {
-      return "a speaker may only declare a pod not ready, and take that back";
+      return DENIED + "a speaker may only declare a pod not ready, and take that back";
     }
-    return rest(pod).equals(rest(old)) ? "" : "a speaker changes nothing but the condition Ready";
+    return rest(pod).equals(rest(old))
+        ? ""
+        : DENIED + "a speaker changes nothing but the condition Ready";
   }
 
   private static boolean isMarked(ObjectNode pod) {

@@ -1,0 +1,48 @@
+package io.herald.kubernetes.client;
+
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.NoRouteToHostException;
+import java.net.SocketTimeoutException;
+import java.util.concurrent.TimeUnit;
+import okhttp3.Interceptor;
+import okhttp3.Response;
+
+/**
+ * Connects again at once when a connection is not accepted quickly.
+ *
+ * <p>The Service {@code kubernetes} keeps a dead API server for up to 25 s, and kube-proxy picks a
+ * server at random for each connection. A SYN that is sent again goes to the same server, so only a
+ * new connection can reach another. Nothing has been sent at that point, so this is safe for every
+ * request.
+ */
+final class ConnectRetries implements Interceptor {
+  /** With one of three servers dead, all of them fail for one connection in 243. */
+  private static final int QUICK_ATTEMPTS = 5;
+
+  private static final int QUICK_TIMEOUT_MILLIS = 100;
+
+  @Override
+  public Response intercept(Chain chain) throws IOException {
+    Chain quick = chain.withConnectTimeout(QUICK_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
+    for (int attempt = 0; attempt < QUICK_ATTEMPTS; attempt++) {
+      try {
+        return quick.proceed(chain.request());
+      } catch (IOException e) {
+        if (!isConnectFailure(e)) {
+          throw e;
+        }
+      }
+    }
+    // A distant server needs the client's whole timeout.
+    return chain.proceed(chain.request());
+  }
+
+  private static boolean isConnectFailure(IOException e) {
+    // Only its message tells the timeout of a connect from that of a read.
+    return e instanceof ConnectException
+        || e instanceof NoRouteToHostException
+        || (e instanceof SocketTimeoutException
+            && "connect timed out".equalsIgnoreCase(e.getMessage()));
+  }
+}

@@ -1,0 +1,28 @@
+package io.herald.kubernetes.client;
+
+import java.io.IOException;
+import okhttp3.Interceptor;
+import okhttp3.Response;
+
+/**
+ * Repeats a request at once after a server error, within the request's timeout. Requests that wait
+ * for etcd fail with "leader changed" at the very moment when they could succeed. Only for requests
+ * that may be sent twice.
+ */
+final class ServerErrorRetries implements Interceptor {
+  private static final int MAX_RETRIES = 2;
+
+  @Override
+  public Response intercept(Chain chain) throws IOException {
+    Response response = chain.proceed(chain.request());
+    for (int retry = 0; retry < MAX_RETRIES && isWorthRetrying(response); retry++) {
+      response.close();
+      response = chain.proceed(chain.request());
+    }
+    return response;
+  }
+
+  private static boolean isWorthRetrying(Response response) {
+    return response.code() >= 500 && response.header("Retry-After") == null;
+  }
+}
