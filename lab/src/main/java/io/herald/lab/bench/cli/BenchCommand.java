@@ -43,6 +43,7 @@ import picocli.CommandLine.Command;
       "On a real Kubernetes:",
       "  updates        what connections notice when speakers update, crash or hang",
       "  node-failures  what clients lose when a node fails halfway; false alarms",
+      "  control-plane  what clients lose when a control plane node loses power",
       "  trouble        chance makes trouble for a night; users must still be served",
       "",
       "Two more benchmarks measure an earlier version of Herald, the last one that had them in its"
