@@ -69,7 +69,8 @@ public final class DeadEndpoints implements AutoCloseable {
   }
 
   public static DeadEndpoints open(KubernetesSettings settings, String node) throws IOException {
-    return new DeadEndpoints(ApiConnection.open(settings.kubeconfig()), settings, node);
+    return new DeadEndpoints(
+        ApiConnection.openForUrgentTask(settings.kubeconfig()), settings, node);
   }
 
   /** The node's pods that take connections, and the other nodes that serve their Services. */
@@ -112,7 +113,8 @@ public final class DeadEndpoints implements AutoCloseable {
       List<Write> writes = write(pods, pod -> ReadyPatch.withdraw(pod.uid(), Instant.now()));
       Optional<String> problem =
           writes.stream().map(Write::problem).filter(text -> !text.isEmpty()).findFirst();
-      return new Outcome(done(writes), kept, problem.orElse(""), problem.isPresent());
+      return new Outcome(
+          done(writes), kept, problem.orElse(""), writes.stream().anyMatch(Write::passing));
     }
   }
 
@@ -184,15 +186,15 @@ public final class DeadEndpoints implements AutoCloseable {
         return new Objection(NO_POLICY, false);
       } catch (ApiException e) {
         ApiProblem problem = ApiProblem.of(e);
-        switch (problem.kind()) {
-          case REFUSED -> {
+        switch (Refusal.of(problem)) {
+          case BY_POLICY -> {
             return Objection.NONE;
           }
-          case FORBIDDEN -> {
+          case NO_PERMISSION -> {
             return new Objection(NO_RIGHT, false);
           }
-          case NOT_FOUND -> LOG.atDebug().addKeyValue("pod", pod).log("the pod is gone");
-          default -> {
+          case POD_IS_GONE -> LOG.atDebug().addKeyValue("pod", pod).log("the pod is gone");
+          case OTHER -> {
             return new Objection(problem.message(), problem.isPassing());
           }
         }
@@ -206,8 +208,9 @@ public final class DeadEndpoints implements AutoCloseable {
    *
    * @param done whether the server took it. If not, and there is no problem, the pod is gone or
    *     says so already
+   * @param passing whether another attempt may succeed
    */
-  private record Write(ObjectRef pod, boolean done, String problem) {}
+  private record Write(ObjectRef pod, boolean done, String problem, boolean passing) {}
 
   private List<Write> write(List<ObjectRef> pods, Function<ObjectRef, JsonObject> patch) {
     ThreadPoolExecutor threads = Threads.pool("herald-endpoints", IN_FLIGHT, Integer.MAX_VALUE);
@@ -225,10 +228,19 @@ public final class DeadEndpoints implements AutoCloseable {
   private Write write(ObjectRef pod, Function<ObjectRef, JsonObject> patch) {
     try {
       send(pod, Map.of(), patch.apply(pod));
-      return new Write(pod, true, "");
+      return new Write(pod, true, "", false);
     } catch (ApiException e) {
       ApiProblem problem = ApiProblem.of(e);
-      return new Write(pod, false, problem.isPassing() ? pod + ": " + problem.message() : "");
+      return switch (Refusal.of(problem)) {
+        case BY_POLICY, POD_IS_GONE -> new Write(pod, false, "", false);
+        case NO_PERMISSION, OTHER -> {
+          LOG.atWarn()
+              .addKeyValue("pod", pod)
+              .addKeyValue("reason", problem.message())
+              .log("could not write a pod's status");
+          yield new Write(pod, false, pod + ": " + problem.message(), problem.isPassing());
+        }
+      };
     }
   }
 

@@ -16,12 +16,15 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 @Tag("io")
 class DeadEndpointsTest {
@@ -29,7 +32,10 @@ class DeadEndpointsTest {
   private static final String SLICES =
       "/apis/discovery.k8s.io/v1/namespaces/default/endpointslices/";
   private static final Answer OK = new Answer(200, "{\"kind\": \"Pod\"}", Map.of());
-  private static final Answer REFUSED = Answer.status(422, "denied request: herald-dead-endpoints");
+  static final Answer REFUSED =
+      Answer.status(
+          422,
+          "ValidatingAdmissionPolicy 'herald-dead-endpoints' with binding 'herald-dead-endpoints' denied request: no");
   private static final Set<String> SILENT = Set.of("dead");
 
   private FakeApiServer server;
@@ -127,7 +133,10 @@ class DeadEndpointsTest {
   @Test
   void withdraw_withoutTheRight_saysSo() throws Exception {
     server.interceptor =
-        request -> request.method().equals("PATCH") ? Answer.status(403, "no") : null;
+        request ->
+            request.method().equals("PATCH")
+                ? Answer.status(403, "User \"speaker\" cannot patch resource \"pods/status\"")
+                : null;
     Outcome outcome = endpoints.survey().withdraw(SILENT, Set.of(), List.of());
     assertThat(outcome.problem()).contains("may not patch pods/status");
     assertThat(writes()).isEmpty();
@@ -138,6 +147,51 @@ class DeadEndpointsTest {
     answer(request -> request.path().contains("/a/") ? Answer.status(404, "not found") : REFUSED);
     assertThat(endpoints.survey().withdraw(SILENT, Set.of(), List.of()))
         .isEqualTo(new Outcome(List.of(), 1, "", false));
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      value = {
+        "400 | admission webhook \"pods.example.com\" denied the request",
+        "403 | admission webhook \"pods.example.com\" denied the request",
+        "422 | ValidatingAdmissionPolicy 'other' with binding 'other' denied request"
+      })
+  void withdraw_trialRefusedBySomethingElse_doesNotProveThePolicy(int code, String message)
+      throws Exception {
+    server.interceptor =
+        request -> request.query().containsKey("dryRun") ? Answer.status(code, message) : null;
+    assertThat(endpoints.survey().withdraw(SILENT, Set.of(), List.of()))
+        .isEqualTo(new Outcome(List.of(), 1, code + " " + message, false));
+    assertThat(writes()).isEmpty();
+  }
+
+  @Test
+  void withdraw_writeRefusedByAWebhook_isReported() throws Exception {
+    answer(
+        request -> request.path().contains("/a/") ? Answer.status(400, "a webhook says no") : OK);
+    Outcome outcome = endpoints.survey().withdraw(SILENT, Set.of(), List.of());
+    assertThat(outcome.withdrawn()).hasSize(1);
+    assertThat(outcome.problem()).contains("Pod default/a").contains("a webhook says no");
+    assertThat(outcome.passing()).isFalse();
+  }
+
+  @Test
+  void withdraw_podThatWasReplaced_isNoProblem() throws Exception {
+    answer(request -> Answer.status(422, "Pod is invalid: metadata.uid: field is immutable"));
+    assertThat(endpoints.survey().withdraw(SILENT, Set.of(), List.of()).problem()).isEmpty();
+  }
+
+  @Test
+  void withdraw_etcdElectsALeader_repeatsTheWriteAtOnce() throws Exception {
+    Set<String> tried = ConcurrentHashMap.newKeySet();
+    answer(
+        request ->
+            tried.add(request.path()) ? Answer.status(500, "etcdserver: leader changed") : OK);
+    Outcome outcome = endpoints.survey().withdraw(SILENT, Set.of(), List.of());
+    assertThat(outcome.withdrawn()).hasSize(2);
+    assertThat(outcome.problem()).isEmpty();
   }
 
   @Test

@@ -55,7 +55,7 @@ class SimultaneousVerdictsTest {
             return request.path().contains("/leases") ? leaseAnswer.orElse(null) : null;
           }
           if (request.query().containsKey("dryRun")) {
-            return Answer.status(422, "denied request: herald-dead-endpoints");
+            return DeadEndpointsTest.REFUSED;
           }
           String pod = request.path().replaceAll(".*/pods/|/status", "");
           if (request.body().contains(ReadyPatch.REASON)) {
