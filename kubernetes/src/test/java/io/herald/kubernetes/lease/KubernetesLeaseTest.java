@@ -221,11 +221,8 @@ class KubernetesLeaseTest {
     RecordingLeaseListener listener = contend(lease);
     await().until(lease::isHeld);
     server.freeze();
-    long frozen = System.nanoTime();
-    await().pollInterval(Duration.ofMillis(1)).until(() -> !lease.isHeld());
-    assertThat(Duration.ofNanos(System.nanoTime() - frozen))
-        .as("held at most until the margin before the end")
-        .isLessThan(DURATION);
+    Thread.sleep(DURATION.minus(MARGIN).toMillis());
+    assertThat(lease.isHeld()).as("held at most until the margin before the end").isFalse();
     await().until(() -> lease.standing() == Standing.UNREACHABLE);
     server.thaw();
     await().until(lease::isHeld);
@@ -255,11 +252,8 @@ class KubernetesLeaseTest {
     RecordingLeaseListener listener = contend(lease);
     await().until(lease::isHeld);
     server.freeze();
-    long frozen = System.nanoTime();
-    await().pollInterval(Duration.ofMillis(1)).until(() -> !lease.isHeld());
-    assertThat(Duration.ofNanos(System.nanoTime() - frozen))
-        .as("held at most until the margin before the end")
-        .isLessThan(DURATION);
+    Thread.sleep(DURATION.minus(MARGIN).toMillis());
+    assertThat(lease.isHeld()).as("held at most until the margin before the end").isFalse();
     await().until(() -> listener.losses.size() == 1);
     assertThat(listener.losses.get(0)).contains("the API does not answer");
     assertThat(lease.standing()).isEqualTo(Standing.IDLE);
