@@ -1,12 +1,14 @@
 package io.herald.lab.bench.cli;
 
 import io.herald.lab.bench.Autogrouping;
+import io.herald.lab.bench.allocator.AllocatorCommand;
 import io.herald.lab.bench.bgp.BgpCommand;
 import io.herald.lab.bench.classes.ClassListCommand;
 import io.herald.lab.bench.cluster.ClusterBenchCommand;
 import io.herald.lab.bench.failover.FailoverCommand;
 import io.herald.lab.bench.latency.LatencyCommand;
 import io.herald.lab.bench.peers.PeersCommand;
+import io.herald.lab.bench.scale.ScaleCommand;
 import io.herald.lab.bench.speakers.FootprintCommand;
 import io.herald.lab.bench.speakers.SpeakersCommand;
 import io.herald.lab.network.LabException;
@@ -24,6 +26,8 @@ import picocli.CommandLine.Command;
       SpeakersCommand.class,
       FootprintCommand.class,
       PeersCommand.class,
+      ScaleCommand.class,
+      AllocatorCommand.class,
       ClusterBenchCommand.class,
       ClassListCommand.class
     },
@@ -44,12 +48,7 @@ import picocli.CommandLine.Command;
       "  updates        what connections notice when speakers update, crash or hang",
       "  node-failures  what clients lose when a node fails halfway; false alarms",
       "  control-plane  what clients lose when a control plane node loses power",
-      "  trouble        chance makes trouble for a night; users must still be served",
-      "",
-      "Two more benchmarks measure an earlier version of Herald, the last one that had them in its"
-          + " sources. They are built from git's history the first time:",
-      "  scale      thousands of addresses, and the hello with many peers",
-      "  allocator  thousands of Services: cold start, restarts, churn"
+      "  trouble        chance makes trouble for a night; users must still be served"
     })
 public final class BenchCommand {
   /** Runs the command line. */
