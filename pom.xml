@@ -16,6 +16,7 @@
     <module>allocator</module>
     <module>announcer</module>
     <module>bgp</module>
+    <module>datapath</module>
     <module>kubernetes</module>
     <module>cluster-bootstrap</module>
     <module>commands</module>
@@ -116,6 +117,11 @@
       <dependency>
         <groupId>io.herald</groupId>
         <artifactId>herald-bgp</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.herald</groupId>
+        <artifactId>herald-datapath</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -36,6 +36,10 @@
     </dependency>
     <dependency>
       <groupId>io.herald</groupId>
+      <artifactId>herald-datapath</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.herald</groupId>
       <artifactId>herald-kubernetes</artifactId>
     </dependency>
     <dependency>

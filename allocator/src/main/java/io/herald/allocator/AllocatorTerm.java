@@ -29,6 +29,8 @@ import io.herald.actors.protocol.AllocatorCommand.Conflict;
 import io.herald.actors.replication.Members;
 import io.herald.actors.replication.NodeListReplica;
 import io.herald.actors.snapshot.ClusterSnapshot;
+import io.herald.actors.snapshot.ServiceCondition;
+import io.herald.actors.snapshot.ServiceKey;
 import io.herald.allocator.allocation.Allocation;
 import io.herald.allocator.allocation.MultiAddressGate;
 import io.herald.allocator.allocation.Occupant;
@@ -45,7 +47,9 @@ import io.herald.allocator.report.ReportedClaims;
 import io.herald.allocator.report.StatusReports;
 import io.herald.allocator.report.Unconfigured;
 import io.herald.allocator.routing.RoutingTerm;
+import io.herald.allocator.spread.SpreadInput;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -98,6 +102,8 @@ final class AllocatorTerm {
 
   private record PlanSizeMeasured(double share) implements AllocatorCommand {}
 
+  private record Spread(Map<ServiceKey, ServiceCondition> conditions) implements AllocatorCommand {}
+
   private record Wrote(StatusUpdate update, StatusResult result) implements AllocatorCommand {}
 
   private enum Pass implements AllocatorCommand {
@@ -121,6 +127,7 @@ final class AllocatorTerm {
   private final ActorRef<SpeakerWatch.Command> speakerWatch;
   private final ActorRef<PlanPublisher.Command> publisher;
   private final ActorRef<RoutingTerm.Command> routing;
+  private final ActorRef<SpreadTerm.Command> spreading;
   private final Quarantine quarantine;
   private final ReportedClaims announcements;
   private final LocalTraffic localTraffic = new LocalTraffic();
@@ -195,6 +202,13 @@ final class AllocatorTerm {
             RoutingTerm.create(
                 term, api, context.messageAdapter(RoutingTerm.News.class, Routed::new)),
             "routing");
+    spreading =
+        spawn(
+            SpreadTerm.create(
+                term,
+                settings.placement().ignoreExcludeLabel(),
+                conditions -> self.tell(new Spread(conditions))),
+            "spreading");
     NodeFeed feed = NodeFeed.of(context.getSystem());
     view = feed.current();
     feed.subscribe(context.messageAdapter(NodeView.class, Nodes::new));
@@ -259,6 +273,9 @@ final class AllocatorTerm {
         .onMessage(Routed.class, this::onRouted)
         .onMessage(Ask.class, asked -> ask(asked.question()))
         .onMessage(ProxyChecked.class, this::onProxyChecked)
+        .onMessage(
+            Spread.class,
+            spread -> decisions.spread(spread.conditions()) ? soon() : Behaviors.same())
         .onMessage(Wrote.class, this::onWrote)
         .onMessage(Announced.class, this::onAnnounced)
         .onMessage(Conflict.class, this::onConflict)
@@ -341,7 +358,9 @@ final class AllocatorTerm {
       // Not paced: clients lose requests until the plan changes.
       return onPass(Pass.AFTER_CHECK);
     }
-    return sight.away(view).equals(sight.away(before)) ? Behaviors.same() : soon();
+    return sight.away(view).equals(sight.away(before)) && view.down().equals(before.down())
+        ? Behaviors.same()
+        : soon();
   }
 
   /** Called at the start, and when a speaker from another cluster has brought a newer plan. */
@@ -489,6 +508,13 @@ final class AllocatorTerm {
             quarantine.addresses(),
             System.nanoTime());
     publishStatus(next);
+    if (start.hasStarted()) {
+      Map<String, SpeakerReport> all = new HashMap<>(sight.outOfSight());
+      all.putAll(speakers);
+      spreading.tell(
+          new SpreadTerm.Update(
+              new SpreadInput(now, all, view.down(), plans.inSight(), next.routed())));
+    }
     report();
   }
 

@@ -6,7 +6,9 @@ import io.herald.actors.api.StatusUpdate;
 import io.herald.actors.config.Configuration;
 import io.herald.actors.net.IpAddress;
 import io.herald.actors.plan.SpeakerReport;
+import io.herald.actors.routing.RoutedAddress;
 import io.herald.actors.snapshot.ClusterSnapshot;
+import io.herald.actors.snapshot.ServiceCondition;
 import io.herald.actors.snapshot.ServiceKey;
 import io.herald.allocator.allocation.Allocation;
 import io.herald.allocator.allocation.AllocationResult;
@@ -63,10 +65,12 @@ final class Decisions {
 
   private Ledger ledger = Ledger.EMPTY;
 
-  /** Why Services have no address, and why addresses are announced by nobody. */
-  record Outcome(Map<ServiceKey, String> unassigned, Map<IpAddress, Unannounced> unannounced) {
-
-    static final Outcome NOTHING = new Outcome(Map.of(), Map.of());
+  /** Why Services have no address, why addresses are not announced, and what BGP announces. */
+  record Outcome(
+      Map<ServiceKey, String> unassigned,
+      Map<IpAddress, Unannounced> unannounced,
+      List<RoutedAddress> routed) {
+    static final Outcome NOTHING = new Outcome(Map.of(), Map.of(), List.of());
   }
 
   /**
@@ -139,7 +143,9 @@ final class Decisions {
     Map<ServiceKey, String> unassigned = new HashMap<>();
     allocation.unassigned().forEach((service, why) -> unassigned.put(service, why.toString()));
     return new Outcome(
-        unassigned, placement.map(placed -> Reasons.ofAddresses(placed, routing)).orElse(Map.of()));
+        unassigned,
+        placement.map(placed -> Reasons.ofAddresses(placed, routing)).orElse(Map.of()),
+        routing.addresses());
   }
 
   /** Why Services would not be announced at the addresses that are about to be written. */
@@ -227,6 +233,11 @@ final class Decisions {
         .addKeyValue("result", result.getClass().getSimpleName())
         .log("status");
     return true;
+  }
+
+  /** Takes the conditions {@code Spread}, and returns whether another pass has to write them. */
+  boolean spread(Map<ServiceKey, ServiceCondition> next) {
+    return conditions.spread(next);
   }
 
   /** How full the pools are; other hosts have the {@code occupied} addresses. */

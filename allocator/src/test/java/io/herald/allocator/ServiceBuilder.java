@@ -44,6 +44,8 @@ public final class ServiceBuilder {
     uid = "uid of " + key;
   }
 
+  private boolean clientAffinity;
+
   public static ServiceBuilder service(String name) {
     return new ServiceBuilder(
         name.contains("/") ? ServiceKey.parse(name) : new ServiceKey("default", name));
@@ -212,6 +214,11 @@ public final class ServiceBuilder {
     return this;
   }
 
+  public ServiceBuilder clientAffinity() {
+    clientAffinity = true;
+    return this;
+  }
+
   public Service build() {
     return new Service(
         key,
@@ -235,6 +242,7 @@ public final class ServiceBuilder {
         conditions,
         sameNode,
         externalIps,
-        probePort);
+        probePort,
+        clientAffinity);
   }
 }

@@ -7,6 +7,7 @@ import io.herald.announcer.peers.HelloKeys;
 import io.herald.announcer.peers.HelloPort;
 import io.herald.announcer.peers.PeerViews;
 import io.herald.announcer.wire.AddressWire;
+import io.herald.announcer.wire.ProbeWire;
 import io.herald.announcer.wire.Wire;
 import io.herald.announcer.wire.WireException;
 import io.herald.announcer.wire.WireProblem;
@@ -26,6 +27,9 @@ import io.herald.bootstrap.metrics.WireMetrics;
 import io.herald.bootstrap.metrics.WithdrawnPods;
 import io.herald.bootstrap.settings.Settings;
 import io.herald.bootstrap.state.ClusterState;
+import io.herald.datapath.DataPath;
+import io.herald.datapath.Nft;
+import io.herald.datapath.rules.PathProbe;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -35,6 +39,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -60,6 +65,7 @@ public final class ProcessParts implements AutoCloseable {
   private @Nullable Wire wire;
   private @Nullable HelloPort hello;
   private @Nullable NodeBgp bgp;
+  private @Nullable DataPath dataPath;
 
   private ProcessParts() {}
 
@@ -89,6 +95,7 @@ public final class ProcessParts implements AutoCloseable {
                       identity.map(ClusterIdentity::of).orElse(ClusterIdentity.NONE)));
       parts.wire().ifPresent(wire -> parts.guard(wire, context.settings()));
       parts.openBgp(context.settings());
+      parts.wire().ifPresent(wire -> parts.openDataPath(wire, context.settings()));
     } catch (RuntimeException e) {
       parts.close();
       throw e;
@@ -143,6 +150,25 @@ public final class ProcessParts implements AutoCloseable {
     registrar.value(Catalogue.ALLOCATOR_FAILURES, allocatorHealth::failures);
     registrar.value(Catalogue.WITHDRAWN_PODS, deadNodes::pods);
     registrar.perKey(Catalogue.ERRORS, keep(ErrorCount.begin())::errors);
+  }
+
+  private void openDataPath(Wire opened, Settings settings) {
+    if (settings.spread().enabled()) {
+      dataPath =
+          keep(DataPath.start(settings.node().name(), Nft.INSTALLED, probe -> send(opened, probe)));
+    }
+  }
+
+  private static void send(Wire wire, PathProbe probe) {
+    wire.probeWire()
+        .send(
+            new ProbeWire.Syn(
+                ThreadLocalRandom.current().nextInt(),
+                probe.link(),
+                PathProbe.source(probe.address().family()),
+                probe.via(),
+                probe.address(),
+                probe.port()));
   }
 
   private void openBgp(Settings settings) {
@@ -204,6 +230,11 @@ public final class ProcessParts implements AutoCloseable {
   /** Empty where Herald drives no router. */
   public Optional<NodeBgp> bgp() {
     return Optional.ofNullable(bgp);
+  }
+
+  /** Empty unless this node takes part in spreading addresses. */
+  public Optional<DataPath> dataPath() {
+    return Optional.ofNullable(dataPath);
   }
 
   public HelloPort hello() {

@@ -56,7 +56,7 @@ final class Shutdown {
               ? depart()
               : CompletableFuture.completedFuture(Done.getInstance());
         });
-    parts.bgp().ifPresent(bgp -> RouteWithdrawal.before(shutdown, bgp, speaker.settings()));
+    NodeCleanup.register(shutdown, parts, speaker.settings());
   }
 
   private CompletionStage<Done> depart() {

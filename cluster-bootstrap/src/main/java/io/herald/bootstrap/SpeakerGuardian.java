@@ -28,6 +28,7 @@ import io.herald.actors.replication.PlanParts;
 import io.herald.actors.replication.PlanReader;
 import io.herald.actors.replication.ReplicatedReports;
 import io.herald.actors.replication.ReplicatedTable;
+import io.herald.actors.replication.TableReplica;
 import io.herald.actors.watchdog.FailureWitness;
 import io.herald.announcer.Announcers;
 import io.herald.announcer.NodeChecks;
@@ -45,6 +46,7 @@ import io.herald.bootstrap.allocation.AllocatorWiring;
 import io.herald.bootstrap.deadnodes.DeadNodes;
 import io.herald.bootstrap.merge.ClusterMerge;
 import io.herald.bootstrap.merge.OutsiderWatch;
+import io.herald.datapath.DataPath;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -170,6 +172,7 @@ public final class SpeakerGuardian {
     Cluster.get(context.getSystem())
         .subscriptions()
         .tell(Subscribe.create(context.messageAdapter(SelfUp.class, up -> new Up()), SelfUp.class));
+    parts.dataPath().ifPresent(path -> path.listen(() -> self.tell(new ReportAgain())));
     parts.wireEvents().listen(new FromWire(self));
     self.tell(new LinksChanged(parts.wire().map(Wire::links).orElse(LabWire.LINKS)));
     new Shutdown(system, speaker, parts, announcers, () -> self.tell(new Leaving())).prepare();
@@ -277,7 +280,18 @@ public final class SpeakerGuardian {
     readiness.planIs(read.version());
     spawn(PlanParts.follow(this::onReplicatedPlan), "plan");
     parts.bgp().ifPresent(bgp -> spawn(RoutingFollower.create(bgp), "routing"));
+    parts.dataPath().ifPresent(this::followSpreadTable);
     return Behaviors.same();
+  }
+
+  private void followSpreadTable(DataPath path) {
+    spawn(
+        TableReplica.SPREAD.followRefreshed(
+            table -> {
+              path.table(table.entries());
+              liveness.tell(new PeerLiveness.SpreadChanged(table.entries()));
+            }),
+        "spread");
   }
 
   /**
@@ -306,6 +320,7 @@ public final class SpeakerGuardian {
 
   private Behavior<Command> onNodes(NodesChanged changed) {
     parts.clusterState().nodes(changed.nodes());
+    parts.dataPath().ifPresent(path -> path.nodes(changed.nodes()));
     return Behaviors.same();
   }
 
@@ -334,7 +349,8 @@ public final class SpeakerGuardian {
                       reported,
                       leaving,
                       parts.hello().process())
-                  .withChecks(findings.failure(), findings.failedPaths())));
+                  .withChecks(findings.failure(), findings.failedPaths())
+                  .withDataPath(parts.dataPath().map(DataPath::status))));
     }
     return Behaviors.same();
   }
@@ -381,6 +397,7 @@ public final class SpeakerGuardian {
     announcers.tell(new Announcers.ReportsChanged(reports));
     liveness.tell(new PeerLiveness.ReportsChanged(reports));
     checks.tell(new NodeChecks.ReportsChanged(reports));
+    parts.dataPath().ifPresent(path -> path.reports(reports));
   }
 
   /** On the wire's threads. */

@@ -67,6 +67,11 @@ public record NodeView(
     return failure != null && failure.affects(address);
   }
 
+  /** The nodes that are dead or unreachable. */
+  public Set<String> down() {
+    return names(entry -> entry.status() == NodeStatus.NODE_DOWN);
+  }
+
   /** The names of the nodes that match. */
   public Set<String> names(Predicate<Entry> wanted) {
     return nodes.keySet().stream()

@@ -2,6 +2,7 @@ package io.herald.actors.plan;
 
 import io.herald.actors.net.Link;
 import io.herald.actors.snapshot.NodeFailure;
+import io.herald.actors.spread.DataPathStatus;
 import java.util.List;
 import java.util.Optional;
 
@@ -17,6 +18,7 @@ import java.util.Optional;
  * @param failure the check that this node fails, as its own speaker concludes from the findings of
  *     others
  * @param failedPaths this speaker's findings about other nodes
+ * @param dataPath empty unless the speaker is set up to spread addresses
  */
 public record SpeakerReport(
     String node,
@@ -26,11 +28,12 @@ public record SpeakerReport(
     long process,
     boolean unreachable,
     Optional<NodeFailure> failure,
-    List<FailedPath> failedPaths) {
+    List<FailedPath> failedPaths,
+    Optional<DataPathStatus> dataPath) {
 
   /** A speaker's own report while all checks pass. */
   public SpeakerReport(String node, Lane lane, List<Link> links, boolean leaving, long process) {
-    this(node, lane, links, leaving, process, false, Optional.empty(), List.of());
+    this(node, lane, links, leaving, process, false, Optional.empty(), List.of(), Optional.empty());
   }
 
   /** The report of a speaker whose process is not known. */
@@ -44,11 +47,18 @@ public record SpeakerReport(
   }
 
   public SpeakerReport thatIsUnreachable() {
-    return new SpeakerReport(node, lane, links, leaving, process, true, failure, failedPaths);
+    return new SpeakerReport(
+        node, lane, links, leaving, process, true, failure, failedPaths, dataPath);
   }
 
   /** The same report with the results of the forwarding check. */
   public SpeakerReport withChecks(Optional<NodeFailure> own, List<FailedPath> others) {
-    return new SpeakerReport(node, lane, links, leaving, process, unreachable, own, others);
+    return new SpeakerReport(
+        node, lane, links, leaving, process, unreachable, own, others, dataPath);
+  }
+
+  public SpeakerReport withDataPath(Optional<DataPathStatus> status) {
+    return new SpeakerReport(
+        node, lane, links, leaving, process, unreachable, failure, failedPaths, status);
   }
 }

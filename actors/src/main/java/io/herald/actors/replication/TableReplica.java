@@ -3,11 +3,13 @@ package io.herald.actors.replication;
 import akka.Done;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
+import akka.actor.typed.javadsl.Behaviors;
 import akka.cluster.ddata.typed.javadsl.Replicator;
 import io.herald.actors.routing.Neighbours;
 import io.herald.actors.routing.RoutedAddress;
 import io.herald.actors.serialization.Codec;
 import io.herald.actors.serialization.ReplicatedBytes;
+import io.herald.actors.spread.SpreadAddress;
 import io.herald.actors.table.AddressEntry;
 import io.herald.actors.table.Table;
 import java.util.Map;
@@ -27,6 +29,10 @@ public record TableReplica<S, E extends AddressEntry>(
   /** The BGP peers and the addresses that are announced to them. */
   public static final TableReplica<Neighbours, RoutedAddress> ROUTING =
       of("routing-", ReplicatedBytes.ROUTING_HEAD, ReplicatedBytes.ROUTING_PART);
+
+  /** The addresses that are spread over several nodes. The entries share no data. */
+  public static final TableReplica<Done, SpreadAddress> SPREAD =
+      of("spread-", ReplicatedBytes.SPREAD_HEAD, ReplicatedBytes.SPREAD_PART);
 
   private static <S, E extends AddressEntry> TableReplica<S, E> of(
       String prefix, Codec<Table.Head<S>> heads, Codec<Table.Part<E>> parts) {
@@ -48,6 +54,21 @@ public record TableReplica<S, E extends AddressEntry>(
                 .map(key -> ReplicatedTable.read(system, key, majority).toCompletableFuture())
                 .toArray(CompletableFuture<?>[]::new))
         .handle((all, failure) -> Done.getInstance());
+  }
+
+  /**
+   * Like {@link #follow}, after a {@link #refresh}: a copy from an earlier process may be stale.
+   */
+  public Behavior<?> followRefreshed(Consumer<Table<S, E>> listener) {
+    return Behaviors.<Done>setup(
+        context -> {
+          context.pipeToSelf(refresh(context.getSystem()), (done, failure) -> Done.getInstance());
+          return Behaviors.receiveMessage(
+              refreshed -> {
+                context.watch(context.spawn(follow(listener), "replica"));
+                return Behaviors.same();
+              });
+        });
   }
 
   /** An actor that calls {@code listener} whenever the table has changed and is complete. */

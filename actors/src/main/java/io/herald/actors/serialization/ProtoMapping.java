@@ -150,6 +150,7 @@ final class ProtoMapping {
             .addAllLinks(report.links().stream().map(ProtoMapping::toProto).toList())
             .addAllFailedPaths(report.failedPaths().stream().map(CheckMapping::toProto).toList());
     report.failure().map(CheckMapping::toProto).ifPresent(builder::setFailure);
+    report.dataPath().map(SpreadMapping::toProto).ifPresent(builder::setDataPath);
     return builder.build();
   }
 
@@ -160,6 +161,10 @@ final class ProtoMapping {
             report.getLinksList().stream().map(ProtoMapping::fromProto).toList(),
             report.getLeaving(),
             report.getProcess())
+        .withDataPath(
+            report.hasDataPath()
+                ? Optional.of(SpreadMapping.fromProto(report.getDataPath()))
+                : Optional.empty())
         .withChecks(
             CheckMapping.fromProto(report.getFailure()),
             report.getFailedPathsList().stream()

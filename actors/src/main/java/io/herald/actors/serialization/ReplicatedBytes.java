@@ -1,5 +1,6 @@
 package io.herald.actors.serialization;
 
+import akka.Done;
 import io.herald.actors.nodes.NodeList;
 import io.herald.actors.plan.PartedPlan;
 import io.herald.actors.plan.Plan;
@@ -12,6 +13,9 @@ import io.herald.actors.serialization.proto.PlanHead;
 import io.herald.actors.serialization.proto.PlanPart;
 import io.herald.actors.serialization.proto.RoutingHead;
 import io.herald.actors.serialization.proto.RoutingPart;
+import io.herald.actors.serialization.proto.SpreadHead;
+import io.herald.actors.serialization.proto.SpreadPart;
+import io.herald.actors.spread.SpreadAddress;
 import io.herald.actors.table.Table;
 
 /**
@@ -38,6 +42,12 @@ public final class ReplicatedBytes {
 
   public static final Codec<Table.Part<RoutedAddress>> ROUTING_PART =
       Codec.packed(RoutingMapping::toProto, RoutingPart.parser(), RoutingMapping::fromProto);
+
+  public static final Codec<Table.Head<Done>> SPREAD_HEAD =
+      Codec.of(SpreadMapping::toProto, SpreadHead.parser(), SpreadMapping::fromProto);
+
+  public static final Codec<Table.Part<SpreadAddress>> SPREAD_PART =
+      Codec.packed(SpreadMapping::toProto, SpreadPart.parser(), SpreadMapping::fromProto);
 
   public static final Codec<SpeakerReport> SPEAKER =
       Codec.of(

@@ -1,6 +1,7 @@
 package io.herald.actors.snapshot;
 
 import java.util.Collections;
+import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
@@ -11,13 +12,18 @@ import java.util.TreeSet;
  *
  * @param servingNodes the nodes with a serving endpoint; all nodes if no serving endpoint names one
  * @param readyNodes those of them with a ready endpoint
+ * @param podCounts the number of ready endpoints on the nodes that have several, and 0 for the
+ *     nodes that have only endpoints that do not serve
  */
 public record Endpoints(
-    boolean anyServing, SortedSet<String> servingNodes, SortedSet<String> readyNodes) {
-
+    boolean anyServing,
+    SortedSet<String> servingNodes,
+    SortedSet<String> readyNodes,
+    Map<String, Integer> podCounts) {
   public static final Endpoints NONE = new Endpoints(false, new TreeSet<>());
 
   public Endpoints {
+    podCounts = Map.copyOf(podCounts);
     servingNodes = Collections.unmodifiableSortedSet(new TreeSet<>(servingNodes));
     // Nearly always the same, and there are thousands of Services.
     readyNodes =
@@ -26,8 +32,26 @@ public record Endpoints(
             : Collections.unmodifiableSortedSet(new TreeSet<>(readyNodes));
   }
 
+  /** Endpoints with one pod on each node. */
+  public Endpoints(
+      boolean anyServing, SortedSet<String> servingNodes, SortedSet<String> readyNodes) {
+    this(anyServing, servingNodes, readyNodes, Map.of());
+  }
+
   /** Endpoints that are all ready. */
   public Endpoints(boolean anyServing, SortedSet<String> readyNodes) {
     this(anyServing, readyNodes, readyNodes);
+  }
+
+  /** The number of ready endpoints on a node. A dual-stack pod counts twice. */
+  public int readyOn(String node) {
+    return readyNodes.contains(node) ? podCounts.getOrDefault(node, 1) : 0;
+  }
+
+  /**
+   * Whether the node has an endpoint in any state. Even one that is not ready may have connections.
+   */
+  public boolean anyOn(String node) {
+    return servingNodes.contains(node) || podCounts.containsKey(node);
   }
 }

@@ -30,6 +30,7 @@ import java.util.Optional;
  * @param externalIps empty unless the Service wants them announced
  * @param probePort its first TCP port; 0 if it has none, or if source ranges or session affinity
  *     make it unsuitable for the forwarding check
+ * @param clientAffinity whether {@code spec.sessionAffinity} is {@code ClientIP}
  */
 public record Service(
     ServiceKey key,
@@ -53,7 +54,8 @@ public record Service(
     Map<String, ServiceCondition> conditions,
     boolean prefersSameNode,
     List<IpAddress> externalIps,
-    int probePort) {
+    int probePort,
+    boolean clientAffinity) {
 
   /** The most {@code externalIPs} of a Service that are announced. */
   public static final int MAX_EXTERNAL_IPS = 16;
@@ -115,7 +117,14 @@ public record Service(
         conditions,
         prefersSameNode,
         externalIps,
-        0);
+        0,
+        false);
+  }
+
+  /** Whether its status says that its connections are spread over the nodes. */
+  public boolean isSpread() {
+    ServiceCondition spread = conditions.get(ServiceCondition.SPREAD);
+    return spread != null && spread.holds();
   }
 
   public Service withClusterIps(List<IpAddress> others) {
@@ -149,7 +158,8 @@ public record Service(
         conditions,
         prefersSameNode,
         externalIps,
-        probePort);
+        probePort,
+        clientAffinity);
   }
 
   /**

@@ -4,7 +4,7 @@ package io.herald.actors.snapshot;
  * A condition in a Service's status that Herald keeps. The writer adds the time of its last
  * transition.
  *
- * @param type {@link #ALLOCATED} or {@link #ANNOUNCED}
+ * @param type {@link #ALLOCATED}, {@link #ANNOUNCED} or {@link #SPREAD}
  * @param reason a word in CamelCase
  * @param message a sentence for the operator
  */
@@ -16,8 +16,11 @@ public record ServiceCondition(String type, boolean holds, String reason, String
   /** Whether a node announces the Service's addresses. */
   public static final String ANNOUNCED = "Announced";
 
+  /** Whether connections are spread over the nodes. Only a Service that asks for it has it. */
+  public static final String SPREAD = "Spread";
+
   /** Whether a condition of this type is Herald's. Herald leaves others in a status alone. */
   public static boolean isOurs(String type) {
-    return type.equals(ALLOCATED) || type.equals(ANNOUNCED);
+    return type.equals(ALLOCATED) || type.equals(ANNOUNCED) || type.equals(SPREAD);
   }
 }

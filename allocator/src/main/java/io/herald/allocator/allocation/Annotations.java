@@ -30,6 +30,9 @@ public final class Annotations {
   /** How many addresses of each family the Service wants, each on another node. */
   public static final String ADDRESSES = "herald.io/addresses";
 
+  /** Whether connections are to be spread over all nodes that can serve them. */
+  public static final String SPREAD = "herald.io/spread";
+
   static final String LOAD_BALANCER_IPS = "loadBalancerIPs";
   static final String ADDRESS_POOL = "address-pool";
   static final String ALLOW_SHARED_IP = "allow-shared-ip";

@@ -111,6 +111,8 @@ public final class LocalTraffic {
     SortedSet<String> ready = new TreeSet<>(all.readyNodes());
     serving.remove(node);
     ready.remove(node);
-    return new Endpoints(all.anyServing(), serving, ready);
+    Map<String, Integer> counts = new HashMap<>(all.podCounts());
+    counts.put(node, 0);
+    return new Endpoints(all.anyServing(), serving, ready, counts);
   }
 }

@@ -54,7 +54,12 @@ public record AwayOwners(PlacementResult result, Plan inSight) {
     for (Assignment planned : theirs) {
       IpAddress address = planned.address();
       Assignment withoutThem = made.plan().assignment(address).orElseThrow();
-      if (withThem.plan().assignment(address).orElseThrow().isOwnedBy(owner(planned))) {
+      // A spread address moves without loss, and its owner needs a speaker to update its rules.
+      boolean moves = withoutThem.owner().isPresent() && isSpread(planned, input);
+      if (moves) {
+        plan.put(address, withoutThem);
+        explanations.put(address, made.explanations().get(address));
+      } else if (withThem.plan().assignment(address).orElseThrow().isOwnedBy(owner(planned))) {
         inSight.put(address, planned);
         addresses.compute(address, (key, before) -> withThem.unannounced().get(key));
         for (ServiceKey service : planned.services()) {
@@ -74,6 +79,12 @@ public record AwayOwners(PlacementResult result, Plan inSight) {
             kept.nearer(),
             kept.warnings()),
         like(made.plan(), inSight));
+  }
+
+  private static boolean isSpread(Assignment planned, PlacementInput input) {
+    return planned.services().stream()
+        .map(input.snapshot().services()::get)
+        .allMatch(service -> service != null && service.isSpread());
   }
 
   private static String owner(Assignment planned) {

@@ -95,7 +95,7 @@ final class Ownership {
       return preferred;
     }
     Optional<String> owner = before.flatMap(Assignment::owner).map(Candidate::node);
-    Optional<Contender> retiring = owner.flatMap(verdict.contenders()::retiring);
+    Optional<Contender> retiring = owner.flatMap(verdict::retiring);
     if (retiring.isPresent()) {
       return retiring.map(
           node -> new Choice(node, "stays on " + node.node() + " for the clients that it has"));

@@ -144,10 +144,7 @@ public final class Placement {
         .forEach(candidates::add);
     boolean retiring =
         candidates.size() > 1
-            && placed
-                .owner()
-                .flatMap(owner -> placed.verdict().contenders().retiring(owner.node()))
-                .isPresent();
+            && placed.owner().flatMap(owner -> placed.verdict().retiring(owner.node())).isPresent();
     return new Assignment(
         placed.address(), placed.services(), candidates, placed.epoch(), retiring);
   }

@@ -3,6 +3,7 @@ package io.herald.allocator.placement;
 import io.herald.actors.api.Event;
 import io.herald.actors.net.IpAddress;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Who may announce one address.
@@ -18,6 +19,16 @@ record Verdict(
     Unannounced.Cause cause,
     String remark,
     List<Event> warnings) {
+
+  /** Whether the address is spread over the nodes, so that moving it breaks no connection. */
+  boolean isSpread() {
+    return !demands.isEmpty() && demands.stream().allMatch(demand -> demand.service().isSpread());
+  }
+
+  /** The node, if it is to keep the address for the clients that it has. */
+  Optional<Contender> retiring(String node) {
+    return contenders.retiring(node).filter(contender -> !isSpread());
+  }
 
   /** Whether one of the Services prefers to be served on the same node. */
   boolean followsPods() {

@@ -20,6 +20,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -31,8 +32,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The conditions {@code Allocated} and {@code Announced}; allocator/DESIGN.md says when they are
- * written. Not thread-safe.
+ * The conditions {@code Allocated}, {@code Announced} and {@code Spread}; allocator/DESIGN.md says
+ * when they are written. Not thread-safe.
  */
 public final class ServiceConditions {
 
@@ -71,6 +72,11 @@ public final class ServiceConditions {
   /** Services whose address this term wrote before it knew whether it would be announced. */
   private final Set<ServiceKey> incomplete = new HashSet<>();
 
+  /**
+   * The condition {@code Spread} of each Service that should have one; empty while that is unknown.
+   */
+  private Optional<Map<ServiceKey, ServiceCondition>> spread = Optional.empty();
+
   private long nextAdoption;
   private boolean adopting;
 
@@ -107,7 +113,9 @@ public final class ServiceConditions {
     List<StatusUpdate> completed = new ArrayList<>();
     for (StatusUpdate update : allocation.writes()) {
       Unassigned unassigned = allocation.unassigned().get(update.service().key());
-      StatusUpdate complete = update.withConditions(conditions(update, unassigned, unannounced));
+      StatusUpdate complete =
+          update.withConditions(
+              withSpread(update.service(), conditions(update, unassigned, unannounced)));
       if (unannounced.isEmpty() && !update.ingress().isEmpty()) {
         incomplete.add(update.service().key());
       }
@@ -148,6 +156,7 @@ public final class ServiceConditions {
           adoptions--;
           conditions = conditions(asItIs(service), null, unannounced);
         }
+        conditions = withSpread(service, conditions);
       }
       if (!conditions.equals(service.conditions())) {
         StatusUpdate update = asItIs(service).withConditions(conditions);
@@ -157,6 +166,27 @@ public final class ServiceConditions {
       }
     }
     return due;
+  }
+
+  /** Takes the conditions {@code Spread}, and returns whether they have changed. */
+  public boolean spread(Map<ServiceKey, ServiceCondition> next) {
+    boolean changed = !spread.equals(Optional.of(next));
+    spread = Optional.of(next);
+    return changed;
+  }
+
+  private Map<String, ServiceCondition> withSpread(
+      Service service, Map<String, ServiceCondition> conditions) {
+    ServiceCondition wanted =
+        spread.isPresent()
+            ? spread.get().get(service.key())
+            : service.conditions().get(ServiceCondition.SPREAD);
+    if (Objects.equals(wanted, conditions.get(ServiceCondition.SPREAD))) {
+      return conditions;
+    }
+    Map<String, ServiceCondition> all = new HashMap<>(conditions);
+    all.compute(ServiceCondition.SPREAD, (type, shown) -> wanted);
+    return all;
   }
 
   private static boolean isComplete(Map<String, ServiceCondition> conditions) {

@@ -13,6 +13,8 @@ import io.herald.actors.plan.Candidate;
 import io.herald.actors.plan.Claim;
 import io.herald.actors.plan.Plan;
 import io.herald.actors.plan.SpeakerReport;
+import io.herald.actors.spread.Backend;
+import io.herald.actors.spread.SpreadAddress;
 import io.herald.announcer.Announcers;
 import io.herald.announcer.hello.MeshKey;
 import io.herald.announcer.hello.MeshKeys;
@@ -23,6 +25,7 @@ import io.herald.announcer.hello.Suspicion;
 import io.herald.announcer.hello.WatchPlan;
 import java.net.InetSocketAddress;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -62,6 +65,9 @@ public final class PeerLiveness {
   /** The speakers' keys may have changed. */
   public record KeysChanged() implements Command {}
 
+  /** The spread addresses have changed. */
+  public record SpreadChanged(List<SpreadAddress> table) implements Command {}
+
   private final HelloPort hello;
   private final ActorRef<Announcers.Command> announcers;
   private final HelloCourier courier;
@@ -70,6 +76,8 @@ public final class PeerLiveness {
   private Set<String> unreachable = Set.of();
   private final WatchPlan watchPlan = WatchPlan.DEFAULTS;
   private Map<String, SpeakerReport> reports = Map.of();
+  private Plan plan = Plan.EMPTY;
+  private List<SpreadAddress> spread = List.of();
   private Set<List<String>> candidateLists = Set.of();
   private Map<InetSocketAddress, String> nodes = Map.of();
   private final HelloKeys keys;
@@ -118,7 +126,8 @@ public final class PeerLiveness {
   private Behavior<Command> receive(ActorContext<Command> context) {
     return Behaviors.receive(Command.class)
         .onMessage(ReportsChanged.class, changed -> onReports(context, changed))
-        .onMessage(PlanChanged.class, this::onPlan)
+        .onMessage(PlanChanged.class, changed -> onPlan(changed.plan(), spread))
+        .onMessage(SpreadChanged.class, changed -> onPlan(plan, changed.table()))
         .onMessage(SecretChanged.class, this::onSecret)
         .onMessage(KeysChanged.class, may -> onKeys())
         .onMessage(Observed.class, this::onObserved)
@@ -156,12 +165,24 @@ public final class PeerLiveness {
     return Behaviors.same();
   }
 
-  private Behavior<Command> onPlan(PlanChanged changed) {
+  private Behavior<Command> onPlan(Plan nextPlan, List<SpreadAddress> nextSpread) {
+    plan = nextPlan;
+    spread = nextSpread;
     Set<List<String>> lists =
-        changed.plan().assignments().values().stream()
+        plan.assignments().values().stream()
             .map(Assignment::candidates)
             .map(candidates -> candidates.stream().map(Candidate::node).toList())
-            .collect(Collectors.toSet());
+            .collect(Collectors.toCollection(HashSet::new));
+    for (SpreadAddress entry : spread) {
+      // The announcing node watches its backends in the same way as a standby watches an owner.
+      plan.assignment(entry.address())
+          .flatMap(Assignment::owner)
+          .ifPresent(
+              owner ->
+                  entry.backends().stream()
+                      .filter(Backend::mayHaveConnections)
+                      .forEach(backend -> lists.add(List.of(backend.node(), owner.node()))));
+    }
     if (!lists.equals(candidateLists)) {
       candidateLists = lists;
       watch();

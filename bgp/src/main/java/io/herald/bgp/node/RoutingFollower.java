@@ -19,11 +19,8 @@ public final class RoutingFollower {
   /** To this actor, by itself. */
   public sealed interface Command {}
 
-  private enum News implements Command {
-    /** The members were asked for what they have. */
-    REPLICA_IS_FRESH,
-    /** The router has said something. */
-    ROUTER
+  private enum RouterChanged implements Command {
+    INSTANCE
   }
 
   private static final Duration WRITE_TIMEOUT = Duration.ofSeconds(1);
@@ -42,28 +39,20 @@ public final class RoutingFollower {
     return Behaviors.setup(
         context -> {
           ActorRef<Command> self = context.getSelf();
-          bgp.listen(() -> self.tell(News.ROUTER));
-          self.tell(News.ROUTER);
-          context.pipeToSelf(
-              TableReplica.ROUTING.refresh(context.getSystem()),
-              (done, failure) -> News.REPLICA_IS_FRESH);
+          bgp.listen(() -> self.tell(RouterChanged.INSTANCE));
+          self.tell(RouterChanged.INSTANCE);
+          context.watch(
+              context.spawn(
+                  TableReplica.ROUTING.followRefreshed(table -> bgp.obey(Routing.from(table))),
+                  "table"));
           return new RoutingFollower(context, bgp).receive();
         });
   }
 
   private Behavior<Command> receive() {
     return Behaviors.receive(Command.class)
-        .onMessageEquals(News.REPLICA_IS_FRESH, this::follow)
-        .onMessageEquals(News.ROUTER, this::report)
+        .onMessageEquals(RouterChanged.INSTANCE, this::report)
         .build();
-  }
-
-  /** Not sooner: a replica that outlived the last process would withdraw what is new. */
-  private Behavior<Command> follow() {
-    context.watch(
-        context.spawn(
-            TableReplica.ROUTING.follow(table -> bgp.obey(Routing.from(table))), "replica"));
-    return Behaviors.same();
   }
 
   private Behavior<Command> report() {

@@ -48,6 +48,7 @@ public final class FileDurableStore extends AbstractActor {
           PlanParts.PREFIX + WILDCARD,
           ReplicatedReports.SPEAKER_PREFIX + WILDCARD,
           TableReplica.ROUTING.prefix() + WILDCARD,
+          TableReplica.SPREAD.prefix() + WILDCARD,
           MeshSecret.KEY.id());
 
   private static final Logger LOG = LoggerFactory.getLogger(FileDurableStore.class);

@@ -27,6 +27,7 @@ public record Settings(
     Liveness liveness,
     Announcing announcing,
     Bgp bgp,
+    Spread spread,
     Allocator allocator,
     Log log,
     Lab lab,
@@ -112,6 +113,9 @@ public record Settings(
   /** The node's BGP router; {@code frrSockets} is empty if there is none. */
   public record Bgp(String frrSockets, boolean exclusive) {}
 
+  /** Whether this node takes part in spreading addresses. */
+  public record Spread(boolean enabled) {}
+
   /** The Lease that fences allocation. */
   public record Allocator(
       String leaseName,
@@ -147,6 +151,7 @@ public record Settings(
             liveness(herald.child("liveness")),
             announcing(herald.child("announcing")),
             new Bgp(herald.child("bgp").text("frr-sockets"), herald.child("bgp").flag("exclusive")),
+            new Spread(herald.child("spread").flag("enabled")),
             allocator(herald.child("allocator")),
             new Log(
                 herald.child("log").choice("level", List.of(LogLevel.values()), LogLevel::label)),

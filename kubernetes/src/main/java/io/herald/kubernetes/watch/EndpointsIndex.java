@@ -79,11 +79,16 @@ final class EndpointsIndex {
     }
     TreeSet<String> serving = new TreeSet<>();
     TreeSet<String> ready = new TreeSet<>();
-    parts.forEach(
-        part -> {
-          serving.addAll(part.serving().among(nodes));
-          ready.addAll(part.ready().among(nodes));
-        });
-    return new Endpoints(anyServing, serving, ready);
+    Map<String, Integer> counts = new HashMap<>();
+    for (Slice part : parts) {
+      serving.addAll(part.serving().among(nodes));
+      for (String node : part.ready().among(nodes)) {
+        ready.add(node);
+        counts.merge(node, 1, Integer::sum);
+      }
+      part.idle().among(nodes).forEach(node -> counts.putIfAbsent(node, 0));
+    }
+    counts.entrySet().removeIf(count -> count.getValue() <= 1 && serving.contains(count.getKey()));
+    return new Endpoints(anyServing, serving, ready, counts);
   }
 }

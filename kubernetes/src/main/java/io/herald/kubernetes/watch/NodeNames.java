@@ -1,9 +1,9 @@
 package io.herald.kubernetes.watch;
 
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
-import java.util.SortedSet;
-import java.util.TreeSet;
+import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -20,7 +20,7 @@ final class NodeNames {
   }
 
   static NodeNames of(Stream<String> names) {
-    return new NodeNames(names.mapToLong(NodeNames::hash).sorted().distinct().toArray());
+    return new NodeNames(names.mapToLong(NodeNames::hash).sorted().toArray());
   }
 
   /** Long enough that no two nodes of a cluster collide. */
@@ -38,19 +38,12 @@ final class NodeNames {
   }
 
   /**
-   * The names that belong to nodes.
+   * The names that belong to nodes, once for each endpoint.
    *
    * @param nodes each node's name by its hash
    */
-  SortedSet<String> among(Map<Long, String> nodes) {
-    TreeSet<String> names = new TreeSet<>();
-    for (long hash : hashes) {
-      String name = nodes.get(hash);
-      if (name != null) {
-        names.add(name);
-      }
-    }
-    return names;
+  List<String> among(Map<Long, String> nodes) {
+    return Arrays.stream(hashes).mapToObj(nodes::get).filter(Objects::nonNull).toList();
   }
 
   @Override

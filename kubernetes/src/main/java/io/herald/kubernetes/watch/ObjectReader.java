@@ -142,7 +142,8 @@ public final class ObjectReader {
             .map(service -> new ServiceKey(key(object).namespace(), service)),
         !serving.isEmpty(),
         nodes(serving.stream()),
-        nodes(serving.stream().filter(ObjectReader::isReady)));
+        nodes(serving.stream().filter(ObjectReader::isReady)),
+        nodes(Json.objects(object, "endpoints").stream().filter(endpoint -> !serves(endpoint))));
   }
 
   private static NodeNames nodes(Stream<JsonObject> endpoints) {

@@ -48,7 +48,11 @@ final class ServiceReader {
   /** The annotations that mean something; MetalLB's have two prefixes. */
   private static final List<String> ANNOTATIONS =
       Stream.concat(
-              Stream.of("herald.io/preferred-node", "herald.io/addresses", ANNOUNCE_FOREIGN),
+              Stream.of(
+                  "herald.io/preferred-node",
+                  "herald.io/addresses",
+                  "herald.io/spread",
+                  ANNOUNCE_FOREIGN),
               Stream.of("address-pool", "loadBalancerIPs", ALLOW_SHARED_IP, ALLOCATED_FROM)
                   .flatMap(name -> Stream.of("metallb.io/" + name, "metallb.universe.tf/" + name)))
           .toList();
@@ -118,14 +122,15 @@ final class ServiceReader {
         conditions(status),
         concernsUs && "PreferSameNode".equals(Json.text(spec, "trafficDistribution")),
         announcesForeign ? externalIps(spec) : List.of(),
-        concernsUs ? probePort(metadata, spec) : 0);
+        concernsUs ? probePort(metadata, spec) : 0,
+        hasAffinity(spec));
   }
 
   /** Source ranges may drop probes, and session affinity would pin them to one pod. */
   private static int probePort(JsonObject metadata, JsonObject spec) {
     if (!Json.texts(spec, "loadBalancerSourceRanges").isEmpty()
         || !Json.text(Json.child(metadata, "annotations"), SOURCE_RANGES).isBlank()
-        || "ClientIP".equals(Json.text(spec, "sessionAffinity"))) {
+        || hasAffinity(spec)) {
       return 0;
     }
     return ports(spec).stream()
@@ -133,6 +138,10 @@ final class ServiceReader {
         .mapToInt(ServicePort::port)
         .findFirst()
         .orElse(0);
+  }
+
+  private static boolean hasAffinity(JsonObject spec) {
+    return "ClientIP".equals(Json.text(spec, "sessionAffinity"));
   }
 
   private static boolean announcesForeign(JsonObject metadata) {

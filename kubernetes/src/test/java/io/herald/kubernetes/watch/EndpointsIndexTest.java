@@ -28,7 +28,8 @@ class EndpointsIndexTest {
 
   private static Slice slice(ServiceKey service, String... nodes) {
     NodeNames names = NodeNames.of(Stream.of(nodes));
-    return new Slice(Optional.of(service), nodes.length > 0, names, names);
+    return new Slice(
+        Optional.of(service), nodes.length > 0, names, names, NodeNames.of(Stream.of()));
   }
 
   @Test
@@ -39,10 +40,29 @@ class EndpointsIndexTest {
   }
 
   @Test
+  void view_countsReadyPods_andKnowsANodeWhosePodsDoNotServe() {
+    NodeNames twice = NodeNames.of(Stream.of("a", "a"));
+    index.onChange(
+        ONE,
+        null,
+        new Slice(Optional.of(WEB), true, twice, twice, NodeNames.of(Stream.of("a", "b"))));
+    index.onChange(TWO, null, slice(WEB, "a"));
+
+    Endpoints endpoints = index.view().get(WEB);
+    assertThat(List.of(endpoints.readyOn("a"), endpoints.readyOn("b"))).containsExactly(3, 0);
+    assertThat(List.of(endpoints.anyOn("b"), endpoints.anyOn("c"))).containsExactly(true, false);
+  }
+
+  @Test
   void view_readyInOneSliceOnly_isReadyOnItsNode() {
     TreeSet<String> nodes = new TreeSet<>(List.of("a", "b"));
     Slice terminating =
-        new Slice(Optional.of(WEB), true, NodeNames.of(nodes.stream()), NodeNames.of(Stream.of()));
+        new Slice(
+            Optional.of(WEB),
+            true,
+            NodeNames.of(nodes.stream()),
+            NodeNames.of(Stream.of()),
+            NodeNames.of(Stream.of()));
     index.onChange(ONE, null, terminating);
     index.onChange(TWO, null, slice(WEB, "a"));
     assertThat(index.view().get(WEB))
@@ -85,7 +105,7 @@ class EndpointsIndexTest {
 
   private static Slice withoutNode(boolean serving) {
     NodeNames none = NodeNames.of(Stream.of());
-    return new Slice(Optional.of(WEB), serving, none, none);
+    return new Slice(Optional.of(WEB), serving, none, none, none);
   }
 
   /** So it is with Cilium's gateways, and with most slices that are made by hand. */

@@ -34,10 +34,12 @@ final class PurityRules {
     "io.herald.actors.snapshot..",
     "io.herald.allocator.allocation..",
     "io.herald.allocator.placement..",
+    "io.herald.allocator.spread..",
     "io.herald.announcer.forwarding..",
     "io.herald.announcer.frame..",
     "io.herald.announcer.liveness..",
     "io.herald.announcer.takeover..",
+    "io.herald.datapath.rules..",
   };
 
   /** All of java.net but the plain values: an address is turned into the JDK's and back. */

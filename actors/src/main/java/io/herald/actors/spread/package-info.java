@@ -1,0 +1,8 @@
+/**
+ * Spreading an address over several nodes: the table that the allocator writes, and what speakers
+ * report.
+ */
+@NullMarked
+package io.herald.actors.spread;
+
+import org.jspecify.annotations.NullMarked;

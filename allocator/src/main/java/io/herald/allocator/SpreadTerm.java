@@ -1,0 +1,138 @@
+package io.herald.allocator;
+
+import akka.Done;
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.Behavior;
+import akka.actor.typed.javadsl.ActorContext;
+import akka.actor.typed.javadsl.Behaviors;
+import akka.actor.typed.javadsl.TimerScheduler;
+import io.herald.actors.replication.TableReplica;
+import io.herald.actors.snapshot.ServiceCondition;
+import io.herald.actors.snapshot.ServiceKey;
+import io.herald.actors.spread.SpreadAddress;
+import io.herald.actors.table.Table;
+import io.herald.allocator.plan.TablePublisher;
+import io.herald.allocator.spread.SpreadInput;
+import io.herald.allocator.spread.SpreadPlanner;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The spreading side of one term. It reads the table of earlier terms, and then publishes what
+ * {@link SpreadPlanner} decides. It writes nothing in a cluster that has never spread an address.
+ */
+final class SpreadTerm {
+  /** The time for the local replica to deliver the earlier table, if there is one. */
+  private static final Duration READ_DELAY = Duration.ofSeconds(1);
+
+  /** The time between passes while the planner waits for a timeout. */
+  private static final Duration INTERVAL = Duration.ofSeconds(1);
+
+  sealed interface Command {}
+
+  /** The cluster after a pass of the allocator. */
+  record Update(SpreadInput input) implements Command {}
+
+  private record Replicated(List<SpreadAddress> table) implements Command {}
+
+  private enum Step implements Command {
+    REPLICA_REFRESHED,
+    START,
+    PLAN
+  }
+
+  private final TimerScheduler<Command> timers;
+  private final boolean ignoreExcludeLabel;
+  private final Consumer<Map<ServiceKey, ServiceCondition>> conditions;
+  private final ActorRef<TablePublisher.Command<Done, SpreadAddress>> publisher;
+  private List<SpreadAddress> table = List.of();
+  private @Nullable SpreadPlanner planner;
+  private @Nullable SpreadInput input;
+
+  private SpreadTerm(
+      ActorContext<Command> context,
+      TimerScheduler<Command> timers,
+      long term,
+      boolean ignoreExcludeLabel,
+      Consumer<Map<ServiceKey, ServiceCondition>> conditions) {
+    this.timers = timers;
+    this.ignoreExcludeLabel = ignoreExcludeLabel;
+    this.conditions = conditions;
+    ActorRef<Command> self = context.getSelf();
+    publisher =
+        context.spawn(TablePublisher.create(TableReplica.SPREAD, term, shared -> {}), "publisher");
+    context.watch(publisher);
+    context.watch(
+        context.spawn(
+            TableReplica.SPREAD.follow(read -> self.tell(new Replicated(read.entries()))),
+            "replica"));
+    context.pipeToSelf(
+        TableReplica.SPREAD.refresh(context.getSystem()),
+        (done, failure) -> Step.REPLICA_REFRESHED);
+  }
+
+  /** The actor; {@code conditions} gets the condition of each Service after every pass. */
+  static Behavior<Command> create(
+      long term,
+      boolean ignoreExcludeLabel,
+      Consumer<Map<ServiceKey, ServiceCondition>> conditions) {
+    return Behaviors.setup(
+        context ->
+            Behaviors.withTimers(
+                timers ->
+                    new SpreadTerm(context, timers, term, ignoreExcludeLabel, conditions)
+                        .receive()));
+  }
+
+  private Behavior<Command> receive() {
+    return Behaviors.receive(Command.class)
+        .onMessage(Update.class, this::onUpdate)
+        .onMessage(Replicated.class, this::onReplicated)
+        .onMessageEquals(Step.REPLICA_REFRESHED, this::onRefreshed)
+        .onMessageEquals(Step.START, this::start)
+        .onMessageEquals(Step.PLAN, this::plan)
+        .build();
+  }
+
+  /** A burst of updates leads to one pass. */
+  private Behavior<Command> onUpdate(Update update) {
+    input = update.input();
+    timers.startSingleTimer(Step.PLAN, Duration.ZERO);
+    return Behaviors.same();
+  }
+
+  private Behavior<Command> onReplicated(Replicated replicated) {
+    if (planner == null) {
+      table = replicated.table();
+    }
+    return Behaviors.same();
+  }
+
+  private Behavior<Command> onRefreshed() {
+    timers.startSingleTimer(Step.START, READ_DELAY);
+    return Behaviors.same();
+  }
+
+  private Behavior<Command> start() {
+    planner = new SpreadPlanner(table, ignoreExcludeLabel);
+    return plan();
+  }
+
+  private Behavior<Command> plan() {
+    if (planner != null && input != null) {
+      SpreadPlanner.Result result = planner.plan(input, System.nanoTime());
+      if (!result.table().equals(table)) {
+        table = result.table();
+        publisher.tell(new TablePublisher.Publish<>(new Table<>(Done.getInstance(), table)));
+      }
+      conditions.accept(result.conditions());
+      if (result.waiting()) {
+        timers.startSingleTimer(Step.PLAN, INTERVAL);
+      }
+    }
+    return Behaviors.same();
+  }
+}

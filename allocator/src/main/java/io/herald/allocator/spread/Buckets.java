@@ -1,0 +1,124 @@
+package io.herald.allocator.spread;
+
+import io.herald.actors.spread.SpreadAddress;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.ToLongFunction;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/** Assigns the buckets of an address to nodes by weight, and moves as few as possible. */
+final class Buckets {
+  /** The longest list of a bucket. A move that only improves the balance does not exceed it. */
+  static final int MAX_NODES = 8;
+
+  /** The buckets of a new address. */
+  static final List<List<String>> UNASSIGNED =
+      Collections.nCopies(SpreadAddress.BUCKETS, List.of());
+
+  private final List<List<String>> lists;
+
+  /** How many more buckets each weighted node should have; negative if it has too many. */
+  private final SortedMap<String, Integer> missing = new TreeMap<>();
+
+  private Buckets(List<List<String>> previous, Set<String> holders) {
+    lists = new ArrayList<>(previous);
+    lists.replaceAll(nodes -> nodes.stream().filter(holders::contains).toList());
+  }
+
+  /**
+   * The next assignment. It does not change if it is made again from its own result.
+   *
+   * @param weights a positive weight for each node that is to get new connections
+   * @param holders the nodes that may have connections; the others are removed from all lists
+   */
+  static List<List<String>> assign(
+      List<List<String>> previous, Map<String, Integer> weights, Set<String> holders) {
+    Buckets buckets = new Buckets(previous, holders);
+    if (!weights.isEmpty()) {
+      buckets.setQuotas(weights);
+      buckets.balance();
+    }
+    Map<List<String>, List<String>> shared = new HashMap<>();
+    return buckets.lists.stream()
+        .map(nodes -> shared.computeIfAbsent(nodes, same -> same))
+        .toList();
+  }
+
+  /** The buckets that are left after rounding down go first to nodes that have them already. */
+  private void setQuotas(Map<String, Integer> weights) {
+    long total = weights.values().stream().mapToLong(Integer::longValue).sum();
+    weights.forEach(
+        (node, weight) -> missing.put(node, (int) ((long) weight * lists.size() / total)));
+    int left = lists.size() - missing.values().stream().mapToInt(Integer::intValue).sum();
+    lists.forEach(nodes -> missing.computeIfPresent(owner(nodes), (node, count) -> count - 1));
+    ToLongFunction<String> remainder = node -> (long) weights.get(node) * lists.size() % total;
+    List<String> roundedUp =
+        missing.keySet().stream()
+            .filter(node -> remainder.applyAsLong(node) > 0)
+            .sorted(
+                Comparator.comparing((String node) -> missing.get(node) >= 0)
+                    .thenComparingLong(node -> -remainder.applyAsLong(node)))
+            .limit(left)
+            .toList();
+    roundedUp.forEach(node -> missing.merge(node, 1, Integer::sum));
+  }
+
+  private void balance() {
+    // Returning a bucket to a former node does not lengthen its list.
+    for (int bucket = 0; bucket < lists.size(); bucket++) {
+      offer(bucket, lists.get(bucket));
+    }
+    List<Integer> shortestFirst =
+        IntStream.range(0, lists.size())
+            .boxed()
+            .sorted(Comparator.comparingInt(bucket -> lists.get(bucket).size()))
+            .toList();
+    for (int bucket : shortestFirst) {
+      List<String> nodes = lists.get(bucket);
+      if (nodes.size() < MAX_NODES) {
+        offer(bucket, missing.keySet());
+      } else if (!missing.containsKey(owner(nodes))) {
+        List<String> listed = nodes.stream().filter(missing::containsKey).toList();
+        move(bucket, neediest(listed.isEmpty() ? missing.keySet() : listed).orElseThrow());
+      }
+    }
+  }
+
+  /** Moves a bucket that its owner can spare to the candidate that needs it most. */
+  private void offer(int bucket, Collection<String> candidates) {
+    if (missing.getOrDefault(owner(lists.get(bucket)), -1) < 0) {
+      neediest(candidates)
+          .filter(node -> missing.get(node) > 0)
+          .ifPresent(node -> move(bucket, node));
+    }
+  }
+
+  private Optional<String> neediest(Collection<String> candidates) {
+    return candidates.stream()
+        .filter(missing::containsKey)
+        .max(Comparator.comparingInt(missing::get));
+  }
+
+  private void move(int bucket, String node) {
+    List<String> nodes = lists.get(bucket);
+    missing.computeIfPresent(owner(nodes), (former, count) -> count + 1);
+    missing.merge(node, -1, Integer::sum);
+    lists.set(
+        bucket,
+        Stream.concat(Stream.of(node), nodes.stream()).distinct().limit(MAX_NODES).toList());
+  }
+
+  private static String owner(List<String> nodes) {
+    return nodes.isEmpty() ? "" : nodes.get(0);
+  }
+}

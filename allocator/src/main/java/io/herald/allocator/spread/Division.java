@@ -1,0 +1,139 @@
+package io.herald.allocator.spread;
+
+import io.herald.actors.net.IpAddress;
+import io.herald.actors.net.MacAddress;
+import io.herald.actors.snapshot.ClusterSnapshot;
+import io.herald.actors.snapshot.Service;
+import io.herald.actors.spread.Backend;
+import io.herald.actors.spread.Backend.Share;
+import io.herald.actors.spread.SpreadAddress;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/** Divides one address among the nodes of its segment. Made for one pass. */
+final class Division {
+  private final Request request;
+  private final SpreadNodes nodes;
+  private final ClusterSnapshot snapshot;
+  private final Optional<SpreadAddress> previous;
+  private final Set<String> announcers;
+  private final SortedMap<String, Backend> backends = new TreeMap<>();
+
+  /**
+   * Finds the backends.
+   *
+   * @param announcers those of the request's announcers that are up
+   * @param recentlyDown the nodes that may still come back with their connections
+   */
+  Division(
+      Request request,
+      Set<String> announcers,
+      SortedMap<String, Segments.Port> ports,
+      SpreadNodes nodes,
+      ClusterSnapshot snapshot,
+      Optional<SpreadAddress> previous,
+      Set<String> recentlyDown) {
+    this.request = request;
+    this.announcers = announcers;
+    this.nodes = nodes;
+    this.snapshot = snapshot;
+    this.previous = previous;
+    IpAddress address = request.address();
+    Map<String, Backend> before =
+        previous.stream()
+            .flatMap(entry -> entry.backends().stream())
+            .collect(Collectors.toMap(Backend::node, backend -> backend));
+    Set<MacAddress> macs =
+        ports.values().stream().flatMap(port -> port.link().macs()).collect(Collectors.toSet());
+    ports.forEach(
+        (node, port) -> {
+          Optional<IpAddress> nextHop = port.nextHop(address.family());
+          if (nextHop.isPresent()
+              && nodes.isUp(node, address.family())
+              && nodes.hasDataPath(node)) {
+            String link = port.link().name();
+            Backend last = before.get(node);
+            boolean verified =
+                (last != null && last.verified() && last.link().equals(link))
+                    || nodes.isVerified(node, port.link(), address, macs);
+            backends.put(node, new Backend(node, link, nextHop.get(), verified, idleShare(node)));
+          }
+        });
+    before.forEach(
+        (node, last) -> {
+          if (recentlyDown.contains(node)) {
+            backends.putIfAbsent(
+                node, new Backend(node, last.link(), last.nextHop(), false, idleShare(node)));
+          }
+        });
+  }
+
+  private Share idleShare(String node) {
+    return request.mayHaveConnections(node, snapshot) ? Share.DRAINING : Share.NONE;
+  }
+
+  /** An announcer that cannot pass traffic to other nodes yet. */
+  Optional<String> unverifiedAnnouncer() {
+    return announcers.stream()
+        .filter(node -> !backends.containsKey(node) || !backends.get(node).verified())
+        .findFirst();
+  }
+
+  /**
+   * The entry for the table. While it is not active, the buckets record who has the connections.
+   */
+  SpreadAddress entry(boolean active) {
+    Map<String, Integer> weights = active ? weights() : announcerWeights();
+    List<Backend> all =
+        backends.values().stream()
+            .map(
+                each ->
+                    weights.containsKey(each.node())
+                        ? new Backend(
+                            each.node(), each.link(), each.nextHop(), each.verified(), Share.ACTIVE)
+                        : each)
+            .toList();
+    Set<String> holders =
+        all.stream()
+            .filter(Backend::mayHaveConnections)
+            .map(Backend::node)
+            .collect(Collectors.toSet());
+    return new SpreadAddress(
+        request.address(),
+        active,
+        request.services().stream().anyMatch(Service::clientAffinity),
+        request.services().stream().mapToInt(Service::probePort).max().orElse(0),
+        all,
+        Buckets.assign(
+            previous.map(SpreadAddress::buckets).orElse(Buckets.UNASSIGNED), weights, holders));
+  }
+
+  private Map<String, Integer> weights() {
+    Map<String, Integer> ready = new HashMap<>();
+    for (Backend backend : backends.values()) {
+      int weight = backend.verified() ? request.weight(backend.node(), snapshot) : 0;
+      if (weight > 0) {
+        ready.put(backend.node(), weight);
+      }
+    }
+    Map<String, Integer> staying = new HashMap<>(ready);
+    staying.keySet().removeIf(nodes::isDraining);
+    if (!staying.isEmpty()) {
+      return staying;
+    }
+    // Without any ready pod, the announcer serves with its terminating pods.
+    return ready.isEmpty() ? announcerWeights() : ready;
+  }
+
+  private Map<String, Integer> announcerWeights() {
+    return announcers.stream()
+        .filter(backends::containsKey)
+        .collect(Collectors.toMap(node -> node, node -> 1));
+  }
+}

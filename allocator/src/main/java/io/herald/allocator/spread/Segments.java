@@ -1,0 +1,98 @@
+package io.herald.allocator.spread;
+
+import io.herald.actors.net.Cidr;
+import io.herald.actors.net.IpAddress;
+import io.herald.actors.net.IpFamily;
+import io.herald.actors.net.Link;
+import io.herald.actors.plan.LinkSelection;
+import io.herald.actors.plan.SpeakerReport;
+import io.herald.actors.snapshot.Node;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/** Finds the layer 2 segments that the nodes share, from their subnets. Made for one pass. */
+final class Segments {
+  /** A node's interface on a segment, and its own address in the segment's subnet. */
+  record Port(Link link, IpAddress address) {
+    /** An IPv6 link-local address is preferred, since it never floats between nodes. */
+    Optional<IpAddress> nextHop(IpFamily family) {
+      return family == IpFamily.IPV4
+          ? Optional.of(address).filter(IpAddress::isIpv4)
+          : link.subnets().stream().map(Cidr::address).filter(IpAddress::isLinkLocal).findFirst();
+    }
+  }
+
+  private final Map<Cidr, SortedMap<String, Port>> segments =
+      new TreeMap<>(Comparator.comparing(Cidr::address).thenComparingInt(Cidr::prefixLength));
+
+  Segments(Collection<SpeakerReport> speakers, Map<String, Node> nodes) {
+    Map<IpAddress, Long> uses =
+        speakers.stream()
+            .flatMap(speaker -> speaker.links().stream())
+            .flatMap(link -> link.subnets().stream())
+            .collect(Collectors.groupingBy(Cidr::address, Collectors.counting()));
+    for (SpeakerReport speaker : speakers) {
+      Set<IpAddress> registered = nodes.get(speaker.node()).addresses();
+      for (Link link : speaker.links()) {
+        for (Cidr subnet : link.subnets()) {
+          IpAddress own = subnet.address();
+          // An address that several nodes have belongs to a private bridge or the like.
+          if (link.arp()
+              && !own.isLinkLocal()
+              && (registered.contains(own) || uses.get(own) == 1)) {
+            segments
+                .computeIfAbsent(
+                    new Cidr(subnet.network(), subnet.prefixLength()), unused -> new TreeMap<>())
+                .merge(
+                    speaker.node(),
+                    new Port(link, own),
+                    (one, other) ->
+                        registered.contains(own) && !registered.contains(one.address())
+                            ? other
+                            : one);
+          }
+        }
+      }
+    }
+  }
+
+  /**
+   * The ports of the segment on which traffic for an address arrives, by node. Empty if the
+   * announcers share no segment.
+   *
+   * @param announcers the nodes that announce the address, each with its allowed interfaces
+   * @param routers the addresses of the BGP peers
+   */
+  SortedMap<String, Port> of(
+      IpAddress address, Map<String, LinkSelection> announcers, List<IpAddress> routers) {
+    return segments.entrySet().stream()
+        .filter(segment -> hasAll(segment.getValue(), announcers, address.family()))
+        .max(
+            Comparator.comparing(
+                    (Map.Entry<Cidr, SortedMap<String, Port>> segment) ->
+                        segment.getKey().contains(address))
+                .thenComparing(segment -> routers.stream().anyMatch(segment.getKey()::contains))
+                .thenComparingInt(segment -> segment.getValue().size()))
+        .map(Map.Entry::getValue)
+        .orElseGet(TreeMap::new);
+  }
+
+  private static boolean hasAll(
+      Map<String, Port> ports, Map<String, LinkSelection> announcers, IpFamily family) {
+    return announcers.entrySet().stream()
+        .allMatch(
+            announcer -> {
+              Port port = ports.get(announcer.getKey());
+              return port != null
+                  && announcer.getValue().includes(port.link().name())
+                  && port.nextHop(family).isPresent();
+            });
+  }
+}

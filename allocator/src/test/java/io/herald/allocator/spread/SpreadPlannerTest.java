@@ -1,0 +1,310 @@
+package io.herald.allocator.spread;
+
+import static java.util.Map.entry;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.herald.actors.config.ComingConfiguration;
+import io.herald.actors.net.Cidr;
+import io.herald.actors.net.IpAddress;
+import io.herald.actors.net.IpFamily;
+import io.herald.actors.net.Link;
+import io.herald.actors.net.MacAddress;
+import io.herald.actors.plan.Assignment;
+import io.herald.actors.plan.Candidate;
+import io.herald.actors.plan.Lane;
+import io.herald.actors.plan.LinkSelection;
+import io.herald.actors.plan.Plan;
+import io.herald.actors.plan.PlanVersion;
+import io.herald.actors.plan.SpeakerReport;
+import io.herald.actors.routing.Offer;
+import io.herald.actors.routing.RoutedAddress;
+import io.herald.actors.snapshot.ClusterSnapshot;
+import io.herald.actors.snapshot.Endpoints;
+import io.herald.actors.snapshot.Node;
+import io.herald.actors.snapshot.NodeFailure;
+import io.herald.actors.snapshot.Service;
+import io.herald.actors.spread.Backend.Share;
+import io.herald.actors.spread.DataPathStatus;
+import io.herald.actors.spread.SpreadAddress;
+import io.herald.allocator.ServiceBuilder;
+import io.herald.allocator.allocation.Annotations;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class SpreadPlannerTest {
+  private static final IpAddress ADDRESS = IpAddress.parse("10.0.0.200");
+  private static final List<String> NODES = List.of("a", "b", "c");
+
+  private final Map<String, SpeakerReport> speakers = new HashMap<>();
+  private final Map<String, Node> nodes = new HashMap<>();
+  private final Set<String> down = new HashSet<>();
+  private final List<Service> services = new ArrayList<>(List.of(wanting("web", "true")));
+  private Endpoints endpoints = new Endpoints(true, new TreeSet<>(NODES));
+  private List<RoutedAddress> routed = List.of();
+  private SpreadPlanner planner = new SpreadPlanner(List.of(), false);
+  private SpreadPlanner.Result result = new SpreadPlanner.Result(List.of(), Map.of(), false);
+  private long now;
+
+  @BeforeEach
+  void addNodes() {
+    for (String node : NODES) {
+      nodes.put(node, new Node(node, Map.of(), false, false, Set.of()));
+      report(node, Optional.of(working(node)), "10.0.0.");
+    }
+  }
+
+  private static Service wanting(String name, String value) {
+    return ServiceBuilder.service(name)
+        .local()
+        .annotation(Annotations.SPREAD, value)
+        .ingress(ADDRESS.toString())
+        .build();
+  }
+
+  private static MacAddress mac(String node) {
+    return new MacAddress(NODES.indexOf(node) + 1);
+  }
+
+  private static DataPathStatus working(String node) {
+    return new DataPathStatus(
+        "",
+        true,
+        Set.of(ADDRESS),
+        NODES.stream()
+            .filter(other -> !other.equals(node))
+            .map(other -> new DataPathStatus.Probe(mac(other), IpFamily.IPV4))
+            .collect(Collectors.toSet()));
+  }
+
+  /** Every node also has a private bridge, and an address that all nodes share. */
+  private void report(String node, Optional<DataPathStatus> status, String subnet) {
+    Link lan =
+        new Link(
+            "eth0",
+            2,
+            mac(node),
+            true,
+            true,
+            List.of(Cidr.parse("169.254.0.2/17"), Cidr.parse(subnet + mac(node).value() + "/24")));
+    Link bridge =
+        new Link("br-1", 3, new MacAddress(99), true, true, List.of(Cidr.parse("172.18.0.1/16")));
+    speakers.put(
+        node,
+        new SpeakerReport(node, new Lane(node + ":1#1"), List.of(bridge, lan), false)
+            .withDataPath(status));
+  }
+
+  private void pass(int seconds) {
+    now += Duration.ofSeconds(seconds).toNanos();
+    var byKey = services.stream().collect(Collectors.toMap(Service::key, service -> service));
+    var snapshot =
+        new ClusterSnapshot(
+            byKey,
+            Map.of(services.get(0).key(), endpoints),
+            nodes,
+            Map.of(),
+            Optional.empty(),
+            List.of(),
+            ComingConfiguration.NONE);
+    var owned =
+        new Assignment(
+            ADDRESS,
+            new TreeSet<>(byKey.keySet()),
+            List.of(new Candidate("a", LinkSelection.ALL)),
+            1);
+    var plan =
+        Plan.of(new PlanVersion(1, 1), routed.isEmpty() ? List.of(owned) : List.of(), List.of());
+    result = planner.plan(new SpreadInput(snapshot, speakers, down, plan, routed), now);
+  }
+
+  private void settle() {
+    pass(0);
+    pass(1);
+  }
+
+  private SpreadAddress entry() {
+    return result.table().get(0);
+  }
+
+  private List<Long> percentages() {
+    return NODES.stream().map(node -> Math.round(100 * entry().share(node))).toList();
+  }
+
+  private String reason() {
+    return result.conditions().get(services.get(0).key()).reason();
+  }
+
+  @Test
+  void newAddress_isActivatedAfterAllNodesHaveItsRules_andRemembersItsAnnouncer() {
+    pass(0);
+    assertThat(entry().active()).isFalse();
+    assertThat(result.conditions()).isEmpty();
+    assertThat(result.waiting()).isTrue();
+
+    pass(1);
+    assertThat(entry().active()).isTrue();
+    assertThat(percentages()).containsExactly(34L, 34L, 33L);
+    assertThat(entry().buckets()).allMatch(list -> list.contains("a"));
+    assertThat(entry().backend("b").orElseThrow().nextHop()).hasToString("10.0.0.2");
+    assertThat(reason()).isEqualTo("PathVerified");
+    assertThat(result.waiting()).isFalse();
+  }
+
+  @Test
+  void shares_followReadyPods_andANodeWithOnlyOtherPodsKeepsItsConnections() {
+    settle();
+    var ready = new TreeSet<>(List.of("a", "b"));
+    endpoints = new Endpoints(true, ready, ready, Map.of("b", 3, "c", 0));
+    pass(1);
+    assertThat(percentages()).containsExactly(25L, 75L, 0L);
+    assertThat(entry().buckets()).anyMatch(list -> list.contains("c"));
+
+    endpoints = new Endpoints(true, ready);
+    pass(1);
+    assertThat(entry().buckets()).noneMatch(list -> list.contains("c"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {Node.EXCLUDE_LABEL, Node.RETIRING_LABEL})
+  void drainedNode_getsNoNewConnections(String label) {
+    settle();
+    nodes.put("c", new Node("c", Map.of(label, ""), false, false, Set.of()));
+    pass(1);
+
+    assertThat(percentages()).containsExactly(50L, 50L, 0L);
+    assertThat(entry().backend("c").orElseThrow().share()).isEqualTo(Share.DRAINING);
+  }
+
+  @Test
+  void restartedSpeakerOrAllocator_changesNothing() {
+    settle();
+    var before = result.table();
+    report("b", Optional.of(DataPathStatus.STARTING), "10.0.0.");
+    planner = new SpreadPlanner(before, false);
+    pass(1);
+
+    assertThat(result.table()).isEqualTo(before);
+  }
+
+  @Test
+  void deadNode_isWaitedForBriefly_andMustBeVerifiedAgain() {
+    settle();
+    down.add("c");
+    pass(1);
+    assertThat(percentages()).containsExactly(50L, 50L, 0L);
+    assertThat(entry().buckets()).anyMatch(list -> list.contains("c"));
+    pass(30);
+    assertThat(entry().backend("c")).isEmpty();
+
+    down.clear();
+    report("c", Optional.of(DataPathStatus.STARTING), "10.0.0.");
+    pass(1);
+    assertThat(entry().share("c")).isZero();
+    report("c", Optional.of(working("c")), "10.0.0.");
+    pass(1);
+    assertThat(entry().share("c")).isGreaterThan(0.3);
+  }
+
+  @Test
+  void nodeThatFailsTheForwardingCheck_losesItsShare() {
+    settle();
+    nodes.put(
+        "b",
+        nodes
+            .get("b")
+            .observed(Optional.of(NodeFailure.of(NodeFailure.Check.FORWARDING)), List.of()));
+    pass(1);
+
+    assertThat(percentages()).containsExactly(50L, 0L, 50L);
+  }
+
+  @Test
+  void speakerOfAnEarlierRelease_endsBalancing_butConnectionsAreStillFound() {
+    settle();
+    report("c", Optional.empty(), "10.0.0.");
+    pass(1);
+
+    assertThat(reason()).isEqualTo("NotEnabled");
+    assertThat(entry().active()).isFalse();
+    assertThat(entry().buckets())
+        .allMatch(list -> list.get(0).equals("a"))
+        .anyMatch(list -> list.contains("b"));
+  }
+
+  @Test
+  void probesThatDoNotArrive_areReportedAfterTheTimeout() {
+    NODES.forEach(
+        node ->
+            report(
+                node,
+                Optional.of(new DataPathStatus("", true, Set.of(ADDRESS), Set.of())),
+                "10.0.0."));
+    settle();
+    assertThat(result.conditions()).isEmpty();
+    pass(20);
+
+    assertThat(reason()).isEqualTo("PathNotVerified");
+    assertThat(entry().active()).isFalse();
+  }
+
+  @Test
+  void unsupportedNode_isLeftOut_unlessItAnnounces() {
+    var unsupported = Optional.of(new DataPathStatus("no nft", false, Set.of(), Set.of()));
+    report("c", unsupported, "10.0.0.");
+    settle();
+    assertThat(percentages()).containsExactly(50L, 50L, 0L);
+
+    report("a", unsupported, "10.0.0.");
+    pass(1);
+    assertThat(reason()).isEqualTo("NodeUnsupported");
+    assertThat(entry().active()).isFalse();
+  }
+
+  @Test
+  void bgpNodes_areSpreadOnlyIfTheyShareASegment() {
+    routed =
+        List.of(
+            new RoutedAddress(
+                ADDRESS,
+                services.get(0).key(),
+                List.of(new Offer(32, 0, Set.of(), Set.of(), new TreeSet<>(NODES)))));
+    settle();
+    assertThat(reason()).isEqualTo("PathVerified");
+
+    report("c", Optional.of(working("c")), "10.5.0.");
+    pass(1);
+    assertThat(reason()).isEqualTo("NoSharedSegment");
+  }
+
+  @Test
+  void sharedAddress_isSpreadOnlyIfAllItsServicesAsk() {
+    services.add(wanting("other", "false"));
+    settle();
+
+    assertThat(result.table()).isEmpty();
+    assertThat(result.conditions()).hasSize(1);
+    assertThat(reason()).isEqualTo("SharedAddress");
+  }
+
+  @Test
+  void annotationWithAnotherValue_isNamed() {
+    services.set(0, wanting("web", "yes"));
+    settle();
+
+    assertThat(result.table()).isEmpty();
+    assertThat(result.conditions().get(services.get(0).key()).message())
+        .isEqualTo("metadata.annotations.herald.io/spread is \"yes\"; write \"true\" or \"false\"");
+  }
+}

@@ -1,0 +1,52 @@
+package io.herald.bootstrap;
+
+import akka.Done;
+import akka.actor.CoordinatedShutdown;
+import io.herald.actors.watchdog.Threads;
+import io.herald.bgp.node.NodeBgp;
+import io.herald.bootstrap.settings.Settings;
+import io.herald.datapath.DataPath;
+import java.io.IOException;
+import java.util.concurrent.CompletableFuture;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Removes a node's BGP routes and nftables rules when its speaker stops and no other follows.
+ * Otherwise they stay for the next speaker.
+ */
+final class NodeCleanup {
+  private static final Logger LOG = LoggerFactory.getLogger(NodeCleanup.class);
+
+  private NodeCleanup() {}
+
+  /** Runs it when the process is asked to stop, while the speaker hands over its addresses. */
+  static void register(CoordinatedShutdown shutdown, ProcessParts parts, Settings settings) {
+    if (parts.bgp().isEmpty() && parts.dataPath().isEmpty()) {
+      return;
+    }
+    shutdown.addTask(
+        CoordinatedShutdown.PhaseBeforeServiceUnbind(),
+        "clean up the node",
+        () ->
+            shutdown.getShutdownReason().filter(SpeakerProcess.Reason.STOP::equals).isEmpty()
+                ? CompletableFuture.completedFuture(Done.getInstance())
+                : CompletableFuture.supplyAsync(
+                    () -> run(parts, settings), task -> Threads.start("herald-cleanup", task)));
+  }
+
+  private static Done run(ProcessParts parts, Settings settings) {
+    try {
+      if (StopCause.noneFollows(settings)) {
+        LOG.atInfo()
+            .addKeyValue("node", settings.node().name())
+            .log("no speaker follows on this node: removing its routes and rules");
+        parts.bgp().ifPresent(NodeBgp::leave);
+        parts.dataPath().ifPresent(DataPath::leave);
+      }
+    } catch (IOException e) {
+      LOG.info("this node's routes and rules stay: it is not known whether a speaker follows", e);
+    }
+    return Done.getInstance();
+  }
+}

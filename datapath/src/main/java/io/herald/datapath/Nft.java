@@ -1,0 +1,128 @@
+package io.herald.datapath;
+
+import io.herald.actors.net.IpAddress;
+import io.herald.actors.net.IpFamily;
+import io.herald.actors.net.MacAddress;
+import io.herald.actors.spread.DataPathStatus;
+import io.herald.datapath.rules.Schema;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Runs the {@code nft} program. It reads only Herald's own tables. Thread-safe. */
+public final class Nft {
+  /** The program in Herald's image, and where Debian installs it. */
+  public static final Nft INSTALLED = new Nft(List.of("/usr/sbin/nft"));
+
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
+  private static final int MAX_MESSAGE = 300;
+  private static final Pattern TABLE =
+      Pattern.compile("(?m)^table (\\w+ " + Schema.TABLE_PREFIX + "\\d+)$");
+  private static final Pattern MAC = Pattern.compile("(?:\\p{XDigit}{2}:){5}\\p{XDigit}{2}");
+  private static final Pattern COUNTER =
+      Pattern.compile("([\\p{XDigit}.:]+) counter packets (\\d+) bytes (\\d+)");
+
+  private final List<String> command;
+
+  /** {@code command} starts nft; it is a list so that tests can enter a network namespace. */
+  public Nft(List<String> command) {
+    this.command = List.copyOf(command);
+  }
+
+  /** Applies a script in one transaction. */
+  void apply(String script) throws IOException, InterruptedException {
+    run(script, "--file", "-");
+  }
+
+  /** Has the kernel check a script without applying it. */
+  void check(String script) throws IOException, InterruptedException {
+    run(script, "--check", "--file", "-");
+  }
+
+  /** Herald's tables, each as its family and its name. */
+  Set<String> tables() throws IOException, InterruptedException {
+    return TABLE
+        .matcher(run("", "list", "tables"))
+        .results()
+        .map(match -> match.group(1))
+        .collect(Collectors.toSet());
+  }
+
+  /** The senders of the path probes that have arrived. */
+  Set<DataPathStatus.Probe> probes(String table, IpFamily family)
+      throws IOException, InterruptedException {
+    return MAC.matcher(list(table, Schema.set("probes", family)))
+        .results()
+        .map(match -> new DataPathStatus.Probe(MacAddress.parse(match.group()), family))
+        .collect(Collectors.toSet());
+  }
+
+  /** The counters of the addresses of one family. */
+  Map<IpAddress, Traffic> traffic(String table, IpFamily family)
+      throws IOException, InterruptedException {
+    return COUNTER
+        .matcher(list(table, Schema.set("served", family)))
+        .results()
+        .collect(
+            Collectors.toMap(
+                match -> IpAddress.parse(match.group(1)),
+                match ->
+                    new Traffic(Long.parseLong(match.group(2)), Long.parseLong(match.group(3)))));
+  }
+
+  private String list(String table, String set) throws IOException, InterruptedException {
+    return run("", "list", "set", "netdev", table, set);
+  }
+
+  private String run(String input, String... arguments) throws IOException, InterruptedException {
+    Process process =
+        new ProcessBuilder(Stream.concat(command.stream(), Stream.of(arguments)).toList())
+            .redirectErrorStream(true)
+            .start();
+    var deadline =
+        process
+            .onExit()
+            .orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS)
+            .exceptionally(late -> process.destroyForcibly());
+    try (InputStream output = process.getInputStream()) {
+      // nft reads all of its input before it writes anything.
+      try (OutputStream script = process.getOutputStream()) {
+        script.write(input.getBytes(StandardCharsets.UTF_8));
+      } catch (IOException e) {
+        // It has ended early, and its output says why.
+      }
+      String text = new String(output.readAllBytes(), StandardCharsets.UTF_8);
+      int status = process.waitFor();
+      if (status != 0) {
+        throw new IOException(message(status, text));
+      }
+      return text;
+    } finally {
+      deadline.cancel(false);
+      process.destroyForcibly();
+    }
+  }
+
+  /** The first error, and the line of the script that caused it. */
+  private static String message(int status, String output) {
+    String first =
+        output
+            .lines()
+            .limit(2)
+            .collect(Collectors.joining(": "))
+            .replaceFirst("^/dev/stdin:\\S+ ", "");
+    return "nft ended with status "
+        + status
+        + ": "
+        + first.substring(0, Math.min(first.length(), MAX_MESSAGE));
+  }
+}

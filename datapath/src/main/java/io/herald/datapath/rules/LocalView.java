@@ -1,0 +1,69 @@
+package io.herald.datapath.rules;
+
+import io.herald.actors.net.IpFamily;
+import io.herald.actors.nodes.NodeStatus;
+import io.herald.actors.nodes.NodeView;
+import io.herald.actors.plan.SpeakerReport;
+import io.herald.actors.spread.Backend;
+import io.herald.actors.spread.DataPathStatus;
+import io.herald.actors.spread.SpreadAddress;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * What this speaker adds to the allocator's table from its own observations.
+ *
+ * @param self this node's name
+ * @param balancing false while a live speaker does not take part in spreading. That one may be the
+ *     allocator, which would then leave the table stale
+ * @param skipped the IP families for which each dead or failing node is skipped
+ * @param verified the paths on which the allocator has verified this node at some time
+ */
+public record LocalView(
+    String self, boolean balancing, Map<String, Set<IpFamily>> skipped, Set<Path> verified) {
+  /** An interface of this node, for one IP family. */
+  public record Path(String link, IpFamily family) {}
+
+  /** The view of a speaker that has just started. */
+  public static LocalView of(String self) {
+    return new LocalView(self, false, Map.of(), Set.of());
+  }
+
+  boolean skips(String node, IpFamily family) {
+    return skipped.getOrDefault(node, Set.of()).contains(family);
+  }
+
+  /**
+   * The next view. A node that was down has lost its rules, so it is skipped until it reports them.
+   */
+  public LocalView next(
+      List<SpreadAddress> table, Map<String, SpeakerReport> reports, NodeView nodes) {
+    Map<String, Set<IpFamily>> skip = new HashMap<>(skipped);
+    skip.keySet().removeIf(node -> !reports.containsKey(node) || isBack(reports.get(node), nodes));
+    nodes.failures().forEach((node, failure) -> skip.putIfAbsent(node, failure.families()));
+    nodes.down().forEach(node -> skip.put(node, Set.of(IpFamily.values())));
+    Set<Path> paths = new HashSet<>(verified);
+    for (SpreadAddress entry : table) {
+      entry
+          .backend(self)
+          .filter(Backend::verified)
+          .ifPresent(own -> paths.add(new Path(own.link(), entry.address().family())));
+    }
+    boolean allEnabled =
+        reports.values().stream()
+            .allMatch(report -> report.dataPath().isPresent() || !isRunning(report, nodes));
+    return new LocalView(self, allEnabled, skip, paths);
+  }
+
+  private static boolean isRunning(SpeakerReport report, NodeView nodes) {
+    return nodes.status(report.node()) == NodeStatus.UP;
+  }
+
+  private boolean isBack(SpeakerReport report, NodeView nodes) {
+    return (report.node().equals(self) || isRunning(report, nodes))
+        && report.dataPath().filter(DataPathStatus::settled).isPresent();
+  }
+}

@@ -1,0 +1,271 @@
+package io.herald.datapath.rules;
+
+import io.herald.actors.net.IpAddress;
+import io.herald.actors.net.IpFamily;
+import io.herald.actors.net.MacAddress;
+import io.herald.actors.spread.SpreadAddress;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What one generation of Herald's tables contains, and the scripts that bring it to a target. A new
+ * generation is filled first, and then replaces the old one in a single transaction. After a script
+ * has failed, the object must be discarded. Not thread-safe.
+ */
+public final class Ruleset {
+  /**
+   * The most addresses in one transaction. It bounds nft's memory, and the wait of an urgent
+   * change.
+   */
+  static final int MAX_BATCH = 50;
+
+  private static final String NETDEV = "netdev";
+
+  private record Loaded(SpreadAddress entry, String link, List<Route> routes) {}
+
+  private static final class Numbered {
+    final int number;
+    Route.Actions actions = Route.Actions.NONE;
+    int buckets;
+
+    Numbered(int number) {
+      this.number = number;
+    }
+  }
+
+  private final String table;
+  private final Schema schema;
+  private final Set<String> obsolete;
+  private final Map<IpAddress, Loaded> addresses = new TreeMap<>();
+  private final Map<Route, Numbered> routes = new HashMap<>();
+  private final BitSet numbers = new BitSet();
+  private Set<MacAddress> nodes = Set.of();
+  private @Nullable LocalView view;
+  private boolean hooked;
+
+  /** Begins a generation that will replace the {@code existing} tables. */
+  public Ruleset(Schema schema, Set<String> existing) {
+    this.schema = schema;
+    obsolete = Set.copyOf(existing);
+    table =
+        IntStream.iterate(1, generation -> generation + 1)
+            .mapToObj(generation -> Schema.TABLE_PREFIX + generation)
+            .filter(name -> existing.stream().noneMatch(other -> other.endsWith(" " + name)))
+            .findFirst()
+            .orElseThrow();
+  }
+
+  /** A script that uses every feature that the rules need, for {@code nft --check}. */
+  public static String sample() {
+    Schema schema = new Schema(new TreeMap<>(Map.of("lo", 1)), Set.of(IpFamily.IPV4), true);
+    return schema.declarations(Schema.TABLE_PREFIX + 0) + schema.rules(Schema.TABLE_PREFIX + 0);
+  }
+
+  /** A script that deletes tables, also if they are gone already. */
+  public static String deletion(Set<String> tables) {
+    return tables.stream()
+        .sorted()
+        .map(name -> "add table " + name + "\ndelete table " + name + "\n")
+        .collect(Collectors.joining());
+  }
+
+  /** The name of this generation's tables. */
+  public String table() {
+    return table;
+  }
+
+  public Schema schema() {
+    return schema;
+  }
+
+  /** Whether packets pass through this generation. */
+  public boolean isHooked() {
+    return hooked;
+  }
+
+  /** Whether the kernel still has this generation's tables. */
+  public boolean isAmong(Set<String> existing) {
+    return view == null || existing.containsAll(schema.tables(table));
+  }
+
+  /** A script that writes the rules again and renews their leases. */
+  public String renewal() {
+    return schema.rules(table);
+  }
+
+  /** The next transaction toward the target, which has this schema; empty when it is reached. */
+  public Optional<String> next(Target target) {
+    String declarations = view == null ? schema.declarations(table) : "";
+    Elements elements = new Elements(table);
+    if (!target.view().equals(view)) {
+      view = target.view();
+      routes.forEach(
+          (route, numbered) -> program(elements, route, numbered, route.actions(target.view())));
+    }
+    Stream.concat(nodes.stream(), target.nodes().stream())
+        .distinct()
+        .sorted()
+        .forEach(
+            mac ->
+                elements.member(
+                    NETDEV, "nodes", mac, nodes.contains(mac), target.nodes().contains(mac)));
+    nodes = target.nodes();
+    // A change of the view is urgent, so it is not combined with a batch of addresses.
+    while (elements.isEmpty() && loadBatch(elements, target)) {
+      releaseUnusedRoutes(elements);
+    }
+    if (!declarations.isEmpty() || !elements.isEmpty()) {
+      return Optional.of(declarations + elements.script());
+    }
+    if (hooked) {
+      return Optional.empty();
+    }
+    hooked = true;
+    return Optional.of(deletion(obsolete) + renewal());
+  }
+
+  /** Returns whether any address differed from the target. */
+  private boolean loadBatch(Elements elements, Target target) {
+    List<IpAddress> changed =
+        Stream.concat(addresses.keySet().stream(), target.addresses().keySet().stream())
+            .distinct()
+            .filter(
+                address ->
+                    !addresses.containsKey(address)
+                        || !addresses.get(address).entry().equals(target.addresses().get(address)))
+            .limit(MAX_BATCH)
+            .toList();
+    for (IpAddress address : changed) {
+      Optional<Loaded> next =
+          Optional.ofNullable(target.addresses().get(address))
+              .map(
+                  entry ->
+                      new Loaded(
+                          entry,
+                          target.own(entry).link(),
+                          Route.of(entry, target.own(entry).link())));
+      load(elements, address, Optional.ofNullable(addresses.remove(address)), next, target.view());
+      next.ifPresent(loaded -> addresses.put(address, loaded));
+    }
+    return !changed.isEmpty();
+  }
+
+  private void load(
+      Elements elements,
+      IpAddress address,
+      Optional<Loaded> before,
+      Optional<Loaded> after,
+      LocalView current) {
+    IpFamily family = address.family();
+    String key = address.toString();
+    for (String device : schema.devices().keySet()) {
+      Predicate<Loaded> arrives = loaded -> loaded.link().equals(device);
+      elements.member(
+          NETDEV,
+          schema.addressSet(device, family),
+          key,
+          before.filter(arrives).isPresent(),
+          after.filter(arrives).isPresent());
+    }
+    Predicate<Loaded> byClient = loaded -> loaded.entry().byClient();
+    elements.member(
+        NETDEV,
+        Schema.set("by_client", family),
+        key,
+        before.filter(byClient).isPresent(),
+        after.filter(byClient).isPresent());
+    elements.member(
+        NETDEV, Schema.set("served", family), key, before.isPresent(), after.isPresent());
+    List<Optional<String>> oldIds = count(before, -1, elements, current);
+    List<Optional<String>> newIds = count(after, 1, elements, current);
+    for (int bucket = 0; bucket < SpreadAddress.BUCKETS; bucket++) {
+      elements.entry(
+          NETDEV,
+          Schema.set("routes", family),
+          key + " . 0:" + Integer.toHexString(bucket),
+          oldIds.get(bucket),
+          newIds.get(bucket));
+    }
+  }
+
+  /** Counts the buckets of an address for their routes, and returns the route ID of each. */
+  private List<Optional<String>> count(
+      Optional<Loaded> loaded, int change, Elements elements, LocalView current) {
+    if (loaded.isEmpty()) {
+      return Collections.nCopies(SpreadAddress.BUCKETS, Optional.empty());
+    }
+    // Equal routes of an address are one object, and hashing a route is slow.
+    IdentityHashMap<Route, Numbered> known = new IdentityHashMap<>();
+    List<Optional<String>> ids = new ArrayList<>();
+    for (Route route : loaded.get().routes()) {
+      Numbered numbered =
+          known.computeIfAbsent(
+              route,
+              unused -> routes.computeIfAbsent(route, added -> add(elements, added, current)));
+      numbered.buckets += change;
+      ids.add(Optional.of(Schema.routeId(numbered.number)));
+    }
+    return ids;
+  }
+
+  private Numbered add(Elements elements, Route route, LocalView current) {
+    Numbered numbered = new Numbered(numbers.nextClearBit(0));
+    numbers.set(numbered.number);
+    program(elements, route, numbered, route.actions(current));
+    return numbered;
+  }
+
+  private void releaseUnusedRoutes(Elements elements) {
+    routes.forEach(
+        (route, numbered) -> {
+          if (numbered.buckets == 0) {
+            program(elements, route, numbered, Route.Actions.NONE);
+            numbers.clear(numbered.number);
+          }
+        });
+    routes.values().removeIf(numbered -> numbered.buckets == 0);
+  }
+
+  private static void program(
+      Elements elements, Route route, Numbered numbered, Route.Actions after) {
+    Route.Actions before = numbered.actions;
+    numbered.actions = after;
+    String id = Schema.routeId(numbered.number);
+    String family = Schema.tableFamily(route.family());
+    elements.entry(NETDEV, Schema.set("owners", route.family()), id, before.owner(), after.owner());
+    elements.member(family, "incomplete", id, before.incomplete(), after.incomplete());
+    search(elements, family, "tcp", id, before.tcp(), after.tcp());
+    search(elements, family, "udp", id, before.udp(), after.udp());
+  }
+
+  private static void search(
+      Elements elements,
+      String family,
+      String protocol,
+      String id,
+      Optional<Route.Search> before,
+      Optional<Route.Search> after) {
+    Function<Route.Search, String> jump = search -> "jump hops" + search.hops();
+    elements.entry(
+        family,
+        protocol + "_next",
+        id,
+        before.map(Route.Search::next),
+        after.map(Route.Search::next));
+    elements.entry(family, protocol + "_hops", id, before.map(jump), after.map(jump));
+  }
+}

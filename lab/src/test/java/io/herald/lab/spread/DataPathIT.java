@@ -1,0 +1,266 @@
+package io.herald.lab.spread;
+
+import static io.herald.lab.spread.SpreadNetwork.NODES;
+import static io.herald.lab.spread.SpreadNetwork.query;
+import static io.herald.lab.spread.SpreadNetwork.request;
+import static io.herald.lab.spread.SpreadNetwork.servers;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.herald.actors.net.IpAddress;
+import io.herald.actors.net.IpFamily;
+import io.herald.actors.net.Link;
+import io.herald.actors.nodes.HelloStatus;
+import io.herald.actors.nodes.NodeStatus;
+import io.herald.actors.nodes.NodeView;
+import io.herald.actors.plan.Lane;
+import io.herald.actors.plan.SpeakerReport;
+import io.herald.actors.spread.Backend;
+import io.herald.actors.spread.Backend.Share;
+import io.herald.actors.spread.DataPathStatus;
+import io.herald.actors.spread.SpreadAddress;
+import io.herald.actors.testing.NeedsRoot;
+import io.herald.datapath.DataPath;
+import io.herald.datapath.Nft;
+import java.io.IOException;
+import java.net.DatagramSocket;
+import java.net.Socket;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** The nftables rules in a real kernel, with tables written by the test. */
+@NeedsRoot
+class DataPathIT {
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
+
+  private final SpreadNetwork network = new SpreadNetwork();
+  private final Map<String, DataPath> paths = new TreeMap<>();
+  private List<SpreadAddress> table = List.of();
+  private int marker;
+
+  @BeforeEach
+  void start() {
+    NODES.forEach(this::startSpeaker);
+    network.announce("a");
+  }
+
+  @AfterEach
+  void stop() throws Exception {
+    paths.values().forEach(DataPath::close);
+    network.close();
+  }
+
+  private void startSpeaker(String node) {
+    DataPath path =
+        DataPath.start(node, new Nft(network.node(node).inside(List.of("nft"))), probe -> {});
+    path.reports(NODES.stream().collect(Collectors.toMap(name -> name, DataPathIT::report)));
+    paths.put(node, path);
+  }
+
+  private static SpeakerReport report(String node) {
+    Link link = new Link("eth0", 2, SpreadNetwork.mac(node), true, true, List.of());
+    return new SpeakerReport(node, new Lane(node + ":7946#1"), List.of(link), false)
+        .withDataPath(Optional.of(new DataPathStatus("", true, Set.of(), Set.of())));
+  }
+
+  /** Each text, such as "ba", is the list of an equal part of the buckets. */
+  private static SpreadAddress entry(IpAddress address, boolean byClient, String... lists) {
+    List<List<String>> buckets =
+        IntStream.range(0, SpreadAddress.BUCKETS)
+            .mapToObj(
+                bucket ->
+                    lists[bucket % lists.length].chars().mapToObj(Character::toString).toList())
+            .toList();
+    List<Backend> backends =
+        NODES.stream()
+            .map(
+                node ->
+                    new Backend(
+                        node,
+                        "eth0",
+                        SpreadNetwork.nextHop(node, address.family()),
+                        true,
+                        Stream.of(lists).anyMatch(list -> list.startsWith(node))
+                            ? Share.ACTIVE
+                            : Share.DRAINING))
+            .toList();
+    return new SpreadAddress(address, true, byClient, 80, backends, buckets);
+  }
+
+  private void spread(IpFamily family, String... lists) {
+    table = List.of(entry(SpreadNetwork.address(family), false, lists));
+    load(NODES);
+  }
+
+  /** A new address at the end of the table shows when the nodes have loaded all of it. */
+  private void load(List<String> nodes) {
+    IpAddress last =
+        IpAddress.parse((table.get(0).address().isIpv4() ? "10.250.0." : "fdff::") + ++marker);
+    List<SpreadAddress> marked =
+        Stream.concat(table.stream(), Stream.of(entry(last, false, "a"))).toList();
+    nodes.forEach(node -> paths.get(node).table(marked));
+    for (String node : nodes) {
+      await()
+          .atMost(TIMEOUT)
+          .untilAsserted(
+              () ->
+                  assertThat(paths.get(node).traffic())
+                      .as(paths.get(node).status().problem())
+                      .containsKey(last));
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource(IpFamily.class)
+  void connections_stayWithTheirNodesThroughEveryChange(IpFamily family) {
+    List<Socket> connections = new ArrayList<>(network.connect(family, 20));
+    spread(family, "a", "ba", "ca");
+    connections.addAll(network.connect(family, 60));
+    List<String> before = servers(connections);
+    assertThat(before.subList(0, 20)).containsOnly("a");
+    assertThat(before.subList(20, 80)).containsOnly("a", "b", "c");
+
+    for (List<String> lists :
+        List.of(List.of("ba", "cba", "ac"), List.of("cba", "acb", "bac"), List.of("c"))) {
+      spread(family, lists.toArray(String[]::new));
+      for (String announcer : NODES) {
+        network.announce(announcer);
+        assertThat(servers(connections)).as("%s through %s", lists, announcer).isEqualTo(before);
+      }
+    }
+    network.announce("a");
+    assertThat(servers(network.connect(family, 20))).containsOnly("c");
+    assertThat(paths.get("c").traffic().get(SpreadNetwork.address(family)).packets())
+        .isGreaterThan(100);
+  }
+
+  @ParameterizedTest
+  @EnumSource(IpFamily.class)
+  void largePackets_passANarrowPathAndFragmentation(IpFamily family) throws IOException {
+    spread(family, "b", "c");
+    network.narrowPath();
+    for (Socket socket : network.connect(family, 10)) {
+      assertThat(request(socket, "d", SpreadNetwork.DOWNLOAD).length())
+          .isEqualTo(SpreadNetwork.DOWNLOAD);
+      assertThat(request(socket, ".".repeat(100_000) + "?", 1)).isIn("b", "c");
+    }
+    DatagramSocket flow = network.flow(family);
+    assertThat(query(flow, 5000)).isIn("b", "c").isEqualTo(query(flow, 10));
+  }
+
+  @ParameterizedTest
+  @EnumSource(IpFamily.class)
+  void udpFlow_staysWithItsNode_andANewOneGoesToTheOwner(IpFamily family) throws IOException {
+    DatagramSocket first = network.flow(family);
+    assertThat(query(first, 10)).isEqualTo("a");
+    spread(family, "ba");
+    DatagramSocket second = network.flow(family);
+    assertThat(query(second, 10)).isEqualTo("b");
+    spread(family, "cba");
+
+    assertThat(List.of(query(first, 5000), query(second, 10), query(network.flow(family), 5000)))
+        .containsExactly("a", "b", "c");
+  }
+
+  @Test
+  void clientAffinity_sendsAllConnectionsOfAClientToOneNode() {
+    table = List.of(entry(SpreadNetwork.address(IpFamily.IPV4), true, "a", "b", "c"));
+    load(NODES);
+
+    assertThat(Set.copyOf(servers(network.connect(IpFamily.IPV4, 30)))).hasSize(1);
+  }
+
+  @Test
+  void deadNode_isSkippedWithoutANewTable_andItsConnectionsSurviveAFalseAlarm() {
+    spread(IpFamily.IPV4, "a", "b", "c");
+    List<Socket> connections = new ArrayList<>(network.connect(IpFamily.IPV4, 40));
+    List<String> before = new ArrayList<>(servers(connections));
+
+    setStatusOfB(NodeStatus.NODE_DOWN);
+    List<Socket> meanwhile = network.connect(IpFamily.IPV4, 40);
+    assertThat(servers(meanwhile)).containsOnly("a", "c");
+    connections.forEach(socket -> request(socket, ".", 0));
+    connections.addAll(meanwhile);
+    before.addAll(servers(meanwhile));
+    setStatusOfB(NodeStatus.UP);
+
+    assertThat(servers(connections)).contains("b").isEqualTo(before);
+  }
+
+  private void setStatusOfB(NodeStatus status) {
+    NodeView view =
+        new NodeView(
+            Map.of("b", new NodeView.Entry(status, 0, HelloStatus.UNKNOWN, false, false, "")),
+            Set.of("b"),
+            Map.of());
+    List.of("a", "c").forEach(node -> paths.get(node).nodes(view));
+    load(NODES);
+  }
+
+  @Test
+  void nodeWithAStaleTable_passesOnWhatItDoesNotKnow_andAnUnknownConnectionIsReset() {
+    spread(IpFamily.IPV4, "c");
+    List<Socket> connections = network.connect(IpFamily.IPV4, 10);
+    table = List.of(entry(SpreadNetwork.address(IpFamily.IPV4), false, "bc"));
+    load(List.of("a", "c"));
+    assertThat(servers(connections)).containsOnly("c");
+    assertThat(servers(network.connect(IpFamily.IPV4, 10))).containsOnly("b");
+
+    network.node("c").run("conntrack", "--flush");
+    network.nft("c", "insert rule inet proxy services tcp dport 80 redirect to :81");
+    assertThat(servers(connections)).allMatch(result -> result.contains("reset"));
+  }
+
+  @Test
+  void rules_outliveTheSpeaker_returnAfterDeletion_andAreRemovedOnLeaving() {
+    spread(IpFamily.IPV4, "b", "c");
+    List<Socket> connections = network.connect(IpFamily.IPV4, 20);
+    List<String> before = servers(connections);
+
+    paths.get("a").close();
+    assertThat(servers(connections)).isEqualTo(before);
+    startSpeaker("a");
+    load(NODES);
+    assertThat(servers(connections)).isEqualTo(before);
+    assertThat(tables()).contains("herald-spread-2").doesNotContain("herald-spread-1");
+
+    network.nft("a", "delete table netdev herald-spread-2\ndelete table ip herald-spread-2");
+    await()
+        .atMost(TIMEOUT)
+        .until(() -> !paths.get("a").traffic().isEmpty() && tables().contains("herald-spread-1"));
+    assertThat(servers(connections)).isEqualTo(before);
+
+    paths.get("a").leave();
+    assertThat(tables()).doesNotContain("herald");
+  }
+
+  private String tables() {
+    return network.node("a").run("nft", "list", "tables").output();
+  }
+
+  @Test
+  void missingCapability_isReportedWithItsRemedy() {
+    List<String> unprivileged =
+        List.of("setpriv", "--bounding-set", "-net_admin", "--inh-caps", "-net_admin", "nft");
+    try (DataPath path =
+        DataPath.start("a", new Nft(network.node("a").inside(unprivileged)), probe -> {})) {
+      await()
+          .atMost(TIMEOUT)
+          .untilAsserted(
+              () -> assertThat(path.status().problem()).contains("lacks the capability NET_ADMIN"));
+    }
+  }
+}

@@ -1,0 +1,246 @@
+package io.herald.lab.spread;
+
+import io.herald.actors.net.IpAddress;
+import io.herald.actors.net.IpFamily;
+import io.herald.actors.net.MacAddress;
+import io.herald.actors.watchdog.Threads;
+import io.herald.lab.network.LabDirectory;
+import io.herald.lab.network.Namespace;
+import io.herald.lab.network.Namespaces;
+import java.io.EOFException;
+import java.io.IOException;
+import java.net.DatagramPacket;
+import java.net.DatagramSocket;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+
+/**
+ * Three nodes behind a router, and a client beyond it. Each node translates the Service's addresses
+ * to a server of its own, as kube-proxy does, and the server answers with the node's name.
+ */
+final class SpreadNetwork implements AutoCloseable {
+  static final List<String> NODES = List.of("a", "b", "c");
+  static final int DOWNLOAD = 300_000;
+  private static final int TIMEOUT_MILLIS = 10_000;
+
+  private final LabDirectory directory = LabDirectory.create();
+  private final Namespaces namespaces = new Namespaces(directory.prefix());
+  private final Map<String, Namespace> nodes = new TreeMap<>();
+  private final Queue<AutoCloseable> sockets = new ConcurrentLinkedQueue<>();
+  private final Namespace router = namespaces.create("router");
+  private final Namespace client = namespaces.create("client");
+
+  SpreadNetwork() {
+    for (Namespace each : List.of(router, client)) {
+      each.sysctl(
+          "ipv6/conf/default/accept_dad",
+          "0",
+          "ipv6/icmp/ratelimit",
+          "0",
+          "ipv4/icmp_ratemask",
+          "0");
+    }
+    router.sysctl("ipv4/ip_forward", "1", "ipv6/conf/all/forwarding", "1");
+    router.ip(
+        "link add br0 type bridge mcast_snooping 0",
+        "link set br0 up",
+        "addr add 10.0.0.254/24 dev br0",
+        "addr add fd00::fe/64 dev br0",
+        "link add wan type veth peer name eth0 netns " + client.name(),
+        "link set wan up",
+        "addr add 10.1.0.254/24 dev wan",
+        "addr add fd01::fe/64 dev wan");
+    client.ip(
+        "link set eth0 up",
+        "addr add 10.1.0.1/24 dev eth0",
+        "addr add fd01::1/64 dev eth0",
+        "route add default via 10.1.0.254",
+        "route add default via fd01::fe");
+    NODES.forEach(this::addNode);
+  }
+
+  static IpAddress address(IpFamily family) {
+    return IpAddress.parse(family == IpFamily.IPV4 ? "10.9.0.1" : "fd09::1");
+  }
+
+  static IpAddress nextHop(String node, IpFamily family) {
+    return IpAddress.parse((family == IpFamily.IPV4 ? "10.0.0." : "fe80::") + number(node));
+  }
+
+  static MacAddress mac(String node) {
+    return MacAddress.parse("02:00:00:00:00:0" + number(node));
+  }
+
+  private static int number(String node) {
+    return NODES.indexOf(node) + 1;
+  }
+
+  private void addNode(String name) {
+    Namespace node = namespaces.create(name);
+    nodes.put(name, node);
+    int number = number(name);
+    node.sysctl(
+        "ipv6/conf/default/accept_dad",
+        "0",
+        "ipv4/ip_forward",
+        "1",
+        "ipv6/conf/all/forwarding",
+        "1");
+    router.ip(
+        "link add port" + name + " type veth peer name eth0 netns " + node.name(),
+        "link set port" + name + " master br0 up");
+    node.ip(
+        "link set lo up",
+        "link set eth0 address " + mac(name) + " up",
+        "addr add 10.0.0." + number + "/24 dev eth0",
+        "addr add fd00::" + number + "/64 dev eth0",
+        "addr add fe80::" + number + "/64 dev eth0",
+        "route add default via 10.0.0.254",
+        "route add default via fd00::fe");
+    nft(
+        name,
+        """
+        table inet proxy {
+          chain services {
+            type nat hook prerouting priority dstnat;
+            ip daddr 10.9.0.1 dnat to 10.0.0.%1$d
+            ip6 daddr fd09::1 dnat to fd00::%1$d
+          }
+        }
+        """
+            .formatted(number));
+    ServerSocket server = keep(node.call(() -> new ServerSocket(80, 500)));
+    repeat(
+        () -> {
+          Socket connection = keep(server.accept());
+          repeat(() -> answer(name, connection));
+        });
+    DatagramSocket datagrams = keep(node.call(() -> new DatagramSocket(53)));
+    repeat(
+        () -> {
+          DatagramPacket query = new DatagramPacket(new byte[9000], 9000);
+          datagrams.receive(query);
+          datagrams.send(
+              new DatagramPacket(
+                  name.getBytes(StandardCharsets.US_ASCII), 1, query.getSocketAddress()));
+        });
+  }
+
+  /** Answers "d" with a download, "." with nothing, and any other byte with the node's name. */
+  private static void answer(String name, Socket connection) throws IOException {
+    int request = connection.getInputStream().read();
+    if (request < 0) {
+      throw new EOFException();
+    } else if (request != '.') {
+      connection
+          .getOutputStream()
+          .write(name.repeat(request == 'd' ? DOWNLOAD : 1).getBytes(StandardCharsets.US_ASCII));
+    }
+  }
+
+  private interface Step {
+    void run() throws IOException;
+  }
+
+  private static void repeat(Step step) {
+    Threads.start(
+        "spread-server",
+        () -> {
+          try {
+            while (true) {
+              step.run();
+            }
+          } catch (IOException closed) {
+            // The socket was closed, which ends this thread.
+          }
+        });
+  }
+
+  private <T extends AutoCloseable> T keep(T socket) {
+    sockets.add(socket);
+    return socket;
+  }
+
+  Namespace node(String name) {
+    return nodes.get(name);
+  }
+
+  String nft(String node, String script) {
+    return node(node).runWithInput(script, "nft", "-f", "-").output();
+  }
+
+  /** Makes the router send the Service's traffic to this node. */
+  void announce(String node) {
+    router.ip(
+        "route replace 10.9.0.1 via 10.0.0." + number(node),
+        "route replace fd09::1 via fd00::" + number(node));
+  }
+
+  /** Lowers the MTU toward the client without telling the client. */
+  void narrowPath() {
+    router.ip(
+        "route add 10.1.0.1/32 dev wan mtu lock 1280",
+        "route add fd01::1/128 dev wan mtu lock 1280");
+  }
+
+  List<Socket> connect(IpFamily family, int count) {
+    return client.call(
+        () -> {
+          List<Socket> connections = new ArrayList<>();
+          for (int i = 0; i < count; i++) {
+            Socket socket = keep(new Socket());
+            socket.connect(
+                new InetSocketAddress(address(family).toInetAddress(), 80), TIMEOUT_MILLIS);
+            socket.setSoTimeout(TIMEOUT_MILLIS);
+            connections.add(socket);
+          }
+          return connections;
+        });
+  }
+
+  /** The node that serves each connection, or the error that broke it. */
+  static List<String> servers(List<Socket> connections) {
+    return connections.stream().map(socket -> request(socket, "?", 1)).toList();
+  }
+
+  static String request(Socket socket, String request, int length) {
+    try {
+      socket.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
+      return new String(socket.getInputStream().readNBytes(length), StandardCharsets.US_ASCII);
+    } catch (IOException e) {
+      return e.toString();
+    }
+  }
+
+  DatagramSocket flow(IpFamily family) throws IOException {
+    DatagramSocket socket = keep(client.call(DatagramSocket::new));
+    socket.connect(address(family).toInetAddress(), 53);
+    socket.setSoTimeout(TIMEOUT_MILLIS);
+    return socket;
+  }
+
+  /** The node that answers a datagram of this size. */
+  static String query(DatagramSocket flow, int size) throws IOException {
+    flow.send(new DatagramPacket(new byte[size], size));
+    DatagramPacket reply = new DatagramPacket(new byte[1], 1);
+    flow.receive(reply);
+    return new String(reply.getData(), StandardCharsets.US_ASCII);
+  }
+
+  @Override
+  public void close() throws Exception {
+    for (AutoCloseable socket : sockets) {
+      socket.close();
+    }
+    namespaces.close();
+    directory.close();
+  }
+}
