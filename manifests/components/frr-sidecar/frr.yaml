@@ -48,10 +48,11 @@ spec:
           image: herald-frr:0.1.0
           imagePullPolicy: IfNotPresent
           command: [/usr/lib/frr/bgpd, -u, root, -g, root, -f, /dev/null, -P, "0", --log, stdout, -p, "0"]
+          # Stops after zebra. If bgpd stopped first, zebra would delete all BGP routes of the node, even those of another FRR.
           lifecycle:
             preStop:
               exec:
-                command: [sleep, "3"]
+                command: [sleep, "6"]
           resources:
             requests:
               cpu: 20m

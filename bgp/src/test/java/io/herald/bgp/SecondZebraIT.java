@@ -22,7 +22,6 @@ import org.junit.jupiter.api.io.TempDir;
 class SecondZebraIT {
 
   private static final Path MANIFEST = Path.of("../manifests/components/frr-sidecar/frr.yaml");
-  private static final Pattern COMMAND = Pattern.compile("command: \\[(/usr/lib/frr/zebra.*)]");
 
   @TempDir Path folder;
 
@@ -30,24 +29,8 @@ class SecondZebraIT {
   void routesOfTheNodesOwnFrr_stayWhenItStartsAndEnds() throws Exception {
     assumeTrue(RealFrr.isInstalled(), "install Debian's frr");
     try (Namespace node = new Namespace("second")) {
-      node.ip("link add e0 type veth peer name e1");
-      node.ip("addr add 10.3.0.1/24 dev e0");
-      node.ip("link set e0 up");
-      node.ip("link set e1 up");
-      node.ip("route add default via 10.3.0.2 proto static metric 20");
-      node.ip("route add 198.51.100.0/24 via 10.3.0.2 proto bgp metric 20");
+      Process zebra = startZebra(node);
       Path changes = folder.resolve("routes.log");
-      node.start(changes, "ip monitor route");
-
-      Namespace.run(List.of("chown", "frr:frr", folder.toString()));
-      Process zebra =
-          node.start(
-              folder.resolve("zebra.log"),
-              RealFrr.inItsPlace(folder.resolve("program"), Map.of()) + command());
-      await()
-          .atMost(Duration.ofSeconds(20))
-          .ignoreExceptions()
-          .until(() -> knownRoutes().contains("198.51.100.0/24"));
       zebra.destroy();
       assertThat(zebra.waitFor(20, TimeUnit.SECONDS)).isTrue();
 
@@ -60,17 +43,76 @@ class SecondZebraIT {
     }
   }
 
-  private String knownRoutes() throws IOException {
-    try (VtyClient zebra = VtyClient.connect(folder.resolve("zebra.vty"), Duration.ofSeconds(10))) {
-      return zebra.ask("show ip route").text();
+  /**
+   * Zebra takes all BGP routes of the node for those of its bgpd, and deletes them when that goes.
+   */
+  @Test
+  void routesOfTheNodesOwnFrr_stayWhenThePodStops() throws Exception {
+    assumeTrue(RealFrr.isInstalled(), "install Debian's frr");
+    try (Namespace node = new Namespace("second")) {
+      Process zebra = startZebra(node);
+      Process bgpd = start(node, "bgpd");
+      await()
+          .atMost(Duration.ofSeconds(20))
+          .ignoreExceptions()
+          .until(() -> ask("show zebra client summary").contains("bgp"));
+
+      // Containers with the same delay stop in any order, so the worse one is played.
+      for (Process process :
+          stopDelay("zebra") < stopDelay("bgpd") ? List.of(zebra, bgpd) : List.of(bgpd, zebra)) {
+        process.destroy();
+        assertThat(process.waitFor(20, TimeUnit.SECONDS)).isTrue();
+      }
+
+      assertThat(node.ip("route show")).contains("198.51.100.0/24");
     }
   }
 
-  private String command() throws IOException {
-    Matcher command = COMMAND.matcher(Files.readString(MANIFEST));
-    assertThat(command.find()).isTrue();
+  private Process startZebra(Namespace node) throws IOException {
+    node.ip("link add e0 type veth peer name e1");
+    node.ip("addr add 10.3.0.1/24 dev e0");
+    node.ip("link set e0 up");
+    node.ip("link set e1 up");
+    node.ip("route add default via 10.3.0.2 proto static metric 20");
+    node.ip("route add 198.51.100.0/24 via 10.3.0.2 proto bgp metric 20");
+    node.start(folder.resolve("routes.log"), "ip monitor route");
+    Namespace.run(List.of("chown", "frr:frr", folder.toString()));
+    Process zebra = start(node, "zebra");
+    await()
+        .atMost(Duration.ofSeconds(20))
+        .ignoreExceptions()
+        .until(() -> ask("show ip route").contains("198.51.100.0/24"));
+    return zebra;
+  }
+
+  private Process start(Namespace node, String daemon) throws IOException {
+    return node.start(
+        folder.resolve(daemon + ".log"),
+        RealFrr.inItsPlace(folder.resolve(daemon + ".sh"), Map.of()) + command(daemon));
+  }
+
+  private static int stopDelay(String daemon) throws IOException {
+    return Integer.parseInt(find("(?s)/usr/lib/frr/" + daemon + ".*?sleep, \"(\\d+)"));
+  }
+
+  private static String find(String pattern) throws IOException {
+    Matcher found = Pattern.compile(pattern).matcher(Files.readString(MANIFEST));
+    assertThat(found.find()).isTrue();
+    return found.group(1);
+  }
+
+  private String ask(String question) throws IOException {
+    try (VtyClient zebra = VtyClient.connect(folder.resolve("zebra.vty"), Duration.ofSeconds(10))) {
+      return zebra.ask(question).text();
+    }
+  }
+
+  private String command(String daemon) throws IOException {
     // In the image root may open the daemons' sockets; here that is FRR's own user.
-    return command.group(1).replace("\"", "").replace(", ", " ").replace("root", "frr")
-        + " -z %1$s/zserv.api --vty_socket %1$s -i %1$s/zebra.pid".formatted(folder);
+    return find("command: \\[(/usr/lib/frr/" + daemon + ".*)]")
+            .replace("\"", "")
+            .replace(", ", " ")
+            .replace("root", "frr")
+        + " -z %1$s/zserv.api --vty_socket %1$s -i %1$s/%2$s.pid".formatted(folder, daemon);
   }
 }

@@ -95,11 +95,17 @@ final class StopCause {
 
   private static StopReason ask(ServiceAccount account, Settings settings) {
     try {
-      return StopReason.ask(
-          account,
-          settings.node().namespace(),
-          settings.discovery().podLabelSelector(),
-          settings.node().name());
+      StopReason reason =
+          StopReason.ask(
+              account,
+              settings.node().namespace(),
+              settings.discovery().podLabelSelector(),
+              settings.node().name());
+      // Stand-ins would wait for a speaker that never comes, and then cut the connections anyway.
+      return reason == StopReason.POD_ENDS
+              && speakers(settings).runsOnlyElsewhere(settings.node().name())
+          ? StopReason.NODE_ENDS
+          : reason;
     } catch (IOException e) {
       LOG.atInfo()
           .addKeyValue("reason", e.getMessage())

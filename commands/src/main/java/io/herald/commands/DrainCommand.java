@@ -191,12 +191,20 @@ final class DrainCommand extends OperatorCommand {
 
   /**
    * What the node announces, at layer 2 and over BGP. Empty when its speaker runs but does not
-   * answer: it may still announce.
+   * answer: it may still announce. Without a running speaker the plan counts, since other speakers
+   * answer in the node's name.
    */
-  private Optional<List<String>> left(Survey survey, Speakers speakers) {
+  private Optional<List<String>> left(Survey survey, Speakers speakers) throws IOException {
     Optional<SpeakerView> found = speakers.on(node).filter(view -> view.pod().trouble().isEmpty());
     if (found.isEmpty()) {
-      return Optional.of(List.of());
+      Speakers others = survey.speakers();
+      return others.answering().isEmpty()
+          ? Optional.empty()
+          : Optional.of(
+              others.plan().assignments().values().stream()
+                  .filter(assignment -> assignment.isOwnedBy(node))
+                  .map(assignment -> assignment.address().toString())
+                  .toList());
     }
     SpeakerView now = survey.view(found.get().pod());
     return now.answers()

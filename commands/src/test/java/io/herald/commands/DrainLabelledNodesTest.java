@@ -8,6 +8,7 @@ import io.herald.allocator.allocation.Annotations;
 import io.herald.commands.FakeCluster.Answer;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
@@ -166,5 +167,23 @@ class DrainLabelledNodesTest {
   void unknownNode_isNamed() throws IOException {
     assertThat(drain("n9")).isEqualTo(2);
     assertThat(commands.err()).contains("there is no node \"n9\"");
+  }
+
+  @Test
+  void speakerInTrouble_theNodeKeepsWhatThePlanGivesIt_andWaitDoesNotEndEarly() throws IOException {
+    cluster.put(
+        "pods/n1",
+        """
+        metadata: {name: n1, namespace: herald-system}
+        spec: {nodeName: n1, containers: [{name: speaker}]}
+        status: {containerStatuses: [{name: speaker, state: {waiting: {reason: CrashLoopBackOff}}}]}
+        """);
+    long start = System.nanoTime();
+
+    int status = commands.herald("drain", "n1", "--wait=2", "--timeout=1", cluster.option(folder));
+
+    assertThat(Duration.ofNanos(System.nanoTime() - start)).isGreaterThan(Duration.ofSeconds(2));
+    assertThat(status).as(commands.out() + commands.err()).isEqualTo(1);
+    assertThat(commands.out()).contains("n1 still announces 1 address");
   }
 }

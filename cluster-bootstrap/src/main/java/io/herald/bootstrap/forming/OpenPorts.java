@@ -19,7 +19,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Finds out which TCP ports accept connections, all at the same time. */
-final class OpenPorts {
+public final class OpenPorts {
   private static final Logger LOG = LoggerFactory.getLogger(OpenPorts.class);
 
   /** Kernels answer at once; a node that is switched off never does. */
@@ -28,7 +28,7 @@ final class OpenPorts {
   private OpenPorts() {}
 
   /** The targets whose port is open. Blocks for half a second at most, and for name lookups. */
-  static <T> Set<T> among(Collection<T> targets, Function<T, InetSocketAddress> port) {
+  public static <T> Set<T> among(Collection<T> targets, Function<T, InetSocketAddress> port) {
     Map<SocketChannel, T> channels = new HashMap<>();
     Set<T> open = new HashSet<>();
     try (Selector selector = Selector.open()) {

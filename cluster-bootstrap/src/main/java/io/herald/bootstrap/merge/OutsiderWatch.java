@@ -11,10 +11,17 @@ import akka.discovery.Discovery;
 import akka.discovery.Lookup;
 import akka.discovery.ServiceDiscovery;
 import akka.discovery.ServiceDiscovery.Resolved;
+import io.herald.actors.watchdog.Threads;
 import io.herald.bootstrap.SpeakerContext;
 import io.herald.bootstrap.forming.AkkaConfig;
+import io.herald.bootstrap.forming.OpenPorts;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -25,6 +32,7 @@ import org.slf4j.LoggerFactory;
  * say hello only to those that they know of. Now and then the oldest reachable member, and only it,
  * asks discovery for all speakers and notes on the {@link ClusterView} those that are no members.
  * The founder of a cluster also does so soon after founding it, when a rival is most likely.
+ * Speakers that stay outside are reported in an event that names the blocked port.
  */
 public final class OutsiderWatch {
   private static final Logger LOG = LoggerFactory.getLogger(OutsiderWatch.class);
@@ -41,7 +49,11 @@ public final class OutsiderWatch {
   private record Found(@Nullable Resolved speakers, @Nullable Throwable failure)
       implements Command {}
 
+  private record Probed(Map<String, BlockedPorts.Open> outsiders) implements Command {}
+
   private final ActorContext<Command> context;
+  private final SpeakerContext speaker;
+  private final BlockedPorts blocked;
   private final ClusterView clusterView;
   private final Cluster cluster;
   private final ServiceDiscovery discovery;
@@ -50,6 +62,9 @@ public final class OutsiderWatch {
 
   private OutsiderWatch(ActorContext<Command> context, SpeakerContext speaker) {
     this.context = context;
+    this.speaker = speaker;
+    var network = speaker.settings().network();
+    this.blocked = new BlockedPorts(network.managementPort(), network.meshPort());
     this.clusterView = speaker.cluster();
     this.cluster = Cluster.get(context.getSystem());
     this.discovery = Discovery.get(context.getSystem()).discovery();
@@ -78,6 +93,7 @@ public final class OutsiderWatch {
               return Behaviors.same();
             })
         .onMessage(Found.class, watch::onFound)
+        .onMessage(Probed.class, watch::onProbed)
         .build();
   }
 
@@ -94,11 +110,42 @@ public final class OutsiderWatch {
       return Behaviors.same();
     }
     var members = membership().hosts();
+    var listed = new HashSet<String>();
+    var outsiders = new HashSet<String>();
     for (var target : found.speakers().getAddresses()) {
       var host = target.getAddress().map(InetAddress::getHostAddress).orElse(target.host());
+      listed.add(Membership.normalize(host));
       if (!members.contains(Membership.normalize(host)) && !members.contains(target.host())) {
         clusterView.foreign(host);
+        outsiders.add(Membership.normalize(host));
       }
+    }
+    blocked.members(listed, members);
+    if (outsiders.isEmpty()) {
+      return onProbed(new Probed(Map.of()));
+    }
+    var self = context.getSelf();
+    Threads.start("herald-outsiders", () -> self.tell(probe(outsiders)));
+    return Behaviors.same();
+  }
+
+  /** Blocks for about a second. */
+  private Probed probe(Set<String> hosts) {
+    var network = speaker.settings().network();
+    var management =
+        OpenPorts.among(hosts, host -> new InetSocketAddress(host, network.managementPort()));
+    var mesh = OpenPorts.among(hosts, host -> new InetSocketAddress(host, network.meshPort()));
+    var open = new HashMap<String, BlockedPorts.Open>();
+    hosts.forEach(
+        host ->
+            open.put(host, new BlockedPorts.Open(management.contains(host), mesh.contains(host))));
+    return new Probed(open);
+  }
+
+  private Behavior<Command> onProbed(Probed probed) {
+    for (String message : blocked.see(probed.outsiders(), System.nanoTime())) {
+      LOG.warn(message);
+      speaker.warnAboutNode("SpeakersUnreachable", message);
     }
     return Behaviors.same();
   }

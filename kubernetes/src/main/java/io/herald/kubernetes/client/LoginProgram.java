@@ -6,10 +6,13 @@ import com.google.gson.JsonParseException;
 import io.herald.actors.json.Json;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -31,6 +34,9 @@ final class LoginProgram implements Interceptor {
   private static final Map<Map<?, ?>, LoginProgram> KNOWN = new ConcurrentHashMap<>();
 
   private static final int UNAUTHORIZED = 401;
+
+  /** The extension of a cluster that holds settings for its login program. */
+  private static final String CONFIG_EXTENSION = "client.authentication.k8s.io/exec";
 
   private final Map<?, ?> exec;
   private final Map<?, ?> cluster;
@@ -103,8 +109,7 @@ final class LoginProgram implements Interceptor {
     List<String> line = new ArrayList<>(List.of(command));
     line.addAll(KubeconfigContext.texts(exec, "args"));
     boolean interactive =
-        System.console() != null
-            && !KubeconfigContext.text(exec, "interactiveMode").equals("Never");
+        isInputATerminal() && !KubeconfigContext.text(exec, "interactiveMode").equals("Never");
     ProcessBuilder builder =
         new ProcessBuilder(line)
             .redirectError(ProcessBuilder.Redirect.INHERIT)
@@ -142,6 +147,18 @@ final class LoginProgram implements Interceptor {
     }
   }
 
+  /** Java has a console only if the output is a terminal too, which it is not in a pipe. */
+  private static boolean isInputATerminal() {
+    try {
+      return System.console() != null
+          || Files.readSymbolicLink(Path.of("/proc/self/fd/0"))
+              .toString()
+              .matches("/dev/(pts/|tty).*");
+    } catch (IOException e) {
+      return false;
+    }
+  }
+
   private IOException failure(String command, String what) {
     String hint = KubeconfigContext.text(exec, "installHint").strip();
     return new IOException(
@@ -150,7 +167,7 @@ final class LoginProgram implements Interceptor {
   }
 
   /** Names the cluster only if the kubeconfig asks for that. */
-  private Map<String, Object> question(boolean interactive) {
+  private Map<String, Object> question(boolean interactive) throws IOException {
     Map<String, Object> spec = new LinkedHashMap<>(Map.of("interactive", interactive));
     if (Boolean.TRUE.equals(exec.get("provideClusterInfo"))) {
       Map<Object, Object> about = new LinkedHashMap<>(cluster);
@@ -163,6 +180,20 @@ final class LoginProgram implements Interceptor {
                   "insecure-skip-tls-verify",
                   "certificate-authority-data",
                   "proxy-url"));
+      String authority = KubeconfigContext.text(cluster, "certificate-authority");
+      if (!authority.isEmpty() && !about.containsKey("certificate-authority-data")) {
+        about.put(
+            "certificate-authority-data",
+            Base64.getEncoder().encodeToString(Files.readAllBytes(Path.of(authority))));
+      }
+      if (cluster.get("extensions") instanceof List<?> extensions) {
+        for (Object one : extensions) {
+          if (one instanceof Map<?, ?> extension
+              && CONFIG_EXTENSION.equals(extension.get("name"))) {
+            about.put("config", KubeconfigContext.map(extension, "extension"));
+          }
+        }
+      }
       spec.put("cluster", about);
     }
     return Map.of("apiVersion", version(), "kind", "ExecCredential", "spec", spec);

@@ -4,7 +4,9 @@ import io.herald.actors.net.Cidr;
 import io.herald.actors.net.Hosts;
 import io.herald.actors.net.IpAddress;
 import java.io.IOException;
+import java.net.Authenticator;
 import java.net.InetSocketAddress;
+import java.net.PasswordAuthentication;
 import java.net.Proxy;
 import java.net.URI;
 import java.util.Arrays;
@@ -13,6 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import okhttp3.Credentials;
 import okhttp3.OkHttpClient;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The proxy through which a server is reached, chosen as {@code kubectl} does: the kubeconfig's
@@ -125,7 +128,12 @@ record ServerProxy(Proxy.Type type, InetSocketAddress address, String login) {
     if (!login.isEmpty()) {
       int colon = login.indexOf(':');
       String user = colon < 0 ? login : login.substring(0, colon);
-      String basic = Credentials.basic(user, colon < 0 ? "" : login.substring(colon + 1));
+      String password = colon < 0 ? "" : login.substring(colon + 1);
+      if (type == Proxy.Type.SOCKS) {
+        Authenticator.setDefault(socksLogin(user, password));
+        return client;
+      }
+      String basic = Credentials.basic(user, password);
       client.proxyAuthenticator(
           (route, response) ->
               basic.equals(response.request().header("Proxy-Authorization"))
@@ -133,5 +141,22 @@ record ServerProxy(Proxy.Type type, InetSocketAddress address, String login) {
                   : response.request().newBuilder().header("Proxy-Authorization", basic).build());
     }
     return client;
+  }
+
+  /**
+   * Java's SOCKS client asks only the process's default authenticator. This one tells no other
+   * host.
+   */
+  private Authenticator socksLogin(String user, String password) {
+    return new Authenticator() {
+      @Override
+      protected @Nullable PasswordAuthentication getPasswordAuthentication() {
+        boolean isThisProxy =
+            "SOCKS5".equals(getRequestingProtocol())
+                && address.getHostString().equals(getRequestingHost())
+                && address.getPort() == getRequestingPort();
+        return isThisProxy ? new PasswordAuthentication(user, password.toCharArray()) : null;
+      }
+    };
   }
 }

@@ -32,36 +32,96 @@ public record SpeakerSet(ServiceAccount account, String namespace, String labelS
 
   /**
    * Returns whether no speaker will run on this node again: the DaemonSet or the node was deleted,
-   * or the DaemonSet no longer selects the node. Blocks for a few seconds at most.
+   * the DaemonSet no longer selects the node, or a taint keeps speakers off it but not off all
+   * others. Blocks for a few seconds at most.
    */
   public boolean hasLeft(String node) throws IOException {
     Optional<List<JsonObject>> sets = daemonSets();
     if (sets.isEmpty()) {
       return hasNoPermissions();
     }
-    String name = URLEncoder.encode("metadata.name=" + node, StandardCharsets.UTF_8);
-    List<JsonObject> pods =
-        sets.get().stream()
-            .map(set -> Json.child(Json.child(Json.child(set, "spec"), "template"), "spec"))
-            .toList();
-    return pods.isEmpty()
-        || items(account.get("/api/v1/nodes?fieldSelector=" + name)).stream()
-            .map(found -> Json.map(Json.child(found, "metadata"), "labels"))
-            .noneMatch(labels -> pods.stream().anyMatch(pod -> canRunOn(pod, labels)));
+    List<JsonObject> pods = pods(sets.get());
+    if (pods.isEmpty()) {
+      return true;
+    }
+    List<JsonObject> own = nodesNamed(node);
+    return own.stream().noneMatch(found -> selects(pods, found)) || runsOnlyElsewhere(pods, own);
+  }
+
+  /**
+   * Returns whether this node gets no speaker while another node does. Blocks for a few seconds at
+   * most.
+   */
+  public boolean runsOnlyElsewhere(String node) throws IOException {
+    List<JsonObject> pods = pods(daemonSets().orElse(List.of()));
+    return !pods.isEmpty() && runsOnlyElsewhere(pods, nodesNamed(node));
+  }
+
+  private boolean runsOnlyElsewhere(List<JsonObject> pods, List<JsonObject> own)
+      throws IOException {
+    return own.stream().noneMatch(node -> getsOne(pods, node))
+        && allNodes().stream().anyMatch(node -> getsOne(pods, node));
   }
 
   /**
    * Returns whether no speaker will run on any node again: the DaemonSet was deleted or selects no
-   * node. Blocks for a few seconds at most.
+   * node. Taints do not count, because they come and go. Blocks for a few seconds at most.
    */
   public boolean hasLeftEverywhere() throws IOException {
     Optional<List<JsonObject>> sets = daemonSets();
     if (sets.isEmpty()) {
       return hasNoPermissions();
     }
-    return sets.get().stream()
+    List<JsonObject> pods = pods(sets.get());
+    // The status spares the list of all nodes, but it is also 0 while all of them are tainted.
+    boolean noneDesired =
+        sets.get().stream()
+            .allMatch(
+                set -> Json.text(Json.child(set, "status"), "desiredNumberScheduled").equals("0"));
+    return pods.isEmpty()
+        || (noneDesired && allNodes().stream().noneMatch(node -> selects(pods, node)));
+  }
+
+  /** The specs of the DaemonSets' pods. */
+  private static List<JsonObject> pods(List<JsonObject> sets) {
+    return sets.stream()
+        .map(set -> Json.child(Json.child(Json.child(set, "spec"), "template"), "spec"))
+        .toList();
+  }
+
+  private List<JsonObject> nodesNamed(String node) throws IOException {
+    String name = URLEncoder.encode("metadata.name=" + node, StandardCharsets.UTF_8);
+    return items(account.get("/api/v1/nodes?fieldSelector=" + name));
+  }
+
+  private List<JsonObject> allNodes() throws IOException {
+    return items(account.get("/api/v1/nodes"));
+  }
+
+  private static boolean selects(List<JsonObject> pods, JsonObject node) {
+    return pods.stream().anyMatch(pod -> canRunOn(pod, node));
+  }
+
+  private static boolean getsOne(List<JsonObject> pods, JsonObject node) {
+    return pods.stream().anyMatch(pod -> canRunOn(pod, node) && toleratesTaints(pod, node));
+  }
+
+  /** Kubernetes' own taints do not count: DaemonSets tolerate them, or they pass by themselves. */
+  private static boolean toleratesTaints(JsonObject pod, JsonObject node) {
+    return Json.objects(Json.child(node, "spec"), "taints").stream()
+        .filter(taint -> !Json.text(taint, "effect").equals("PreferNoSchedule"))
+        .filter(taint -> !Json.text(taint, "key").startsWith("node.kubernetes.io/"))
         .allMatch(
-            set -> Json.text(Json.child(set, "status"), "desiredNumberScheduled").equals("0"));
+            taint ->
+                Json.objects(pod, "tolerations").stream()
+                    .anyMatch(toleration -> tolerates(toleration, taint)));
+  }
+
+  private static boolean tolerates(JsonObject toleration, JsonObject taint) {
+    return List.of("", Json.text(taint, "effect")).contains(Json.text(toleration, "effect"))
+        && List.of("", Json.text(taint, "key")).contains(Json.text(toleration, "key"))
+        && (Json.text(toleration, "operator").equals("Exists")
+            || Json.text(toleration, "value").equals(Json.text(taint, "value")));
   }
 
   /** Returns the DaemonSets that are not being deleted, or empty if access is denied. */
@@ -99,8 +159,9 @@ public record SpeakerSet(ServiceAccount account, String namespace, String labelS
     }
   }
 
-  /** Returns whether the pod's node selector and required node affinity match these labels. */
-  private static boolean canRunOn(JsonObject pod, Map<String, String> labels) {
+  /** Whether a pod's node selector and affinity match the node. */
+  private static boolean canRunOn(JsonObject pod, JsonObject node) {
+    Map<String, String> labels = Json.map(Json.child(node, "metadata"), "labels");
     JsonObject affinity = Json.child(Json.child(pod, "affinity"), "nodeAffinity");
     List<JsonObject> terms =
         Json.objects(

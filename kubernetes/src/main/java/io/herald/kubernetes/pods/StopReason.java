@@ -14,7 +14,10 @@ import java.util.Set;
 public enum StopReason {
   /** The pod is replaced, evicted or deleted. The node stays up and keeps its addresses. */
   POD_ENDS,
-  /** The node is or may be going down, so other nodes must take over its addresses. */
+  /**
+   * The node is or may be going down, or gets no speaker again, so other nodes must take over its
+   * addresses.
+   */
   NODE_ENDS;
 
   /** These taints mark a node that is shutting down or out of service. */

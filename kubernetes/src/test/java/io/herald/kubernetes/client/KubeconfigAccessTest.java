@@ -5,17 +5,22 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.Headers;
 import com.sun.net.httpserver.HttpServer;
+import io.herald.actors.json.Json;
 import io.kubernetes.client.openapi.ApiException;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -109,6 +114,66 @@ class KubeconfigAccessTest {
       ask(connection);
     }
     assertThat(hosts).singleElement().asString().startsWith("http://api.inner/api/v1/nodes");
+  }
+
+  @Test
+  void socksProxy_getsTheLoginOfItsUrl() throws Exception {
+    try (var proxy = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
+      proxy.setSoTimeout(20_000);
+      var login = new FutureTask<>(() -> socksLogin(proxy));
+      new Thread(login).start();
+      try (ApiConnection connection =
+          open(
+              "server: 'http://api.inner', proxy-url: 'socks5://ann:secret@127.0.0.1:%d'"
+                  .formatted(proxy.getLocalPort()),
+              "token: t")) {
+        assertThatThrownBy(() -> ask(connection)).isInstanceOf(ApiException.class);
+      }
+      assertThat(login.get(20, TimeUnit.SECONDS)).isEqualTo("ann:secret");
+    }
+  }
+
+  /** Asks for a login as in RFC 1929, and hangs up. */
+  private static String socksLogin(ServerSocket proxy) throws IOException {
+    try (proxy;
+        var socket = proxy.accept()) {
+      socket.setSoTimeout(20_000);
+      var in = socket.getInputStream();
+      in.skipNBytes(1);
+      in.skipNBytes(in.read());
+      socket.getOutputStream().write(new byte[] {5, 2});
+      in.skipNBytes(1);
+      String user = new String(in.readNBytes(in.read()), StandardCharsets.UTF_8);
+      return user + ":" + new String(in.readNBytes(in.read()), StandardCharsets.UTF_8);
+    }
+  }
+
+  @Test
+  void loginProgram_thatAsksForTheCluster_getsTheCaOfAFileAndItsConfig() throws Exception {
+    String authority = Files.readString(Path.of("src/test/resources/tls/ca.crt"));
+    Files.writeString(folder.resolve("ca.crt"), authority);
+    String script =
+        """
+        echo "$KUBERNETES_EXEC_INFO" > "$(dirname "$0")/info"
+        echo '{"apiVersion": "%s", "status": {"token": "t"}}'
+        """
+            .formatted(VERSION);
+    String user = program(script).replace("exec: {", "exec: {provideClusterInfo: true, ");
+    String cluster =
+        "server: '%s', certificate-authority: ca.crt, extensions: [{name: client.authentication.k8s.io/exec, extension: {audience: a}}]"
+            .formatted(url());
+
+    try (ApiConnection connection = open(cluster, user)) {
+      ask(connection);
+    }
+
+    var given =
+        Json.child(
+            Json.child(Json.parse(Files.readString(folder.resolve("info"))), "spec"), "cluster");
+    assertThat(Base64.getDecoder().decode(Json.text(given, "certificate-authority-data")))
+        .asString(StandardCharsets.UTF_8)
+        .isEqualTo(authority);
+    assertThat(Json.map(given, "config")).containsEntry("audience", "a");
   }
 
   @Test

@@ -30,6 +30,7 @@ class SpeakerSetTest {
   private static final String SETS = "/apis/apps/v1/namespaces/herald-system/daemonsets";
   private static final String PODS = "/api/v1/namespaces/herald-system/pods";
   private static final String NODES = "/api/v1/nodes";
+  private static final String TAINT = "{`key`: `k`, `value`: `v`, `effect`: `NoExecute`}";
   private static final String NONE = "{\"items\": []}";
   private static final String NODE =
       """
@@ -38,7 +39,7 @@ class SpeakerSetTest {
 
   @TempDir private Path folder;
 
-  /** By path; a number is a status without a body. */
+  /** By path, with or without the query; a number is a status without a body. */
   private final Map<String, String> answers = new HashMap<>();
 
   private HttpsServer server;
@@ -52,7 +53,10 @@ class SpeakerSetTest {
     server.createContext(
         "/",
         exchange -> {
-          var answer = answers.getOrDefault(exchange.getRequestURI().getPath(), "404");
+          var uri = exchange.getRequestURI();
+          var answer =
+              answers.getOrDefault(
+                  uri.getPath() + "?" + uri.getQuery(), answers.getOrDefault(uri.getPath(), "404"));
           boolean refused = answer.matches("\\d+");
           byte[] body = answer.getBytes(StandardCharsets.UTF_8);
           exchange.sendResponseHeaders(
@@ -139,6 +143,54 @@ class SpeakerSetTest {
     answers.put(SETS, "{`items`: [%s]}".formatted(set).replace('`', '"'));
 
     assertThat(speakers.hasLeftEverywhere()).isEqualTo(left);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {"{} | false", "{`nodeSelector`: {`no`: `node`}} | true"})
+  void hasLeftEverywhere_noPodIsDesired_notIfOnlyTaintsKeepThemOff(String pod, boolean left)
+      throws IOException {
+    nodes(TAINT, TAINT);
+    answers.put(SETS, set("{}, `status`: {`desiredNumberScheduled`: 0}", pod));
+
+    assertThat(speakers.hasLeftEverywhere()).isEqualTo(left);
+    assertThat(speakers.runsOnlyElsewhere("n1")).as("the last speaker has to stay").isFalse();
+    assertThat(speakers.hasLeft("n1")).isEqualTo(left);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "'' | {} | false",
+        "'' | {`nodeSelector`: {`name`: `n2`}} | true",
+        TAINT + " | {} | true",
+        TAINT + " | {`tolerations`: [{`operator`: `Exists`}]} | false",
+        TAINT + " | {`tolerations`: [{`key`: `k`, `value`: `v`}]} | false",
+        TAINT + " | {`tolerations`: [{`key`: `k`, `value`: `w`}]} | true",
+        TAINT + " | {`tolerations`: [{`operator`: `Exists`, `effect`: `NoSchedule`}]} | true",
+        "{`key`: `k`, `effect`: `NoSchedule`} | {} | true",
+        "{`key`: `k`, `effect`: `PreferNoSchedule`} | {} | false",
+        "{`key`: `node.kubernetes.io/not-ready`, `effect`: `NoSchedule`} | {} | false",
+      })
+  void runsOnlyElsewhere_selectorOrTaintExcludesThisNode(
+      String taint, String pod, boolean elsewhere) throws IOException {
+    nodes(taint, "");
+    answers.put(SETS, set("{}", pod));
+
+    assertThat(speakers.runsOnlyElsewhere("n1")).isEqualTo(elsewhere);
+    assertThat(speakers.hasLeft("n1")).isEqualTo(elsewhere);
+  }
+
+  private void nodes(String taintOfN1, String taintOfN2) {
+    String node = "{`metadata`: {`labels`: {`name`: `%s`}}, `spec`: {`taints`: [%s]}}";
+    String n1 = node.formatted("n1", taintOfN1);
+    String n2 = node.formatted("n2", taintOfN2);
+    answers.put(
+        NODES + "?fieldSelector=metadata.name=n1",
+        "{`items`: [%s]}".formatted(n1).replace('`', '"'));
+    answers.put(NODES, "{`items`: [%s, %s]}".formatted(n1, n2).replace('`', '"'));
   }
 
   /** Uninstalling takes all rights away, often before the speakers end. */

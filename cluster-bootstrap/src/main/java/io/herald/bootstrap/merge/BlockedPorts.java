@@ -1,0 +1,88 @@
+package io.herald.bootstrap.merge;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+
+/**
+ * Decides when a listed speaker has stayed outside the cluster for so long that a firewall is the
+ * likely cause, and names the port. No I/O and no clock. Not thread-safe.
+ */
+final class BlockedPorts {
+  /** A starting speaker opens its two ports some seconds apart. */
+  private static final Duration ONE_PORT = Duration.ofSeconds(25);
+
+  /** A pod may still pull its image, or its speaker may wait for others before it joins. */
+  private static final Duration UNCLEAR = Duration.ofMinutes(2);
+
+  private static final int MAX_NAMED = 5;
+
+  /** Which of a speaker's TCP ports accept connections. */
+  record Open(boolean management, boolean mesh) {}
+
+  private record Finding(Open open, long since, boolean reported) {}
+
+  private final int managementPort;
+  private final int meshPort;
+  private final Map<String, Finding> findings = new HashMap<>();
+  private final Set<String> formerMembers = new HashSet<>();
+
+  BlockedPorts(int managementPort, int meshPort) {
+    this.managementPort = managementPort;
+    this.meshPort = meshPort;
+  }
+
+  /** Notes listed speakers that are members. If one of them falls silent later, it is down. */
+  void members(Set<String> listed, Set<String> members) {
+    formerMembers.addAll(members);
+    formerMembers.retainAll(listed);
+  }
+
+  /** The messages that are due. Each finding is reported once, and again if it comes back. */
+  List<String> see(Map<String, Open> outsiders, long nanos) {
+    findings
+        .entrySet()
+        .removeIf(entry -> !entry.getValue().open().equals(outsiders.get(entry.getKey())));
+    Map<String, List<String>> due = new TreeMap<>();
+    new TreeMap<>(outsiders)
+        .forEach(
+            (host, open) -> {
+              Finding finding =
+                  findings.computeIfAbsent(host, unused -> new Finding(open, nanos, false));
+              Duration wait = open.management() == open.mesh() ? UNCLEAR : ONE_PORT;
+              boolean down = !open.management() && !open.mesh() && formerMembers.contains(host);
+              if (!finding.reported() && !down && nanos - finding.since() >= wait.toNanos()) {
+                findings.put(host, new Finding(open, finding.since(), true));
+                due.computeIfAbsent(cause(open), unused -> new ArrayList<>()).add(host);
+              }
+            });
+    return due.entrySet().stream()
+        .map(
+            entry ->
+                "the speakers on %s are not in this node's cluster, so failover is slow: %s"
+                    .formatted(names(entry.getValue()), entry.getKey()))
+        .toList();
+  }
+
+  private String cause(Open open) {
+    if (open.management() != open.mesh()) {
+      return "TCP port %d is blocked there; open it between the nodes"
+          .formatted(open.mesh() ? managementPort : meshPort);
+    }
+    return (open.mesh()
+            ? "they accept connections; check that they can reach TCP ports %d and %d of this node, and read their logs"
+            : "TCP ports %d and %d do not answer there; if their pods are running, open both between the nodes")
+        .formatted(meshPort, managementPort);
+  }
+
+  private static String names(List<String> hosts) {
+    int named = Math.min(MAX_NAMED, hosts.size());
+    return String.join(", ", hosts.subList(0, named))
+        + (hosts.size() > named ? " and " + (hosts.size() - named) + " more" : "");
+  }
+}

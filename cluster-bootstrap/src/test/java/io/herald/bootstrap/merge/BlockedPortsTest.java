@@ -1,0 +1,61 @@
+package io.herald.bootstrap.merge;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.herald.bootstrap.merge.BlockedPorts.Open;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class BlockedPortsTest {
+  private final BlockedPorts blocked = new BlockedPorts(8558, 7946);
+
+  private List<String> at(int second, Open open) {
+    return blocked.see(
+        Map.of("10.0.0.2", open, "10.0.0.3", open), Duration.ofSeconds(second).toNanos());
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "false, true, 25, TCP port 8558 is blocked",
+    "true, false, 25, TCP port 7946 is blocked",
+    "false, false, 120, TCP ports 7946 and 8558 do not answer",
+    "true, true, 120, TCP ports 7946 and 8558 of this node"
+  })
+  void lastingFinding_isReportedOnceWithThePort(
+      boolean management, boolean mesh, int seconds, String text) {
+    Open open = new Open(management, mesh);
+    assertThat(at(0, open)).isEmpty();
+    assertThat(at(seconds - 1, open)).isEmpty();
+    assertThat(at(seconds, open)).singleElement().asString().contains("10.0.0.2, 10.0.0.3", text);
+    assertThat(at(1000, open)).isEmpty();
+
+    blocked.see(Map.of(), 0);
+    assertThat(at(2000, open)).isEmpty();
+    assertThat(at(2000 + seconds, open)).as("it has come back").hasSize(1);
+  }
+
+  @Test
+  void speakerThatStartsSlowly_isNotReported() {
+    assertThat(at(0, new Open(false, false))).isEmpty();
+    assertThat(at(90, new Open(true, false))).isEmpty();
+    assertThat(at(120, new Open(true, true))).isEmpty();
+  }
+
+  @Test
+  void formerMemberThatIsDown_isNotReported() {
+    Set<String> listed = Set.of("10.0.0.2", "10.0.0.3");
+    blocked.members(listed, Set.of("10.0.0.2"));
+    blocked.members(listed, Set.of());
+    at(0, new Open(false, false));
+    assertThat(at(600, new Open(false, false)))
+        .singleElement()
+        .asString()
+        .contains("10.0.0.3")
+        .doesNotContain("10.0.0.2");
+  }
+}
