@@ -1,4 +1,4 @@
-# Values have the names of MetalLB's chart. What is empty here stays as Herald's manifests have it.
+# Values have the names of MetalLB's chart. An empty value keeps the manifests' default.
 # MetalLB's values that have no counterpart are accepted: ignored-values.yaml lists them.
 
 # Only Services with this spec.loadBalancerClass are served; empty means only Services without a class.
@@ -7,12 +7,11 @@ loadBalancerClass: ""
 # For both images.
 imagePullSecrets: []
 
-# Every other setting of the speakers, under its variable's name (docs/settings.md), such as
-# HERALD_SERVICES_CONFIG_MAP: config. A change restarts the speakers, one after the other.
+# Any other setting, by its variable name (docs/settings.md), such as
+# HERALD_SERVICES_CONFIG_MAP: config. A change restarts the speakers, one at a time.
 settings: {}
 
-# Whether pods of a node that is surely dead are declared not ready, so that Services send no connections there
-# (docs/operating.md). Takes Kubernetes 1.30 or newer, and is off before.
+# Whether to mark pods on dead nodes as not ready (docs/operating.md). Ignored before Kubernetes 1.30.
 withdrawDeadEndpoints: true
 
 speaker:
@@ -27,19 +26,19 @@ speaker:
   ignoreExcludeLB: false
   # Whether speakers run on control plane nodes.
   tolerateMaster: true
-  # These are added to what the manifests have; where both say something, it is yours that counts.
+  # These are merged into the manifests, and your values take precedence.
   resources: {}
   nodeSelector: {}
   tolerations: []
   affinity: {}
-  # Each takes the fields of a probe that are numbers, and enabled.
+  # Each accepts a probe's numeric fields, and enabled.
   startupProbe: {}
   livenessProbe: {}
   readinessProbe: {}
   # By default one speaker is updated at a time. For more: {rollingUpdate: {maxUnavailable: 10%}}
   updateStrategy: {}
   extraContainers: []
-  # Of the pods.
+  # These apply to the pods.
   labels: {}
   podAnnotations: {}
   securityContext: {}
@@ -54,7 +53,7 @@ speaker:
   # For announcing over BGP.
   frr:
     enabled: false
-    # Use the FRR that each node has already, with its sockets in /var/run/frr, and start none.
+    # Use the FRR that already runs on each node, with its sockets in /var/run/frr.
     onNode: false
     image:
       repository: herald-frr
@@ -65,20 +64,20 @@ speaker:
 rbac:
   create: true
 
-# The definitions of pools and the like. "helm uninstall" leaves them, and with them every pool.
+# "helm uninstall" keeps the CRDs, and therefore your pools.
 crds:
   enabled: true
 
 prometheus:
-  # Annotations of the pods by which a Prometheus without operator finds them.
+  # Adds pod annotations for a Prometheus that runs without the operator.
   scrapeAnnotations: false
-  # A second port, for /metrics alone; 0 means none. The monitors below take the speakers' management port.
+  # A second port, only for /metrics; 0 means none. The monitors below use the management port.
   metricsPort: 0
-  # Lets this account of Prometheus find the speakers, where it may not do so in every namespace.
+  # Lets this Prometheus service account discover the speakers, if it lacks cluster-wide permissions.
   rbacPrometheus: true
   serviceAccount: ""
   namespace: ""
-  # One of these two, for the Prometheus operator.
+  # Enable one of these two for the Prometheus operator.
   podMonitor:
     enabled: false
     additionalLabels: {}
@@ -102,5 +101,5 @@ prometheus:
     additionalLabels: {}
     annotations: {}
 
-# MetalLB's controller has no counterpart: what stands here is accepted and has no effect.
+# Herald has no controller. These values are accepted and ignored.
 controller: {}
