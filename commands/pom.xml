@@ -187,6 +187,10 @@
                     <mode>755</mode>
                   </permission>
                   <permission>
+                    <file>/usr/sbin/nft</file>
+                    <mode>755</mode>
+                  </permission>
+                  <permission>
                     <file>/lib64/ld-linux-*</file>
                     <mode>755</mode>
                   </permission>

@@ -50,6 +50,9 @@ speaker:
     # Empty: speaker.
     name: ""
     annotations: {}
+  # Lets Services with the annotation herald.io/spread use all nodes. The speakers get the capability NET_ADMIN.
+  spread:
+    enabled: false
   # For announcing over BGP.
   frr:
     enabled: false

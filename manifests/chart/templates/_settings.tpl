@@ -18,6 +18,9 @@
 {{- $_ := set $settings (first $setting) (last $setting | toString) }}
 {{- end }}
 {{- end }}
+{{- if hasKey $settings "HERALD_SPREAD_ENABLED" }}
+{{- fail "settings.HERALD_SPREAD_ENABLED: set speaker.spread.enabled instead, which also grants NET_ADMIN" }}
+{{- end }}
 {{- $withdraw := "HERALD_KUBERNETES_WITHDRAW_DEAD_ENDPOINTS" }}
 {{- if hasKey $settings $withdraw }}
 {{- fail (printf "settings.%s: give withdrawDeadEndpoints instead, which brings the objects that it takes" $withdraw) }}

@@ -2,6 +2,9 @@
 {{- $speaker := .Values.speaker }}
 {{- include "herald.refusals" . }}
 {{- $overlay := $speaker.frr.onNode | ternary "bgp-frr-on-node" ($speaker.frr.enabled | ternary "bgp" "base") }}
+{{- if ($speaker.spread | default dict).enabled }}
+{{- $overlay = printf "%s-spread" $overlay | trimPrefix "base-" }}
+{{- end }}
 {{- $left := list }}
 {{- if not .Values.rbac.create }}
 {{- $left = list "Role" "RoleBinding" "ClusterRole" "ClusterRoleBinding" }}

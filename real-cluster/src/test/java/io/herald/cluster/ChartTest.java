@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.herald.lab.Checkout;
 import io.herald.lab.Kubectl;
@@ -75,7 +76,10 @@ final class ChartTest {
   @CsvSource({
     "'', base",
     "--set speaker.frr.enabled=true, overlays/bgp",
-    "--set speaker.frr.enabled=true --set speaker.frr.onNode=true, overlays/bgp-frr-on-node"
+    "--set speaker.frr.enabled=true --set speaker.frr.onNode=true, overlays/bgp-frr-on-node",
+    "--set speaker.spread.enabled=true, overlays/spread",
+    "--set speaker.spread.enabled=true --set speaker.frr.enabled=true, overlays/bgp-spread",
+    "--set speaker.spread.enabled=true --set speaker.frr.enabled=true --set speaker.frr.onNode=true, overlays/bgp-frr-on-node-spread"
   })
   void objects_withoutValues_areThoseOfTheKustomization(String options, String overlay) {
     var expected = kustomize(Checkout.file("manifests/" + overlay).toString());
@@ -89,6 +93,29 @@ final class ChartTest {
     assertThat(objects(options))
         .filteredOn(object -> !isAboutDeadEndpoints(object))
         .containsExactlyInAnyOrderElementsOf(expected);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "spread, base, NET_RAW",
+    "bgp-spread, overlays/bgp, NET_RAW",
+    "bgp-frr-on-node-spread, overlays/bgp-frr-on-node, NET_RAW DAC_OVERRIDE",
+    "metallb-system-spread, overlays/metallb-system, NET_RAW"
+  })
+  void spreadOverlay_addsOnlyNetAdminAndTheSetting(
+      String overlay, String base, String capabilities) {
+    var expected = kustomize(Checkout.file("manifests/" + base).toString());
+    var speaker = find(expected, "DaemonSet").at("/spec/template/spec/containers/0");
+    var granted = (ArrayNode) speaker.at("/securityContext/capabilities/add");
+    assertThat(Json.texts(granted)).containsExactly(capabilities.split(" "));
+    granted.add("NET_ADMIN");
+    ((ArrayNode) speaker.get("env"))
+        .addObject()
+        .put("name", "HERALD_SPREAD_ENABLED")
+        .put("value", "true");
+
+    assertThat(kustomize(Checkout.file("manifests/overlays/" + overlay).toString()))
+        .isEqualTo(expected);
   }
 
   private static boolean isAboutDeadEndpoints(JsonNode object) {
@@ -293,6 +320,7 @@ final class ChartTest {
     "settings.HERALD_NODE_NAME=a, settings.HERALD_NODE_NAME has no effect",
     "'speaker.logLevel=debug,settings.HERALD_LOG_LEVEL=warn', speaker.logLevel and settings.HERALD_LOG_LEVEL",
     "settings.HERALD_KUBERNETES_WITHDRAW_DEAD_ENDPOINTS=false, give withdrawDeadEndpoints instead",
+    "settings.HERALD_SPREAD_ENABLED=true, HERALD_SPREAD_ENABLED",
     "speaker.frr.onNode=true, speaker.frr.onNode has no effect without speaker.frr.enabled",
     "prometheus.serviceAccount=prometheus, prometheus.namespace is missing"
   })

@@ -187,9 +187,10 @@ class InstallIT {
 
   @Test
   @Order(4)
-  void install_again_upgradesAndKeepsPoolAndFrr() {
+  void install_again_upgradesAndKeepsPoolFrrAndSpreading() {
     assertThat(fail(1, "bin/install 10.0.0.0/24")).contains("already has other addresses", RANGE);
 
+    succeed("bin/install --spread");
     succeed("bin/load --built --kind test --bgp");
     succeed("bin/install --bgp " + RANGE + " fd00::/120");
     succeed("bin/load --built --registry registry.invalid --bgp");
@@ -197,6 +198,8 @@ class InstallIT {
 
     assertThat(kubectl(IMAGES).split(" "))
         .containsOnly("registry.invalid/herald:1.2.3", "registry.invalid/herald-frr:1.2.3");
+    assertThat(kubectl(IMAGES.replace("[*].image", "[0].securityContext.capabilities.add[*]")))
+        .isEqualTo("NET_RAW NET_ADMIN");
   }
 
   @Test

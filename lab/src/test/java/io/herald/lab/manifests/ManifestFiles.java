@@ -33,7 +33,8 @@ final class ManifestFiles {
           "monitoring",
           "chart",
           "uninstall",
-          "components/cert-manager");
+          "components/cert-manager",
+          "components/spread");
 
   /** Every file that holds Kubernetes' own objects or Herald's. */
   static List<Path> ofObjects() {
