@@ -68,6 +68,8 @@ function nodes() {
         announced: list(state.announced).map(one => one.address),
         routes: list(state.bgp && state.bgp.routes).map(one => one.prefix),
         wire: list(state.wire),
+        shares: list(state.spread && state.spread.addresses),
+        spreadProblem: (state.spread && state.spread.problem) || '',
         failedNodes: list(state.failedNodes),
         standsInFor: list(state.standsInFor),
         allocator: state.allocator && state.allocator.holding ? state.allocator : null,
@@ -98,6 +100,9 @@ function problems(all, allocator) {
       found.push([node.name, `its speaker is silent: ${node.silence}`]);
     }
     node.wire.forEach(one => found.push([node.name, `${one.message}; ${one.fix}`]));
+    if (node.spreadProblem) {
+      found.push([node.name, `it cannot spread addresses: ${node.spreadProblem}`]);
+    }
   }
   list(cluster.deadNodes).forEach(one => found.push([one.node, one.message]));
   if (allocator) {
@@ -164,6 +169,20 @@ function showAddresses() {
     || row.some(cell => (cell.textContent || cell).toString().toLowerCase().includes(wanted))));
 }
 
+function showShares(all) {
+  const rows = all
+    .flatMap(node => node.shares.map(one => [
+      one.address,
+      node.name,
+      `${one.percent} %`,
+      one.packets.toLocaleString(),
+      one.bytes.toLocaleString(),
+    ]))
+    .sort((a, b) => sortable(a[0]).localeCompare(sortable(b[0])));
+  document.getElementById('shares').hidden = rows.length === 0;
+  fill('shares', rows);
+}
+
 function usage(used, free) {
   if (used + free === 0) {
     return '';
@@ -212,6 +231,7 @@ function show() {
     node.version,
   ]));
   showAddresses();
+  showShares(all);
   fill('pools', list(allocator && allocator.pools).map(pool => [
     pool.pool,
     usage(pool.assignedIPv4, pool.availableIPv4),

@@ -1,5 +1,6 @@
 package io.herald.bootstrap;
 
+import io.herald.actors.spread.SpreadAddress;
 import io.herald.allocator.AllocatorHealth;
 import io.herald.announcer.hello.ClusterIdentity;
 import io.herald.announcer.hello.HelloSettings;
@@ -23,12 +24,14 @@ import io.herald.bootstrap.metrics.Catalogue;
 import io.herald.bootstrap.metrics.HelloMetrics;
 import io.herald.bootstrap.metrics.Registrar;
 import io.herald.bootstrap.metrics.SpeakerState;
+import io.herald.bootstrap.metrics.SpreadMetrics;
 import io.herald.bootstrap.metrics.WireMetrics;
 import io.herald.bootstrap.metrics.WithdrawnPods;
 import io.herald.bootstrap.settings.Settings;
 import io.herald.bootstrap.state.ClusterState;
 import io.herald.datapath.DataPath;
 import io.herald.datapath.Nft;
+import io.herald.datapath.Shares;
 import io.herald.datapath.rules.PathProbe;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -40,6 +43,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -126,6 +130,7 @@ public final class ProcessParts implements AutoCloseable {
     registerMetrics(context, peers);
     StateSections.register(context.state(), speakerState, wire(), peers);
     StateSections.register(context.state(), deadNodes);
+    dataPath().ifPresent(path -> showSpreading(context, path));
     StateSections.register(context.state(), context.settings());
     bgp()
         .ifPresent(
@@ -133,6 +138,14 @@ public final class ProcessParts implements AutoCloseable {
               speakerState.routed(router::announced);
               StateSections.register(context.state(), router);
             });
+  }
+
+  private void showSpreading(SpeakerContext context, DataPath path) {
+    var shares = new Shares(context.settings().node().name(), path);
+    Supplier<String> problem = () -> path.status().problem();
+    speakerState.spread(() -> path.table().stream().map(SpreadAddress::address).toList());
+    SpreadMetrics.register(new Registrar(context.metrics()), shares, problem);
+    StateSections.register(context.state(), shares, problem);
   }
 
   private void registerMetrics(SpeakerContext context, PeerViews peers) {

@@ -4,6 +4,7 @@ import io.herald.commands.operator.Checkup;
 import io.herald.commands.operator.DeadEndpointsCheck;
 import io.herald.commands.operator.SettingsCheck;
 import io.herald.commands.operator.Speakers;
+import io.herald.commands.operator.Spreading;
 import io.herald.commands.operator.Survey;
 import io.herald.commands.operator.Trouble;
 import io.herald.kubernetes.access.AccessException;
@@ -69,6 +70,7 @@ final class DoctorCommand extends OperatorCommand {
                 ? DeadEndpointsCheck::trouble
                 : DeadEndpointsCheck::leftover)
         .ifPresent(troubles::add);
+    troubles.addAll(Spreading.troubles(list(survey, progress, "/api/v1/services"), speakers));
     troubles.sort(Comparator.comparing(trouble -> !trouble.error()));
     if (troubles.isEmpty() && output.isTable()) {
       say("No problems found with " + count(speakers.all().size(), "speaker") + ".");

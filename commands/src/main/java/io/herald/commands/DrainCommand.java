@@ -8,6 +8,7 @@ import io.herald.commands.operator.Balance;
 import io.herald.commands.operator.Balance.Shift;
 import io.herald.commands.operator.SpeakerView;
 import io.herald.commands.operator.Speakers;
+import io.herald.commands.operator.Spreading;
 import io.herald.commands.operator.Survey;
 import io.herald.commands.preview.Outlook;
 import io.herald.kubernetes.access.Tree;
@@ -184,8 +185,13 @@ final class DrainCommand extends OperatorCommand {
                       node,
                       Span.text(Duration.ofNanos(Math.max(0, end - System.nanoTime()))),
                       open.isPresent() ? ", connections: " + open.getAsLong() : ""));
-          return ending.isOver(open)
-              || left(survey, speakers).filter(staying::containsAll).isPresent();
+          List<Spreading.Share> shares =
+              speakers.on(node).map(SpeakerView::pod).map(survey::view).stream()
+                  .flatMap(view -> Spreading.shares(view).stream())
+                  .filter(share -> !staying.contains(share.address()))
+                  .toList();
+          return ending.isOver(
+              open, shares, left(survey, speakers).filter(staying::containsAll).isPresent());
         });
   }
 

@@ -1,5 +1,7 @@
 package io.herald.commands;
 
+import io.herald.commands.operator.Spreading;
+import java.util.List;
 import java.util.OptionalLong;
 
 /**
@@ -13,5 +15,20 @@ final class Ending {
   boolean isOver(OptionalLong open) {
     seen |= open.orElse(0) > 0;
     return seen && open.isPresent() && open.getAsLong() == 0;
+  }
+
+  /**
+   * The same for a node that may have connections to spread addresses. Those outlast its
+   * announcements, and are always in the table.
+   *
+   * @param silent whether the node announces nothing that could leave it
+   */
+  boolean isOver(OptionalLong open, List<Spreading.Share> shares, boolean silent) {
+    boolean ended = isOver(open);
+    if (shares.isEmpty()) {
+      return ended || silent;
+    }
+    return shares.stream().allMatch(share -> share.percent() == 0)
+        && (ended || (silent && open.equals(OptionalLong.of(0))));
   }
 }

@@ -11,8 +11,10 @@ import io.herald.commands.operator.Candidacy;
 import io.herald.commands.operator.Diagnosis;
 import io.herald.commands.operator.History;
 import io.herald.commands.operator.Speakers;
+import io.herald.commands.operator.Spreading;
 import io.herald.commands.operator.Survey;
 import io.herald.commands.preview.Outlook;
+import io.herald.kubernetes.access.Tree;
 import io.herald.kubernetes.client.ApiConnection;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -78,7 +80,8 @@ final class ExplainCommand extends OperatorCommand {
       addresses.add(address(address, found, survey, speakers));
     }
     String path = "/api/v1/namespaces/%s/services/%s".formatted(key.namespace(), key.name());
-    Optional<String> externalIps = Diagnosis.ofExternalIps(survey.cluster().get(path));
+    Tree object = survey.cluster().get(path);
+    Optional<String> externalIps = Diagnosis.ofExternalIps(object);
     boolean ours = cluster.isOurs(found);
     List<Map<String, Object>> nodes =
         ours || cluster.announcesForeign(key)
@@ -88,21 +91,35 @@ final class ExplainCommand extends OperatorCommand {
         ours && found.ingress().isEmpty()
             ? cluster.pools(found).stream().map(ExplainCommand::pool).toList()
             : List.of();
+    List<Map<String, Object>> shares =
+        Spreading.shares(found, speakers).stream().map(ExplainCommand::share).toList();
     if (output.isTable()) {
       say(diagnosis.line());
-      List.of(pools, addresses, nodes).forEach(rows -> Output.section(out(), rows));
+      Spreading.fallback(object).ifPresent(cause -> say("It is not spread: " + cause));
+      List.of(pools, addresses, shares, nodes).forEach(rows -> Output.section(out(), rows));
       externalIps.ifPresent(this::say);
     } else {
       output.print(
           out(),
           Output.row(
-              "service", key.toString(),
-              "cause", diagnosis.cause(),
-              "message", diagnosis.message(),
-              "fix", diagnosis.fix(),
-              "addresses", addresses,
-              "nodes", nodes,
-              "pools", pools));
+              "service",
+              key.toString(),
+              "cause",
+              diagnosis.cause(),
+              "message",
+              diagnosis.message(),
+              "fix",
+              diagnosis.fix(),
+              "addresses",
+              addresses,
+              "nodes",
+              nodes,
+              "pools",
+              pools,
+              "shares",
+              shares,
+              "notSpread",
+              Spreading.fallback(object).orElse("")));
     }
     return diagnosis.isWell() ? FINE : PROBLEMS;
   }
@@ -138,6 +155,20 @@ final class ExplainCommand extends OperatorCommand {
         "since", history.since(),
         "movedFrom", history.from(),
         "because", history.reason());
+  }
+
+  private static Map<String, Object> share(Spreading.Share one) {
+    return Output.row(
+        "address",
+        one.address(),
+        "spreadTo",
+        one.node(),
+        "percent",
+        one.percent(),
+        "packets",
+        one.packets(),
+        "bytes",
+        one.bytes());
   }
 
   private static Map<String, Object> node(Candidacy one) {

@@ -3,7 +3,9 @@ package io.herald.commands;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.herald.commands.operator.Spreading;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
@@ -53,5 +55,14 @@ class DrainCommandTest {
   void spans_areWrittenAsTheyAreRead() {
     assertThat(Span.text(Duration.ofMillis(5_430_900))).isEqualTo("1h30m30s");
     assertThat(Span.text(Duration.ZERO)).isEqualTo("0s");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0, 3, false", "0, 0, true", "33, 0, false"})
+  void wait_nodeThatAnnouncesNothing_stillWaitsForItsSpreadConnections(
+      long percent, long open, boolean over) {
+    var shares = List.of(new Spreading.Share("10.0.0.1", "n1", percent, 0, 0));
+
+    assertThat(new Ending().isOver(OptionalLong.of(open), shares, true)).isEqualTo(over);
   }
 }

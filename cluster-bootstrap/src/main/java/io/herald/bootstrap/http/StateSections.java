@@ -26,6 +26,7 @@ import io.herald.bootstrap.metrics.SpeakerState;
 import io.herald.bootstrap.metrics.WithdrawnPods;
 import io.herald.bootstrap.metrics.WithdrawnText;
 import io.herald.bootstrap.settings.Settings;
+import io.herald.datapath.Shares;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
@@ -37,13 +38,15 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Registers the sections of {@code /state}. They include {@code announced} (this node's addresses),
  * {@code speakers} (all nodes' interfaces), {@code peers} (their liveness), {@code standsInFor}
  * (the nodes whose speaker is down and that this one answers for), {@code failedNodes} (the nodes
  * that fail a health check) and {@code wire} (what prevents this node from announcing). {@code
- * connections}, the number of connections to the announced addresses, is served only on request.
+ * connections}, the number of connections to the announced and the spread addresses, is served only
+ * on request.
  */
 public final class StateSections {
   private StateSections() {}
@@ -131,6 +134,25 @@ public final class StateSections {
     state.section("bgp", () -> BgpFormat.write(bgp));
   }
 
+  /** Registers {@code spread}: this node's part of the spread addresses. */
+  public static void register(
+      StateRegistry state, Supplier<List<Shares.Share>> shares, Supplier<String> problem) {
+    state.section(
+        "spread",
+        () ->
+            object(
+                field("problem", problem.get()),
+                field("addresses", array(shares.get(), StateSections::share))));
+  }
+
+  private static JsonElement share(Shares.Share share) {
+    return object(
+        field("address", share.address()),
+        field("percent", Math.round(100 * share.ratio())),
+        field("packets", share.traffic().packets()),
+        field("bytes", share.traffic().bytes()));
+  }
+
   private static JsonElement plan(Plan plan) {
     return object(
         field("version", version(plan)),
@@ -158,8 +180,9 @@ public final class StateSections {
 
   private static JsonElement connections(SpeakerState speakerState) {
     Set<IpAddress> addresses =
-        speakerState.announced().stream()
-            .map(AnnouncedAddress::address)
+        Stream.concat(
+                speakerState.announced().stream().map(AnnouncedAddress::address),
+                speakerState.spread().stream())
             .collect(Collectors.toSet());
     OptionalLong open = OpenConnections.count(OpenConnections.TABLE, addresses);
     return open.isPresent() ? new JsonPrimitive(open.getAsLong()) : JsonNull.INSTANCE;

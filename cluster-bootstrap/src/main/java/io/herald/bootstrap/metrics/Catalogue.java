@@ -104,6 +104,22 @@ public final class Catalogue {
       BGP.gauge(
           "herald_router_problem", "1 while FRR does not apply the configuration; see /herald/bgp");
 
+  private static final Group SPREAD =
+      group("Spreading", "Exported by every node on which spreading is enabled.");
+
+  public static final Metric SPREAD_SHARE =
+      SPREAD.gauge(
+          "herald_spread_share_ratio",
+          "Fraction of an address's new connections that this node gets",
+          "ip");
+  public static final Metric SPREAD_PACKETS =
+      SPREAD.counter(
+          "herald_spread_packets_total", "Packets from clients in this node's share", "ip");
+  public static final Metric SPREAD_BYTES =
+      SPREAD.counter("herald_spread_bytes_total", "Bytes in those packets", "ip");
+  public static final Metric SPREAD_PROBLEM =
+      SPREAD.gauge("herald_spread_problem", "1 while this node cannot load the nftables rules");
+
   private static final Group ALLOCATOR = group("Allocator", ONE_NODE);
 
   public static final Metric EXHAUSTION =

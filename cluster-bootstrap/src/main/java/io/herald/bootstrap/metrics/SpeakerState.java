@@ -38,6 +38,7 @@ public final class SpeakerState implements AnnouncerListener {
   private volatile Supplier<Collection<AnnouncedAddress>> announced = List::of;
 
   private volatile Supplier<List<RoutedAddress>> routed = List::of;
+  private volatile Supplier<List<IpAddress>> spread = List::of;
 
   public SpeakerState(ClusterState cluster) {
     this(cluster, System::nanoTime);
@@ -59,6 +60,17 @@ public final class SpeakerState implements AnnouncerListener {
 
   public void announced(Supplier<Collection<AnnouncedAddress>> next) {
     announced = next;
+  }
+
+  public void spread(Supplier<List<IpAddress>> source) {
+    spread = source;
+  }
+
+  /**
+   * The spread addresses, whose connections may be on this node although it does not announce them.
+   */
+  public List<IpAddress> spread() {
+    return spread.get();
   }
 
   public void routed(Supplier<List<RoutedAddress>> next) {

@@ -29,7 +29,15 @@ import org.jspecify.annotations.Nullable;
 final class Overview {
   /** The sections of {@code /state} that only the speaker itself knows. */
   private static final Set<String> OWN =
-      Set.of("speaker", "announced", "allocator", "wire", "bgp", "failedNodes", "standsInFor");
+      Set.of(
+          "speaker",
+          "announced",
+          "allocator",
+          "wire",
+          "bgp",
+          "spread",
+          "failedNodes",
+          "standsInFor");
 
   /** The sections that are the same on all speakers, taken from this one. */
   private static final Set<String> SHARED = Set.of("plan", "speakers", "deadNodes");

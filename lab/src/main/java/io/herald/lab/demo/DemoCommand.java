@@ -13,6 +13,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
+import java.util.function.Consumer;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -37,6 +38,11 @@ public final class DemoCommand implements Callable<Integer> {
       description = "play a Service behind two routers, to which the nodes announce it over BGP")
   private boolean bgp;
 
+  @Option(
+      names = "--spread",
+      description = "play a Service whose connections are spread over three nodes")
+  private boolean spread;
+
   private final CountDownLatch closed = new CountDownLatch(1);
 
   /** Runs the command line. */
@@ -52,8 +58,10 @@ public final class DemoCommand implements Callable<Integer> {
     try {
       if (bgp) {
         playRouted(narrator);
+      } else if (spread) {
+        play(narrator, SpreadDemo.OPTIONS, lab -> new SpreadDemo(lab, narrator).play());
       } else {
-        play(narrator);
+        play(narrator, LabOptions.article(), lab -> new Demo(lab, narrator).play());
       }
       narrator.say("%nThe demo is done.");
       return 0;
@@ -87,10 +95,10 @@ public final class DemoCommand implements Callable<Integer> {
     narrator.say("Nothing is left of it.");
   }
 
-  private static void play(Narrator narrator) {
-    narrator.step("A lab: two nodes, a client, an API server, one LAN");
+  private static void play(Narrator narrator, LabOptions options, Consumer<Lab> story) {
+    narrator.step("A lab: " + options.nodes() + " nodes, a client, an API server, one LAN");
     Path folder;
-    try (var lab = Lab.start(LabOptions.article())) {
+    try (var lab = Lab.start(options)) {
       folder = lab.folder();
       for (var node : lab.nodes()) {
         var addresses = node.host().addresses();
@@ -98,7 +106,7 @@ public final class DemoCommand implements Callable<Integer> {
             "  %-11s %-13s %-20s %s", node, addresses.ipv4(), addresses.ipv6(), addresses.mac());
       }
       try {
-        new Demo(lab, narrator).play();
+        story.accept(lab);
       } catch (RuntimeException e) {
         keepLogs(folder, narrator);
         throw e;

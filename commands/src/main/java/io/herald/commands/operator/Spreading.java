@@ -1,0 +1,91 @@
+package io.herald.commands.operator;
+
+import io.herald.actors.snapshot.Service;
+import io.herald.actors.snapshot.ServiceCondition;
+import io.herald.allocator.allocation.Annotations;
+import io.herald.kubernetes.access.Tree;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/** What the speakers and the Services say about spread addresses. Pure. */
+public final class Spreading {
+  private Spreading() {}
+
+  /**
+   * One node's part of an address.
+   *
+   * @param percent its share of new connections
+   */
+  public record Share(String address, String node, long percent, long packets, long bytes) {}
+
+  /** The addresses of which the speaker's node may have connections. */
+  public static List<Share> shares(SpeakerView view) {
+    return view.state().at("spread").objects("addresses").stream()
+        .map(
+            one ->
+                new Share(
+                    one.text("address"),
+                    view.node(),
+                    one.number("percent"),
+                    one.number("packets"),
+                    one.number("bytes")))
+        .toList();
+  }
+
+  /** The shares of all nodes in the addresses of a Service. */
+  public static List<Share> shares(Service service, Speakers speakers) {
+    List<Share> all = speakers.answering().stream().flatMap(view -> shares(view).stream()).toList();
+    return service.ingress().stream()
+        .flatMap(
+            address -> all.stream().filter(share -> share.address().equals(address.toString())))
+        .toList();
+  }
+
+  /** Why a Service, given as its API object, is not spread although it asks for it. */
+  public static Optional<String> fallback(Tree service) {
+    return service.at("status").objects("conditions").stream()
+        .filter(
+            one ->
+                one.text("type").equals(ServiceCondition.SPREAD)
+                    && one.text("status").equals("False"))
+        .map(one -> one.text("message"))
+        .findFirst();
+  }
+
+  /** The nodes that cannot spread, and the Services that are not spread, once for each cause. */
+  public static List<Trouble> troubles(List<Tree> services, Speakers speakers) {
+    List<Trouble> troubles = new ArrayList<>();
+    for (SpeakerView view : speakers.answering()) {
+      String problem = view.state().at("spread").text("problem");
+      if (!problem.isEmpty()) {
+        troubles.add(
+            Trouble.warning(
+                view.node(),
+                "it cannot spread addresses: " + problem,
+                "see docs/spreading.md for the requirements"));
+      }
+    }
+    SortedMap<String, SortedSet<String>> byCause = new TreeMap<>();
+    for (Tree service : services) {
+      String name =
+          service.at("metadata").text("namespace") + "/" + service.at("metadata").text("name");
+      fallback(service)
+          .ifPresent(cause -> byCause.computeIfAbsent(cause, unused -> new TreeSet<>()).add(name));
+    }
+    byCause.forEach(
+        (cause, keys) ->
+            troubles.add(
+                Trouble.warning(
+                    "Service "
+                        + keys.first()
+                        + (keys.size() > 1 ? " and " + (keys.size() - 1) + " more" : ""),
+                    "not spread: " + cause,
+                    "remove the cause, or the annotation " + Annotations.SPREAD)));
+    return troubles;
+  }
+}

@@ -1,0 +1,47 @@
+package io.herald.commands.operator;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.herald.kubernetes.access.Tree;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class SpreadingTest {
+  private static Tree service(String name, String status) {
+    return Tree.parse(
+        """
+        {"metadata": {"namespace": "shop", "name": "%s"},
+         "status": {"conditions": [{"type": "Spread", "status": "%s", "message": "no probes"}]}}
+        """
+            .formatted(name, status));
+  }
+
+  @Test
+  void troubles_nameEachUnsupportedNode_andEachCauseOnce() {
+    Speakers speakers =
+        new Scene()
+            .speaker("n1", "\"spread\": {\"problem\": \"IPVS mode\"}")
+            .speaker("n2", "")
+            .asked();
+
+    assertThat(
+            Spreading.troubles(
+                List.of(service("b", "False"), service("a", "False"), service("c", "True")),
+                speakers))
+        .extracting(trouble -> trouble.about() + ": " + trouble.reason())
+        .containsExactly(
+            "n1: it cannot spread addresses: IPVS mode",
+            "Service shop/a and 1 more: not spread: no probes");
+  }
+
+  @Test
+  void shares_areReadFromASpeakersState() {
+    var view =
+        Scene.view(
+            "n1",
+            "\"spread\": {\"addresses\": [{\"address\": \"10.0.0.1\", \"percent\": 33, \"packets\": 5, \"bytes\": 600}]}");
+
+    assertThat(Spreading.shares(view))
+        .containsExactly(new Spreading.Share("10.0.0.1", "n1", 33, 5, 600));
+  }
+}

@@ -1,0 +1,53 @@
+package io.herald.datapath;
+
+import io.herald.actors.net.IpAddress;
+import io.herald.actors.spread.Backend;
+import io.herald.actors.spread.SpreadAddress;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+
+/** This node's part of each spread address, for metrics and status pages. Thread-safe. */
+public final class Shares implements Supplier<List<Shares.Share>> {
+  /** Reading the counters starts a process, so the result is reused for this long. */
+  private static final Duration MAX_AGE = Duration.ofMillis(500);
+
+  /**
+   * An address of which this node may have connections.
+   *
+   * @param ratio the fraction of new connections that this node gets
+   */
+  public record Share(IpAddress address, double ratio, Traffic traffic) {}
+
+  private final String node;
+  private final DataPath path;
+  private List<Share> last = List.of();
+  private long readAt = System.nanoTime() - MAX_AGE.toNanos();
+
+  public Shares(String node, DataPath path) {
+    this.node = node;
+    this.path = path;
+  }
+
+  @Override
+  public synchronized List<Share> get() {
+    if (System.nanoTime() - readAt >= MAX_AGE.toNanos()) {
+      Map<IpAddress, Traffic> traffic = path.traffic();
+      last =
+          path.table().stream()
+              .filter(entry -> entry.backend(node).filter(Backend::mayHaveConnections).isPresent())
+              .sorted(Comparator.comparing(SpreadAddress::address))
+              .map(
+                  entry ->
+                      new Share(
+                          entry.address(),
+                          entry.share(node),
+                          traffic.getOrDefault(entry.address(), new Traffic(0, 0))))
+              .toList();
+      readAt = System.nanoTime();
+    }
+    return last;
+  }
+}
