@@ -200,7 +200,7 @@ public final class Announcers {
     AddressWire wire = speaker.wire();
     nodes = new NodeStates(speaker.node(), wire.canStandIn(), System::nanoTime);
     feed = NodeFeed.of(context.getSystem());
-    standInTargets = new StandInTargets(nodes, System::nanoTime, wire::standIn);
+    standInTargets = new StandInTargets(speaker.node(), nodes, System::nanoTime, wire::standIn);
     podShutdown = new PodShutdown(speaker.node(), nodes);
     timers.startTimerWithFixedDelay(Event.TICK, Duration.ZERO, TICK);
     claims = new Claims(speaker, knowledge, reconcile, others::tell);

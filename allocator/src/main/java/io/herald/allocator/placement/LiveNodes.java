@@ -188,7 +188,10 @@ final class LiveNodes {
           allowed.all() || exists ? Refusal.NO_USABLE_INTERFACE : Refusal.NO_SUCH_INTERFACE);
     }
     if (mustBeOnLink && usable.stream().noneMatch(link -> link.isOnLink(address))) {
-      return Optional.of(Refusal.NOT_ON_LINK);
+      boolean isDown =
+          speaker.links().stream()
+              .anyMatch(link -> allowed.includes(link.name()) && link.isOnLink(address));
+      return Optional.of(isDown ? Refusal.NO_USABLE_INTERFACE : Refusal.NOT_ON_LINK);
     }
     return Optional.empty();
   }

@@ -10,7 +10,7 @@ public enum Refusal {
   SERVES_FEWER("another node serves more of the Services that share the address"),
   EXCLUDED("it bears the label node.kubernetes.io/exclude-from-external-load-balancers"),
   NO_SUCH_INTERFACE("none of the interfaces that the L2Advertisement names exists there"),
-  NO_USABLE_INTERFACE("no interface is up, has a carrier and speaks the address's family"),
+  NO_USABLE_INTERFACE("no interface for the address is up, has a carrier and speaks its family"),
   NOT_ON_LINK("none of its interfaces has the address in its subnet");
 
   private final String text;

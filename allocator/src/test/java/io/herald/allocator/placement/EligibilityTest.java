@@ -287,7 +287,7 @@ class EligibilityTest {
     site.speaker(owner, link("eth0", 2, false, "192.168.1.9/24"), link("eth1", 3, "10.0.0.9/24"))
         .place();
     assertThat(site.owner(VIP)).isNotEqualTo(owner).isNotEqualTo("nobody");
-    assertThat(site.refusals(VIP)).isEqualTo(Map.of(owner, Refusal.NOT_ON_LINK));
+    assertThat(site.refusals(VIP)).isEqualTo(Map.of(owner, Refusal.NO_USABLE_INTERFACE));
   }
 
   @Test

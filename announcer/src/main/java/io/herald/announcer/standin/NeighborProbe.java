@@ -1,111 +1,126 @@
 package io.herald.announcer.standin;
 
-import io.herald.actors.net.Cidr;
 import io.herald.actors.net.IpAddress;
 import io.herald.actors.net.Link;
 import io.herald.actors.net.MacAddress;
-import io.herald.announcer.frame.ArpPacket;
-import io.herald.announcer.frame.EthernetFrame;
-import io.herald.announcer.frame.NeighborSolicitation;
 import io.herald.announcer.hello.PendingProbe;
 import io.herald.announcer.hello.TcpProbe;
+import io.herald.announcer.neighbor.NeighborPath;
+import io.herald.announcer.neighbor.NeighborReply;
+import io.herald.announcer.neighbor.ProbeBudget;
 import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.Function;
-import java.util.function.Predicate;
-import org.jspecify.annotations.Nullable;
 
-/**
- * Probes one interface of another node from one of ours, by ARP or NDP for the node's own address.
- * Probes are sent on one thread, and replies arrive on another.
- *
- * <p>Only replies to unicast probes show that the node is up, because a switch may answer broadcast
- * ones from its cache (RFC 9161). After a miss, every second probe is broadcast to find a changed
- * MAC address.
- */
+/** The probes on one path to a node. They are sent on one thread, and replies arrive on another. */
 final class NeighborProbe {
 
-  /** The node is silent after this many misses in a row, unless it answers by TCP. */
-  private static final int MAX_MISSED = 5;
+  /** The path is silent after this many misses in a row, unless the node answers by TCP. */
+  static final int MAX_MISSED = 3;
 
-  /** After this many misses, a reply is unlikely to be merely late. */
-  private static final int MISSED_BEFORE_TCP = 2;
+  /** If a check runs later, a reply may still be unread, so a miss does not count. */
+  private static final long MAX_LATENESS = Duration.ofMillis(5).toNanos();
+
+  /** After this long without a reply, a check may be late by a whole reply timeout. */
+  private static final long BUSY_GRACE = Duration.ofSeconds(1).toNanos();
+
+  /** TCP does not show which machine answers, so it only bridges replies that are read late. */
+  private static final long MAX_TCP_ONLY = Duration.ofSeconds(6).toNanos();
 
   final Port port;
+  final NeighborPath path;
   final Link link;
 
-  /** Whether both interfaces are in one subnet, so that a reply is required. */
-  final boolean sharesSubnet;
-
-  private final IpAddress target;
+  private final List<PendingProbe> tcpProbes = new ArrayList<>();
   private volatile MacAddress mac;
-  private volatile boolean sentUnicast;
-  private volatile boolean answered;
+  private volatile boolean answered = true;
   private volatile boolean everAnswered;
-  private int missed;
-  private @Nullable PendingProbe tcpProbe;
+  private volatile int missed;
+  private boolean waiting;
+  private int attempt;
+  private long unansweredSince;
 
-  private NeighborProbe(Port port, Link link, IpAddress target, boolean sharesSubnet) {
+  /** When the reply is due if one is awaited, and else the earliest time for the next probe. */
+  private long due;
+
+  NeighborProbe(Port port, NeighborPath path, long now) {
     this.port = port;
-    this.link = link;
-    this.target = target;
-    this.sharesSubnet = sharesSubnet;
+    this.path = path;
+    this.link = path.remote().orElseThrow();
     this.mac = link.mac();
+    this.due = now;
   }
 
-  /** Empty if the interface has no address that {@code port} can probe. */
-  static Optional<NeighborProbe> of(Port port, Link link) {
-    return address(link, target -> target.isIpv4() && isOnLink(port, target))
-        .or(() -> address(link, target -> !target.isIpv4() && isOnLink(port, target)))
-        .map(target -> new NeighborProbe(port, link, target, true))
-        .or(
-            () ->
-                address(link, target -> !target.isIpv4() && target.isLinkLocal())
-                    .filter(port::isReadyFor)
-                    .map(target -> new NeighborProbe(port, link, target, false)));
+  long due() {
+    return due;
   }
 
-  private static Optional<IpAddress> address(Link link, Predicate<IpAddress> wanted) {
-    return link.subnets().stream().map(Cidr::address).filter(wanted).findFirst();
+  boolean isWaiting() {
+    return waiting;
   }
 
-  private static boolean isOnLink(Port port, IpAddress address) {
-    return !address.isLinkLocal() && port.isReadyFor(address) && port.link().isOnLink(address);
+  /** Whether the next probe follows a miss, and so does not wait for this speaker's turn. */
+  boolean isRetrying() {
+    return missed > 0 && missed < MAX_MISSED && !answered;
   }
 
-  /** Sends the next probe. */
-  void send() {
-    boolean broadcast = missed % 2 == 1;
+  void pauseUntil(long time) {
+    due = time;
+  }
+
+  /** Starts to wait for a reply. */
+  void await(long now) {
+    if (answered) {
+      unansweredSince = now;
+      missed = 0;
+    }
     answered = false;
-    sentUnicast = !broadcast;
-    EthernetFrame request =
-        target.isIpv4()
-            ? ArpPacket.probe(port.mac(), target)
-            : NeighborSolicitation.request(port.mac(), port.advertisementSource(target), target);
-    port.send((broadcast ? request : request.to(mac)).encode());
+    waiting = true;
+    due = now + ProbeBudget.REPLY_TIMEOUT;
+  }
+
+  void send(long now) {
+    await(now);
+    port.send(path.request(attempt).encode());
   }
 
   /**
    * Evaluates the last probe after its timeout.
    *
-   * @param counts whether a missing reply counts as a miss
-   * @param tcp starts the fallback probe to {@code tcpPort}
+   * @param tcp starts a fallback probe to {@code tcpPort}
    */
-  void endRound(boolean counts, Function<InetSocketAddress, PendingProbe> tcp, int tcpPort) {
-    answered |= everAnswered && tcpProbe != null && tcpProbe.result() != TcpProbe.Result.NONE;
-    missed = answered ? 0 : missed + (counts ? 1 : 0);
-    if (answered) {
+  void timeOut(Function<InetSocketAddress, PendingProbe> tcp, int tcpPort, long now) {
+    long unanswered = now - unansweredSince;
+    if (answered || (unanswered < MAX_TCP_ONLY && answersByTcp())) {
+      missed = 0;
+      waiting = false;
       close();
-    } else if (missed == MISSED_BEFORE_TCP && tcpProbe == null) {
-      tcpProbe = tcp.apply(address(tcpPort));
+      return;
+    }
+    // One of several addresses may have floated to another host, which would answer.
+    if (everAnswered && path.targets().size() == 1 && tcpProbes.size() < MAX_MISSED) {
+      tcpProbes.add(tcp.apply(address(tcpPort)));
+    }
+    if (now - due < (unanswered < BUSY_GRACE ? MAX_LATENESS : ProbeBudget.REPLY_TIMEOUT)) {
+      missed = Math.min(missed + 1, MAX_MISSED);
+      attempt++;
+      waiting = false;
+    } else {
+      due = now + ProbeBudget.REPLY_TIMEOUT;
     }
   }
 
+  private boolean answersByTcp() {
+    return tcpProbes.stream().anyMatch(probe -> probe.result() != TcpProbe.Result.NONE);
+  }
+
   private InetSocketAddress address(int tcpPort) {
+    IpAddress target = path.target(0);
     try {
       InetAddress host =
           target.isIpv4()
@@ -117,32 +132,21 @@ final class NeighborProbe {
     }
   }
 
-  /** Abandons the TCP probe, if there is one. */
+  /** Abandons the TCP probes. */
   void close() {
-    if (tcpProbe != null) {
-      tcpProbe.close();
-      tcpProbe = null;
-    }
+    tcpProbes.forEach(PendingProbe::close);
+    tcpProbes.clear();
   }
 
-  /** Handles a reply, and returns whether it shows that the node is up. */
-  boolean onReply(IpAddress address, MacAddress holder) {
-    if (!address.equals(target)) {
+  /** Handles a reply, and returns whether it answers a probe on this path. */
+  boolean onReply(NeighborReply reply) {
+    if (answered || !path.isAnsweredBy(reply)) {
       return false;
     }
-    mac = holder;
-    if (sentUnicast) {
-      answered = true;
-      everAnswered = true;
-    }
-    return sentUnicast;
-  }
-
-  /** Whether the target's IPv4 subnet includes our interface and one of {@code others}. */
-  boolean isSeenBy(List<Link> others) {
-    return sharesSubnet
-        && target.isIpv4()
-        && others.stream().anyMatch(other -> other.isOnLink(target));
+    mac = reply.holder();
+    everAnswered = true;
+    answered = true;
+    return true;
   }
 
   boolean hasEverAnswered() {
@@ -150,15 +154,15 @@ final class NeighborProbe {
   }
 
   boolean isSilent() {
-    return missed >= MAX_MISSED;
+    return missed >= MAX_MISSED && !answered;
   }
 
   /** Whether the last probe was answered. */
   boolean hasAnswered() {
-    return answered;
+    return everAnswered && answered;
   }
 
-  /** The MAC address to give to clients. */
+  /** The MAC address to give to clients, which is always one that the node has reported. */
   MacAddress mac() {
     return mac;
   }

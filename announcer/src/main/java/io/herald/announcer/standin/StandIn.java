@@ -7,6 +7,8 @@ import io.herald.announcer.frame.ArpPacket;
 import io.herald.announcer.frame.EthernetFrame;
 import io.herald.announcer.frame.NeighborAdvertisement;
 import io.herald.announcer.hello.PendingProbe;
+import io.herald.announcer.neighbor.NeighborReply;
+import io.herald.announcer.neighbor.ProbeBudget;
 import java.net.InetSocketAddress;
 import java.util.Collection;
 import java.util.Map;
@@ -28,9 +30,6 @@ public final class StandIn {
     /** A node's kernel answers, or has stopped; then its addresses are no longer answered for. */
     void nodeAnswers(String node, boolean answers);
 
-    /** An unsolicited packet was sent. */
-    void probeSent(long now);
-
     /** Another speaker announces an address that this one stands in for. On a capture thread. */
     void announcedElsewhere(IpAddress address, MacAddress mac, String link);
 
@@ -45,18 +44,23 @@ public final class StandIn {
    * Starts with no node to stand in for.
    *
    * @param speakers whether a MAC address belongs to a speaker
-   * @param packetsPerSecond the limit for unsolicited packets, 0 for none
    * @param thread the thread that calls {@link #pump}
    */
   public StandIn(
       Predicate<MacAddress> speakers,
       Function<InetSocketAddress, PendingProbe> tcp,
-      int packetsPerSecond,
+      ProbeBudget budget,
       Executor thread,
       Events events,
       LongSupplier nanoTime) {
-    responder = new StandInResponder(speakers, events, nanoTime);
-    prober = new NodeProber(tcp, packetsPerSecond, thread, events, responder::answerRecent);
+    responder =
+        new StandInResponder(
+            speakers, events, node -> thread.execute(() -> giveUp(node)), nanoTime);
+    prober = new NodeProber(tcp, budget, thread, events, responder::answerRecent);
+  }
+
+  private void giveUp(ProbedNode node) {
+    prober.giveUp(node);
   }
 
   /** Replaces the set of nodes whose speaker is down. */
@@ -89,7 +93,7 @@ public final class StandIn {
         responder.onClaim(port, frame, arp.senderProtocol(), arp.senderHardware());
       }
       if (arp.operation() == ArpPacket.Operation.REPLY) {
-        prober.onReply(port, arp.senderProtocol(), arp.senderHardware());
+
         if (!frame.source().equals(arp.senderHardware())) {
           responder
               .owner(arp.senderProtocol())
@@ -101,8 +105,8 @@ public final class StandIn {
       MacAddress option = advertisement.targetLinkLayer();
       MacAddress mac = option == null ? frame.source() : option;
       responder.onClaim(port, frame, advertisement.target(), mac);
-      prober.onReply(port, advertisement.target(), mac);
     }
+    NeighborReply.of(port.name(), frame).ifPresent(prober::onReply);
     responder.answer(port, frame);
   }
 }

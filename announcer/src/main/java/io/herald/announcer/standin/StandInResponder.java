@@ -9,11 +9,13 @@ import io.herald.announcer.frame.EthernetFrame;
 import io.herald.announcer.frame.NeighborAdvertisement;
 import io.herald.announcer.frame.NeighborDiscovery;
 import io.herald.announcer.frame.NeighborSolicitation;
-import io.herald.announcer.standin.NodeProber.Node;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
@@ -28,25 +30,35 @@ import java.util.function.Predicate;
 final class StandInResponder {
   private static final IpAddress UNSPECIFIED_IPV4 = IpAddress.first(IpFamily.IPV4);
 
+  /** They are sent at once, and count towards the switch's limit. Other clients ask again. */
+  private static final int MAX_RECENT_REPLIES = 4;
+
   final RecentRequests recent;
+  private final Consumer<ProbedNode> giveUp;
   private final Predicate<MacAddress> speakers;
   private final StandIn.Events events;
-  private volatile Map<IpAddress, Node> owners = Map.of();
+  private volatile Map<IpAddress, ProbedNode> owners = Map.of();
   private volatile Map<IpAddress, LinkSelection> forNewClients = Map.of();
 
-  StandInResponder(Predicate<MacAddress> speakers, StandIn.Events events, LongSupplier nanoTime) {
+  /** {@code giveUp} is called for a node that has clients whom this speaker cannot answer. */
+  StandInResponder(
+      Predicate<MacAddress> speakers,
+      StandIn.Events events,
+      Consumer<ProbedNode> giveUp,
+      LongSupplier nanoTime) {
+    this.giveUp = giveUp;
     this.speakers = speakers;
     this.events = events;
     recent = new RecentRequests(nanoTime);
   }
 
-  void update(Collection<Node> nodes) {
-    Map<IpAddress, Node> next = new HashMap<>();
+  void update(Collection<ProbedNode> nodes) {
+    Map<IpAddress, ProbedNode> next = new HashMap<>();
     nodes.forEach(node -> node.absent.addresses().keySet().forEach(ip -> next.put(ip, node)));
     owners = Map.copyOf(next);
   }
 
-  Optional<Node> owner(IpAddress address) {
+  Optional<ProbedNode> owner(IpAddress address) {
     return Optional.ofNullable(owners.get(address));
   }
 
@@ -60,35 +72,40 @@ final class StandInResponder {
 
   /** Reports it if a speaker other than the owner announces the address to the whole segment. */
   void onClaim(Port port, EthernetFrame frame, IpAddress address, MacAddress mac) {
-    Node owner = frame.destination().isMulticast() ? owners.get(address) : null;
+    ProbedNode owner = frame.destination().isMulticast() ? owners.get(address) : null;
     if (owner != null && speakers.test(mac) && !owner.has(mac)) {
       events.announcedElsewhere(address, mac, port.name());
     }
   }
 
   /** Answers the requests that went unanswered since the node's speaker was lost. */
-  void answerRecent(Node node) {
+  void answerRecent(ProbedNode node) {
+    List<Runnable> replies = new ArrayList<>();
     recent.forEach(
         (port, frame) ->
             reply(
-                port,
-                frame,
-                ip -> owner(ip).filter(node::equals).flatMap(any -> node.mac(port, ip))));
+                    port,
+                    frame,
+                    ip -> owner(ip).filter(node::equals).flatMap(any -> node.mac(port, ip)))
+                .ifPresent(reply -> replies.add(() -> port.send(reply))));
+    replies.stream().skip(Math.max(0, replies.size() - MAX_RECENT_REPLIES)).forEach(Runnable::run);
   }
 
   /** Answers the frame if it is a request for an address that this node stands in for. */
   void answer(Port port, EthernetFrame frame) {
-    reply(port, frame, address -> resolve(port, address));
+    reply(port, frame, address -> resolve(port, address)).ifPresent(port::send);
   }
 
   private Optional<MacAddress> resolve(Port port, IpAddress address) {
     LinkSelection links = forNewClients.get(address);
-    return links != null && links.includes(port.name())
-        ? Optional.of(port.mac())
-        : owner(address).flatMap(node -> node.mac(port, address));
+    if (links != null && links.includes(port.name())) {
+      return Optional.of(port.mac());
+    }
+    owner(address).filter(node -> node.cannotBeAnsweredFor(port, address)).ifPresent(giveUp);
+    return owner(address).flatMap(node -> node.mac(port, address));
   }
 
-  private void reply(
+  private Optional<byte[]> reply(
       Port port, EthernetFrame frame, Function<IpAddress, Optional<MacAddress>> macs) {
     Optional<EthernetFrame> reply = Optional.empty();
     if (frame.payload() instanceof ArpPacket arp
@@ -104,7 +121,7 @@ final class StandInResponder {
           macs.apply(request.target())
               .map(mac -> NeighborAdvertisement.answer(mac, source, request, frame.source()));
     }
-    reply.ifPresent(onBehalf -> port.send(onBehalf.from(port.mac()).encode()));
+    return reply.map(onBehalf -> onBehalf.from(port.mac()).encode());
   }
 
   private static boolean isForUs(Port port, EthernetFrame frame, MacAddress group) {

@@ -2,19 +2,24 @@ package io.herald.announcer.standin;
 
 import io.herald.actors.net.IpAddress;
 import io.herald.actors.net.Link;
+import io.herald.actors.nodes.HelloStatus;
 import io.herald.actors.nodes.NodeStatus;
 import io.herald.actors.plan.Assignment;
+import io.herald.actors.plan.Candidate;
 import io.herald.actors.plan.Claim;
 import io.herald.actors.plan.LinkSelection;
 import io.herald.actors.plan.Plan;
 import io.herald.actors.plan.SpeakerReport;
 import io.herald.announcer.liveness.NodeState;
 import io.herald.announcer.liveness.NodeStates;
+import io.herald.announcer.neighbor.NodeIdentity;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -23,6 +28,7 @@ import java.util.function.Predicate;
 /** Chooses the nodes and addresses that this speaker stands in for. Not thread-safe. */
 public final class StandInTargets {
 
+  private final String self;
   private final NodeStates nodes;
   private final LongSupplier nanoTime;
   private final Consumer<List<StandInTarget>> wire;
@@ -30,7 +36,8 @@ public final class StandInTargets {
 
   /** {@code wire} answers for the given nodes from then on, and for no others. */
   public StandInTargets(
-      NodeStates nodes, LongSupplier nanoTime, Consumer<List<StandInTarget>> wire) {
+      String self, NodeStates nodes, LongSupplier nanoTime, Consumer<List<StandInTarget>> wire) {
+    this.self = self;
     this.nodes = nodes;
     this.nanoTime = nanoTime;
     this.wire = wire;
@@ -81,29 +88,47 @@ public final class StandInTargets {
       Plan plan,
       Predicate<Assignment> isWithItsOwner) {
     Map<IpAddress, LinkSelection> addresses = new HashMap<>();
-    Set<String> standbys = new TreeSet<>();
+    Set<List<String>> candidates = new HashSet<>();
     // Once the speaker is back, the other stand-ins stop at slightly different times.
     boolean othersStandIn = states.get(node).isSpeakerDown();
     for (Assignment planned : plan.assignments().values()) {
       if (planned.isOwnedBy(node)) {
         if (isWithItsOwner.test(planned)) {
           planned.owner().ifPresent(owner -> addresses.put(planned.address(), owner.links()));
-          planned.candidates().forEach(candidate -> standbys.add(candidate.node()));
+          candidates.add(planned.candidates().stream().map(Candidate::node).toList());
         } else {
           // Another speaker considers the node dead and has taken the address over.
           othersStandIn = false;
         }
       }
     }
+    SortedSet<String> running = new TreeSet<>(reports.keySet());
+    running.removeIf(
+        other ->
+            other.equals(node) || (states.containsKey(other) && states.get(other).isSpeakerDown()));
+    running.add(self);
+    List<String> standbys = ProbeTurn.standbys(running, candidates);
+    HelloStatus hello = states.get(node).hello();
+    ProbeTurn turn =
+        ProbeTurn.of(self, running, standbys, !hello.isMissed() && hello != HelloStatus.UNKNOWN);
+    // Every stand-in replies to a self-test, so only two speakers run one.
+    boolean tests = othersStandIn && turn.standby() && turn.rank() < ProbeTurn.MIN_STANDBYS;
     long now = nanoTime.getAsLong();
     List<Link> others =
         standbys.stream()
+            .filter(other -> candidates.stream().anyMatch(list -> list.contains(other)))
             .filter(other -> states.containsKey(other) && states.get(other).isSteady(now))
             .flatMap(other -> Optional.ofNullable(reports.get(other)).stream())
             .flatMap(report -> report.links().stream())
             .toList();
     SpeakerReport report = reports.get(node);
     return new StandInTarget(
-        node, report.links(), addresses, othersStandIn ? others : List.of(), report.lane().port());
+        node,
+        NodeIdentity.of(report, reports.values()),
+        addresses,
+        tests ? others : List.of(),
+        report.lane().port(),
+        turn,
+        turn.standby() && states.get(node).answers());
   }
 }

@@ -8,8 +8,11 @@ import io.herald.actors.plan.Candidate;
 import io.herald.actors.plan.Fitness;
 import io.herald.actors.plan.Lane;
 import io.herald.actors.plan.SpeakerReport;
+import io.herald.announcer.neighbor.NeighborPath;
+import io.herald.announcer.neighbor.NodeIdentity;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -64,15 +67,36 @@ final class Reports {
         .findFirst();
   }
 
-  /** The hardware addresses of the interfaces on which a candidate answers. */
+  /**
+   * The MAC addresses of the interfaces on which a candidate answers. Each costs a probe, so those
+   * of private bridges and tunnels are left out if another interface shares a subnet with this
+   * node.
+   */
   Set<MacAddress> macsOf(Candidate candidate) {
     Reported known = reports.get(candidate.node());
-    return known == null
-        ? Set.of()
-        : known.report().links().stream()
+    if (known == null) {
+      return Set.of();
+    }
+    List<Link> selected =
+        known.report().links().stream()
             .filter(link -> candidate.links().includes(link.name()))
-            .flatMap(Link::macs)
-            .collect(Collectors.toSet());
+            .toList();
+    List<Link> near =
+        selected.size() < 2
+            ? selected
+            : selected.stream().filter(nearLinks(known.report())::contains).toList();
+    return (near.isEmpty() ? selected : near)
+        .stream().flatMap(Link::macs).collect(Collectors.toSet());
+  }
+
+  private List<Link> nearLinks(SpeakerReport other) {
+    Reported own = reports.get(node);
+    return own == null
+        ? List.of()
+        : NodeIdentity.of(other, List.of(other, own.report())).paths(own.report().links()).stream()
+            .filter(NeighborPath::sharesSubnet)
+            .flatMap(path -> path.remote().stream())
+            .toList();
   }
 
   Optional<Lane> laneOf(String other) {

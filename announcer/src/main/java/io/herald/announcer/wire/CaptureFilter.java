@@ -38,12 +38,11 @@ record CaptureFilter(List<IpRange> ranges) {
   private static final int IPV6_SOURCE = 8;
 
   /**
-   * Answers to what {@link io.herald.announcer.standin.StandIn} asks other nodes, whose addresses
-   * are in no pool: to an ARP probe, and to a solicitation from a link-local address.
+   * Answers to probes of other hosts, whose addresses are in no pool: ARP replies, and
+   * advertisements to a link-local address.
    */
   private static final String SIGNS_OF_LIFE =
-      "(arp[6:2] = 2 and arp[24:4] = 0)"
-          + " or (ip6[6] = 58 and ip6[40] = 136 and ip6[24:2] = 0xfe80)";
+      "(arp[6:2] = 2)" + " or (ip6[6] = 58 and ip6[40] = 136 and ip6[24:2] = 0xfe80)";
 
   /** TCP segments with SYN or RST set, for a source port of {@link SynProber}. */
   private static final String PROBE_REPLIES =

@@ -1,5 +1,6 @@
 package io.herald.announcer.wire;
 
+import io.herald.announcer.neighbor.ProbeBudget;
 import java.time.Duration;
 import java.util.Arrays;
 
@@ -20,8 +21,8 @@ final class PacketCeiling {
   /** As many addresses can be probed for and announced without exceeding {@link #SPARING}. */
   static final int FEW = 3;
 
-  /** Below 15, as the kernel's own packets and answers count as well. */
-  static final int SPARING = 12;
+  /** With the {@link ProbeBudget} this leaves one of 15 packets to the kernel. */
+  static final int SPARING = 14 - ProbeBudget.MAX_PER_SECOND;
 
   private static final long SECOND = Duration.ofSeconds(1).toNanos();
 
@@ -41,6 +42,23 @@ final class PacketCeiling {
     sentAt = new long[strict ? perSecond : SPARING];
     reserve = strict ? perSecond / 2 : 0;
     Arrays.fill(sentAt, now - SECOND);
+  }
+
+  /** Probes of other nodes have a budget of their own, and count here only if a ceiling is set. */
+  ProbeBudget.Ceiling forNodeProbes() {
+    return !strict
+        ? ProbeBudget.UNLIMITED
+        : new ProbeBudget.Ceiling() {
+          @Override
+          public long nextAt(long now) {
+            return firstAt(now, 1);
+          }
+
+          @Override
+          public void sent(long now) {
+            PacketCeiling.this.sent(1, now);
+          }
+        };
   }
 
   /** When this many packets of probes or first announcements may be sent: {@code now} or later. */

@@ -5,7 +5,12 @@ import io.herald.actors.net.IpRange;
 import io.herald.actors.net.Link;
 import io.herald.actors.net.MacAddress;
 import io.herald.actors.plan.LinkSelection;
+import io.herald.announcer.frame.EthernetFrame;
 import io.herald.announcer.hello.TcpProbe;
+import io.herald.announcer.neighbor.NeighborChecks;
+import io.herald.announcer.neighbor.NeighborPath;
+import io.herald.announcer.neighbor.NeighborReply;
+import io.herald.announcer.neighbor.ProbeBudget;
 import io.herald.announcer.standin.StandIn;
 import io.herald.announcer.standin.StandInTarget;
 import io.herald.announcer.takeover.AnnouncedAddress;
@@ -14,6 +19,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -58,6 +64,8 @@ public final class Wire implements AddressWire, AutoCloseable {
   private final LinkMonitor monitor;
   private final boolean mayStandIn;
   private final StandIn standIn;
+  private final ProbeBudget budget;
+  private final NeighborChecks checks;
   private final ProbePorts probePorts = new ProbePorts();
   private final SynProber synProber;
 
@@ -86,13 +94,15 @@ public final class Wire implements AddressWire, AutoCloseable {
     synProber = new SynProber(ports::open, probePorts::next, System::nanoTime);
     reports = new GroupReports(ports.groups());
     monitor = new LinkMonitor(LinkScanner.ofNode(settings.excludedInterfaces()), this::follow);
+    budget = new ProbeBudget(ceiling.forNodeProbes());
+    checks = new NeighborChecks(budget, this::send);
     standIn =
         new StandIn(
             mac -> speakers.contains(mac, System.nanoTime()),
             TcpProbe::start,
-            settings.packetsPerSecond(),
+            budget,
             this::execute,
-            new FromStandIn(ceiling),
+            new FromStandIn(),
             System::nanoTime);
     thread = new WireThread(this::pump);
   }
@@ -120,8 +130,33 @@ public final class Wire implements AddressWire, AutoCloseable {
       if (!synProber.onFrame(port, frame)) {
         responder.onFrame(port, frame);
         standIn.onFrame(port, frame);
+        Optional.ofNullable(EthernetFrame.decode(frame))
+            .flatMap(decoded -> NeighborReply.of(port.name(), decoded))
+            .ifPresent(this::onReply);
       }
     };
+  }
+
+  private void onReply(NeighborReply reply) {
+    checks.onReply(reply);
+    budget.onReply(reply);
+  }
+
+  private void send(String link, EthernetFrame frame) {
+    ports.open().stream()
+        .filter(port -> port.name().equals(link))
+        .forEach(port -> port.send(frame.encode()));
+  }
+
+  /** Checks whether another host answers on any of these paths. */
+  public CompletionStage<NeighborChecks.Result> check(List<NeighborPath> paths, Duration timeout) {
+    CompletableFuture<NeighborChecks.Result> result = new CompletableFuture<>();
+    if (closed) {
+      result.complete(NeighborChecks.Result.NOT_PROBED);
+    } else {
+      thread.execute(() -> checks.start(paths, timeout, result, System.nanoTime()));
+    }
+    return result.minimalCompletionStage();
   }
 
   /** Sets the longest pause between two {@link #beat}s after which no other node has taken over. */
@@ -344,6 +379,7 @@ public final class Wire implements AddressWire, AutoCloseable {
     answers.clear();
     thread.close();
     probes.close();
+    checks.close();
     monitor.close();
     ports.close();
     probePorts.close();
@@ -399,20 +435,10 @@ public final class Wire implements AddressWire, AutoCloseable {
   }
 
   private final class FromStandIn implements StandIn.Events {
-    private final PacketCeiling ceiling;
-
-    FromStandIn(PacketCeiling ceiling) {
-      this.ceiling = ceiling;
-    }
 
     @Override
     public void nodeAnswers(String node, boolean answers) {
       tell(l -> l.nodeAnswers(node, answers));
-    }
-
-    @Override
-    public void probeSent(long now) {
-      ceiling.sent(1, now);
     }
 
     @Override
@@ -434,11 +460,13 @@ public final class Wire implements AddressWire, AutoCloseable {
 
   private long pump(long now) {
     guard.check(System.nanoTime());
+    // Probes of nodes come first, or a long takeover would use up a configured ceiling.
     return Stream.of(
+            standIn.pump(ports.open(), now),
+            checks.pump(now),
             announcements.pump(now),
             probes.pump(now),
-            reports.pump(now),
-            standIn.pump(ports.open(), now))
+            reports.pump(now))
         .min(Long::compare)
         .orElseThrow();
   }

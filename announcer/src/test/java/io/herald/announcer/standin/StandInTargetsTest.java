@@ -16,6 +16,7 @@ import io.herald.actors.plan.PlanVersion;
 import io.herald.actors.plan.SpeakerReport;
 import io.herald.actors.snapshot.ServiceKey;
 import io.herald.announcer.liveness.NodeStates;
+import io.herald.announcer.neighbor.NodeIdentity;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -38,7 +39,7 @@ class StandInTargetsTest {
   private long now;
   private final List<StandInTarget> told = new ArrayList<>();
   private final NodeStates nodes = new NodeStates("b", true, () -> now);
-  private final StandInTargets targets = new StandInTargets(nodes, () -> now, told::addAll);
+  private final StandInTargets targets = new StandInTargets("b", nodes, () -> now, told::addAll);
 
   private static SpeakerReport report(String node, int number) {
     Link link =
@@ -49,7 +50,7 @@ class StandInTargetsTest {
             true,
             true,
             List.of(Cidr.parse("192.0.2." + number + "/24")));
-    return new SpeakerReport(node, new Lane(node + ":7946#1"), List.of(link), false);
+    return new SpeakerReport(node, new Lane("192.0.2." + number + ":7946#1"), List.of(link), false);
   }
 
   private static Assignment assignment(IpAddress address) {
@@ -81,10 +82,12 @@ class StandInTargetsTest {
         .isEqualTo(
             new StandInTarget(
                 "a",
-                REPORTS.get("a").links(),
+                new NodeIdentity(IpAddress.parse("192.0.2.1"), REPORTS.get("a").links(), Set.of()),
                 Map.of(FIRST, LinkSelection.ALL, SECOND, LinkSelection.ALL),
                 REPORTS.get("c").links(),
-                7946));
+                7946,
+                new ProbeTurn(true, 0, 2, Duration.ofMillis(170)),
+                true));
   }
 
   /** "c" took it over: it does not answer in the owner's name, so nobody waits to hear that. */

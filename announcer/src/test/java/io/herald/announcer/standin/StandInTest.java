@@ -12,11 +12,19 @@ import io.herald.announcer.frame.EthernetFrame;
 import io.herald.announcer.frame.NeighborAdvertisement;
 import io.herald.announcer.frame.NeighborSolicitation;
 import io.herald.announcer.hello.TcpProbe;
+import io.herald.announcer.neighbor.NeighborReply;
+import io.herald.announcer.neighbor.NodeIdentity;
+import io.herald.announcer.neighbor.ProbeBudget;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A node's speaker is away; its kernel is played here, and so are those who ask. */
 class StandInTest {
@@ -36,21 +44,17 @@ class StandInTest {
   private final Interface eth0 =
       new Interface(link("ens3", 3, MINE, "192.0.2.10/24", "2001:db8::10/64", "fe80::a/64"));
   private final List<Interface> ports = new ArrayList<>(List.of(eth0));
+  private final ProbeBudget budget = new ProbeBudget(ProbeBudget.UNLIMITED);
   private final StandIn standIn =
       new StandIn(
           mac -> mac.equals(SPEAKER) || mac.equals(OWNERS),
           node -> () -> this.tcpAnswers ? TcpProbe.Result.REFUSED : TcpProbe.Result.NONE,
-          0,
+          budget,
           Runnable::run,
           new StandIn.Events() {
             @Override
             public void nodeAnswers(String node, boolean answers) {
               told.add(node + (answers ? " answers" : " is silent"));
-            }
-
-            @Override
-            public void probeSent(long now) {
-              counted++;
             }
 
             @Override
@@ -64,7 +68,9 @@ class StandInTest {
             }
           },
           () -> now);
-  private int counted;
+
+  private final Map<IpAddress, LinkSelection> addresses =
+      Map.of(ADDRESS, LinkSelection.ALL, ADDRESS_V6, LinkSelection.ALL);
 
   /** Whether the owner's kernel completes or refuses connections. */
   private boolean tcpAnswers;
@@ -94,6 +100,7 @@ class StandInTest {
     private final Link link;
     private final List<EthernetFrame> sent = new ArrayList<>();
     private int questions;
+    private boolean connected = true;
 
     Interface(Link link) {
       this.link = link;
@@ -107,19 +114,20 @@ class StandInTest {
     @Override
     public boolean send(byte[] bytes) {
       EthernetFrame frame = EthernetFrame.decode(bytes);
-      if (frame.payload() instanceof ArpPacket arp && arp.isProbe()) {
+      if (frame.payload() instanceof ArpPacket arp
+          && arp.operation() == ArpPacket.Operation.REQUEST
+          && !addresses.containsKey(arp.targetProtocol())) {
+        assertThat(arp.isProbe()).as("looks like an address conflict").isFalse();
         questions++;
         MacAddress holder = holder(frame, arp.targetProtocol());
         if (holder != null) {
-          standIn.onFrame(this, ArpPacket.reply(holder, arp).encode());
+          receive(ArpPacket.reply(holder, arp));
         }
       } else if (frame.payload() instanceof NeighborSolicitation question) {
         questions++;
         MacAddress holder = holder(frame, question.target());
         if (holder != null) {
-          standIn.onFrame(
-              this,
-              NeighborAdvertisement.answer(holder, question.target(), question, MINE).encode());
+          receive(NeighborAdvertisement.answer(holder, question.target(), question, MINE));
         }
       } else {
         sent.add(frame);
@@ -130,11 +138,16 @@ class StandInTest {
       return true;
     }
 
+    private void receive(EthernetFrame reply) {
+      standIn.onFrame(this, reply.encode());
+      NeighborReply.of(name(), reply).ifPresent(budget::onReply);
+    }
+
     private MacAddress holder(EthernetFrame frame, IpAddress address) {
       MacAddress holder = kernel.get(address);
       boolean everybody = frame.destination().isMulticast();
       boolean heard = everybody || (frame.destination().equals(holder) && !remembers);
-      return heard ? holder : null;
+      return heard && connected ? holder : null;
     }
 
     private List<EthernetFrame> answers(EthernetFrame question) {
@@ -145,10 +158,11 @@ class StandInTest {
   }
 
   private void away(Link... links) {
-    Map<IpAddress, LinkSelection> addresses =
-        Map.of(ADDRESS, LinkSelection.ALL, ADDRESS_V6, LinkSelection.ALL);
+    NodeIdentity identity =
+        new NodeIdentity(IpAddress.parse("192.0.2.1"), List.of(links), Set.of());
+    ProbeTurn turn = new ProbeTurn(true, 0, 2, Duration.ofMillis(170));
     standIn.update(
-        List.of(new StandInTarget("owner", List.of(links), addresses, others, 7946)), now);
+        List.of(new StandInTarget("owner", identity, addresses, others, 7946, turn, false)), now);
     pass(10);
   }
 
@@ -188,7 +202,7 @@ class StandInTest {
     assertThat(told).containsExactly("owner answers");
 
     tcpAnswers = false;
-    pass(500);
+    pass(600);
     assertThat(told).containsExactly("owner answers", "owner is silent");
   }
 
@@ -330,31 +344,108 @@ class StandInTest {
     assertThat(told).containsExactly("owner answers");
 
     kernel = Map.of();
-    pass(400);
+    pass(510);
 
     assertThat(told).containsExactly("owner answers", "owner is silent");
     assertThat(eth0.answers(ArpPacket.request(CLIENT, CLIENTS, ADDRESS))).isEmpty();
   }
 
   @Test
-  void node_answers_isAskedFiveTimesASecond_andThatIsCounted() {
+  void node_answers_isProbedThreeTimesASecond() {
     away(ETH0);
     pass(9_990);
 
-    assertThat(eth0.questions).isEqualTo(counted).isBetween(45, 52);
+    assertThat(eth0.questions).isBetween(28, 30);
   }
 
   @Test
-  void node_hasAnotherHardwareAddressSince_isFoundByIt() {
+  void anotherMachineHasTheNodesAddress_andAnswersByTcpToo_nodeIsSilent() {
     away(ETH0);
-    MacAddress other = MacAddress.parse("02:00:00:00:00:99");
-    kernel = Map.of(IpAddress.parse("192.0.2.1"), other);
+    kernel = Map.of(IpAddress.parse("192.0.2.1"), SPEAKER);
+    tcpAnswers = true;
+    for (int i = 0; i < 700; i++) {
+      standIn.onFrame(
+          eth0, ArpPacket.gratuitousReply(SPEAKER, IpAddress.parse("192.0.2.1")).encode());
+      assertThat(eth0.answers(ArpPacket.request(CLIENT, CLIENTS, ADDRESS)))
+          .allMatch(frame -> arp(frame).senderHardware().equals(OWNERS));
+      pass(10);
+    }
+
+    assertThat(told).containsExactly("owner answers", "owner is silent");
+  }
+
+  @Test
+  void bondFailsOverToAnotherMember_clientsGetThatMembersMacAddress() {
+    MacAddress member = MacAddress.parse("02:00:00:00:00:99");
+    away(
+        new Link(
+            "bond0", 2, OWNERS, true, true, ETH0.subnets(), List.of(), List.of(OWNERS, member)));
+    kernel = Map.of(IpAddress.parse("192.0.2.1"), member);
     pass(1_000);
 
     assertThat(told).containsExactly("owner answers");
     assertThat(eth0.answers(ArpPacket.request(CLIENT, CLIENTS, ADDRESS)))
         .singleElement()
-        .satisfies(frame -> assertThat(arp(frame).senderHardware()).isEqualTo(other));
+        .satisfies(frame -> assertThat(arp(frame).senderHardware()).isEqualTo(member));
+  }
+
+  /** As kube-vip and keepalived do; the new holder has not reported it yet. */
+  @ParameterizedTest
+  @ValueSource(strings = {"192.0.2.1/24", "192.0.2.7/24"})
+  void floatingAddressLeavesTheNode_nothingChanges(String own) {
+    IpAddress floating = IpAddress.parse("192.0.2.5");
+    kernel = Map.of(floating, OWNERS, Cidr.parse(own).address(), OWNERS);
+    away(link("eth0", 2, OWNERS, "192.0.2.5/24", own));
+    kernel = Map.of(floating, SPEAKER, Cidr.parse(own).address(), OWNERS);
+    pass(3_000);
+
+    assertThat(told).containsExactly("owner answers");
+    assertThat(eth0.answers(ArpPacket.request(CLIENT, CLIENTS, ADDRESS)))
+        .singleElement()
+        .satisfies(frame -> assertThat(arp(frame).senderHardware()).isEqualTo(OWNERS));
+  }
+
+  /** A bridge with one address on all nodes, one with only the subnet in common, and a tunnel. */
+  @ParameterizedTest
+  @CsvSource({
+    "172.18.0.1/16, 172.18.0.1/16",
+    "172.18.0.2/16, 172.18.0.1/16",
+    "fe80::77/64, fe80::88/64"
+  })
+  void nodesHaveAnInterfaceThatLeadsNowhere_standInGoesOnAtTheUsualRate(String ours, String its) {
+    Interface nowhere = new Interface(link("x0", 9, CLIENT, ours));
+    nowhere.connected = false;
+    ports.add(nowhere);
+    away(ETH0, link("x0", 9, MacAddress.parse("02:00:00:00:00:88"), its));
+    pass(20_000);
+
+    assertThat(told).containsExactly("owner answers");
+    assertThat(eth0.answers(ArpPacket.request(CLIENT, CLIENTS, ADDRESS))).hasSize(1);
+    assertThat(eth0.questions + nowhere.questions).isLessThan(75);
+  }
+
+  @Test
+  void clientAsksOnASegmentWhereTheNodesHaveNoAddress_nodeIsGivenUp() {
+    Interface services = new Interface(link("ens4", 4, SPEAKER));
+    ports.add(services);
+    away(ETH0, link("eth1", 3, MacAddress.parse("02:00:00:00:00:77")));
+    pass(2_000);
+    assertThat(services.answers(ArpPacket.probe(OWNERS, ADDRESS))).isEmpty();
+    assertThat(told).containsExactly("owner answers");
+
+    assertThat(services.answers(ArpPacket.request(CLIENT, CLIENTS, ADDRESS))).isEmpty();
+    assertThat(told).containsExactly("owner answers", "owner is silent");
+  }
+
+  @Test
+  void nodeIsSilentInTheSubnetOfItsAddressFromTheStart_itsOtherInterfaceDoesNotSaveIt() {
+    MacAddress second = MacAddress.parse("02:00:00:00:00:77");
+    ports.add(new Interface(link("ens4", 4, MINE, "10.7.0.10/16")));
+    kernel = Map.of(IpAddress.parse("10.7.0.1"), second);
+    away(ETH0, link("eth1", 1, second, "10.7.0.1/16"));
+    pass(1_000);
+
+    assertThat(told).containsExactly("owner answers", "owner is silent");
   }
 
   /** As switches do from their memory, for a station that is dead (RFC 9161). */
@@ -362,7 +453,7 @@ class StandInTest {
   void node_answersOnlyWhenEverybodyIsAsked_isSilent() {
     away(ETH0);
     eth0.remembers = true;
-    pass(400);
+    pass(510);
 
     assertThat(told).containsExactly("owner answers", "owner is silent");
   }
@@ -390,6 +481,7 @@ class StandInTest {
     ports.add(vlan);
     kernel = Map.of(IpAddress.parse("192.0.2.1"), OWNERS, IpAddress.parse("10.7.0.1"), second);
     away(ETH0, link("eth1", 3, second, "10.7.0.1/16"));
+    pass(400);
 
     assertThat(arp(eth0.answers(ArpPacket.request(CLIENT, CLIENTS, ADDRESS)).get(0)))
         .satisfies(arp -> assertThat(arp.senderHardware()).isEqualTo(OWNERS));
@@ -399,7 +491,7 @@ class StandInTest {
 
     // Its cable there is pulled: the address is dark on that segment.
     kernel = Map.of(IpAddress.parse("192.0.2.1"), OWNERS);
-    pass(400);
+    pass(850);
     assertThat(told).containsExactly("owner answers", "owner is silent");
   }
 

@@ -6,15 +6,18 @@ import io.herald.announcer.frame.ArpPacket;
 import io.herald.announcer.frame.EthernetFrame;
 import io.herald.announcer.frame.NeighborAdvertisement;
 import io.herald.announcer.frame.NeighborSolicitation;
+import io.herald.announcer.neighbor.Rates;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -37,6 +40,7 @@ public final class ClientAgent {
   private final Semaphore hits = new Semaphore(0);
   private final AtomicLong hitAt = new AtomicLong();
   private final Map<IpAddress, Long> announced = new ConcurrentHashMap<>();
+  private final List<Long> arpTimes = new CopyOnWriteArrayList<>();
   private volatile Predicate<EthernetFrame> wanted = frame -> false;
 
   private ClientAgent(PcapHandle handle, MacAddress mac) {
@@ -97,6 +101,8 @@ public final class ClientAgent {
         yield "";
       }
       case "answered" -> answered(words[1], IpAddress.parse(words[2]));
+      case "watch-arp" -> watchArp();
+      case "arp" -> arpTimes.size() + " " + Rates.peak(List.copyOf(arpTimes));
       case "watch-announcements" -> watchAnnouncements();
       case "announcements" -> announcements(Integer.parseInt(words[1]));
       default -> throw new IllegalArgumentException(words[0]);
@@ -149,6 +155,13 @@ public final class ClientAgent {
     expectAnswerFor(target);
     handle.sendPacket(HexFormat.of().parseHex(hex));
     return String.valueOf(hits.tryAcquire(500, TimeUnit.MILLISECONDS));
+  }
+
+  /** From now on notes when an ARP packet arrives; "arp" gives their number and the peak rate. */
+  private String watchArp() {
+    arpTimes.clear();
+    wanted = frame -> frame.payload() instanceof ArpPacket && arpTimes.add(System.nanoTime());
+    return "";
   }
 
   /** From now on notes when which address is announced for the first time. */

@@ -95,9 +95,10 @@ class GratuitousSenderTest {
     runUntil(10_000);
     assertThat(timesOf(ArpPacket.unicastRequest(RecordingPort.MAC, V4, CLIENT_MAC, CLIENT)))
         .containsExactly(0L);
+    // At 200 ms the packets of the first second are used up.
     assertThat(timesOf(ArpPacket.unicastRequest(RecordingPort.MAC, V4, CLIENT_MAC, SILENT)))
-        .containsExactly(0L, 50L, 200L, 1000L);
-    assertThat(answer.stats().clientUpdatesSent()).isEqualTo(5);
+        .containsExactly(0L, 50L, 1000L);
+    assertThat(answer.stats().clientUpdatesSent()).isEqualTo(4);
     assertThat(answer.asking).isFalse();
   }
 

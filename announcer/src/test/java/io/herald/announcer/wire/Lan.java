@@ -59,6 +59,21 @@ final class Lan implements AutoCloseable {
     return nodeB;
   }
 
+  /** A further node with a wire of its own, at the host number {@code host} from 10 to 99. */
+  Agent addNode(int host) {
+    Namespace node = made("n" + host);
+    node.exec("sysctl", "-qw", "net.ipv6.conf.default.accept_dad=0");
+    plug(node, "n" + host, "02:00:00:00:01:" + host, host);
+    Agent agent = started(Agent.start(node, WireAgent.class));
+    awaitLinks(agent);
+    return agent;
+  }
+
+  /** A station that sees what node B sends, at B's port of the bridge. */
+  Agent tapB() {
+    return started(Agent.start(bridge, ClientAgent.class, "p-b", MAC_CLIENT));
+  }
+
   /** The client's raw station, started on first use. */
   Agent station() {
     if (station == null) {

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.herald.actors.net.IpAddress;
 import io.herald.actors.plan.LinkSelection;
+import io.herald.announcer.neighbor.ProbeBudget;
+import io.herald.announcer.neighbor.Rates;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,9 +17,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Takeovers on paper: each address is probed for, and announced when nobody answers. */
 class PacketCeilingTest {
   private static final long MILLI = 1_000_000;
-
-  /** Of Dynamic ARP Inspection, for each port. */
-  private static final int INSPECTION = 15;
 
   private final RecordingPort port = new RecordingPort("eth0");
   private final List<Long> sentAt = new ArrayList<>();
@@ -57,15 +56,7 @@ class PacketCeilingTest {
   }
 
   private int mostInASecond() {
-    int most = 0;
-    int first = 0;
-    for (int last = 0; last < sentAt.size(); last++) {
-      while (sentAt.get(last) - sentAt.get(first) >= Duration.ofSeconds(1).toNanos()) {
-        first++;
-      }
-      most = Math.max(most, last - first + 1);
-    }
-    return most;
+    return Rates.peak(sentAt);
   }
 
   @ParameterizedTest
@@ -75,7 +66,9 @@ class PacketCeilingTest {
     System.out.printf(
         "%d addresses, ceiling %d: all announced after %d ms, %d packets in a second at most%n",
         addresses, perSecond, lastAnnounced / MILLI, mostInASecond());
-    assertThat(mostInASecond()).isLessThanOrEqualTo(INSPECTION);
+    assertThat(mostInASecond())
+        .isLessThanOrEqualTo(
+            perSecond > 0 ? perSecond : Rates.SWITCH_LIMIT - 1 - ProbeBudget.MAX_PER_SECOND);
     assertThat(lastAnnounced / MILLI).isLessThanOrEqualTo(withinMillis);
   }
 

@@ -8,8 +8,12 @@ import io.herald.actors.net.MacAddress;
 import io.herald.actors.testing.NeedsRoot;
 import io.herald.announcer.frame.ArpPacket;
 import io.herald.announcer.frame.EthernetFrame;
+import io.herald.announcer.neighbor.Rates;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HexFormat;
+import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -91,6 +95,64 @@ class StandInIT {
 
     await().during(Duration.ofMillis(300)).until(() -> true);
     lan.clientResolves(V4, Lan.MAC_A);
+  }
+
+  @Test
+  void nodeChecksItsAddressesForDuplicatesWhileItIsProbed_keepsThem() {
+    String check = "check " + Lan.MAC_B + " ";
+    lan.b.ip("link set eth0 down");
+    lan.b.ip("addr flush dev eth0");
+    lan.b.exec(
+        "sysctl", "-qw", "net.ipv6.conf.eth0.accept_dad=1", "net.ipv6.conf.eth0.dad_transmits=2");
+    lan.b.ip("link set eth0 up");
+    lan.b.ip("addr add 2001:db8::2/64 dev eth0");
+
+    await()
+        .atMost(Duration.ofSeconds(30))
+        .until(
+            () -> {
+              String linkLocal = lan.nodeA.ask(check + "fe80::ff:fe00:b/64");
+              String global = lan.nodeA.ask(check + "2001:db8::2/64");
+              return (linkLocal.equals("ANSWERED") && global.equals("ANSWERED"))
+                  || lan.b.ip("addr").contains("dadfailed");
+            });
+    assertThat(lan.b.ip("addr")).doesNotContain("dadfailed", "tentative");
+  }
+
+  @Test
+  void anotherHostHasTheAddressOfADeadNode_nodeIsSilent() {
+    String check = "check " + Lan.MAC_B + " 192.168.1.2/24";
+    lan.nodeA.ask("pools 192.168.1.200-192.168.1.220");
+    await().atMost(Duration.ofSeconds(10)).until(() -> lan.nodeA.ask(check).equals("ANSWERED"));
+
+    lan.b.ip("link set eth0 down");
+    lan.client.ip("addr add 192.168.1.2/32 dev eth0");
+    assertThat(lan.nodeA.ask(check)).isEqualTo("SILENT");
+  }
+
+  @Test
+  void fiveSpeakersStandIn_absentNodesPortStaysBelowTheLimitOfSwitches() {
+    List<Agent> speakers = new ArrayList<>(List.of(lan.nodeA));
+    IntStream.range(11, 15).forEach(host -> speakers.add(lan.addNode(host)));
+    Agent tap = lan.tapB();
+    tap.ask("watch-arp");
+    for (Agent speaker : speakers) {
+      speaker.ask("turn " + speakers.indexOf(speaker) + " " + speakers.size());
+      speaker.ask("stand-in-for " + Lan.MAC_B + " 192.168.1.2/24 " + V4);
+    }
+
+    await()
+        .atMost(Duration.ofSeconds(30))
+        .until(() -> Integer.parseInt(tap.ask("arp").split(" ", -1)[0]) >= 60);
+    int peak = Integer.parseInt(tap.ask("arp").split(" ", -1)[1]);
+    System.out.println("ARP packets of the absent node within a second: " + peak);
+    assertThat(peak).isLessThanOrEqualTo(Rates.SWITCH_LIMIT);
+    assertThat(speakers)
+        .allSatisfy(
+            speaker ->
+                assertThat(speaker.events())
+                    .contains("absent answers")
+                    .doesNotContain("absent is silent"));
   }
 
   private void awaitNews(String news) {

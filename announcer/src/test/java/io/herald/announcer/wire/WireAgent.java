@@ -6,6 +6,8 @@ import io.herald.actors.net.IpRange;
 import io.herald.actors.net.Link;
 import io.herald.actors.net.MacAddress;
 import io.herald.actors.plan.LinkSelection;
+import io.herald.announcer.neighbor.NodeIdentity;
+import io.herald.announcer.standin.ProbeTurn;
 import io.herald.announcer.standin.StandInTarget;
 import io.herald.announcer.takeover.AnnouncedAddress;
 import java.io.BufferedReader;
@@ -17,14 +19,26 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** A {@link Wire} in a JVM of its own, driven line by line; see {@link Agent}. */
 public final class WireAgent implements WireListener {
 
+  private static ProbeTurn turn = turn(0, 1);
+
   private WireAgent() {}
+
+  private static ProbeTurn turn(int rank, int count) {
+    SortedSet<String> speakers = new TreeSet<>();
+    IntStream.range(0, count).forEach(i -> speakers.add("n" + i));
+    return ProbeTurn.of("n" + rank, speakers, ProbeTurn.standbys(speakers, List.of()), false);
+  }
 
   /** Opens the wire, optionally with the excluded interfaces given. */
   public static void main(String[] arguments) throws IOException {
@@ -66,6 +80,15 @@ public final class WireAgent implements WireListener {
       case "leave" -> wire.leave(address(words));
       // Its hardware address, its own addresses separated by commas, and those to answer for.
       case "stand-in-for" -> standIn(wire, words);
+      // This speaker's rank and the number of all that stand in, for the next "stand-in-for".
+      case "turn" -> turn = turn(Integer.parseInt(words[1]), Integer.parseInt(words[2]));
+      // A node's MAC address, and its own addresses separated by commas.
+      case "check" -> {
+        return wire.check(identity(words).paths(wire.links()), Duration.ofMillis(250))
+            .toCompletableFuture()
+            .join()
+            .toString();
+      }
       case "pools" -> wire.updatePools(Arrays.stream(words).skip(1).map(IpRange::parse).toList());
       case "speakers" ->
           wire.updateSpeakers(
@@ -134,14 +157,20 @@ public final class WireAgent implements WireListener {
     }
   }
 
-  private static void standIn(Wire wire, String[] words) {
+  private static NodeIdentity identity(String[] words) {
     List<Cidr> own = Arrays.stream(words[2].split(",")).map(Cidr::parse).toList();
     Link link = new Link("eth0", 2, MacAddress.parse(words[1]), true, true, own);
+    return new NodeIdentity(own.get(0).address(), List.of(link), Set.of());
+  }
+
+  private static void standIn(Wire wire, String[] words) {
     Map<IpAddress, LinkSelection> addresses =
         Arrays.stream(words)
             .skip(3)
             .collect(Collectors.toMap(IpAddress::parse, any -> LinkSelection.ALL));
-    wire.standIn(List.of(new StandInTarget("absent", List.of(link), addresses, List.of(), 7946)));
+    wire.standIn(
+        List.of(
+            new StandInTarget("absent", identity(words), addresses, List.of(), 7946, turn, false)));
   }
 
   private static IpAddress address(String[] words) {

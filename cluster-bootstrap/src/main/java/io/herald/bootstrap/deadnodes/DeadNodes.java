@@ -160,7 +160,11 @@ public final class DeadNodes {
         create(
             settings.node().name(),
             parts.clusterState(),
-            new SignsOfLife(parts.hello().local(), parts.wire(), aside),
+            new SignsOfLife(
+                parts.hello().local(),
+                parts.wire(),
+                () -> parts.clusterState().speakers().values(),
+                aside),
             kubernetes.enabled() && kubernetes.withdrawDeadEndpoints()
                 ? Optional.of(
                     PodWithdrawal.over(AllocatorWiring.kubernetesSettings(settings), aside))

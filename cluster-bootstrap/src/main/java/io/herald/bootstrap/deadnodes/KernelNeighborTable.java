@@ -8,15 +8,19 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HexFormat;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Set;
 
-/** The hosts on the LAN that this node's kernel knows: its routers, then its neighbours. */
+/** The hosts that this node's kernel knows, with the interfaces that lead to them. */
 final class KernelNeighborTable {
   private static final String NOBODY = "0x0";
   private static final String DEFAULT_IPV6 = "0".repeat(32) + " 00 ";
   private static final int IPV6_NEXT_HOP = 4;
+
+  private static final int IPV6_DEVICE = 9;
+  private static final int ARP_DEVICE = 5;
+
+  /** A host behind the interface named {@code link}; {@code router} if it is a default gateway. */
+  record Neighbor(IpAddress address, String link, boolean router) {}
 
   private final Path folder;
 
@@ -25,28 +29,28 @@ final class KernelNeighborTable {
     this.folder = folder;
   }
 
-  /** Their addresses; what cannot be read is left out. */
-  Set<IpAddress> addresses() {
-    Set<IpAddress> found = new LinkedHashSet<>();
+  /** What cannot be read is left out. */
+  List<Neighbor> neighbors() {
+    List<Neighbor> found = new ArrayList<>();
     for (String line : lines("route")) {
       // Interface, destination, gateway, flags and more; addresses in the byte order of the host.
       String[] fields = line.split("\\s+", -1);
       if (fields.length > 2 && isZero(fields[1]) && !isZero(fields[2])) {
         byte[] bytes = HexFormat.of().parseHex(fields[2]);
-        add(found, new byte[] {bytes[3], bytes[2], bytes[1], bytes[0]});
+        found.add(router(new byte[] {bytes[3], bytes[2], bytes[1], bytes[0]}, fields[0]));
       }
     }
     for (String line : lines("ipv6_route")) {
       String[] fields = line.split("\\s+", -1);
       if (line.startsWith(DEFAULT_IPV6) && !isZero(fields[IPV6_NEXT_HOP])) {
-        add(found, HexFormat.of().parseHex(fields[IPV6_NEXT_HOP]));
+        found.add(router(HexFormat.of().parseHex(fields[IPV6_NEXT_HOP]), fields[IPV6_DEVICE]));
       }
     }
     for (String line : lines("arp")) {
       // Address, kind of hardware, flags, hardware address, mask, interface.
       String[] fields = line.split("\\s+", -1);
-      if (fields.length > 2 && !fields[2].equals(NOBODY)) {
-        found.add(IpAddress.parse(fields[0]));
+      if (fields.length > ARP_DEVICE && !fields[2].equals(NOBODY)) {
+        found.add(new Neighbor(IpAddress.parse(fields[0]), fields[ARP_DEVICE], false));
       }
     }
     return found;
@@ -56,9 +60,9 @@ final class KernelNeighborTable {
     return hexadecimal.chars().allMatch(digit -> digit == '0');
   }
 
-  private static void add(Set<IpAddress> found, byte[] bytes) {
+  private static Neighbor router(byte[] bytes, String link) {
     try {
-      found.add(IpAddress.of(InetAddress.getByAddress(bytes)));
+      return new Neighbor(IpAddress.of(InetAddress.getByAddress(bytes)), link, true);
     } catch (UnknownHostException e) {
       throw new IllegalStateException("4 or 16 bytes are an address", e);
     }

@@ -1,14 +1,13 @@
 package io.herald.bootstrap.deadnodes;
 
-import io.herald.actors.net.Cidr;
 import io.herald.actors.net.IpAddress;
 import io.herald.actors.net.Link;
-import io.herald.actors.plan.LinkSelection;
 import io.herald.actors.plan.SpeakerReport;
 import io.herald.announcer.hello.TcpProbe;
 import io.herald.announcer.liveness.Kubelet;
-import io.herald.announcer.wire.ProbePlan;
-import io.herald.announcer.wire.ProbeResult;
+import io.herald.announcer.neighbor.NeighborChecks.Result;
+import io.herald.announcer.neighbor.NeighborPath;
+import io.herald.announcer.neighbor.NodeIdentity;
 import io.herald.announcer.wire.Wire;
 import io.herald.bootstrap.KubeletClient;
 import java.io.IOException;
@@ -18,36 +17,46 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
-import java.util.stream.Collectors;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 /**
- * Probes whether a node's kernel is alive. Any answer counts: an accepted or refused connection, or
- * an ARP or NDP reply for any address of the node. A firewall between the speakers blocks the first
- * but not the second.
+ * Probes whether a node's kernel is alive. It is if it accepts or refuses a connection, or if one
+ * of its own MAC addresses answers ARP or NDP, which a firewall does not block. ARP comes second,
+ * because switches limit the replies that the node may send.
+ *
+ * <p>A report without interfaces describes a node without a speaker. Any answer for its host
+ * address counts.
  */
 class SignsOfLife {
   /** If only the speaker has crashed, the kernel refuses at once. */
   private static final Duration QUICK_TIMEOUT = Duration.ofMillis(50);
 
   private static final Duration TIMEOUT = Duration.ofMillis(250);
-  private static final ProbePlan THREE_PROBES =
-      new ProbePlan(3, Duration.ofMillis(60), Duration.ofMillis(120));
 
-  /** A few of a node's addresses are enough. */
-  private static final int MAX_ADDRESSES = 8;
+  /** A node that only ARP has found is not probed again for this long times the number of nodes. */
+  private static final Duration REST_PER_NODE = Duration.ofMillis(500);
 
   private final InetSocketAddress local;
   private final Optional<Wire> wire;
+  private final Supplier<Collection<SpeakerReport>> reports;
+  private final Map<String, Long> restsUntil = new ConcurrentHashMap<>();
   private final Executor aside;
   private final KernelNeighborTable neighbours = new KernelNeighborTable(Path.of("/proc/net"));
 
   /** {@code local} has the port between speakers, and {@code aside} runs what blocks. */
-  SignsOfLife(InetSocketAddress local, Optional<Wire> wire, Executor aside) {
+  SignsOfLife(
+      InetSocketAddress local,
+      Optional<Wire> wire,
+      Supplier<Collection<SpeakerReport>> reports,
+      Executor aside) {
+    this.reports = reports;
     this.local = local;
     this.wire = wire;
     this.aside = aside;
@@ -55,15 +64,30 @@ class SignsOfLife {
 
   /** Whether the kernel of a speaker's node answers at once. */
   CompletionStage<Boolean> atOnce(SpeakerReport node) {
-    return connect(node, QUICK_TIMEOUT);
+    return connect(node, QUICK_TIMEOUT)
+        .thenCompose(
+            alive ->
+                alive
+                    ? CompletableFuture.completedStage(true)
+                    : ask(node, QUICK_TIMEOUT).thenApply(Result.ANSWERED::equals));
   }
 
   /** Whether the node answers any probe within a quarter of a second. */
   CompletionStage<Boolean> of(SpeakerReport node) {
-    List<CompletionStage<Boolean>> probes = new ArrayList<>();
-    probes.add(connect(node, TIMEOUT));
-    probes.addAll(ask(addresses(node)));
-    return any(probes);
+    CompletionStage<Boolean> byTcp = connect(node, TIMEOUT);
+    // If no probe could be sent, there is no proof that the node is silent.
+    CompletionStage<Boolean> byLan =
+        byTcp
+            .toCompletableFuture()
+            .copy()
+            .completeOnTimeout(false, QUICK_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+            .thenCompose(
+                alive ->
+                    alive
+                        ? CompletableFuture.completedStage(true)
+                        : ask(node, TIMEOUT.minus(QUICK_TIMEOUT))
+                            .thenApply(result -> result != Result.SILENT));
+    return any(List.of(byTcp, byLan));
   }
 
   /** Whether the node's kubelet answers a TLS handshake. */
@@ -71,18 +95,15 @@ class SignsOfLife {
     return new KubeletClient(local.getAddress()).probe(node).thenApply(Kubelet.ANSWERS::equals);
   }
 
-  /** Whether any other host on this node's LAN answers. */
+  /** Whether another host answers on the network that leads to the node. */
   CompletionStage<Boolean> ofOthersThan(SpeakerReport node) {
-    Set<IpAddress> others = neighbours.addresses();
-    others.removeAll(addresses(node));
-    return any(ask(others));
-  }
-
-  private static Set<IpAddress> addresses(SpeakerReport node) {
-    return node.links().stream()
-        .flatMap(link -> link.subnets().stream())
-        .map(Cidr::address)
-        .collect(Collectors.toSet());
+    List<NeighborPath> paths =
+        LanReference.paths(
+            NodeIdentity.of(node, reports.get()),
+            IpAddress.of(local.getAddress()),
+            links(),
+            neighbours.neighbors());
+    return check(paths, TIMEOUT).thenApply(Result.ANSWERED::equals);
   }
 
   private CompletionStage<Boolean> connect(SpeakerReport node, Duration timeout) {
@@ -94,7 +115,12 @@ class SignsOfLife {
     return CompletableFuture.supplyAsync(
         () -> {
           try {
-            return TcpProbe.connect(local.getAddress(), ports, timeout) != TcpProbe.Result.NONE;
+            boolean answers =
+                TcpProbe.connect(local.getAddress(), ports, timeout) != TcpProbe.Result.NONE;
+            if (answers) {
+              restsUntil.remove(node.node());
+            }
+            return answers;
           } catch (IOException e) {
             // Without a socket there is no proof that the node is silent.
             return true;
@@ -103,23 +129,31 @@ class SignsOfLife {
         aside);
   }
 
-  /** Sends ARP or NDP probes for the addresses that are in one of this node's subnets. */
-  private List<CompletionStage<Boolean>> ask(Collection<IpAddress> addresses) {
-    List<CompletionStage<Boolean>> answers = new ArrayList<>();
-    for (IpAddress address : addresses) {
-      List<String> links =
-          wire.map(Wire::links).orElse(List.of()).stream()
-              .filter(link -> link.carrier() && link.isOnLink(address))
-              .map(Link::name)
-              .toList();
-      if (!links.isEmpty() && answers.size() < MAX_ADDRESSES) {
-        answers.add(
-            wire.orElseThrow()
-                .probe(address, LinkSelection.of(links), THREE_PROBES)
-                .thenApply(ProbeResult.Held.class::isInstance));
-      }
+  /** Probes the node's own interfaces by ARP or NDP. */
+  private CompletionStage<Result> ask(SpeakerReport node, Duration timeout) {
+    long now = System.nanoTime();
+    restsUntil.values().removeIf(end -> now - end >= 0);
+    if (restsUntil.containsKey(node.node())) {
+      return CompletableFuture.completedStage(Result.ANSWERED);
     }
-    return answers;
+    Collection<SpeakerReport> all = reports.get();
+    return check(NodeIdentity.of(node, all).paths(links()), timeout)
+        .thenApply(
+            result -> {
+              if (result == Result.ANSWERED) {
+                restsUntil.put(node.node(), now + REST_PER_NODE.multipliedBy(all.size()).toNanos());
+              }
+              return result;
+            });
+  }
+
+  private List<Link> links() {
+    return wire.map(Wire::links).orElse(List.of());
+  }
+
+  private CompletionStage<Result> check(List<NeighborPath> paths, Duration timeout) {
+    return wire.map(open -> open.check(paths, timeout))
+        .orElse(CompletableFuture.completedStage(Result.SILENT));
   }
 
   /** Completes with true at the first answer, or with false when all probes have timed out. */

@@ -106,7 +106,7 @@ class DeadNodesTest {
 
   private final class Signs extends SignsOfLife {
     Signs() {
-      super(new InetSocketAddress("127.0.0.1", 1), Optional.empty(), Runnable::run);
+      super(new InetSocketAddress("127.0.0.1", 1), Optional.empty(), List::of, Runnable::run);
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.herald.bootstrap.deadnodes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.herald.actors.net.IpAddress;
+import io.herald.bootstrap.deadnodes.KernelNeighborTable.Neighbor;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -12,7 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 class KernelNeighborTableTest {
 
   @Test
-  void addresses_areRoutersThenNeighbours_withoutThoseWhoDoNotAnswer(@TempDir Path folder)
+  void neighbors_areRoutersThenNeighbours_withoutThoseWhoDoNotAnswer(@TempDir Path folder)
       throws IOException {
     Files.writeString(
         folder.resolve("route"),
@@ -34,15 +35,15 @@ class KernelNeighborTableTest {
         192.168.1.12     0x1         0x0         00:00:00:00:00:00     *        eth0
         192.168.1.50     0x1         0x2         02:00:00:00:00:50     *        eth0
         """);
-    assertThat(new KernelNeighborTable(folder).addresses())
+    assertThat(new KernelNeighborTable(folder).neighbors())
         .containsExactly(
-            IpAddress.parse("192.168.1.1"),
-            IpAddress.parse("fe80::1"),
-            IpAddress.parse("192.168.1.50"));
+            new Neighbor(IpAddress.parse("192.168.1.1"), "eth0", true),
+            new Neighbor(IpAddress.parse("fe80::1"), "eth0", true),
+            new Neighbor(IpAddress.parse("192.168.1.50"), "eth0", false));
   }
 
   @Test
-  void addresses_nothingToRead_areNone(@TempDir Path folder) {
-    assertThat(new KernelNeighborTable(folder).addresses()).isEmpty();
+  void neighbors_nothingToRead_areNone(@TempDir Path folder) {
+    assertThat(new KernelNeighborTable(folder).neighbors()).isEmpty();
   }
 }

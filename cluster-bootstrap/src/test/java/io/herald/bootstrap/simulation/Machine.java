@@ -205,7 +205,7 @@ final class Machine {
   }
 
   SpeakerReport report(Message.Known said) {
-    Lane lane = new Lane(name + ":7946#" + said.incarnation());
+    Lane lane = new Lane(address.getHostString() + ":7946#" + said.incarnation());
     return new SpeakerReport(name, lane, links(said.carrier()), false, said.incarnation());
   }
 

@@ -70,7 +70,8 @@ final class Speaker {
     this.knowledge = new Knowledge(machine.name, wire, () -> world.now);
     this.allocator = new Allocator(this);
     this.nodes = new NodeStates(machine.name, world.standIns, () -> world.now);
-    this.targets = new StandInTargets(nodes, () -> world.now, away -> this.absent = away);
+    this.targets =
+        new StandInTargets(machine.name, nodes, () -> world.now, away -> this.absent = away);
   }
 
   /** Goes on from what an earlier actor system of this process knew. */

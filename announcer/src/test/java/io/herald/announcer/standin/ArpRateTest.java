@@ -1,0 +1,273 @@
+package io.herald.announcer.standin;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.herald.actors.net.Cidr;
+import io.herald.actors.net.IpAddress;
+import io.herald.actors.net.Link;
+import io.herald.actors.net.MacAddress;
+import io.herald.actors.nodes.HelloStatus;
+import io.herald.actors.plan.Assignment;
+import io.herald.actors.plan.Candidate;
+import io.herald.actors.plan.Lane;
+import io.herald.actors.plan.LinkSelection;
+import io.herald.actors.plan.Plan;
+import io.herald.actors.plan.PlanVersion;
+import io.herald.actors.plan.SpeakerReport;
+import io.herald.actors.snapshot.ServiceKey;
+import io.herald.announcer.frame.ArpPacket;
+import io.herald.announcer.frame.EthernetFrame;
+import io.herald.announcer.hello.TcpProbe;
+import io.herald.announcer.liveness.NodeStates;
+import io.herald.announcer.neighbor.NeighborChecks;
+import io.herald.announcer.neighbor.NeighborReply;
+import io.herald.announcer.neighbor.NodeIdentity;
+import io.herald.announcer.neighbor.ProbeBudget;
+import io.herald.announcer.neighbor.Rates;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Counts the ARP packets at every port of a simulated LAN while speakers are down. */
+class ArpRateTest {
+  private static final long MS = 1_000_000;
+  private static final MacAddress CLIENT = MacAddress.parse("02:00:00:00:ff:ff");
+
+  private final List<Node> nodes = new ArrayList<>();
+  private final Map<String, SpeakerReport> reports = new HashMap<>();
+  private final List<Assignment> assignments = new ArrayList<>();
+  private final List<EthernetFrame> toClient = new ArrayList<>();
+  private long now;
+
+  /** A node's kernel and its speaker. */
+  private final class Node implements Port, StandIn.Events {
+    final String name;
+    final IpAddress address;
+    final Link link;
+    final List<Long> sentAt = new ArrayList<>();
+    final ProbeBudget budget = new ProbeBudget(ProbeBudget.UNLIMITED);
+    final NeighborChecks checks = new NeighborChecks(budget, (on, frame) -> send(frame.encode()));
+    final StandIn standIn =
+        new StandIn(
+            mac -> !mac.equals(CLIENT),
+            to -> () -> TcpProbe.Result.NONE,
+            budget,
+            Runnable::run,
+            this,
+            () -> now);
+    final NodeStates states;
+    final StandInTargets targets;
+    boolean powered = true;
+    boolean runs = true;
+    Optional<Long> foundSilentAt = Optional.empty();
+
+    Node(int number) {
+      name = "n%03d".formatted(number);
+      address = IpAddress.parse("192.0.2." + (number + 1));
+      MacAddress mac = MacAddress.parse("02:00:00:00:00:%02x".formatted(number + 1));
+      link = new Link("eth0", 2, mac, true, true, List.of(new Cidr(address, 24)));
+      states = new NodeStates(name, true, () -> now);
+      targets = new StandInTargets(name, states, () -> now, all -> standIn.update(all, now));
+      reports.put(
+          name, new SpeakerReport(name, new Lane(address + ":7946#1"), List.of(link), false));
+    }
+
+    @Override
+    public Link link() {
+      return link;
+    }
+
+    @Override
+    public boolean send(byte[] frame) {
+      sentAt.add(now);
+      deliver(EthernetFrame.decode(frame));
+      return true;
+    }
+
+    void receive(EthernetFrame frame) {
+      if (frame.payload() instanceof ArpPacket arp
+          && arp.operation() == ArpPacket.Operation.REQUEST
+          && arp.targetProtocol().equals(address)) {
+        send(ArpPacket.reply(link.mac(), arp).encode());
+      } else if (runs) {
+        standIn.onFrame(this, frame.encode());
+        NeighborReply.of(name(), frame)
+            .ifPresent(
+                reply -> {
+                  checks.onReply(reply);
+                  budget.onReply(reply);
+                });
+      }
+    }
+
+    @Override
+    public void nodeAnswers(String node, boolean answers) {
+      foundSilentAt = answers ? foundSilentAt : Optional.of(now);
+    }
+
+    @Override
+    public void announcedElsewhere(IpAddress address, MacAddress mac, String link) {}
+
+    @Override
+    public void selfTestFinished(String node, String link, boolean passed) {
+      assertThat(passed).isTrue();
+    }
+
+    CompletableFuture<NeighborChecks.Result> check(Node other) {
+      CompletableFuture<NeighborChecks.Result> result = new CompletableFuture<>();
+      NodeIdentity identity = NodeIdentity.of(reports.get(other.name), reports.values());
+      checks.start(identity.paths(List.of(link)), Duration.ofMillis(200), result, now);
+      return result;
+    }
+  }
+
+  private void deliver(EthernetFrame frame) {
+    if (frame.destination().equals(CLIENT)) {
+      toClient.add(frame);
+    }
+    for (Node node : nodes) {
+      boolean addressed =
+          frame.destination().isMulticast() || frame.destination().equals(node.mac());
+      if (node.powered && addressed && !frame.source().equals(node.mac())) {
+        node.receive(frame);
+      }
+    }
+  }
+
+  private void start(int count) {
+    IntStream.range(0, count).forEach(number -> nodes.add(new Node(number)));
+    hello(nodes, HelloStatus.HEARD);
+    now += Duration.ofMinutes(1).toNanos();
+  }
+
+  /** Adds an address with these candidates to the plan. */
+  private void assign(int owner, int... standbys) {
+    IpAddress address = IpAddress.parse("198.51.100." + (assignments.size() + 1));
+    List<Candidate> candidates =
+        IntStream.concat(IntStream.of(owner), IntStream.of(standbys))
+            .mapToObj(number -> new Candidate(nodes.get(number).name, LinkSelection.ALL))
+            .toList();
+    ServiceKey service = new ServiceKey("default", address.toString());
+    assignments.add(new Assignment(address, new TreeSet<>(List.of(service)), candidates, 1));
+  }
+
+  private void hello(List<Node> changed, HelloStatus status) {
+    changed.forEach(
+        node -> node.runs = status == HelloStatus.HEARD || status == HelloStatus.LEAVING);
+    Plan plan = Plan.of(new PlanVersion(1, 1), assignments, List.of());
+    for (Node node : nodes) {
+      changed.stream()
+          .filter(other -> other != node)
+          .forEach(other -> node.states.hello(other.name, status, 0));
+      if (node.runs) {
+        node.targets.update(plan, reports, any -> true);
+      }
+    }
+  }
+
+  private void pass(long millis) {
+    for (long end = now + millis * MS; now < end; now += 5 * MS) {
+      for (Node node : nodes) {
+        if (node.runs) {
+          node.standIn.pump(List.of(node), now);
+          node.checks.pump(now);
+        }
+      }
+    }
+  }
+
+  private void assertEveryPortSendsAtMost(int packets) {
+    assertThat(nodes)
+        .allSatisfy(
+            node -> assertThat(Rates.peak(node.sentAt)).as(node.name).isLessThanOrEqualTo(packets));
+  }
+
+  @ParameterizedTest(name = "{0} nodes, {1} first standbys")
+  @CsvSource({"2, 1", "3, 1", "6, 1", "6, 5", "12, 3", "100, 1", "100, 99"})
+  void speakerIsUpdated_repliesOfItsNodeDoNotGrowWithTheCluster(int count, int standbys) {
+    start(count);
+    IntStream.rangeClosed(1, standbys).forEach(standby -> assign(0, count - standby));
+    List<Node> updated = nodes.subList(0, 1);
+    hello(updated, HelloStatus.LEAVING);
+    pass(1_000);
+    hello(updated, HelloStatus.NO_PROCESS);
+    pass(8_000);
+    assertEveryPortSendsAtMost(9);
+    assertThat(nodes.get(0).sentAt).hasSizeGreaterThan(20);
+
+    // The returning speaker needs nine packets to announce its addresses.
+    nodes.get(0).sentAt.clear();
+    hello(updated, HelloStatus.RESTARTED);
+    pass(3_000);
+    assertThat(Rates.peak(nodes.get(0).sentAt)).isLessThanOrEqualTo(Rates.SWITCH_LIMIT - 10);
+    assertThat(nodes).allMatch(node -> node.foundSilentAt.isEmpty());
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {3, 100})
+  void nodeDiesWhileItsSpeakerIsDown_firstStandbyNoticesWithinHalfASecond(int count) {
+    start(count);
+    assign(0, count - 1, 1);
+    hello(nodes.subList(0, 1), HelloStatus.NO_PROCESS);
+    pass(1_025);
+    nodes.get(0).powered = false;
+    long diedAt = now;
+    List<CompletableFuture<NeighborChecks.Result>> votes =
+        nodes.stream().skip(1).map(node -> node.check(nodes.get(0))).toList();
+    pass(2_000);
+
+    assertThat(nodes.get(count - 1).foundSilentAt.orElseThrow() - diedAt)
+        .isLessThanOrEqualTo(510 * MS);
+    assertThat(votes).allMatch(vote -> vote.getNow(null) == NeighborChecks.Result.SILENT);
+    assertThat(nodes.subList(1, count))
+        .allMatch(node -> Rates.peak(node.sentAt) <= ProbeBudget.MAX_PER_SECOND);
+  }
+
+  @Test
+  void allSpeakersButOneAreDown_itAnswersForAllAtOnceWithinTheLimit() {
+    start(100);
+    IntStream.range(1, 100).forEach(owner -> assign(owner, owner % 99 + 1));
+    hello(nodes.subList(1, 100), HelloStatus.NO_PROCESS);
+    pass(5);
+    deliver(
+        ArpPacket.request(
+            CLIENT, IpAddress.parse("198.51.100.250"), IpAddress.parse("198.51.100.99")));
+    pass(2_000);
+
+    assertThat(toClient)
+        .singleElement()
+        .satisfies(
+            reply ->
+                assertThat(((ArpPacket) reply.payload()).senderHardware())
+                    .isEqualTo(nodes.get(99).mac()));
+    assertEveryPortSendsAtMost(ProbeBudget.MAX_PER_SECOND);
+  }
+
+  @Test
+  void manyNodesAreCheckedAtOnce_thoseThatCouldNotBeProbedAreNotCalledSilent() {
+    start(9);
+    List<Node> dead = nodes.subList(1, 9);
+    dead.forEach(node -> node.powered = false);
+    List<CompletableFuture<NeighborChecks.Result>> votes =
+        dead.stream().map(nodes.get(0)::check).toList();
+    pass(300);
+
+    assertThat(votes)
+        .filteredOn(vote -> vote.getNow(null) == NeighborChecks.Result.SILENT)
+        .hasSize(5);
+    assertThat(votes)
+        .filteredOn(vote -> vote.getNow(null) == NeighborChecks.Result.NOT_PROBED)
+        .hasSize(3);
+    assertEveryPortSendsAtMost(ProbeBudget.MAX_PER_SECOND);
+  }
+}
