@@ -282,7 +282,12 @@ public final class RealCluster implements Rig, AutoCloseable {
 
   /** Applies Herald's manifests, with the right to declare the pods of dead nodes not ready. */
   public void installHerald() {
-    for (var part : List.of("base", "dead-endpoints/policy", "dead-endpoints/right")) {
+    installHerald("base");
+  }
+
+  /** The same from another folder of {@code manifests}, such as an overlay. */
+  public void installHerald(String folder) {
+    for (var part : List.of(folder, "dead-endpoints/policy", "dead-endpoints/right")) {
       kubectl("apply", "-k", "manifests/" + part).orThrow("installing " + part);
     }
   }

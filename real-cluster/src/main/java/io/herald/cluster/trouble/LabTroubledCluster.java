@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 
 /** The lab: real speakers and frames, and what Kubernetes does, done by the lab itself. */
 record LabTroubledCluster(Lab lab, WrongClocks clocks) implements TroubledCluster {
@@ -24,18 +25,25 @@ record LabTroubledCluster(Lab lab, WrongClocks clocks) implements TroubledCluste
   static LabTroubledCluster start(int nodes, boolean clusterNetwork) throws IOException {
     ClassArchive.make();
     var clocks = WrongClocks.in(Files.createTempDirectory("herald-clocks"));
+    var environment = new HashMap<>(clocks.environment());
+    environment.put("HERALD_SPREAD_ENABLED", "true");
     var options =
         LabOptions.article()
             .withNodes(nodes)
             .withClusterNetwork(clusterNetwork)
             .withNodeGrace(NODE_GRACE)
-            .withSpeakerEnvironment(clocks.environment());
+            .withSpeakerEnvironment(environment);
     try {
       return new LabTroubledCluster(Lab.start(options), clocks);
     } catch (RuntimeException e) {
       clocks.close();
       throw e;
     }
+  }
+
+  @Override
+  public boolean spreads() {
+    return true;
   }
 
   @Override

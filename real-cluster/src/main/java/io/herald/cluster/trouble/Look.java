@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 
@@ -67,6 +68,39 @@ record Look(TroubledCluster cluster, ClusterApi api, Ledger ledger) {
         .flatMap(Look::conditions)
         .filter(condition -> condition.path("type").asText().equals("Ready"))
         .anyMatch(condition -> condition.path("status").asText().equals("True"));
+  }
+
+  /** The addresses of the spread Service, if its condition says that it is spread. */
+  List<String> spreadAddresses() {
+    return api.list(SERVICES).stream()
+        .filter(
+            service ->
+                conditions(service)
+                    .anyMatch(
+                        one ->
+                            one.path("type").asText().equals("Spread")
+                                && one.path("status").asText().equals("True")))
+        .flatMap(service -> addresses(service).stream())
+        .toList();
+  }
+
+  /**
+   * The running web servers on each node. A restarted or terminating one never equals an earlier
+   * one.
+   */
+  Map<String, Set<String>> podsByNode() {
+    return api.list(PODS).stream()
+        .collect(
+            Collectors.groupingBy(
+                pod -> Json.text(pod, "spec", "nodeName"),
+                Collectors.mapping(
+                    pod ->
+                        name(pod)
+                            + pod.findValuesAsText("restartCount")
+                            + (pod.path("metadata").has("deletionTimestamp")
+                                ? " ends " + System.nanoTime()
+                                : ""),
+                    Collectors.toSet())));
   }
 
   private List<Seen> services() {

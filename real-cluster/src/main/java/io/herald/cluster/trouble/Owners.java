@@ -12,6 +12,9 @@ import java.util.Random;
  * order is repeated while the API server is away.
  */
 final class Owners {
+  /** The Service that is spread over the nodes. No step changes or deletes it. */
+  static final String SPREAD = "spread";
+
   private static final int FIRST_SERVICES = 12;
 
   /** While the API server is away, and until it is itself again. */
@@ -81,6 +84,10 @@ final class Owners {
     for (int i = 0; i < FIRST_SERVICES; i++) {
       makeService();
     }
+    if (cluster.spreads()) {
+      ledger.add(SPREAD);
+      apply(service(SPREAD, "herald.io/spread: \"true\"", "Local", "PreferDualStack"));
+    }
   }
 
   /** Every fourth answers on its pods' nodes only, every third has an IPv6 address as well. */
@@ -141,7 +148,7 @@ final class Owners {
   }
 
   private String anyService(Random chance) {
-    var names = ledger.services().stream().sorted().toList();
+    var names = ledger.services().stream().filter(name -> !name.equals(SPREAD)).sorted().toList();
     return names.get(chance.nextInt(names.size()));
   }
 

@@ -19,15 +19,15 @@ import java.util.List;
 import java.util.Map;
 
 /** A real Kubernetes, with Herald installed as the README says. */
-record RealTroubledCluster(RealCluster cluster, Map<String, WrongClocks> clocks)
+record RealTroubledCluster(RealCluster cluster, Map<String, WrongClocks> clocks, boolean spreads)
     implements TroubledCluster {
 
   /** On each node, and in its speaker. */
   private static final String CLOCK = "/var/herald-clock";
 
-  /** Speakers without clocks of their own. */
+  /** Speakers of the default installation, without clocks of their own. */
   RealTroubledCluster(RealCluster cluster) {
-    this(cluster, Map.of());
+    this(cluster, Map.of(), false);
   }
 
   /**
@@ -42,8 +42,8 @@ record RealTroubledCluster(RealCluster cluster, Map<String, WrongClocks> clocks)
             new ClusterOptions(nodes, usual.proxy(), images, usual.kubernetes())
                 .withClusterNetwork(clusterNetwork));
     try {
-      cluster.installHerald();
-      return new RealTroubledCluster(cluster, giveClocks(cluster));
+      cluster.installHerald("overlays/spread");
+      return new RealTroubledCluster(cluster, giveClocks(cluster), true);
     } catch (RuntimeException e) {
       cluster.close();
       throw e;

@@ -70,7 +70,10 @@ final class Trial implements AutoCloseable {
   Outcome play(Step step) {
     var impossible = new ArrayList<String>();
     var check = failoverCheck(step, impossible);
-    impossible.addAll(troublemaker.carryOut(step, check));
+    try (var held = SpreadConnections.open(look)) {
+      impossible.addAll(troublemaker.carryOut(step, check));
+      held.broken(step).forEach(what -> ledger.complain(Owners.SPREAD, what));
+    }
     return recover(bound.after(step, System.nanoTime()), step.calm(), impossible);
   }
 

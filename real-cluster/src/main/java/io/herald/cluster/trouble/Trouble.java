@@ -1,5 +1,7 @@
 package io.herald.cluster.trouble;
 
+import java.util.EnumSet;
+
 /** What can go wrong on a cluster, and what its owners do to it. */
 enum Trouble {
   POWER("%s has no power", Kind.LASTING),
@@ -69,6 +71,15 @@ enum Trouble {
   /** Whether the node must give up its addresses while it lasts. */
   boolean isNodeFailure() {
     return kind == Kind.NODE_FAILURE;
+  }
+
+  /**
+   * Whether it keeps packets from reaching the pods on the node that it hits, or stops those pods.
+   */
+  boolean cutsItsNode() {
+    return isNodeFailure()
+        || EnumSet.of(POWER, CABLE, SILENCE, DEAF, MUTE, LOSS, CONGESTION, SPLIT, STANDSTILL)
+            .contains(this);
   }
 
   boolean needsClusterNetwork() {

@@ -34,8 +34,9 @@ import picocli.CommandLine.Option;
       "What must hold: an address belongs to one Service; a Service keeps its address; soon after"
           + " the last trouble one node answers for every address, and its page comes; whoever"
           + " was told of a problem had one, and is told no longer when it is gone; within 40 s"
-          + " of a node's failure other nodes serve its addresses; and no node loses an"
-          + " address to duplicate address detection.",
+          + " of a node's failure other nodes serve its addresses; no node loses an"
+          + " address to duplicate address detection; and a connection to a spread Service breaks"
+          + " only if its own pod or its own node has failed.",
       "",
       "Leaves a page as target/bench/trouble.md, and the logs of each broken truth beside it."
           + " Exit status 0 when none broke, 1 when one did."

@@ -15,6 +15,9 @@ import java.util.List;
 interface TroubledCluster extends AutoCloseable {
   Rig rig();
 
+  /** Whether its speakers are set up to spread addresses. */
+  boolean spreads();
+
   default List<Node> nodes() {
     return rig().nodes();
   }

@@ -1,0 +1,184 @@
+package io.herald.cluster.trouble;
+
+import io.herald.lab.Lab;
+import io.herald.lab.network.LabException;
+import io.herald.lab.node.Node;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/**
+ * Connections to the spread Service that stay open during a step. Each may break only if its own
+ * node or its own pod has failed. Each sends a header line every second, so it is never idle.
+ */
+final class SpreadConnections implements AutoCloseable {
+  private static final int PER_ADDRESS = 15;
+  private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
+
+  /** TCP may need this long to retransmit after a long outage. */
+  private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(60);
+
+  private static final Pattern CLIENT_PORT =
+      Pattern.compile("ESTABLISHED src=\\S+ dst=\\S+ sport=(\\d+)");
+
+  private final Look look;
+  private final Map<Socket, String> nodes = new LinkedHashMap<>();
+  private final ScheduledExecutorService sender = Executors.newSingleThreadScheduledExecutor();
+  private Map<String, Set<String>> pods = Map.of();
+
+  private SpreadConnections(Look look) {
+    this.look = look;
+  }
+
+  /** Opens none unless the Service is spread. */
+  static SpreadConnections open(Look look) {
+    var held = new SpreadConnections(look);
+    try {
+      for (String address : look.spreadAddresses()) {
+        held.connect(address);
+      }
+      held.pods = look.podsByNode();
+    } catch (LabException | UncheckedIOException e) {
+      held.close();
+      return new SpreadConnections(look);
+    }
+    var unused =
+        held.sender.scheduleWithFixedDelay(
+            () -> held.nodes.keySet().forEach(socket -> send(socket, "A: b\r\n")),
+            1,
+            1,
+            TimeUnit.SECONDS);
+    return held;
+  }
+
+  /** The conntrack table of each node tells which connections it has. */
+  private void connect(String address) {
+    Map<Integer, Socket> byPort = new HashMap<>();
+    look.cluster()
+        .clientHost()
+        .namespace()
+        .call(
+            () -> {
+              for (int i = 0; i < PER_ADDRESS; i++) {
+                var socket = new Socket();
+                nodes.put(socket, "");
+                socket.connect(
+                    new InetSocketAddress(address, 80), (int) CONNECT_TIMEOUT.toMillis());
+                send(socket, "GET / HTTP/1.0\r\n");
+                byPort.put(socket.getLocalPort(), socket);
+              }
+              return byPort;
+            });
+    String family = address.contains(":") ? "ipv6" : "ipv4";
+    for (Node node : look.cluster().nodes()) {
+      String table =
+          node.namespace()
+              .run("conntrack", "-L", "-f", family, "-p", "tcp", "-d", address)
+              .output();
+      CLIENT_PORT
+          .matcher(table)
+          .results()
+          .map(match -> byPort.get(Integer.parseInt(match.group(1))))
+          .filter(Objects::nonNull)
+          .forEach(socket -> nodes.put(socket, node.name()));
+    }
+  }
+
+  private static void send(Socket socket, String text) {
+    try {
+      socket.getOutputStream().write(text.getBytes(StandardCharsets.US_ASCII));
+    } catch (IOException e) {
+      // The final read reports it.
+    }
+  }
+
+  /** Completes the requests, and describes those that broke without a cause. */
+  List<String> broken(Step step) {
+    sender.shutdown();
+    if (nodes.isEmpty() || step.hits().stream().anyMatch(hit -> hit.trouble() == Trouble.EARLIER)) {
+      return List.of();
+    }
+    Set<String> failed =
+        step.hits().stream()
+            .filter(hit -> hit.trouble().cutsItsNode())
+            .map(hit -> look.cluster().nodes().get(hit.node()).name())
+            .collect(Collectors.toSet());
+    List<Socket> expected =
+        nodes.keySet().stream().filter(socket -> !failed.contains(nodes.get(socket))).toList();
+    expected.forEach(socket -> send(socket, "\r\n"));
+    long deadline = System.nanoTime() + ANSWER_TIMEOUT.toNanos();
+    Map<String, List<String>> errors = new TreeMap<>();
+    for (Socket socket : expected) {
+      error(socket, deadline)
+          .ifPresent(
+              error ->
+                  errors
+                      .computeIfAbsent(nodes.get(socket), unused -> new ArrayList<>())
+                      .add(error));
+    }
+    if (!errors.isEmpty()) {
+      var now = Lab.poll("the pods", ANSWER_TIMEOUT, this::podsIfKnown);
+      errors
+          .keySet()
+          .removeIf(
+              node ->
+                  !now.getOrDefault(node, Set.of()).containsAll(pods.getOrDefault(node, Set.of())));
+    }
+    return errors.entrySet().stream()
+        .map(
+            each ->
+                "%d spread connections to %s broke, although neither it nor its pods failed: %s"
+                    .formatted(each.getValue().size(), each.getKey(), each.getValue().get(0)))
+        .toList();
+  }
+
+  private Optional<Map<String, Set<String>>> podsIfKnown() {
+    try {
+      return Optional.of(look.podsByNode());
+    } catch (LabException e) {
+      return Optional.empty();
+    }
+  }
+
+  private static Optional<String> error(Socket socket, long deadline) {
+    try {
+      socket.setSoTimeout(
+          (int) Math.max(100, TimeUnit.NANOSECONDS.toMillis(deadline - System.nanoTime())));
+      String status = new String(socket.getInputStream().readNBytes(12), StandardCharsets.US_ASCII);
+      return status.endsWith(" 200")
+          ? Optional.empty()
+          : Optional.of("the answer was \"" + status + "\"");
+    } catch (IOException e) {
+      return Optional.of(e.toString());
+    }
+  }
+
+  @Override
+  public void close() {
+    sender.shutdownNow();
+    for (Socket socket : nodes.keySet()) {
+      try {
+        socket.close();
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
+      }
+    }
+  }
+}
