@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.herald.lab.Lab;
 import io.herald.lab.ServiceUsers;
+import io.herald.lab.apiserver.Json;
 import io.herald.lab.network.ProgramResult;
 import io.herald.lab.node.Node;
 import io.herald.lab.probe.HeldConnections;
@@ -11,7 +12,10 @@ import io.herald.lab.probe.ProbeResult;
 import io.herald.lab.probe.ProbeSpec;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
 /** What happens to nodes, speakers and the API server while a client uses an address. */
@@ -106,6 +110,72 @@ class FailuresIT {
     herald.kubectl("uncordon " + owner);
     assertThat(result.lost()).as("%s", result).isZero();
     herald.awaitPage(ADDRESS);
+  }
+
+  /** A taint keeps the speaker off the node, and its pod stays. */
+  @Test
+  void nodeWithoutSpeaker_itsPodsAreWithdrawnWhenItIsSilent_andTakenBackAfterACut() {
+    var owner = serve();
+    var node = herald.cluster().nodes().stream().filter(n -> n != owner).findFirst().orElseThrow();
+    var since = Instant.now();
+    herald.kubectl("taint node " + node + " dedicated=storage:NoSchedule");
+    try {
+      herald.kubectl("-n herald-system delete pod --field-selector=spec.nodeName=" + node);
+      awaitLogs(since, "without a speaker.*\\breached\\W+1\\b", 2);
+
+      awaitReadiness(node, "False", node.host().isolate());
+      node.host().join();
+      var takeBack = awaitReadiness(node, "True", System.nanoTime());
+
+      System.out.println("a node without a speaker: pod ready after its return in " + takeBack);
+
+      var withdrawal = awaitReadiness(node, "False", node.powerOff());
+      System.out.println("a node without a speaker: pod marked after power-off in " + withdrawal);
+      assertThat(withdrawal).isLessThan(USERS_BOUND);
+      ServiceUsers.awaitNoLoss(herald.cluster().client(), ADDRESS, 80, USERS_BOUND);
+    } finally {
+      herald.kubectl("taint node " + node + " dedicated-");
+      if (node.host().powered()) {
+        node.host().join();
+      } else {
+        node.powerOn();
+      }
+    }
+    herald.awaitStandbys(ADDRESS);
+  }
+
+  /** Waits until this many speakers have logged a line that contains the pattern. */
+  private void awaitLogs(Instant since, String pattern, int speakers) {
+    var logs =
+        "-n herald-system logs -l app.kubernetes.io/name=herald --tail=-1 --prefix --since-time="
+            + since.truncatedTo(ChronoUnit.SECONDS);
+    TestCluster.poll(
+        speakers + " speakers to log " + pattern,
+        () ->
+            Optional.of(
+                    herald
+                        .kubectl(logs)
+                        .lines()
+                        .filter(Pattern.compile(pattern).asPredicate())
+                        .map(line -> line.split(" ", 2)[0])
+                        .distinct()
+                        .count())
+                .filter(count -> count >= speakers));
+  }
+
+  /** Returns the time until the web server on a node has this condition {@code Ready}. */
+  private Duration awaitReadiness(Node node, String status, long since) {
+    TestCluster.poll(
+        "Ready=" + status + " for the pod on " + node,
+        () ->
+            herald.api().list("/api/v1/namespaces/default/pods").stream()
+                .filter(pod -> Json.text(pod, "spec", "nodeName").equals(node.name()))
+                .filter(pod -> !pod.path("metadata").has("deletionTimestamp"))
+                .flatMap(pod -> Json.at(pod, "status", "conditions").findParents("type").stream())
+                .filter(condition -> Json.text(condition, "type").equals("Ready"))
+                .filter(condition -> Json.text(condition, "status").equals(status))
+                .findAny());
+    return Duration.ofNanos(System.nanoTime() - since);
   }
 
   /** Without power, and deleted; its successor has its name and another address. */

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.herald.lab.apiserver.Json;
+import io.herald.lab.network.ProgramResult;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -78,6 +79,54 @@ class RightsIT {
   void rightsThatTheLabDoesNotUse_areUsed() {
     Set<String> used = requests().stream().map(RightsIT::describe).collect(Collectors.toSet());
     assertThat(used).contains("list pods");
+  }
+
+  /** The pod is bound to no real node, so that no kubelet writes its status. */
+  @Test
+  void policy_letsASpeakerTakeBackItsMark_onlyWhileThePodIsOtherwiseReady() {
+    herald.apply(
+        """
+        apiVersion: v1
+        kind: Pod
+        metadata: {name: gated}
+        spec:
+          nodeName: absent
+          terminationGracePeriodSeconds: 0
+          readinessGates: [{conditionType: example.com/gate}]
+          containers: [{name: web, image: "nginx:1.28"}]
+        """);
+    try {
+      assertThat(takeBack("HeraldNodeIsSilent", "True", "True").succeeded()).isTrue();
+      for (var refused :
+          List.of(
+              takeBack("HeraldNodeIsSilent", "True", "False"),
+              takeBack("HeraldNodeIsSilent", "False", "True"),
+              takeBack("SomebodyElse", "True", "True"))) {
+        assertThat(refused.succeeded()).isFalse();
+        assertThat(refused.toString()).contains("herald-dead-endpoints");
+      }
+    } finally {
+      herald.kubectl("delete pod gated --ignore-not-found --force");
+    }
+  }
+
+  /** Gives the pod these conditions, and has a speaker of another node declare it ready. */
+  private ProgramResult takeBack(String reason, String containers, String gate) {
+    var patch = "patch pod gated --subresource=status -p {\"status\":{\"conditions\":[%s]}}";
+    var condition = "{\"type\":\"%s\",\"status\":\"%s\",\"reason\":\"%s\"}";
+    herald.kubectl(
+        patch.formatted(
+            String.join(
+                ",",
+                condition.formatted("Ready", "False", reason),
+                condition.formatted("ContainersReady", containers, "Test"),
+                condition.formatted("example.com/gate", gate, "Test"))));
+    var asSpeaker =
+        patch.formatted(condition.formatted("Ready", "True", ""))
+            + " --as="
+            + SPEAKER
+            + " --as-user-extra=authentication.kubernetes.io/node-name=other";
+    return herald.cluster().kubectl(asSpeaker.split(" "));
   }
 
   private static String describe(JsonNode request) {

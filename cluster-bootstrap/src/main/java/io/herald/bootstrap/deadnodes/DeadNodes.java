@@ -2,11 +2,13 @@ package io.herald.bootstrap.deadnodes;
 
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
+import akka.actor.typed.PostStop;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.TimerScheduler;
 import akka.actor.typed.receptionist.Receptionist;
 import akka.japi.function.Function;
+import io.herald.actors.net.IpAddress;
 import io.herald.actors.nodes.HelloStatus;
 import io.herald.actors.nodes.NodeFeed;
 import io.herald.actors.nodes.NodeList;
@@ -44,13 +46,14 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Withdraws the endpoints of dead nodes: probes a node whose speaker is missing, holds a vote among
+ * Withdraws the endpoints of dead nodes: probes a node that has fallen silent, holds a vote among
  * the speakers, and marks its pods not ready. The package documentation has the rules.
  */
 public final class DeadNodes {
@@ -70,10 +73,13 @@ public final class DeadNodes {
 
   private static final Duration PROBE_INTERVAL = Duration.ofSeconds(1);
 
-  /** How long a node without a speaker is probed, in case it fails too. */
+  /** How long a silent node is probed while its kernel answers, in case that fails too. */
   private static final Duration MAX_PROBING = Duration.ofMinutes(10);
 
   private static final Duration RELEASE_POLL = Duration.ofMillis(100);
+
+  /** Between rounds while every node has a speaker. */
+  private static final Duration IDLE_INTERVAL = Duration.ofSeconds(2);
 
   private static final int THREADS = 8;
 
@@ -95,6 +101,8 @@ public final class DeadNodes {
   private final ClusterState speakers;
   private final OtherSpeakers others = new OtherSpeakers();
   private final SignsOfLife signs;
+  private final Heartbeats heartbeats;
+  private final SpeakerlessNodes speakerless = new SpeakerlessNodes();
   private final Optional<PodWithdrawal> kubernetes;
   private final WithdrawnPods withdrawnPods;
   private final Map<String, SilentNode> missed = new HashMap<>();
@@ -104,6 +112,7 @@ public final class DeadNodes {
 
   private NodeView nodes = NodeView.EMPTY;
   private NodeList list = NodeList.NONE;
+  private List<Object> loggedCoverage = List.of(0, Set.of());
 
   private DeadNodes(
       ActorContext<DeadNodeCommand> context,
@@ -111,6 +120,7 @@ public final class DeadNodes {
       String self,
       ClusterState speakers,
       SignsOfLife signs,
+      Heartbeats heartbeats,
       Optional<PodWithdrawal> kubernetes,
       WithdrawnPods withdrawnPods) {
     this.context = context;
@@ -119,6 +129,7 @@ public final class DeadNodes {
     this.speakers = speakers;
 
     this.signs = signs;
+    this.heartbeats = heartbeats;
     this.kubernetes = kubernetes;
     this.withdrawnPods = withdrawnPods;
     NodeFeed.of(context.getSystem())
@@ -141,13 +152,22 @@ public final class DeadNodes {
       String self,
       ClusterState speakers,
       SignsOfLife signs,
+      Heartbeats heartbeats,
       Optional<PodWithdrawal> kubernetes,
       WithdrawnPods withdrawnPods) {
     return Behaviors.setup(
         context ->
             Behaviors.withTimers(
                 timers ->
-                    new DeadNodes(context, timers, self, speakers, signs, kubernetes, withdrawnPods)
+                    new DeadNodes(
+                            context,
+                            timers,
+                            self,
+                            speakers,
+                            signs,
+                            heartbeats,
+                            kubernetes,
+                            withdrawnPods)
                         .receive()));
   }
 
@@ -165,6 +185,7 @@ public final class DeadNodes {
                 parts.wire(),
                 () -> parts.clusterState().speakers().values(),
                 aside),
+            Heartbeats.toPort(parts.hello().local().getPort()),
             kubernetes.enabled() && kubernetes.withdrawDeadEndpoints()
                 ? Optional.of(
                     PodWithdrawal.over(AllocatorWiring.kubernetesSettings(settings), aside))
@@ -184,11 +205,12 @@ public final class DeadNodes {
     return Behaviors.receive(DeadNodeCommand.class)
         .onMessage(Step.class, does(step -> step.task().run()))
         .onMessage(NodesChanged.class, does(changed -> onNodes(changed.nodes())))
-        .onMessage(NodesListed.class, does(listed -> list = listed.list()))
+        .onMessage(NodesListed.class, does(listed -> onList(listed.list())))
         .onMessage(Examine.class, does(this::onExamine))
         .onMessage(Examined.class, does(this::onExamined))
         .onMessage(Withdrawn.class, does(this::onWithdrawn))
         .onMessage(TakeBack.class, does(marks -> takeBack()))
+        .onSignal(PostStop.class, does(stop -> heartbeats.close()))
         .build();
   }
 
@@ -204,17 +226,83 @@ public final class DeadNodes {
     context.pipeToSelf(result, (value, failure) -> new Step(() -> next.accept(value, failure)));
   }
 
+  /** What to probe: the report of a node's speaker, or its address if it has none. */
   private Optional<SpeakerReport> report(String node) {
-    return Optional.ofNullable(speakers.speakers().get(node));
+    return speakerless.target(node).or(() -> Optional.ofNullable(speakers.speakers().get(node)));
   }
 
   private Voters voters() {
-    return Voters.of(self, speakers.speakers(), currentList(), nodes, missed.keySet());
+    return Voters.of(
+        self, speakers.speakers(), currentList(), nodes, missed.keySet(), speakerless.reached());
   }
 
   /** An allocator of an earlier release does not update the list. */
   private NodeList currentList() {
     return list.term() >= speakers.plan().version().term() ? list : NodeList.NONE;
+  }
+
+  // ---- nodes without a speaker
+
+  private void onList(NodeList next) {
+    list = next;
+    if (kubernetes.isPresent() && !timers.isTimerActive(heartbeats)) {
+      nextRound();
+    }
+  }
+
+  private void nextRound() {
+    long now = System.nanoTime();
+    heartbeats.finish((name, answered) -> speakerless.probed(name, answered, now));
+    speakerless
+        .update(findSpeakerless(), speakers.speakers()::containsKey, voters(), now)
+        .forEach(name -> onBack(name, SilentNode.MAY_HAVE_REBOOTED));
+    speakerless.silent().forEach(this::onMissed);
+    Set<String> answering = speakerless.answering();
+    List.copyOf(missed.values()).stream()
+        .filter(node -> answering.contains(node.name) && !failsKubeletCheck(nodes, node.name))
+        .forEach(node -> onAnswers(node, now));
+    logCoverage();
+    heartbeats.start(speakerless.due(now));
+    timers.startSingleTimer(
+        heartbeats,
+        new Step(this::nextRound),
+        speakerless.isEmpty() ? IDLE_INTERVAL : SpeakerlessNodes.INTERVAL);
+  }
+
+  private Map<String, IpAddress> findSpeakerless() {
+    Set<String> members = others.hosts();
+    List<SpeakerReport> running =
+        speakers.speakers().values().stream()
+            .filter(
+                report ->
+                    report.node().equals(self)
+                        || nodes.entry(report.node()).hello().isHeard()
+                        || members.contains(report.lane().host()))
+            .toList();
+    return Optional.ofNullable(speakers.speakers().get(self))
+        .map(own -> SpeakerlessNodes.find(list, IpAddress.parse(own.lane().host()), running))
+        .orElse(Map.of());
+  }
+
+  /** A kubelet starts long after its kernel, so one that answers this soon has run all along. */
+  private void onAnswers(SilentNode node, long now) {
+    SpeakerReport target = speakerless.target(node.name).orElseThrow();
+    boolean brief =
+        node.process == 0 && now - node.missedAt < SpeakerlessNodes.BRIEF_SILENCE.toNanos();
+    onBack(node.name, brief ? () -> signs.ofKubelet(target) : SilentNode.MAY_HAVE_REBOOTED);
+  }
+
+  private void logCoverage() {
+    int reached = speakerless.reached().size();
+    Set<String> neverReached = speakerless.neverReached();
+    List<Object> coverage = List.of(reached, neverReached);
+    if (speakerless.areAllTried() && !coverage.equals(loggedCoverage)) {
+      loggedCoverage = coverage;
+      LOG.atInfo()
+          .addKeyValue("reached", reached)
+          .addKeyValue("neverReached", neverReached)
+          .log("probing the nodes without a speaker");
+    }
   }
 
   // ---- whose turn it is
@@ -226,26 +314,29 @@ public final class DeadNodes {
         .forEach(
             (name, entry) -> {
               if (entry.hello().isMissed()) {
-                onMissed(name);
+                if (!speakerless.isReached(name) || failsKubeletCheck(next, name)) {
+                  onMissed(name);
+                }
               } else if (entry.hello().isHeard() && !before.entry(name).hello().isHeard()) {
                 onHeard(name, entry.hello());
               }
             });
     // The first in turn does not wait for its next probe.
     missed.values().stream()
-        .filter(node -> failsKubeletCheck(next, node) && !failsKubeletCheck(before, node))
+        .filter(node -> failsKubeletCheck(next, node.name) && !failsKubeletCheck(before, node.name))
         .filter(node -> node.stage == Stage.WAITING || node.stage == Stage.PROBING)
         .forEach(node -> probeIn(TURN.multipliedBy(turn(node)), node));
   }
 
-  private static boolean failsKubeletCheck(NodeView view, SilentNode node) {
-    NodeFailure failure = view.failures().get(node.name);
+  private static boolean failsKubeletCheck(NodeView view, String node) {
+    NodeFailure failure = view.failures().get(node);
     return failure != null && failure.check() == NodeFailure.Check.KUBELET;
   }
 
   private void onMissed(String name) {
     if (kubernetes.isPresent() && !missed.containsKey(name)) {
-      SilentNode node = new SilentNode(name, process(name), System.nanoTime());
+      long process = speakerless.isReached(name) ? 0 : process(name);
+      SilentNode node = new SilentNode(name, process, System.nanoTime());
       missed.put(node.name, node);
       probeIn(TURN.multipliedBy(turn(node)), node);
       // The speakers whose turn was before this one's may have fallen silent just now.
@@ -256,11 +347,16 @@ public final class DeadNodes {
   }
 
   private int turn(SilentNode node) {
+    if (speakerless.isReached(node.name)) {
+      return voters().turnWithoutSpeaker(node.name);
+    }
     return report(node.name).map(report -> voters().turn(report.lane().host())).orElse(0);
   }
 
   private long process(String node) {
-    return report(node).map(SpeakerReport::process).orElse(0L);
+    return Optional.ofNullable(speakers.speakers().get(node))
+        .map(SpeakerReport::process)
+        .orElse(0L);
   }
 
   private void probeIn(Duration delay, SilentNode node) {
@@ -268,12 +364,21 @@ public final class DeadNodes {
   }
 
   private void onHeard(String name, HelloStatus hello) {
+    SilentNode node = missed.get(name);
+    boolean same =
+        node != null
+            && hello != HelloStatus.RESTARTED
+            && node.process != 0
+            && node.process == process(name);
+    onBack(name, () -> CompletableFuture.completedStage(same));
+  }
+
+  private void onBack(String name, Supplier<CompletionStage<Boolean>> sameBoot) {
     SilentNode node = missed.remove(name);
     withdrawnPods.returned(name);
     if (node != null) {
       timers.cancel(node);
-      node.sameBoot =
-          hello != HelloStatus.RESTARTED && node.process != 0 && node.process == process(name);
+      node.sameBoot = sameBoot;
       if (node.stage == Stage.VOTING) {
         node.end(Optional.empty());
       } else if (node.stage == Stage.CLOSED) {
@@ -293,13 +398,23 @@ public final class DeadNodes {
       probeIn(RELEASE_POLL, node);
     } else if (report.isPresent() && System.nanoTime() - node.missedAt < MAX_PROBING.toNanos()) {
       node.stage = Stage.PROBING;
-      node.kubeletFailed = failsKubeletCheck(nodes, node);
-      if (node.kubeletFailed) {
+      node.kubeletFailed = failsKubeletCheck(nodes, node.name);
+      if (!mayJudge(node)) {
+        node.unanswered(System.nanoTime());
+        conclude(node, Verdict.UNSURE);
+      } else if (node.kubeletFailed) {
         probed(node, false);
       } else {
         then(signs.atOnce(report.get()), (alive, e) -> probed(node, e != null || alive));
       }
     }
+  }
+
+  /** The address in an outdated list may no longer be the node's. */
+  private boolean mayJudge(SilentNode node) {
+    return speakerless.hearsMajority(voters(), System.nanoTime())
+        && (speakers.speakers().containsKey(node.name)
+            || currentList().nodes().containsKey(node.name));
   }
 
   private void probed(SilentNode node, boolean alive) {
@@ -386,9 +501,12 @@ public final class DeadNodes {
   }
 
   private void decide(SilentNode node, Verdict verdict) {
-    if (node.stage != Stage.VOTING || !missed.containsValue(node)) {
-      return;
+    if (node.stage == Stage.VOTING && missed.containsValue(node)) {
+      conclude(node, verdict == Verdict.DEAD && !mayJudge(node) ? Verdict.UNSURE : verdict);
     }
+  }
+
+  private void conclude(SilentNode node, Verdict verdict) {
     if (node.isNews(verdict.name())) {
       LOG.atInfo()
           .addKeyValue("node", node.name)
@@ -436,9 +554,11 @@ public final class DeadNodes {
   /** Whether nothing shows that a missed node still serves, whoever's turn it is. */
   private boolean mayBeDead(SilentNode node) {
     NodeView.Entry entry = nodes.entry(node.name);
-    boolean kernelAnswers = entry.checked() || entry.hello() == HelloStatus.NO_PROCESS;
+    boolean kernelAnswers =
+        !speakerless.isReached(node.name)
+            && (entry.checked() || entry.hello() == HelloStatus.NO_PROCESS);
     return node.isSilent()
-        || failsKubeletCheck(nodes, node)
+        || failsKubeletCheck(nodes, node.name)
         || (!kernelAnswers && node.stage != Stage.PROBING);
   }
 
@@ -493,10 +613,14 @@ public final class DeadNodes {
   /** After a reboot only the node's kubelet knows whether its pods are ready. */
   private void release(SilentNode node) {
     if (node.written) {
-      List<ObjectRef> pods = node.sameBoot ? List.copyOf(node.withdrawn) : List.of();
+      PodWithdrawal api = kubernetes.orElseThrow();
+      List<ObjectRef> pods = List.copyOf(node.withdrawn);
       releasing.add(node.name);
       then(
-          kubernetes.orElseThrow().release(node.name, pods),
+          node.sameBoot
+              .get()
+              .exceptionally(failure -> false)
+              .thenCompose(same -> api.release(node.name, same ? pods : List.of())),
           (ready, failure) -> {
             releasing.remove(node.name);
             logTakeBack(node.name, ready, failure);

@@ -5,6 +5,7 @@ import io.herald.actors.protocol.DeadNodeCommand;
 import io.herald.actors.replication.Members;
 import java.util.HashSet;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /** The {@link DeadNodes} actors of the other speakers. */
 final class OtherSpeakers {
@@ -13,6 +14,13 @@ final class OtherSpeakers {
   void update(Set<ActorRef<DeadNodeCommand>> all, ActorRef<DeadNodeCommand> own) {
     actors = new HashSet<>(all);
     actors.remove(own);
+  }
+
+  /** The addresses of the speakers that the cluster reaches. */
+  Set<String> hosts() {
+    return actors.stream()
+        .map(actor -> Members.host(actor.path().address()))
+        .collect(Collectors.toSet());
   }
 
   /** Tells the speakers at these addresses. */

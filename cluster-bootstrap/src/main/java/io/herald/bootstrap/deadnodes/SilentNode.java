@@ -10,8 +10,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 
-/** A node whose speaker is not heard, and the progress of the decision about its pods. */
+/**
+ * A node that misses its hello or its heartbeats, and the progress of the decision about its pods.
+ */
 final class SilentNode {
 
   enum Stage {
@@ -32,6 +37,9 @@ final class SilentNode {
 
   /** The pause after an undecided vote is this fraction of the silence so far. */
   private static final int PAUSE_DIVISOR = 5;
+
+  static final Supplier<CompletionStage<Boolean>> MAY_HAVE_REBOOTED =
+      () -> CompletableFuture.completedStage(false);
 
   final String name;
   final long missedAt;
@@ -59,8 +67,8 @@ final class SilentNode {
   /** Whether this speaker has tried to mark its pods. */
   boolean written;
 
-  /** Whether the node is back and is known not to have rebooted. */
-  boolean sameBoot;
+  /** Once the node is back: whether it is known not to have rebooted. */
+  Supplier<CompletionStage<Boolean>> sameBoot = MAY_HAVE_REBOOTED;
 
   /** Whether the vote is about the kubelet, since the node's kernel still answers. */
   boolean kubeletFailed;
@@ -88,8 +96,13 @@ final class SilentNode {
     this.asked = asked;
     silentTo.clear();
     othersHeard = false;
-    silentSince = OptionalLong.of(silentSince.orElse(now));
+    unanswered(now);
     stage = Stage.VOTING;
+  }
+
+  /** This speaker got no answer. */
+  void unanswered(long now) {
+    silentSince = OptionalLong.of(silentSince.orElse(now));
   }
 
   Verdict verdict() {

@@ -24,19 +24,24 @@ record Voters(String self, List<String> ring, Set<String> silent) {
   /** A large cluster counts only this many nodes, the silent one and the initiator included. */
   static final int MAX_VOTERS = 16;
 
+  /** This many speakers watch a node that has no speaker. */
+  static final int WATCHERS = 3;
+
   /**
    * Finds the voters in the speakers' reports, which outlive their nodes by ten minutes. A renamed
    * node has two reports and one vote. A node that is deleted, or that Kubernetes has given up on,
    * has none unless its speaker is heard.
    *
    * @param missed the names of the nodes that this speaker misses
+   * @param speakerless the nodes that are known to run no speaker any more
    */
   static Voters of(
       String self,
       Map<String, SpeakerReport> reports,
       NodeList list,
       NodeView view,
-      Set<String> missed) {
+      Set<String> missed,
+      Set<String> speakerless) {
     Set<String> ring = new TreeSet<>(Comparator.comparing(IpAddress::parse));
     Set<String> silent = new HashSet<>();
     Set<String> heard = new HashSet<>();
@@ -46,7 +51,7 @@ record Voters(String self, List<String> ring, Set<String> silent) {
           if (name.equals(self) || view.entry(name).hello().isHeard()) {
             heard.add(host);
             ring.add(host);
-          } else if (!list.isGone(name)) {
+          } else if (!list.isGone(name) && !speakerless.contains(name)) {
             ring.add(host);
           }
           if (missed.contains(name)) {
@@ -79,6 +84,19 @@ record Voters(String self, List<String> ring, Set<String> silent) {
       turn += silent.contains(before) ? 0 : 1;
     }
     return turn;
+  }
+
+  /** As {@link #turn}, for a node without a speaker. The result is at most {@link #WATCHERS}. */
+  int turnWithoutSpeaker(String node) {
+    int turn = 0;
+    for (int i = 0; i < ring.size() && turn < WATCHERS; i++) {
+      String host = ring.get(Math.floorMod((long) node.hashCode() + i, ring.size()));
+      if (host.equals(self)) {
+        return turn;
+      }
+      turn += silent.contains(host) ? 0 : 1;
+    }
+    return WATCHERS;
   }
 
   /**

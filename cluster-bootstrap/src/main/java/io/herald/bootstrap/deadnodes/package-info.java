@@ -18,6 +18,10 @@
  *       two, the remaining node decides if any other host on its LAN answers.
  * </ol>
  *
+ * <p>A node without a speaker sends no hello. Speakers learn of it from the allocator's list and
+ * probe it instead ({@link io.herald.bootstrap.deadnodes.SpeakerlessNodes}). Two missed probes
+ * start the same decision.
+ *
  * <p>A node's pods are marked only once until its speaker is heard again. If they become ready
  * before that, a kubelet has written their status, so the node is alive. If the same process is
  * heard again, the node has not rebooted, and the marks are taken back at once.

@@ -9,12 +9,15 @@ import akka.actor.typed.ActorRef;
 import akka.actor.typed.receptionist.Receptionist;
 import akka.actor.typed.receptionist.ServiceKey;
 import io.herald.actors.api.Event;
+import io.herald.actors.net.IpAddress;
 import io.herald.actors.nodes.HelloStatus;
 import io.herald.actors.nodes.NodeFeed;
 import io.herald.actors.nodes.NodeList;
 import io.herald.actors.nodes.NodeStatus;
 import io.herald.actors.nodes.NodeView;
 import io.herald.actors.plan.Lane;
+import io.herald.actors.plan.Plan;
+import io.herald.actors.plan.PlanVersion;
 import io.herald.actors.plan.SpeakerReport;
 import io.herald.actors.protocol.DeadNodeCommand;
 import io.herald.actors.protocol.DeadNodeCommand.Examine;
@@ -22,6 +25,8 @@ import io.herald.actors.protocol.DeadNodeCommand.Examined;
 import io.herald.actors.protocol.DeadNodeCommand.Withdrawn;
 import io.herald.actors.snapshot.NodeFailure;
 import io.herald.actors.snapshot.ObjectRef;
+import io.herald.announcer.hello.PendingProbe;
+import io.herald.announcer.hello.TcpProbe;
 import io.herald.bootstrap.metrics.WithdrawnPods;
 import io.herald.bootstrap.state.ClusterState;
 import io.herald.kubernetes.endpoints.DeadEndpoints.Outcome;
@@ -36,8 +41,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
@@ -58,6 +65,9 @@ class DeadNodesTest {
   private final ClusterState speakers = new ClusterState();
   private final WithdrawnPods withdrawnPods = new WithdrawnPods();
   private final Kubernetes kubernetes = new Kubernetes();
+  private final Set<IpAddress> poweredOff = ConcurrentHashMap.newKeySet();
+  private final Set<IpAddress> answered = ConcurrentHashMap.newKeySet();
+  private volatile boolean kubeletAnswers;
   private volatile boolean alive;
   private volatile boolean othersHeard = true;
 
@@ -121,7 +131,7 @@ class DeadNodesTest {
 
     @Override
     CompletionStage<Boolean> ofKubelet(SpeakerReport node) {
-      return CompletableFuture.completedFuture(false);
+      return CompletableFuture.completedFuture(kubeletAnswers);
     }
 
     @Override
@@ -144,7 +154,13 @@ class DeadNodesTest {
     }
     speakers.speakers(reports);
     return kit.spawn(
-        DeadNodes.create(nodes[0], speakers, new Signs(), Optional.of(kubernetes), withdrawnPods));
+        DeadNodes.create(
+            nodes[0],
+            speakers,
+            new Signs(),
+            new Heartbeats(this::heartbeat),
+            Optional.of(kubernetes),
+            withdrawnPods));
   }
 
   private void hello(HelloStatus status) {
@@ -167,12 +183,33 @@ class DeadNodesTest {
     NodeFeed.of(kit.system()).publish(new NodeView(entries, entries.keySet(), Map.of()));
   }
 
+  /** The Nodes have the addresses that {@link #start} gives to speakers, in the same order. */
   private static DeadNodes.NodesListed listed(String... nodes) {
     Map<String, NodeList.Entry> entries = new HashMap<>();
-    for (String node : nodes) {
-      entries.put(node, new NodeList.Entry(List.of(), false));
+    for (int i = 0; i < nodes.length; i++) {
+      entries.put(nodes[i], new NodeList.Entry(List.of(address(i + 1)), false));
     }
     return new DeadNodes.NodesListed(new NodeList(1, entries));
+  }
+
+  private static IpAddress address(int number) {
+    return IpAddress.parse("192.168.1." + number);
+  }
+
+  private PendingProbe heartbeat(IpAddress address) {
+    if (poweredOff.contains(address)) {
+      return () -> TcpProbe.Result.NONE;
+    }
+    answered.add(address);
+    return () -> TcpProbe.Result.REFUSED;
+  }
+
+  /** One speaker, and three nodes without one that have answered it. */
+  private ActorRef<DeadNodeCommand> startWithWorkers() {
+    ActorRef<DeadNodeCommand> deadNodes = start("self");
+    deadNodes.tell(listed("self", "dead", "third", "fourth"));
+    await().atMost(Duration.ofSeconds(10)).until(() -> answered.size() + poweredOff.size() == 3);
+    return deadNodes;
   }
 
   /** Repeats the votes until the node is dead, since only those within a round count. */
@@ -336,6 +373,67 @@ class DeadNodesTest {
 
     await().atMost(Duration.ofSeconds(5)).until(() -> !kubernetes.released.isEmpty());
     assertThat(kubernetes.released).containsExactly(List.of(POD));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"true, 1", "false, 0"})
+  void nodeWithoutSpeaker_isWithdrawn_andTakenBackIfItsKubeletAnswers(boolean kubelet, int pods) {
+    kubeletAnswers = kubelet;
+    startWithWorkers();
+    poweredOff.add(address(2));
+    awaitWithdrawal();
+    assertThat(kubernetes.withdrawn).containsExactly(Set.of("dead"));
+
+    poweredOff.clear();
+
+    await().atMost(Duration.ofSeconds(5)).until(() -> !kubernetes.released.isEmpty());
+    assertThat(kubernetes.released).containsExactly(Collections.nCopies(pods, POD));
+    assertThat(withdrawnPods.dead()).isEmpty();
+  }
+
+  @Test
+  void nodeWithoutSpeaker_behindANewFirewall_isLeftAlone() {
+    alive = true;
+    startWithWorkers();
+    poweredOff.add(address(2));
+    expectNothingWritten(Duration.ofSeconds(2));
+  }
+
+  @Test
+  void nodeWithoutSpeaker_thatNeverAnswered_isNeitherJudgedNorVotedOn() {
+    poweredOff.add(address(2));
+    ActorRef<DeadNodeCommand> deadNodes = startWithWorkers();
+    expectNothingWritten(Duration.ofSeconds(2));
+
+    TestProbe<DeadNodeCommand> asker = kit.createTestProbe();
+    deadNodes.tell(new Examine("dead", false, asker.ref()));
+    deadNodes.tell(new Examine("third", false, asker.ref()));
+    asker.expectMessage(Duration.ofSeconds(5), new Examined("third", "self", false));
+  }
+
+  @Test
+  void speakerThatLosesMostNodes_judgesNone() {
+    startWithWorkers();
+    poweredOff.addAll(Set.of(address(2), address(3), address(4)));
+    expectNothingWritten(Duration.ofSeconds(2));
+    assertThat(kubernetes.lists).hasValue(0);
+  }
+
+  @Test
+  void allocatorOfAnEarlierRelease_itsListIsOutdated_soNothingIsJudgedByIt() {
+    startWithWorkers();
+    speakers.plan(new Plan(new PlanVersion(2, 1), new TreeMap<>(), List.of()));
+    poweredOff.add(address(2));
+    expectNothingWritten(Duration.ofSeconds(2));
+  }
+
+  @Test
+  void deadNodeWithoutSpeakerIsDeleted_isForgotten() {
+    ActorRef<DeadNodeCommand> deadNodes = startWithWorkers();
+    poweredOff.add(address(4));
+    awaitWithdrawal();
+    deadNodes.tell(listed("self", "dead", "third"));
+    await().atMost(Duration.ofSeconds(5)).until(() -> withdrawnPods.dead().isEmpty());
   }
 
   @Test

@@ -63,7 +63,8 @@ class VotersTest {
             reports,
             new NodeList(1, listed),
             new NodeView(entries, Set.of(), Map.of()),
-            missed);
+            missed,
+            Set.of());
 
     assertThat(String.join(" ", voters.ring()).replace("10.0.0.", "")).isEqualTo(ring);
     assertThat(voters.silent().stream().map(host -> host.replace("10.0.0.", "")))

@@ -100,13 +100,15 @@ public final class Checkup {
     }
     Set<String> without = new TreeSet<>(evidence.nodes());
     speakers.all().forEach(view -> without.remove(view.node()));
-    if (!speakers.all().isEmpty()) {
-      without.forEach(
-          node ->
-              warning(
-                  node,
-                  "it has no speaker, and announces nothing",
-                  "if that is not intended, add a toleration for its taints to the DaemonSet"));
+    if (!speakers.all().isEmpty() && !without.isEmpty()) {
+      boolean one = without.size() == 1;
+      warning(
+          one ? without.iterator().next() : "cluster",
+          (one ? "it has no speaker" : without.size() + " nodes have no speaker")
+              + ": such a node announces nothing, so its pods get no traffic from Services with"
+              + " externalTrafficPolicy Local",
+          "if that is not intended, check the DaemonSet's nodeSelector and tolerations. Otherwise"
+              + " keep TCP 7946 open to such nodes, so that their pods are withdrawn if they die");
     }
   }
 

@@ -76,6 +76,11 @@ class CheckupTest {
             "it has no speaker",
             "toleration"),
         Arguments.of(
+            new Checkup.Evidence(
+                new Speakers(List.of(N1)), Set.of("n1", "n7", "n8"), Map.of(), Map.of(), List.of()),
+            "^2 nodes have no speaker.*Local",
+            "TCP 7946"),
+        Arguments.of(
             evidence(N1, Scene.view("n2", "\"wire\": [{\"message\": \"m\", \"fix\": \"f\"}]")),
             "^m$",
             "^f$"),

@@ -1,0 +1,27 @@
+package io.herald.lab.e2e;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.herald.actors.testing.NeedsRoot;
+import io.herald.lab.bench.fewspeakers.FewSpeakers;
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+
+/** Two speakers protect four nodes that have none. */
+@NeedsRoot
+class FewSpeakersIT {
+  /** The target is 3 s. Kubernetes itself gives up a dead node's pods after 50 s. */
+  private static final Duration BOUND = Duration.ofSeconds(25);
+
+  @Test
+  void nodeWithoutSpeaker_isWithdrawnWhenSilent_andNotOnFalseAlarms() {
+    try (var cluster = FewSpeakers.start(2, 6)) {
+      var others = cluster.others();
+      cluster.raiseFalseAlarms(others.get(0), others.get(1));
+      assertThat(cluster.cutOffBriefly(others.get(2))).isLessThan(BOUND);
+      assertThat(cluster.powerOff(others.get(3))).isLessThan(BOUND);
+      assertThat(cluster.marked())
+          .containsExactlyInAnyOrder(others.get(2).name(), others.get(3).name());
+    }
+  }
+}
