@@ -35,14 +35,14 @@ import org.slf4j.LoggerFactory;
  * The allocator's connection to the Kubernetes API: watches, writers and the Lease. Thread-safe.
  *
  * <p>Once this process contends for the Lease, it writes a status only while it holds the Lease.
- * When the Lease is lost, queued writes fail and running ones are given up.
+ * When the Lease is lost, queued writes fail and writes in flight are aborted.
  */
 public final class KubernetesConnection implements KubernetesApi {
 
   private static final Logger LOG = LoggerFactory.getLogger(KubernetesConnection.class);
   private static final Duration EVENT_TIMEOUT = Duration.ofSeconds(15);
 
-  /** Notes in the Lease that tell the next allocator where the configuration came from. */
+  /** These values in the Lease tell the next allocator where the configuration came from. */
   private static final String FROM_RESOURCES = "custom-resources";
 
   private static final String FROM_CONFIG_MAP = "config-map";
@@ -74,18 +74,15 @@ public final class KubernetesConnection implements KubernetesApi {
   }
 
   /**
-   * Prepares a connection; the server need not answer yet.
+   * Prepares a connection. The server does not have to be reachable yet.
    *
-   * @throws IOException when the credentials cannot be found or read
+   * @throws IOException if the credentials cannot be found or read
    */
   public static KubernetesConnection open(KubernetesSettings settings) throws IOException {
     return new KubernetesConnection(settings, ApiConnection.open(settings.kubeconfig()));
   }
 
-  /**
-   * Publishes one event over a connection of its own, for when no other one can be relied on. Waits
-   * until it is written, 15 s at most.
-   */
+  /** Publishes one event over a new connection, and waits at most 15 s for the write. */
   public static void publish(KubernetesSettings settings, Event event) {
     try (ApiConnection connection = ApiConnection.open(settings.kubeconfig())) {
       EventWriter.publish(connection, event, EVENT_TIMEOUT);
@@ -169,7 +166,7 @@ public final class KubernetesConnection implements KubernetesApi {
     if (watch != null) {
       watch.close();
     }
-    // No write may still be under way when another may take over.
+    // No write may be in flight when another speaker takes over.
     statuses.close();
     states.close();
     reports.close();

@@ -5,10 +5,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 
 /**
- * How to reach the Kubernetes API and what to look for there.
+ * Settings for the connection to the Kubernetes API.
  *
- * @param namespace where Herald's own objects are: the Lease, the ConfigMap and the custom
- *     resources of group {@code metallb.io}
+ * @param namespace the namespace of the Lease, the ConfigMap and the custom resources
  * @param configMap the name of the v0.9 ConfigMap
  */
 public record KubernetesSettings(
@@ -18,7 +17,7 @@ public record KubernetesSettings(
     LeaseSettings lease,
     WatchSettings watch) {
 
-  /** The defaults for a speaker on {@code node} whose objects live in {@code namespace}. */
+  /** Returns the defaults for a speaker on {@code node}. */
   public static KubernetesSettings of(String namespace, String node) {
     return new KubernetesSettings(
         Kubeconfig.USUAL, namespace, "config", LeaseSettings.heldBy(node), WatchSettings.DEFAULT);
@@ -45,20 +44,19 @@ public record KubernetesSettings(
   }
 
   /**
-   * The Lease that makes the allocator the only one.
+   * Settings for the Lease that elects a single allocator.
    *
-   * @param identity this process as the holder. No other process may use it at the same time, since
-   *     a process that finds its own identity in the Lease takes it at once. A node's name will do,
-   *     as two speakers cannot both have a node's port 7946
-   * @param duration how long others must see the Lease unchanged before they take it
-   * @param renewInterval how often the holder renews it, and others look at it
+   * @param identity must be unique, because a process that finds its own identity in the Lease
+   *     acquires it at once. The node name is unique: only one speaker per node can bind port 7946
+   * @param duration how long others must see the Lease unchanged before they acquire it
+   * @param renewInterval how often the holder renews the Lease and others poll it
    * @param margin how long before the end of {@code duration} the holder stops writing, counted
    *     from when it sent its last successful renewal
    */
   public record LeaseSettings(
       String name, String identity, Duration duration, Duration renewInterval, Duration margin) {
 
-    /** The API counts in seconds. */
+    /** The API stores the duration in seconds. */
     public static final Duration LEAST_DURATION = Duration.ofSeconds(1);
 
     /** A shorter tenure leaves hardly any time to write between two renewals. */
@@ -66,7 +64,7 @@ public record KubernetesSettings(
 
     public LeaseSettings {
       if (identity.isEmpty()) {
-        throw new IllegalArgumentException("the Lease's holder needs a name");
+        throw new IllegalArgumentException("the Lease holder's identity must not be empty");
       }
       if (duration.compareTo(LEAST_DURATION) < 0
           || margin.isNegative()
@@ -78,7 +76,7 @@ public record KubernetesSettings(
       }
     }
 
-    /** {@code herald-allocator}, 10 s, renewed every 2 s, given up 2 s before its end. */
+    /** Returns the default settings for a holder. */
     public static LeaseSettings heldBy(String identity) {
       return new LeaseSettings(
           "herald-allocator",
@@ -90,14 +88,14 @@ public record KubernetesSettings(
   }
 
   /**
-   * How watches are kept alive.
+   * Timeouts and intervals of the watches.
    *
-   * @param serverTimeout after this long the server ends a watch, which is resumed at once
-   * @param silence a watch without events for this long is dead and is resumed; longer than {@code
-   *     serverTimeout}, so that this only affects half-open connections
-   * @param firstBackOff the wait after the first failure; each further one doubles it
-   * @param absentKindInterval how often to look whether the custom resources have been installed
-   * @param burst the shortest time between two snapshots; the first change of a burst does not wait
+   * @param serverTimeout the time after which the server ends a watch, which is resumed at once
+   * @param silence the time without events after which a watch is reopened. It is longer than
+   *     {@code serverTimeout}, so it only affects half-open connections
+   * @param firstBackOff the delay after the first failure; each further failure doubles it
+   * @param absentKindInterval how often to check whether missing CRDs have been installed
+   * @param burst the minimum time between two snapshots; the first change is not delayed
    */
   public record WatchSettings(
       Duration serverTimeout,

@@ -1,7 +1,6 @@
 /**
- * The Kubernetes API, seen through plain values. {@link io.herald.kubernetes.KubernetesConnection}
- * is the way in; nothing outside this module sees a class of the client library. DESIGN.md beside
- * this module's {@code pom.xml} tells how the parts work together.
+ * Access to the Kubernetes API through plain values. Start at {@link
+ * io.herald.kubernetes.KubernetesConnection}; the module's DESIGN.md gives an overview.
  */
 @NullMarked
 package io.herald.kubernetes;

@@ -33,25 +33,24 @@ import okhttp3.ResponseBody;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A connection to the Kubernetes API. The official client brings credentials, token renewal and
- * TLS. Answers are read here while they arrive, without the fields that nobody uses. Requests block
- * the calling thread. Thread-safe.
+ * A connection to the Kubernetes API. The official client provides credentials, token renewal and
+ * TLS. This class parses responses as streams and skips unused fields. Requests block. Thread-safe.
  *
- * <p>Lists and watches have a connection of their own: behind some megabytes of a list, a renewal
- * of the Lease or the answer to a ping would come too late.
+ * <p>Lists and watches use a separate TCP connection, so that a large list cannot delay a Lease
+ * renewal or a ping response.
  *
- * <p>If one of several API servers behind an address dies, HTTP/2 would go on using the dead
- * connection. So each connection is pinged, and ends when a ping has no answer. It also ends when a
- * request has none, since a proxy may answer the pings.
+ * <p>If one of several API servers behind an address dies, HTTP/2 would keep using the dead
+ * connection. So a connection is closed when a ping times out. It is also closed when a request
+ * times out, because a proxy may answer the pings.
  *
- * <p>Bodies are JSON trees, since the client's models write empty collections, which in a patch
- * mean "delete this".
+ * <p>Bodies are JSON trees, because the client's models write empty collections, which delete
+ * fields in a patch.
  */
 public final class ApiConnection implements AutoCloseable {
 
   public static final String MERGE_PATCH = "application/merge-patch+json";
 
-  /** Tells the elements of some lists apart; for built-in kinds only. */
+  /** Merges list elements by key. Only built-in kinds support it. */
   public static final String STRATEGIC_PATCH = "application/strategic-merge-patch+json";
 
   public static final String OBJECT = "application/json";
@@ -59,18 +58,18 @@ public final class ApiConnection implements AutoCloseable {
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(1);
 
   /**
-   * A server that has not answered a ping when the next is due counts as dead, however busy it may
-   * be. So the Lease is renewed in time over another connection.
+   * A server that has not answered a ping when the next is due counts as dead, even if it is only
+   * busy. This leaves time to renew the Lease over another connection.
    */
   private static final Duration PING_INTERVAL = Duration.ofMillis(500);
 
-  /** Longer, as a page of a list may be on its way before the answer. */
+  /** This interval is longer, because the ping response may be queued behind a page of a list. */
   private static final Duration BULK_PING_INTERVAL = Duration.ofSeconds(3);
 
-  /** For commands that people run, perhaps over a slow connection. */
+  /** The timeout for CLI commands, which may run over a slow connection. */
   private static final Duration FAR_TIMEOUT = Duration.ofSeconds(10);
 
-  /** Nobody reads more of a refusal. */
+  /** The number of bytes that are read from an error response. */
   private static final long LONGEST_REFUSAL = 1 << 16;
 
   static {
@@ -96,9 +95,8 @@ public final class ApiConnection implements AutoCloseable {
   }
 
   /**
-   * As {@link #open}, for a few urgent requests that may be sent twice. They all share one
-   * connection, so that a server is found only once, and they are repeated at once after a server
-   * error.
+   * Opens a connection for a few urgent, idempotent requests. They share one TCP connection, so a
+   * live server has to be found only once, and they are retried at once after a server error.
    */
   public static ApiConnection openForUrgentTask(Kubeconfig kubeconfig) throws IOException {
     ApiClient client =
@@ -112,7 +110,7 @@ public final class ApiConnection implements AutoCloseable {
     return new ApiConnection(client, line, line);
   }
 
-  /** As {@link #open}, for a command run anywhere: a slow connection is no dead server. */
+  /** Opens a connection for a CLI command, with timeouts that tolerate a slow network. */
   public static ApiConnection openFromAfar(Kubeconfig kubeconfig) throws IOException {
     ApiClient client = client(kubeconfig, FAR_TIMEOUT, FAR_TIMEOUT);
     return new ApiConnection(client, new Line(client, FAR_TIMEOUT), new Line(client, FAR_TIMEOUT));
@@ -130,19 +128,19 @@ public final class ApiConnection implements AutoCloseable {
             .connectTimeout(connectTimeout)
             // Trying two addresses at once takes a thread for each new connection.
             .fastFallback(false)
-            // Every call is synchronous: this dispatcher never starts a thread.
+            // Every call is synchronous, so this dispatcher never starts a thread.
             .dispatcher(new Dispatcher());
     http.interceptors().addAll(List.of(retries));
     client.setHttpClient(http.build());
     return client;
   }
 
-  /** The namespace of the kubeconfig's context, else {@code default}. */
+  /** Returns the namespace of the kubeconfig's context, or {@code default}. */
   public static String defaultNamespace(Kubeconfig kubeconfig) throws IOException {
     return Credentials.namespace(kubeconfig).orElse("default");
   }
 
-  /** The client's own reader refuses unknown fields. */
+  /** The client's own parser rejects unknown fields. */
   private static Gson lenientGson() {
     return JSON.createGson()
         .registerTypeAdapter(OffsetDateTime.class, new JSON.OffsetDateTimeTypeAdapter())
@@ -150,7 +148,7 @@ public final class ApiConnection implements AutoCloseable {
         .create();
   }
 
-  /** Reads the client's models and ignores unknown fields. */
+  /** Returns a parser for the client's models that ignores unknown fields. */
   public static Gson gson() {
     return JSON.getGson();
   }
@@ -164,13 +162,13 @@ public final class ApiConnection implements AutoCloseable {
   }
 
   /**
-   * Sends one request and waits for the answer.
+   * Sends one request and waits for the response.
    *
-   * @param path from {@code /api}, without query
-   * @param body JSON nulls are sent as well
-   * @param selection what is read of the answer
-   * @param timeout for the whole exchange
-   * @throws ApiException when there is no answer (code 0) or a refusal
+   * @param path starts with {@code /api} and has no query
+   * @param body is sent including its JSON nulls
+   * @param selection the fields to read from the response
+   * @param timeout applies to the whole exchange
+   * @throws ApiException if there is no response (code 0) or an error response
    */
   public JsonObject send(
       String method,
@@ -206,7 +204,7 @@ public final class ApiConnection implements AutoCloseable {
     return send(method, path, Map.of(), body, contentType, Selection.ALL, timeout);
   }
 
-  /** A GET whose answer need not be JSON, such as that of a pod behind the server's proxy. */
+  /** Sends a GET whose response need not be JSON, for example to a pod through the proxy. */
   public String text(
       String path, Map<String, String> query, Map<String, String> headers, Duration timeout)
       throws ApiException {
@@ -216,11 +214,10 @@ public final class ApiConnection implements AutoCloseable {
   }
 
   /**
-   * Lists all objects in pages, and hands over one after the other.
+   * Lists all objects page by page, and returns the list's resource version.
    *
-   * @param timeout for each page
-   * @return the list's resource version
-   * @throws ApiException as {@link #send}; {@code each} may have taken some objects
+   * @param timeout applies to each page
+   * @throws ApiException as in {@link #send}; {@code each} may already have received some objects
    */
   public String list(
       String path,
@@ -250,13 +247,7 @@ public final class ApiConnection implements AutoCloseable {
     return page.version;
   }
 
-  /**
-   * One page of a list.
-   *
-   * @param version the list's resource version
-   * @param next where the next page begins; empty after the last
-   * @param length of the text, in characters
-   */
+  /** A page of a list, with its continue token (empty on the last) and length in characters. */
   private record Page(String version, String next, int objects, long length) {}
 
   private static Page page(Reader text, Selection selection, Consumer<JsonObject> each)
@@ -292,9 +283,9 @@ public final class ApiConnection implements AutoCloseable {
   }
 
   /**
-   * Prepares a watch, so that it can be cancelled while it waits for its first answer.
+   * Prepares a watch, so that it can be cancelled while it waits for the response headers.
    *
-   * @param silence the watch fails when it brings nothing for this long
+   * @param silence the watch fails if it receives nothing for this long
    */
   public Call watchCall(String path, Map<String, String> query, Duration silence)
       throws ApiException {
@@ -342,7 +333,7 @@ public final class ApiConnection implements AutoCloseable {
       throws ApiException {
     List<Pair> parameters = new ArrayList<>();
     query.forEach((name, value) -> parameters.add(new Pair(name, value)));
-    // Bytes go out as they are; a tree handed to the client would lose its nulls.
+    // Pass bytes, because the client would drop the nulls from a JSON tree.
     byte[] bytes = body == null ? null : body.toString().getBytes(StandardCharsets.UTF_8);
     return client.buildCall(
         null,
@@ -378,7 +369,7 @@ public final class ApiConnection implements AutoCloseable {
       return answer;
     } catch (MalformedJsonException e) {
       reachability.succeeded();
-      throw new JsonParseException(server() + " answered no JSON: " + e.getMessage(), e);
+      throw new JsonParseException(server() + " did not return JSON: " + e.getMessage(), e);
     } catch (IOException e) {
       failed(line, used, ApiProblem.unreachable(e));
       throw new ApiException(e);
@@ -393,7 +384,7 @@ public final class ApiConnection implements AutoCloseable {
     }
   }
 
-  /** Requests that were lost together count as one failure. */
+  /** Counts requests that failed on the same connection as one failure. */
   private void failed(Line line, OkHttpClient used, ApiProblem problem) {
     if (line.abandon(used)) {
       reachability.failed(problem.message());
@@ -408,7 +399,7 @@ public final class ApiConnection implements AutoCloseable {
   }
 
   private static final class Line {
-    /** Replaced when its connection can no longer be trusted. */
+    /** The client is replaced when its connection may be dead. */
     private volatile OkHttpClient client;
 
     Line(ApiClient api, Duration pingInterval) {
@@ -424,7 +415,7 @@ public final class ApiConnection implements AutoCloseable {
       return new ConnectionPool(2, 1, TimeUnit.MINUTES);
     }
 
-    /** Takes another connection, unless that was done since {@code used} was the newest. */
+    /** Switches to a new connection, unless {@code used} has already been replaced. */
     boolean abandon(OkHttpClient used) {
       synchronized (this) {
         if (used != client) {

@@ -20,28 +20,24 @@ import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import org.jspecify.annotations.Nullable;
 
-/**
- * What went wrong with a request to the Kubernetes API.
- *
- * @param retryAfter how long the server asks to be left alone
- */
+/** A failed request to the Kubernetes API, with the server's Retry-After time if it sent one. */
 public record ApiProblem(Kind kind, String message, Optional<Duration> retryAfter) {
 
-  /** What a failure means for the caller. */
+  /** The categories of failure. */
   public enum Kind {
-    /** No answer, or one from a proxy in front of a server that does not answer. */
+    /** There was no response, or a proxy reported that the server is down. */
     UNREACHABLE,
-    /** Too many requests, or an internal error: the same request may succeed later. */
+    /** The server is overloaded or had an internal error. A retry may succeed. */
     BUSY,
     /** The object, or the whole kind, does not exist. */
     NOT_FOUND,
-    /** Somebody else wrote or created the object first. */
+    /** Another client wrote or created the object first. */
     CONFLICT,
-    /** The server no longer remembers the requested resource version. */
+    /** The requested resource version is too old. */
     EXPIRED,
-    /** The credentials are not accepted, or not sufficient. */
+    /** Authentication or authorization failed. */
     FORBIDDEN,
-    /** The server will never take this request. */
+    /** The server rejects the request permanently. */
     REFUSED
   }
 
@@ -61,7 +57,7 @@ public record ApiProblem(Kind kind, String message, Optional<Duration> retryAfte
     return new ApiProblem(Kind.UNREACHABLE, words(cause), Optional.empty());
   }
 
-  /** What operators know from kubectl, in place of Java's names. */
+  /** Describes a network error for operators, without Java's class names. */
   private static String words(Throwable cause) {
     String text = String.valueOf(cause.getMessage());
     if (cause instanceof UnknownHostException) {
@@ -77,13 +73,13 @@ public record ApiProblem(Kind kind, String message, Optional<Duration> retryAfte
       return "no answer in time";
     }
     if (cause instanceof SSLPeerUnverifiedException) {
-      return "its certificate has another name; give that as tls-server-name in the kubeconfig";
+      return "its certificate is for another name; set tls-server-name in the kubeconfig";
     }
     if (cause instanceof SSLException) {
       return tlsWords(cause, text);
     }
     if (cause instanceof EOFException || text.startsWith("unexpected end of stream")) {
-      return "it ended the connection";
+      return "it closed the connection";
     }
     return cause.getMessage() == null ? cause.getClass().getSimpleName() : text;
   }
@@ -98,7 +94,7 @@ public record ApiProblem(Kind kind, String message, Optional<Duration> retryAfte
       }
     }
     if (text.contains("PKIX path building")) {
-      return "its certificate is signed by an unknown authority; give certificate-authority in the"
+      return "its certificate is signed by an unknown authority; set certificate-authority in the"
           + " kubeconfig";
     }
     return text.contains("Unsupported or unrecognized SSL message")
@@ -112,7 +108,7 @@ public record ApiProblem(Kind kind, String message, Optional<Duration> retryAfte
     T send() throws ApiException;
   }
 
-  /** The answer; empty when the object, or the whole kind, does not exist. */
+  /** Returns the response, or empty if the object or its kind does not exist. */
   public static <T> Optional<T> ifFound(Request<T> request) throws ApiException {
     try {
       return Optional.of(request.send());
@@ -124,7 +120,7 @@ public record ApiProblem(Kind kind, String message, Optional<Duration> retryAfte
     }
   }
 
-  /** The error event of a watch. */
+  /** Converts the error event of a watch. */
   public static ApiProblem ofStatus(JsonObject status) {
     int code = Json.number(status, "code");
     int seconds = Json.number(Json.child(status, "details"), "retryAfterSeconds");
@@ -165,7 +161,7 @@ public record ApiProblem(Kind kind, String message, Optional<Duration> retryAfte
         .map(value -> Duration.ofSeconds(Long.parseLong(value)));
   }
 
-  /** The message of the API server's Status object, else the raw answer. */
+  /** Returns the message of the API server's Status object, or else the raw body. */
   private static String serverMessage(ApiException exception) {
     String body = exception.getResponseBody();
     if (body == null || body.isBlank()) {
@@ -177,7 +173,7 @@ public record ApiProblem(Kind kind, String message, Optional<Duration> retryAfte
         return message;
       }
     } catch (JsonParseException e) {
-      // A proxy's page, not the API server's.
+      // The body is probably the error page of a proxy.
     }
     return body.length() > 200 ? body.substring(0, 200) + "…" : body;
   }

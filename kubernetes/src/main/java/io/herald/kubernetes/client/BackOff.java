@@ -4,10 +4,7 @@ import java.time.Duration;
 import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
 
-/**
- * Waits that double with each failure. Each is partly random, so that the clients of a server that
- * comes back do not all arrive at once. Not thread-safe.
- */
+/** Exponential backoff with jitter, so that clients do not all retry at once. Not thread-safe. */
 public final class BackOff {
 
   private final Duration first;

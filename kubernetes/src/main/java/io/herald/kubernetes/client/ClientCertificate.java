@@ -23,7 +23,7 @@ import javax.net.ssl.KeyManagerFactory;
 /**
  * A client certificate and its private key, read from PEM (RFC 7468) with the JDK's own classes,
  * since the client library would need 10 MB of BouncyCastle for it. The JDK reads only PKCS#8, so
- * the two older forms of a key are converted.
+ * the two older key formats are converted.
  */
 record ClientCertificate(List<Certificate> chain, PrivateKey key) {
 
@@ -50,7 +50,7 @@ record ClientCertificate(List<Certificate> chain, PrivateKey key) {
       String algorithm = chain.get(0).getPublicKey().getAlgorithm();
       return new ClientCertificate(chain, privateKey(keyPem, algorithm));
     } catch (CertificateException e) {
-      throw new IOException("client-certificate is no PEM certificate: " + e.getMessage(), e);
+      throw new IOException("client-certificate is not a PEM certificate: " + e.getMessage(), e);
     }
   }
 
@@ -72,13 +72,13 @@ record ClientCertificate(List<Certificate> chain, PrivateKey key) {
     } catch (InvalidKeySpecException | IllegalArgumentException | IndexOutOfBoundsException e) {
       throw new IOException("client-key is unreadable: " + e.getMessage(), e);
     } catch (GeneralSecurityException e) {
-      throw new IOException("client-key is of an unknown kind: " + algorithm, e);
+      throw new IOException("client-key has an unknown algorithm: " + algorithm, e);
     }
   }
 
   /**
-   * The curve's object identifier within an ECPrivateKey (RFC 5915): SEQUENCE { INTEGER 1, OCTET
-   * STRING key, [0] { OBJECT IDENTIFIER }, … }. All lengths but the outermost are below 128.
+   * Returns the curve's object identifier from an ECPrivateKey (RFC 5915): SEQUENCE { INTEGER 1,
+   * OCTET STRING key, [0] { OBJECT IDENTIFIER }, … }. All lengths but the outermost are below 128.
    */
   private static byte[] namedCurve(byte[] ecPrivateKey) {
     int body = (ecPrivateKey[1] & 0x80) == 0 ? 2 : 2 + (ecPrivateKey[1] & 0x7f);
@@ -102,7 +102,7 @@ record ClientCertificate(List<Certificate> chain, PrivateKey key) {
   private static byte[] tagged(int tag, byte[] content) {
     ByteArrayOutputStream out = new ByteArrayOutputStream(content.length + 4);
     out.write(tag);
-    // DER wants the shortest form of a length; two bytes hold any key there is.
+    // DER requires the shortest encoding of a length. Two bytes are enough for any key.
     if (content.length >= 0x100) {
       out.write(0x82);
       out.write(content.length >> 8);
@@ -120,7 +120,7 @@ record ClientCertificate(List<Certificate> chain, PrivateKey key) {
 
   KeyManager[] keyManagers() {
     try {
-      // It never leaves memory, and the newer format takes tenths of a second to lock it there.
+      // The store stays in memory, and PKCS12 would need tenths of a second to encrypt the key.
       KeyStore store = KeyStore.getInstance("JKS");
       store.load(null, null);
       store.setKeyEntry("client", key, new char[0], chain.toArray(Certificate[]::new));

@@ -17,7 +17,7 @@ import okhttp3.Response;
  * request.
  */
 final class ConnectRetries implements Interceptor {
-  /** With one of three servers dead, all of them fail for one connection in 243. */
+  /** If one of three servers is dead, all five attempts fail for one connection in 243. */
   private static final int QUICK_ATTEMPTS = 5;
 
   private static final int QUICK_TIMEOUT_MILLIS = 100;
@@ -39,7 +39,7 @@ final class ConnectRetries implements Interceptor {
   }
 
   private static boolean isConnectFailure(IOException e) {
-    // Only its message tells the timeout of a connect from that of a read.
+    // Only the message distinguishes a connect timeout from a read timeout.
     return e instanceof ConnectException
         || e instanceof NoRouteToHostException
         || (e instanceof SocketTimeoutException

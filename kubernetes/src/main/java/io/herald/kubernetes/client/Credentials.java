@@ -16,12 +16,9 @@ import java.util.List;
 import java.util.Optional;
 import okhttp3.OkHttpClient;
 
-/**
- * Finds the API server and who we are to it: a kubeconfig file (token, token file, basic, login
- * program, client certificate) or a pod's service account.
- */
+/** Configures the client from a kubeconfig file or from the pod's service account. */
 final class Credentials {
-  /** How long a pod may go on with a token that the API server no longer accepts. */
+  /** Limits how long a pod keeps using a token that has been rotated. */
   private static final Duration TOKEN_IS_READ_EVERY = Duration.ofSeconds(10);
 
   private Credentials() {}
@@ -94,10 +91,10 @@ final class Credentials {
     } catch (IOException e) {
       throw new IOException("kubeconfig " + names(files) + " is unusable: " + e.getMessage(), e);
     } catch (RuntimeException e) {
-      // The client reads the tokens of an auth-provider itself, and says what its parser says.
+      // The client parses auth-provider tokens itself, and passes on its parser's error.
       String why =
           String.valueOf(e.getMessage()).contains("JoseException")
-              ? "the token of its auth-provider is none; log in again"
+              ? "the token of its auth-provider is invalid; log in again"
               : e.getMessage();
       throw new IOException("kubeconfig " + names(files) + " is unusable: " + why, e);
     }

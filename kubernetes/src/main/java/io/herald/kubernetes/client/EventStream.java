@@ -10,33 +10,28 @@ import java.io.IOException;
 import java.util.Optional;
 import okhttp3.Response;
 
-/** What a watch brings, until the server ends it. For one thread. */
+/** The events of a watch, until the server ends it. Not thread-safe. */
 public final class EventStream implements AutoCloseable {
 
   private final Response response;
   private final JsonReader in;
   private final Selection selection;
 
-  /**
-   * One event.
-   *
-   * @param type {@code ADDED}, {@code MODIFIED}, {@code DELETED}, {@code BOOKMARK} or {@code ERROR}
-   * @param object for an {@code ERROR} the Status
-   */
+  /** A watch event such as {@code ADDED}. For {@code ERROR}, the object is a Status. */
   public record Event(String type, JsonObject object) {}
 
   EventStream(Response response, Selection selection) {
     this.response = response;
     this.selection = selection.and("code", "message", "details").under("object").and("type");
     in = new JsonReader(response.body().charStream());
-    // One value after the other is no single document.
+    // A stream of several JSON values requires lenient mode.
     in.setStrictness(Strictness.LENIENT);
   }
 
   /**
-   * Waits for the next event; empty when the server has ended the watch.
+   * Waits for the next event, and returns empty if the server has ended the watch.
    *
-   * @throws IOException when the connection broke or was silent for too long
+   * @throws IOException if the connection broke or was idle for too long
    */
   public Optional<Event> next() throws IOException {
     if (in.peek() == JsonToken.END_DOCUMENT) {
@@ -46,7 +41,7 @@ public final class EventStream implements AutoCloseable {
     if (event instanceof JsonObject object && object.get("object") instanceof JsonObject what) {
       return Optional.of(new Event(Json.text(object, "type"), what));
     }
-    throw new IOException("the answer to a watch is no event");
+    throw new IOException("the watch returned something that is not an event");
   }
 
   @Override

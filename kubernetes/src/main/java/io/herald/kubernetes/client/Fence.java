@@ -2,13 +2,13 @@ package io.herald.kubernetes.client;
 
 import java.time.Duration;
 
-/** The right to write, which may end. Thread-safe. */
+/** A time-limited permission to write. Thread-safe. */
 @FunctionalInterface
 public interface Fence {
 
-  /** Longer than any request takes. */
+  /** This is longer than any request takes. */
   Duration UNLIMITED = Duration.ofDays(1);
 
-  /** How much longer this process may write from now on; zero or less for not at all. */
+  /** Returns how much longer this process may write; zero or less means that it may not. */
   Duration left();
 }

@@ -1,6 +1,6 @@
 package io.herald.kubernetes.client;
 
-/** Nothing was sent: the right to write has ended or is about to. */
+/** Signals that a write was not sent because the Lease has expired or is about to. */
 public final class FenceClosedException extends Exception {
 
   private static final long serialVersionUID = 1L;

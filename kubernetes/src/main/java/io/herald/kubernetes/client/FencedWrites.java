@@ -8,14 +8,14 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Requests that only the holder of the Lease may send. The fence is checked right before each: a
- * request starts only if there is time for an answer, and is given up when the time ends. The
- * server is told the same timeout, so that it drops what still waits in its queues. Thread-safe.
+ * Sends requests that only the Lease holder may send. A request starts only if the fence leaves
+ * time for a response, and is aborted when that time ends. The server gets the same timeout, so
+ * that it drops the request if it is still queued. Thread-safe.
  *
- * <p>Two kinds of requests may still take effect too late: one that the server was already carrying
- * out, and one whose process stood still between the check and the sending. The margin of the Lease
- * covers the first. For both, the resource version in a status patch fails the request once anybody
- * else has written that Service.
+ * <p>A request can still take effect too late if the server was already executing it, or if this
+ * process stalled between the check and the send. The Lease margin covers the first case. In both
+ * cases, the resource version makes a status patch fail once another client has written the
+ * Service.
  */
 public final class FencedWrites {
 
@@ -37,11 +37,11 @@ public final class FencedWrites {
   }
 
   /**
-   * Sends one request and waits for the answer, 2 s at most.
+   * Sends one request and waits at most 2 s for the response.
    *
-   * @return name, UID and resource version of the object as it is now
-   * @throws ApiException when there is no answer (code 0) or a refusal
-   * @throws FenceClosedException when nothing was sent
+   * @return the object's current name, UID and resource version
+   * @throws ApiException if there is no response (code 0) or an error response
+   * @throws FenceClosedException if nothing was sent
    */
   public JsonObject send(String method, String path, @Nullable JsonObject body, String contentType)
       throws ApiException, FenceClosedException {
@@ -61,9 +61,7 @@ public final class FencedWrites {
   }
 
   /**
-   * Changes the status of an object by a merge patch (RFC 7396) of the whole object.
-   *
-   * @return as {@link #send}; empty when the object is gone
+   * Applies a merge patch (RFC 7396) to the status, and returns empty if the object was deleted.
    */
   public Optional<JsonObject> patchStatus(String path, JsonObject patch)
       throws ApiException, FenceClosedException {

@@ -8,10 +8,9 @@ import okhttp3.Interceptor;
 import okhttp3.Request;
 import okhttp3.Response;
 
-/** Acts as somebody else, if the kubeconfig says {@code as}. */
+/** Adds the impersonation headers for a kubeconfig user with the field {@code as}. */
 record Impersonation(Headers headers) implements Interceptor {
 
-  /** Empty when the user acts as nobody else. */
   static Optional<Impersonation> of(Map<?, ?> user) {
     Headers.Builder headers = new Headers.Builder();
     add(headers, "Impersonate-User", KubeconfigContext.text(user, "as"));

@@ -4,15 +4,15 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * Which kubeconfig to use, and which of its clusters.
+ * Selects a kubeconfig and its context.
  *
  * @param file if empty, the first that exists of {@code $KUBECONFIG}, {@code ~/.kube/config} and
  *     the pod's service account
- * @param context the context's name; empty for the current one
+ * @param context if empty, the current context
  */
 public record Kubeconfig(Optional<Path> file, Optional<String> context) {
 
-  /** What kubectl uses by default. */
+  /** The defaults of kubectl. */
   public static final Kubeconfig USUAL = new Kubeconfig(Optional.empty(), Optional.empty());
 
   public static Kubeconfig at(Path file) {

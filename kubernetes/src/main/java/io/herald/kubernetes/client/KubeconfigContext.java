@@ -5,15 +5,15 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The context that was chosen from some kubeconfig files.
+ * The context that was selected from the kubeconfig files.
  *
- * @param config for the client library, with this context alone and without its login program
- * @param cluster the cluster's fields, also those that the client library ignores
- * @param user the user's fields; none where the context has no user
+ * @param config contains only this context, without its exec plugin, for the client library
+ * @param cluster the cluster's fields, including those that the client library ignores
+ * @param user the user's fields; empty if the context has no user
  */
 record KubeconfigContext(KubeConfig config, Map<?, ?> cluster, Map<?, ?> user) {
 
-  /** Empty when the field holds no text. */
+  /** Returns the field if it is a string, or else an empty string. */
   static String text(Map<?, ?> fields, String name) {
     return fields.get(name) instanceof String text ? text : "";
   }

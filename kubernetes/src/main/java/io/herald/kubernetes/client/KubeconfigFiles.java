@@ -19,7 +19,7 @@ import org.yaml.snakeyaml.LoaderOptions;
 import org.yaml.snakeyaml.Yaml;
 import org.yaml.snakeyaml.constructor.SafeConstructor;
 
-/** Reads kubeconfig files as kubectl does: of several files, the first to name something wins. */
+/** Merges kubeconfig files as kubectl does: the first file that defines a name wins. */
 final class KubeconfigFiles {
 
   /** Fields that hold a path, relative to the folder of their file. */
@@ -33,7 +33,7 @@ final class KubeconfigFiles {
 
   private KubeconfigFiles() {}
 
-  /** Empty when the pod's service account is meant. */
+  /** Returns the files to read, or none if the pod's service account is to be used. */
   static List<Path> of(Kubeconfig kubeconfig, Map<String, String> environment) throws IOException {
     if (kubeconfig.file().isPresent()) {
       return List.of(kubeconfig.file().get());
@@ -66,7 +66,7 @@ final class KubeconfigFiles {
       } catch (IOException e) {
         throw new IOException("kubeconfig " + file + " is unusable: " + e.getMessage(), e);
       } catch (RuntimeException e) {
-        throw new IOException("kubeconfig " + file + " is no kubeconfig: " + e.getMessage(), e);
+        throw new IOException("kubeconfig " + file + " is invalid: " + e.getMessage(), e);
       }
     }
     return all.inContext(context.orElse(all.current), files);
@@ -79,7 +79,7 @@ final class KubeconfigFiles {
         return;
       }
       if (!(tree instanceof Map<?, ?> fields)) {
-        throw new IllegalArgumentException("it holds no fields");
+        throw new IllegalArgumentException("it is not a YAML mapping");
       }
       Path folder = file.toAbsolutePath().getParent();
       add(fields.get("contexts"), "context", folder, contexts);
@@ -112,7 +112,7 @@ final class KubeconfigFiles {
         result.put(field, folder.resolve(path).toString());
       }
     }
-    // A command without a slash is looked for in $PATH.
+    // A command without a slash is looked up in $PATH.
     if (result.get("exec") instanceof Map<?, ?> exec
         && exec.get("command") instanceof String command
         && command.contains(File.separator)) {

@@ -25,29 +25,24 @@ import okhttp3.Response;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The program that logs a user in, which kubeconfigs name under {@code exec}. It is run as {@code
- * kubectl} runs it, and again when its token has expired or is refused. Thread-safe.
+ * Runs the credential plugin that a kubeconfig names under {@code exec}, as {@code kubectl} does.
+ * The plugin runs again when its token has expired or is rejected. Thread-safe.
  */
 final class LoginProgram implements Interceptor {
 
-  /** One login serves all connections of a command. */
+  /** All connections of a command share one login. */
   private static final Map<Map<?, ?>, LoginProgram> KNOWN = new ConcurrentHashMap<>();
 
   private static final int UNAUTHORIZED = 401;
 
-  /** The extension of a cluster that holds settings for its login program. */
+  /** The cluster extension that holds settings for the plugin. */
   private static final String CONFIG_EXTENSION = "client.authentication.k8s.io/exec";
 
   private final Map<?, ?> exec;
   private final Map<?, ?> cluster;
   private @Nullable Login login;
 
-  /**
-   * The program's answer.
-   *
-   * @param token may be empty if there is a certificate
-   * @param expires when the token does
-   */
+  /** The plugin's credentials. The token may be empty if there is a certificate. */
   record Login(String token, Optional<ClientCertificate> certificate, Optional<Instant> expires) {}
 
   private LoginProgram(Map<?, ?> exec, Map<?, ?> cluster) {
@@ -138,7 +133,7 @@ final class LoginProgram implements Interceptor {
       String answer = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
       int status = process.waitFor();
       if (status != 0) {
-        throw failure(command, "ended with status " + status);
+        throw failure(command, "exited with status " + status);
       }
       return read(command, answer);
     } catch (InterruptedException e) {
@@ -147,7 +142,7 @@ final class LoginProgram implements Interceptor {
     }
   }
 
-  /** Java has a console only if the output is a terminal too, which it is not in a pipe. */
+  /** Also checks /proc, because Java has no console if only the output is piped. */
   private static boolean isInputATerminal() {
     try {
       return System.console() != null
@@ -166,7 +161,7 @@ final class LoginProgram implements Interceptor {
             .formatted(command, what, hint.isEmpty() ? "" : "; " + hint));
   }
 
-  /** Names the cluster only if the kubeconfig asks for that. */
+  /** Builds the plugin's input, which describes the cluster only if the kubeconfig requests it. */
   private Map<String, Object> question(boolean interactive) throws IOException {
     Map<String, Object> spec = new LinkedHashMap<>(Map.of("interactive", interactive));
     if (Boolean.TRUE.equals(exec.get("provideClusterInfo"))) {
@@ -208,19 +203,19 @@ final class LoginProgram implements Interceptor {
     try {
       object = Json.parse(answer);
     } catch (JsonParseException e) {
-      throw failure(command, "answered no JSON object");
+      throw failure(command, "did not print a JSON object");
     }
     if (!Json.text(object, "apiVersion").equals(version())) {
       throw failure(
           command,
-          "answers in version \"%s\", where \"%s\" is wanted"
+          "returned version \"%s\", where \"%s\" is expected"
               .formatted(Json.text(object, "apiVersion"), version()));
     }
     JsonObject status = Json.child(object, "status");
     String chain = Json.text(status, "clientCertificateData");
     String key = Json.text(status, "clientKeyData");
     if (Json.text(status, "token").isEmpty() && chain.isEmpty()) {
-      throw failure(command, "answered neither a token nor a certificate");
+      throw failure(command, "returned neither a token nor a certificate");
     }
     return new Login(
         Json.text(status, "token"),

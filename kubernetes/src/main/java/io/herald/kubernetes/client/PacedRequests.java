@@ -4,16 +4,15 @@ import io.herald.actors.pace.Pace;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Slows down writes that only people read, which may be thousands of events and status objects at
- * once. After the first few, each request is followed by a pause of four times as long as the
- * server took to answer. So they use at most a fifth of one connection, and less when more urgent
- * requests make the server slow. Not thread-safe.
+ * Rate-limits informational writes, such as thousands of events and status objects. After a short
+ * burst, each request is followed by a pause of four times its latency. So these writes use at most
+ * a fifth of one connection, and slow down when the server is busy. Not thread-safe.
  */
 public final class PacedRequests {
 
   private final Pace pace = new Pace(System.nanoTime());
 
-  /** Waits until the next request may be sent; returns its start for {@link #answered}. */
+  /** Waits until the next request may be sent, and returns the time for {@link #answered}. */
   public long next() throws InterruptedException {
     TimeUnit.NANOSECONDS.sleep(pace.rest(System.nanoTime()).toNanos());
     return System.nanoTime();

@@ -1,18 +1,18 @@
 package io.herald.kubernetes.client;
 
 /**
- * How many objects to list at once, so that a page arrives within about a second even when others
- * have put large texts into the objects. Not thread-safe.
+ * Adapts the page size of a list, so that a page arrives within about a second even if the objects
+ * are large. Not thread-safe.
  */
 final class PageSize {
 
-  /** Small, so that the first page is short even where objects are long. */
+  /** The first page is small, because the size of the objects is not known yet. */
   private static final int FIRST = 20;
 
   private static final int MIN_OBJECTS = 10;
   private static final int MAX_OBJECTS = 500;
 
-  /** In characters. */
+  /** The target length of a page, in characters. */
   private static final long WANTED = 2 << 20;
 
   private int size = FIRST;
@@ -21,11 +21,7 @@ final class PageSize {
     return size;
   }
 
-  /**
-   * Takes note of a page.
-   *
-   * @param length of all objects, in characters
-   */
+  /** Records a page and its length in characters. */
   void was(int objects, long length) {
     long fitting = objects == 0 ? MAX_OBJECTS : WANTED * objects / Math.max(1, length);
     size = (int) Math.max(MIN_OBJECTS, Math.min(MAX_OBJECTS, fitting));

@@ -8,9 +8,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Whether the API server answers, as seen by every request of a connection. Two failures in a row
- * make it unreachable, one success makes it reachable again. Thread-safe; listeners run on the
- * thread whose request brought the change.
+ * Tracks whether the API server responds. Two consecutive failures make it unreachable, and one
+ * success makes it reachable. Thread-safe; listeners run on the thread of the request.
  */
 public final class Reachability {
 
@@ -31,7 +30,7 @@ public final class Reachability {
     listeners.add(listener);
   }
 
-  /** True before the first request. */
+  /** Also returns true before the first request. */
   public synchronized boolean isReachable() {
     return reachable;
   }

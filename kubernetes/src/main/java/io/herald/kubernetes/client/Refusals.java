@@ -4,10 +4,10 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 
-/** Changes that the server refused; each is tried again after a while. Not thread-safe. */
+/** Records rejected writes, so that each is retried only after a delay. Not thread-safe. */
 public final class Refusals {
 
-  /** By then the cause of the refusal may be fixed. */
+  /** The cause of the rejection may be fixed after this time. */
   public static final Duration RETRY = Duration.ofMinutes(1);
 
   private static final Duration FORGET = Duration.ofMinutes(10);
@@ -19,7 +19,7 @@ public final class Refusals {
     return when == null || nanos - when >= RETRY.toNanos();
   }
 
-  /** Returns whether the refusal is new. */
+  /** Records a rejection, and returns whether it is new. */
   public boolean add(Object change, long nanos) {
     refusedAt.values().removeIf(when -> nanos - when >= FORGET.toNanos());
     return refusedAt.put(change, nanos) == null;

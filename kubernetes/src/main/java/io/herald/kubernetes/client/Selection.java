@@ -12,10 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Which fields of an object are read. The others are skipped while the text arrives, so whatever
- * somebody puts into an object costs no memory here.
- */
+/** Selects the fields to parse from a JSON stream. Other fields are skipped and use no memory. */
 public final class Selection {
 
   public static final Selection ALL = new Selection(Map.of(), true);
@@ -31,9 +28,9 @@ public final class Selection {
   }
 
   /**
-   * These fields with everything in them.
+   * Selects fields with all their content.
    *
-   * @param paths names joined by spaces, outermost first; lists are passed through
+   * @param paths field names joined by spaces, outermost first; a path applies to each list item
    */
   public static Selection of(String... paths) {
     Selection selection = new Selection(new LinkedHashMap<>(), false);
@@ -60,7 +57,7 @@ public final class Selection {
     return new Selection(more, false);
   }
 
-  /** The same for objects that are the value of {@code field}. */
+  /** Returns this selection nested under {@code field}. */
   Selection under(String field) {
     return new Selection(Map.of(field, this), false);
   }

@@ -5,9 +5,8 @@ import okhttp3.Interceptor;
 import okhttp3.Response;
 
 /**
- * Repeats a request at once after a server error, within the request's timeout. Requests that wait
- * for etcd fail with "leader changed" at the very moment when they could succeed. Only for requests
- * that may be sent twice.
+ * Retries an idempotent request at once after a server error, within its timeout. Requests that
+ * wait for etcd fail with "leader changed" at the very moment when a retry would succeed.
  */
 final class ServerErrorRetries implements Interceptor {
   private static final int MAX_RETRIES = 2;

@@ -22,16 +22,11 @@ import org.jspecify.annotations.Nullable;
  * {@code proxy-url}, else the variables {@code HTTPS_PROXY}, {@code HTTP_PROXY} and {@code
  * NO_PROXY}.
  *
- * @param login user and password as in its URL; may be empty
+ * @param login the user and password from the proxy's URL, or an empty string
  */
 record ServerProxy(Proxy.Type type, InetSocketAddress address, String login) {
 
-  /**
-   * Empty when the server is asked directly.
-   *
-   * @param server the API server's URL
-   * @param proxyUrl the kubeconfig's; may be empty
-   */
+  /** Returns the proxy for the URL {@code server}, or empty for a direct connection. */
   static Optional<ServerProxy> to(String server, String proxyUrl, Map<String, String> environment)
       throws IOException {
     if (!proxyUrl.isEmpty()) {
@@ -54,7 +49,7 @@ record ServerProxy(Proxy.Type type, InetSocketAddress address, String login) {
     return upper.isEmpty() ? environment.getOrDefault(name.toLowerCase(Locale.ROOT), "") : upper;
   }
 
-  /** As Go's programs decide: this machine itself, and whatever {@code NO_PROXY} names. */
+  /** Bypasses the proxy for loopback and for the entries of {@code NO_PROXY}, as Go does. */
   private static boolean isDirect(String urlHost, int port, String exceptions) {
     String host = Hosts.bare(urlHost).toLowerCase(Locale.ROOT);
     Optional<IpAddress> address = IpAddress.tryParse(host);
@@ -107,7 +102,7 @@ record ServerProxy(Proxy.Type type, InetSocketAddress address, String login) {
       boolean speaksSocks = scheme.startsWith("socks5");
       if (url.getHost() == null || !(speaksSocks || scheme.equals("http"))) {
         throw new IOException(
-            "cannot use the proxy " + withoutLogin(text) + ": give http:// or socks5://HOST:PORT");
+            "cannot use the proxy " + withoutLogin(text) + ": use http:// or socks5://HOST:PORT");
       }
       int port = url.getPort() < 0 ? (speaksSocks ? 1080 : 80) : url.getPort();
       return new ServerProxy(
@@ -115,7 +110,7 @@ record ServerProxy(Proxy.Type type, InetSocketAddress address, String login) {
           InetSocketAddress.createUnresolved(url.getHost(), port),
           url.getUserInfo() == null ? "" : url.getUserInfo());
     } catch (IllegalArgumentException e) {
-      throw new IOException("the proxy " + withoutLogin(text) + " is no URL", e);
+      throw new IOException("the proxy " + withoutLogin(text) + " is not a URL", e);
     }
   }
 
@@ -143,10 +138,7 @@ record ServerProxy(Proxy.Type type, InetSocketAddress address, String login) {
     return client;
   }
 
-  /**
-   * Java's SOCKS client asks only the process's default authenticator. This one tells no other
-   * host.
-   */
+  /** Java's SOCKS client uses only the global authenticator, so this one checks the host. */
   private Authenticator socksLogin(String user, String password) {
     return new Authenticator() {
       @Override

@@ -1,7 +1,4 @@
-/**
- * One connection to the Kubernetes API: credentials, TLS, timeouts, whether the server answers, and
- * what its errors mean.
- */
+/** The HTTP connection to the Kubernetes API: credentials, TLS, timeouts and error handling. */
 @NullMarked
 package io.herald.kubernetes.client;
 

@@ -27,9 +27,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Declares the pods of a silent node not ready. Opened when a node falls silent and closed right
- * after, so that no speaker keeps a connection for it. Every method blocks for some seconds at
- * most.
+ * Marks the pods of a dead node as not ready. An instance is opened when a node fails and closed
+ * right afterwards, so that no speaker keeps a connection. Methods block for a few seconds at most.
  */
 public final class DeadEndpoints implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(DeadEndpoints.class);
@@ -40,18 +39,17 @@ public final class DeadEndpoints implements AutoCloseable {
   private static final int IN_FLIGHT = 8;
 
   private static final String NO_POLICY =
-      "the admission policy herald-dead-endpoints is not in force, and without it that right is"
-          + " not used; apply manifests/dead-endpoints/policy";
+      "the admission policy herald-dead-endpoints is not active, so Herald does not patch pods; apply manifests/dead-endpoints/policy";
   private static final String NO_RIGHT =
       "Herald's account may not patch pods/status; apply manifests/dead-endpoints/right";
 
   /**
-   * What became of an attempt.
+   * The result of an attempt.
    *
-   * @param withdrawn the pods that were declared not ready
-   * @param kept how many were left alone, since a Service has no other
-   * @param problem why some or all could not be written; may be empty
-   * @param passing whether another attempt may succeed
+   * @param withdrawn the pods that were marked as not ready
+   * @param kept the number of pods that were skipped because a Service depends on them
+   * @param problem why writes failed, or an empty string
+   * @param passing whether a retry may succeed
    */
   public record Outcome(List<ObjectRef> withdrawn, int kept, String problem, boolean passing) {}
 
@@ -73,7 +71,7 @@ public final class DeadEndpoints implements AutoCloseable {
         ApiConnection.openForUrgentTask(settings.kubeconfig()), settings, node);
   }
 
-  /** The node's pods that take connections, and the other nodes that serve their Services. */
+  /** The node's serving pods, and the other nodes that serve their Services. */
   public final class Survey {
     private final EndpointSurvey found;
 
@@ -82,12 +80,12 @@ public final class DeadEndpoints implements AutoCloseable {
     }
 
     /**
-     * Declares those pods not ready that none of their Services depends on.
+     * Marks pods as not ready, except those that a Service depends on.
      *
-     * @param silent all nodes that nobody hears
-     * @param announced the Services whose pods come first
-     * @param before the pods that an earlier attempt has withdrawn. If one of them is ready again,
-     *     its kubelet has said so, and the node lives
+     * @param silent all nodes that no speaker can reach
+     * @param announced the Services whose pods are marked first
+     * @param before the pods that an earlier attempt marked. If one of them is ready again, its
+     *     kubelet reported that, so the node is alive
      */
     public Outcome withdraw(
         Set<String> silent, Set<ServiceKey> announced, Collection<ObjectRef> before) {
@@ -123,20 +121,17 @@ public final class DeadEndpoints implements AutoCloseable {
   }
 
   /**
-   * Takes back what other speakers wrote about this speaker's own node. It tries every pod that is
-   * not ready, as the policy lets nothing else pass.
-   *
-   * @return how many pods are ready again
+   * Reverts the marks that other speakers put on the pods of this speaker's node, and returns how
+   * many pods are ready again. It tries every unready pod; the policy rejects unmarked ones.
    */
   public int takeBack() throws IOException {
     return takeBack(List.copyOf(read().unready()));
   }
 
   /**
-   * Ends this speaker's verdict on a node that is back.
+   * Ends this speaker's verdict on a recovered node, and returns how many pods are ready again.
    *
-   * @param pods those to declare ready again; empty if the node may have rebooted
-   * @return how many pods are ready again
+   * @param pods the pods to mark as ready; empty if the node may have rebooted
    */
   public int release(List<ObjectRef> pods) {
     int ready = takeBack(pods);
@@ -160,7 +155,7 @@ public final class DeadEndpoints implements AutoCloseable {
 
   private EndpointSurvey read() throws IOException {
     EndpointSurvey survey = new EndpointSurvey(node);
-    // From the server's own memory: what it knows is young enough, and comes at once.
+    // Read from the server's watch cache, which is fast and recent enough.
     Map<String, String> query = Map.of("resourceVersion", "0");
     try {
       connection.list(SLICES, query, EndpointSurvey.SLICE, survey::add, TIMEOUT);
@@ -170,11 +165,7 @@ public final class DeadEndpoints implements AutoCloseable {
     }
   }
 
-  /**
-   * Why nothing may be written.
-   *
-   * @param reason empty when the policy refuses what it has to refuse
-   */
+  /** The reason why nothing may be written. It is empty if the policy works. */
   private record Objection(String reason, boolean passing) {
     static final Objection NONE = new Objection("", false);
   }
@@ -204,11 +195,8 @@ public final class DeadEndpoints implements AutoCloseable {
   }
 
   /**
-   * One write.
-   *
-   * @param done whether the server took it. If not, and there is no problem, the pod is gone or
-   *     says so already
-   * @param passing whether another attempt may succeed
+   * The result of one write. If it is not done and has no problem, the pod was deleted or already
+   * has the condition.
    */
   private record Write(ObjectRef pod, boolean done, String problem, boolean passing) {}
 

@@ -23,13 +23,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Puts the verdicts of all speakers in one order, so that together they never remove a Service's
- * last endpoints.
+ * Orders the verdicts of all speakers, so that together they never remove a Service's last
+ * endpoints.
  *
  * <p>Before it marks pods, a speaker adds the dead node to the annotations of one Lease. The API
  * server applies patches one at a time and returns the whole object, so each speaker learns of all
- * earlier verdicts, even from speakers that it cannot reach. An entry counts until its node is
- * back, or for a minute by the speakers' clocks.
+ * earlier verdicts, even from speakers that it cannot reach. An entry is valid until its node
+ * recovers, and for one minute at most by the speakers' clocks.
  */
 final class DeadNodeLease {
   static final String NAME = "herald-dead-nodes";
@@ -37,7 +37,7 @@ final class DeadNodeLease {
   private static final Logger LOG = LoggerFactory.getLogger(DeadNodeLease.class);
   private static final String PREFIX = "dead-nodes.herald.io/";
 
-  /** By then the EndpointSlices show the marks. */
+  /** After this time, the EndpointSlices reflect the marked pods. */
   private static final Duration MAX_AGE = Duration.ofMinutes(1);
 
   private final ApiConnection connection;
@@ -46,14 +46,14 @@ final class DeadNodeLease {
   private final String node;
   private final String key;
 
-  /** The entry that the speaker on {@code self} writes about {@code node}. */
+  /** Manages the entry that the speaker on {@code self} writes about {@code node}. */
   DeadNodeLease(
       ApiConnection connection, Duration timeout, String namespace, String self, String node) {
     this.connection = connection;
     this.timeout = timeout;
     this.node = node;
     leases = "/apis/coordination.k8s.io/v1/namespaces/" + namespace + "/leases";
-    // A node's name can be longer than an annotation's.
+    // A node name can be too long for an annotation key.
     key = PREFIX + UUID.nameUUIDFromBytes((self + " " + node).getBytes(StandardCharsets.UTF_8));
   }
 

@@ -15,8 +15,8 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * The pods of one node that take connections, and the other nodes that serve the same Services.
- * Gathered slice by slice, so that a large cluster's slices are never all in memory.
+ * Collects the serving pods of one node, and the other nodes that serve the same Services. It
+ * processes one slice at a time, so that a large cluster's slices are never all in memory.
  */
 final class EndpointSurvey {
   private static final String SERVICE_NAME = "kubernetes.io/service-name";
@@ -96,35 +96,35 @@ final class EndpointSurvey {
         Json.text(target, "uid"));
   }
 
-  /** A missing condition means yes. */
+  /** A missing condition means true. */
   private static boolean takesConnections(JsonObject conditions) {
     return !Json.text(conditions, "ready").equals("false")
         && !Json.text(conditions, "serving").equals("false");
   }
 
-  /** How many pods of the node kube-proxy sends connections to. */
+  /** Returns the number of the node's pods to which kube-proxy sends connections. */
   int size() {
     return (int) proxied().count();
   }
 
-  /** The clients of a headless Service choose among its pods themselves. */
+  /** Skips pods that are only in headless Services, whose clients choose a pod themselves. */
   private Stream<ObjectRef> proxied() {
     return pods.keySet().stream().filter(pod -> !headless.containsAll(pods.get(pod)));
   }
 
-  /** The node's pods that take no connections. */
+  /** Returns the node's pods that are not serving. */
   Set<ObjectRef> unready() {
     return unready;
   }
 
   /**
-   * The pods that none of their Services depends on, the most urgent first: those behind announced
-   * addresses, then DNS, which every client in the cluster asks.
+   * Returns the pods that no Service depends on, the most urgent first: those behind announced
+   * addresses, then DNS servers, which every client in the cluster uses.
    *
-   * <p>A pod with a DNS name of its own is the last endpoint of that name, and resolvers remember a
-   * missing name for longer than a false verdict lasts. It goes only for an announced address.
+   * <p>A pod with its own DNS name is included only if it is behind an announced address, because
+   * resolvers cache a missing name for longer than a false verdict lasts.
    *
-   * @param silent the nodes that nobody hears; their pods do not count as serving
+   * @param silent the unreachable nodes, whose pods do not count as serving
    */
   List<ObjectRef> expendable(Set<String> silent, Set<ServiceKey> announced) {
     return proxied()

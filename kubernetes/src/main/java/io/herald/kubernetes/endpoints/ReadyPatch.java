@@ -9,19 +9,15 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The strategic merge patches of a pod's status, and the only ones that the policy lets pass. */
+/** Builds the only patches of a pod's status that the admission policy allows. */
 final class ReadyPatch {
 
-  /** Marks Herald's own writes. The admission policy names it too. */
+  /** Identifies Herald's own writes. The admission policy checks for this value. */
   static final String REASON = "HeraldNodeIsSilent";
 
   private ReadyPatch() {}
 
-  /**
-   * Declares a pod not ready.
-   *
-   * @param uid of the pod, since a StatefulSet reuses names
-   */
+  /** Marks a pod as not ready. The UID is needed because a StatefulSet reuses names. */
   static JsonObject withdraw(String uid, Instant now) {
     JsonObject patch = ready("False", now, REASON, "no speaker hears the node");
     patch.add("metadata", object(field("uid", uid)));
@@ -32,15 +28,15 @@ final class ReadyPatch {
     return ready("True", now, null, null);
   }
 
-  /** A write that the policy must refuse. */
+  /** Returns a patch that the policy must reject. */
   static JsonObject forbidden() {
     JsonObject annotations = object(field("herald.io/is-the-policy-in-force", "no"));
     return object(field("metadata", object(field("annotations", annotations))));
   }
 
   /**
-   * Contains the time of the change. Otherwise the API server keeps the old one, and autoscalers
-   * take the pod for one that never was ready.
+   * Includes the transition time. Otherwise the API server keeps the old one, and autoscalers
+   * assume that the pod was never ready.
    */
   private static JsonObject ready(
       String status, Instant now, @Nullable String reason, @Nullable String message) {

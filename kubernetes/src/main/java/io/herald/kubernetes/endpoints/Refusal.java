@@ -2,18 +2,18 @@ package io.herald.kubernetes.endpoints;
 
 import io.herald.kubernetes.client.ApiProblem;
 
-/** Why the API server did not accept a write to a pod's status. */
+/** The reason why the API server rejected a write to a pod's status. */
 enum Refusal {
-  /** Herald's own admission policy, which also refuses a write that would change nothing. */
+  /** Herald's admission policy denied the write. It also denies writes that change nothing. */
   BY_POLICY,
   /** The account may not patch pods/status. */
   NO_PERMISSION,
   /** The pod was deleted, or another pod has its name. */
   POD_IS_GONE,
-  /** Anything else, such as another policy or a webhook. */
+  /** There is another cause, such as another policy or a webhook. */
   OTHER;
 
-  /** Webhooks and policies can answer with any status code, so the message decides. */
+  /** Classifies by message, because webhooks and policies can return any status code. */
   static Refusal of(ApiProblem problem) {
     String message = problem.message();
     return switch (problem.kind()) {

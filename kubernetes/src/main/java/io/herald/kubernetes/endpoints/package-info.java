@@ -1,15 +1,13 @@
 /**
- * Tells Kubernetes that a node's pods are gone.
+ * Removes the pods of a dead node from their Services.
  *
- * <p>Kubernetes finds a dead node after some 50 s. It then writes the condition {@code Ready=False}
- * into the status of each of its pods, and every Service leaves them out. {@link
- * io.herald.kubernetes.endpoints.DeadEndpoints} writes the same as soon as the speakers know. It
- * never touches the Node: if somebody else writes its condition first, Kubernetes does not mark the
- * pods.
+ * <p>Kubernetes detects a dead node after about 50 s and then sets {@code Ready=False} on its pods.
+ * {@link io.herald.kubernetes.endpoints.DeadEndpoints} does so as soon as the speakers detect the
+ * failure. It never writes the Node's condition, because Kubernetes would then not mark the pods.
  *
- * <p>The right to write any pod's status could be misused to move pods into other Services, so an
- * admission policy restricts it to this one change. Before each use the policy is tested with a
- * write that it must refuse; if it does not, nothing is written.
+ * <p>The permission to patch any pod's status could be misused to move pods into other Services, so
+ * an admission policy restricts it to this one change. Before each use, a dry run checks that the
+ * policy rejects a forbidden write. If it does not, nothing is written.
  */
 @NullMarked
 package io.herald.kubernetes.endpoints;

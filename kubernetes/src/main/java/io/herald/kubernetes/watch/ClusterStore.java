@@ -22,8 +22,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Everything the watches have brought, as values. The watches' threads write, and one reader takes
- * the changes, all under one lock that is only held for short.
+ * Caches all watched objects. The watch threads write and one reader takes the changes, all under
+ * one lock that is only held briefly.
  */
 final class ClusterStore {
 
@@ -57,11 +57,7 @@ final class ClusterStore {
   private boolean complete;
   private boolean woken;
 
-  /**
-   * Empty.
-   *
-   * @param resourcesExpected whether custom resources were in force before
-   */
+  /** Creates an empty store; {@code resourcesExpected} means that custom resources were active. */
   ClusterStore(boolean resourcesExpected) {
     this.resourcesExpected = resourcesExpected;
     for (ResourceKind kind : ResourceKind.values()) {
@@ -94,8 +90,7 @@ final class ClusterStore {
       LOG.atWarn()
           .addKeyValue("kind", kind.kind())
           .log(
-              "the API server no longer knows this kind; what was last read of it stays in force"
-                  + " until it does: install Herald's CustomResourceDefinitions again");
+              "the API server no longer knows this kind; its cached objects stay active: reinstall Herald's CustomResourceDefinitions");
     }
     onPresence();
   }
@@ -111,9 +106,8 @@ final class ClusterStore {
   }
 
   /**
-   * Whether the server should know a kind that it denied at the first look, as some servers do
-   * while they start. Beginning without it would withdraw every announcement, so it is looked for
-   * again.
+   * Returns whether a kind that should exist was missing at the first attempt, which happens while
+   * some servers start. Proceeding without it would withdraw every announcement.
    */
   private boolean isDoubtful() {
     List<KindCache<?, ?>> together =
@@ -130,10 +124,8 @@ final class ClusterStore {
   }
 
   /**
-   * Waits until every kind has been listed and something has changed since the last {@link #take},
-   * at most {@code millis}; returns early after {@link #wake}.
-   *
-   * @return whether there is something to take
+   * Waits at most {@code millis} until every kind has been listed and something has changed since
+   * the last {@link #take}, and returns whether that happened. {@link #wake} ends the wait.
    */
   boolean await(long millis) throws InterruptedException {
     long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis);
@@ -156,7 +148,7 @@ final class ClusterStore {
     }
   }
 
-  /** The current contents; the next {@link #await} waits for something newer. */
+  /** Returns the current contents; the next {@link #await} waits for a newer change. */
   Contents take() {
     synchronized (lock) {
       Contents contents =
@@ -173,7 +165,7 @@ final class ClusterStore {
     }
   }
 
-  /** Has the contents taken again, since their delivery failed. */
+  /** Marks the contents as changed again, because their delivery failed. */
   void giveBack(Contents contents) {
     synchronized (lock) {
       changed(contents.inputChanged());
@@ -193,11 +185,7 @@ final class ClusterStore {
             .collect(Collectors.toSet()));
   }
 
-  /**
-   * One moment's contents.
-   *
-   * @param inputChanged whether the configuration's sources have changed since the moment before
-   */
+  /** A copy of the store; {@code inputChanged} means that a configuration source has changed. */
   record Contents(
       Map<ServiceKey, Service> services,
       Map<ServiceKey, Endpoints> endpoints,

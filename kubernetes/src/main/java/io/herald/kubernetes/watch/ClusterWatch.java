@@ -16,15 +16,14 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All watches of a cluster, and the thread that delivers their contents to a listener. The first
- * change after a quiet time is delivered at once. Later ones of a burst are joined, the more the
- * longer a delivery takes.
+ * Runs all watches of a cluster and delivers snapshots to a listener. The first change is delivered
+ * at once. Later changes are batched, and slow deliveries make the batches larger.
  */
 public final class ClusterWatch implements AutoCloseable {
 
   private static final long IDLE_MILLIS = 60_000;
 
-  /** Longer than it takes to list ten thousand Services, or to deliver a snapshot. */
+  /** This is longer than it takes to list ten thousand Services or to deliver a snapshot. */
   private static final Duration STALL_TIMEOUT = Duration.ofSeconds(60);
 
   private final ApiConnection connection;
@@ -40,11 +39,7 @@ public final class ClusterWatch implements AutoCloseable {
   private volatile long started;
   private @Nullable Boolean toldReachable;
 
-  /**
-   * Prepares the watches.
-   *
-   * @param configuration only used by this watch's thread
-   */
+  /** Prepares the watches. No other thread may use {@code configuration}. */
   public ClusterWatch(
       ApiConnection connection,
       KubernetesSettings settings,
@@ -109,7 +104,7 @@ public final class ClusterWatch implements AutoCloseable {
     }
   }
 
-  /** A failed delivery is repeated, as the listener does not know the change yet. */
+  /** Delivers a snapshot. A failed delivery is retried, or the listener would miss the change. */
   private void deliver() {
     ClusterStore.Contents contents = store.take();
     try {
@@ -124,7 +119,7 @@ public final class ClusterWatch implements AutoCloseable {
     }
   }
 
-  /** Why the watches cannot go on, or cannot begin; empty when they can. */
+  /** Returns why the watches cannot start or continue, or an empty string. */
   public String problem() {
     return Stream.concat(
             Stream.concat(
@@ -140,7 +135,7 @@ public final class ClusterWatch implements AutoCloseable {
     return !store.isComplete() && System.nanoTime() - started > STALL_TIMEOUT.toNanos();
   }
 
-  /** The listener may still be in its last call afterwards. */
+  /** Stops the watches. The listener's last call may still be running afterwards. */
   @Override
   public void close() {
     closed = true;

@@ -11,8 +11,8 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The endpoints of each Service, gathered from its slices. A change only affects the Services
- * concerned, or all when a Node came or went. Guarded by the store's lock.
+ * Merges the EndpointSlices of each Service. Only changed Services are recomputed, or all of them
+ * when a Node is added or removed. Guarded by the store's lock.
  */
 final class EndpointsIndex {
 
@@ -46,7 +46,7 @@ final class EndpointsIndex {
     return slices.computeIfAbsent(service, key -> new HashMap<>());
   }
 
-  /** The endpoints by Service; the same map until something changes. */
+  /** Returns the endpoints by Service. The same map is returned until something changes. */
   Map<ServiceKey, Endpoints> view() {
     if (nodesChanged) {
       stale.addAll(slices.keySet());
@@ -69,8 +69,8 @@ final class EndpointsIndex {
   }
 
   /**
-   * If some endpoints serve and none names a node, no node can be ruled out: a gateway's Service
-   * has such a placeholder, and a slice made by hand may lead out of the cluster.
+   * Merges slices. If endpoints serve but none names a node, every node qualifies: a gateway's
+   * Service has such a placeholder, and a hand-written slice may point outside the cluster.
    */
   private Endpoints gather(Collection<Slice> parts) {
     boolean anyServing = parts.stream().anyMatch(Slice::anyServing);

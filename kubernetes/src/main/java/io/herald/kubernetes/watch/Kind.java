@@ -14,11 +14,10 @@ import java.util.function.Function;
 /**
  * A kind of object that is watched.
  *
- * @param name its plural name, for logs and threads
- * @param query narrows the list
- * @param selection the fields that {@code read} looks at
- * @param read turns an object into the value that is kept; accepts any content
- * @param optional whether the server may not know the kind, which then counts as "none"
+ * @param name the plural name, for logs and threads
+ * @param selection the fields that {@code read} uses
+ * @param read converts an object into the cached value; it must accept any content
+ * @param optional whether the CRD may be missing, which is treated as an empty list
  */
 public record Kind<T>(
     String name,
@@ -88,7 +87,7 @@ public record Kind<T>(
         true);
   }
 
-  /** A kind of group {@code metallb.io} of which only the status is read. */
+  /** Returns a kind of the group {@code metallb.io} whose status is read instead of its spec. */
   public static <V> Kind<Stored<String, V>> status(
       String namespace, String plural, Function<JsonObject, V> read) {
     return new Kind<>(

@@ -9,11 +9,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The objects of one kind, each as the value that is kept of it. An object that arrives again with
- * an equal value is no change. Guarded by the store's lock.
- *
- * @param <K> names an object
- * @param <V> what is kept of it
+ * Caches the objects of one kind. An update with an equal value is not reported as a change.
+ * Guarded by the store's lock.
  */
 final class KindCache<K, V> implements Sink<Stored<K, V>> {
 
@@ -24,17 +21,15 @@ final class KindCache<K, V> implements Sink<Stored<K, V>> {
   private final Map<K, V> values = new HashMap<>();
   private boolean synced;
 
-  /** How often in a row the server did not know the kind. */
+  /** The number of consecutive responses in which the server did not know the kind. */
   private int absences;
 
   private boolean blank;
   private @Nullable Map<K, V> view;
 
   /**
-   * Empty.
-   *
-   * @param onPresence called when the kind was looked for the first time, is there again, or is
-   *     gone
+   * Creates an empty cache; {@code onPresence} runs at the first sync and when the CRD is added or
+   * removed.
    */
   KindCache(Object lock, Listener<K, V> listener, Runnable onPresence) {
     this.lock = lock;
@@ -69,7 +64,7 @@ final class KindCache<K, V> implements Sink<Stored<K, V>> {
     }
   }
 
-  /** Adds or changes objects together: no reader sees only some of them. */
+  /** Adds or updates objects atomically. */
   void putAll(Collection<Stored<K, V>> objects) {
     synchronized (lock) {
       objects.forEach(this::set);
@@ -84,9 +79,8 @@ final class KindCache<K, V> implements Sink<Stored<K, V>> {
   }
 
   /**
-   * What was read before stays, since a server that does not know the kind for a moment says
-   * nothing about its objects. If somebody removes the kind, the server itself deletes the objects,
-   * and the watch reports each deletion: see {@link #isBlank}.
+   * Keeps the cached objects, because the server may be missing the kind only briefly. If the CRD
+   * is really deleted, the watch reports the deletion of each object; see {@link #isBlank}.
    */
   @Override
   public void absent() {
@@ -125,7 +119,7 @@ final class KindCache<K, V> implements Sink<Stored<K, V>> {
     }
   }
 
-  /** Null when the object is not known. */
+  /** Returns the cached value, or null. */
   @Nullable V value(K name) {
     synchronized (lock) {
       return values.get(name);
@@ -136,7 +130,7 @@ final class KindCache<K, V> implements Sink<Stored<K, V>> {
     return value(name) != null;
   }
 
-  /** Whether exactly these objects are known, each in this version. */
+  /** Returns whether the cache has exactly these objects in these versions. */
   boolean isAt(Map<K, String> listed) {
     synchronized (lock) {
       return versions.equals(listed);
@@ -151,25 +145,22 @@ final class KindCache<K, V> implements Sink<Stored<K, V>> {
     return absences == 0;
   }
 
-  /**
-   * Whether there is no object because the kind is or was missing, and nobody has created one
-   * since. So nobody has decided that there shall be none.
-   */
+  /** Returns whether the cache is empty because the CRD is or was missing, not by intent. */
   boolean isBlank() {
     return blank && values.isEmpty();
   }
 
-  /** Whether only one look so far says that the server does not know the kind. */
+  /** Returns whether the server has reported the kind as missing only once so far. */
   boolean isAbsentAtFirstLook() {
     return absences == 1;
   }
 
-  /** Whether the server no longer knows a kind of which there are objects. */
+  /** Returns whether the kind has just gone missing although objects are cached. */
   boolean hasJustVanished() {
     return isAbsentAtFirstLook() && !values.isEmpty();
   }
 
-  /** The same map until something changes. */
+  /** Returns an immutable copy, which is reused until something changes. */
   Map<K, V> view() {
     Map<K, V> current = view;
     if (current == null) {
@@ -179,7 +170,7 @@ final class KindCache<K, V> implements Sink<Stored<K, V>> {
     return current;
   }
 
-  /** Hears of changes, under the store's lock. */
+  /** Is notified of changes while the store's lock is held. */
   @FunctionalInterface
   interface Listener<K, V> {
     /** {@code from} is null for a new object, {@code to} for a deleted one. */

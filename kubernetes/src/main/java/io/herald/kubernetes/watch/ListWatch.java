@@ -27,27 +27,25 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * Lists one kind, then watches it for ever, on one thread.
+ * Lists one kind and then watches it, on one thread.
  *
- * <p>A broken watch is resumed where it was. Everything is listed again when the server has
- * forgotten that version (410), and after an outage, since a server restored from a backup counts
- * its versions from an earlier one. Failures wait longer each time, with jitter, until any request
- * finds that the server answers again. A connection whose other end is gone is noticed by HTTP/2
- * pings, by the longest silence in {@link WatchSettings}, and when other requests find that the
- * server came or went.
+ * <p>A broken watch resumes from its last version. The kind is relisted when that version has
+ * expired (410), and after an outage, because a server restored from a backup reuses versions.
+ * Failures back off until any request reaches the server again. A half-open connection is detected
+ * by HTTP/2 pings, by the idle timeout in {@link WatchSettings}, and by changes in reachability.
  */
 public final class ListWatch<T> implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(ListWatch.class);
   private static final Duration PAGE_TIMEOUT = Duration.ofSeconds(30);
 
-  /** A shorter watch without events counts as failed: some proxies answer for the server. */
+  /** A shorter watch without events counts as failed, because a proxy may have answered it. */
   private static final Duration SHORT = Duration.ofSeconds(1);
 
-  /** After so many refusals in a row everything is listed again. */
+  /** The kind is relisted after this many consecutive "busy" responses. */
   private static final int MAX_REFUSALS = 10;
 
-  /** Longer than passing trouble, or any single step, lasts. */
+  /** This is longer than a transient failure or any single step. */
   private static final Duration STALL_TIMEOUT = Duration.ofSeconds(30);
 
   private final ApiConnection connection;
@@ -63,19 +61,15 @@ public final class ListWatch<T> implements AutoCloseable {
   private volatile boolean answered;
   private volatile boolean outage;
 
-  /** Null when everything has to be listed. */
+  /** The version to resume from, or null if the kind must be listed. */
   private @Nullable String version;
 
   private int refusals;
 
-  /** Why the server refuses the watch; empty when it does not. */
+  /** The reason why the server rejects the watch, or an empty string. */
   private volatile String complaint = "";
 
-  /**
-   * Does not start yet.
-   *
-   * @param sink takes what the watch brings, on its thread
-   */
+  /** Prepares the watch, which calls {@code sink} on its own thread after {@link #start}. */
   public ListWatch(ApiConnection connection, Kind<T> kind, Sink<T> sink, WatchSettings settings) {
     this.connection = connection;
     this.kind = kind;
@@ -106,7 +100,7 @@ public final class ListWatch<T> implements AutoCloseable {
     } catch (IOException e) {
       recover(ApiProblem.unreachable(e));
     } catch (RuntimeException | Error e) {
-      // Nobody knows how far it got.
+      // The sink may have missed an event, so relist.
       version = null;
       throw e;
     }
@@ -168,14 +162,14 @@ public final class ListWatch<T> implements AutoCloseable {
     }
   }
 
-  /** Spreads the ends of watches, so that they do not all reconnect at once. */
+  /** Adds jitter, so that the watches do not all reconnect at once. */
   private Duration serverTimeout() {
     long millis = settings.serverTimeout().toMillis();
     long spread = millis / 5;
     return Duration.ofMillis(millis - ThreadLocalRandom.current().nextLong(spread + 1));
   }
 
-  /** Returns why the server ended the watch, if it did. */
+  /** Applies an event, and returns the error if the server ended the watch with one. */
   private Optional<ApiProblem> take(EventStream.Event event) {
     JsonObject object = event.object();
     if (event.type().equals("ERROR")) {
@@ -210,7 +204,7 @@ public final class ListWatch<T> implements AutoCloseable {
         version = null;
       }
       case UNREACHABLE ->
-          // Reachability says so once for all watches.
+          // Reachability logs the outage once for all watches.
           LOG.atDebug()
               .addKeyValue("kind", kind.name())
               .addKeyValue("reason", problem.message())
@@ -256,7 +250,7 @@ public final class ListWatch<T> implements AutoCloseable {
     }
   }
 
-  /** Waits as long as the server asks, even if it is reachable again. */
+  /** Waits for the server's Retry-After time, even if reachability changes. */
   private void rest(Duration asked) throws InterruptedException {
     long until = System.nanoTime() + asked.toNanos();
     for (long left = asked.toNanos(); left > 0 && !closed; left = until - System.nanoTime()) {
@@ -270,10 +264,7 @@ public final class ListWatch<T> implements AutoCloseable {
     }
   }
 
-  /**
-   * The server answers again, or no longer. Its old connection can no longer be trusted, and a wait
-   * for its return is over. Thread-safe.
-   */
+  /** Cancels a call whose connection may be dead, and ends the backoff on recovery. Thread-safe. */
   private void onReachable(boolean reachable) {
     Call call = running;
     boolean suspect = !(reachable && (answered || loop.isCurrent()));
@@ -287,7 +278,7 @@ public final class ListWatch<T> implements AutoCloseable {
     }
   }
 
-  /** Why this watch cannot go on; empty when it can. */
+  /** Returns why this watch cannot continue, or an empty string. */
   String problem() {
     return loop.problem(STALL_TIMEOUT);
   }

@@ -8,13 +8,12 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Shortens texts that users may write at any length. No valid pool, address or sharing key is
- * longer than the limit. Of a longer text the beginning is kept for messages, with a hash, so that
- * different texts stay different.
+ * Truncates strings that users may write at any length. No valid pool, address or sharing key
+ * exceeds the limit. A hash is appended, so that different strings stay different.
  */
 final class LongText {
 
-  /** Longer than any name, or two addresses. */
+  /** This is longer than any name or any pair of addresses. */
   static final int LIMIT = 256;
 
   private static final int KEPT = 200;
@@ -30,7 +29,7 @@ final class LongText {
     return text.length() <= limit ? text : text.substring(0, KEPT) + "… " + hash(text);
   }
 
-  /** The labels, or one that stands for them, as they are only compared. */
+  /** Replaces very long labels with a placeholder, which is enough to compare them. */
   static Map<String, String> shorten(Map<String, String> labels) {
     String text = new TreeMap<>(labels).toString();
     return text.length() <= SELECTOR ? labels : Map.of(text.substring(1, KEPT) + "…", hash(text));

@@ -11,10 +11,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/**
- * Whether the store has everything that the server knows about addresses now: the pools, and the
- * labels of new namespaces. Asks only for names and versions.
- */
+/** Checks whether the store has the server's current pools and new namespaces. */
 final class NewestConfiguration {
 
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
@@ -32,16 +29,14 @@ final class NewestConfiguration {
     this.configMap = Kind.configMap(namespace, configMap);
   }
 
-  /**
-   * @param namespaces those of the waiting Services
-   */
+  /** Compares names and versions; {@code namespaces} are those of the waiting Services. */
   boolean isKnown(Collection<String> namespaces) throws ApiException {
-    // A kind that the server does not know says nothing: what was read of it stays in force.
+    // If the CRD is missing, the cached pools stay active.
     Optional<Map<String, String>> listed = ApiProblem.ifFound(() -> versions(pools, pools.query()));
     if (listed.filter(all -> !store.resources.get(ResourceKind.POOLS).isAt(all)).isPresent()) {
       return false;
     }
-    // One pool is enough for the ConfigMap not to count.
+    // The ConfigMap is ignored as soon as there is a pool.
     if (listed.filter(all -> !all.isEmpty()).isEmpty()
         && !store.configMaps.isAt(versions(configMap, configMap.query()))) {
       return false;

@@ -8,8 +8,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The nodes that an EndpointSlice names, eight bytes each. Anything may stand there, so a hash only
- * becomes a name if there is a Node of that name.
+ * The node names of an EndpointSlice, stored as 8-byte hashes. The field may contain any string, so
+ * a hash resolves to a name only if such a Node exists.
  */
 final class NodeNames {
 
@@ -23,7 +23,7 @@ final class NodeNames {
     return new NodeNames(names.mapToLong(NodeNames::hash).sorted().toArray());
   }
 
-  /** Long enough that no two nodes of a cluster collide. */
+  /** Returns the FNV-1a hash. With 64 bits, collisions within a cluster are negligible. */
   static long hash(String name) {
     long hash = 0xcbf29ce484222325L;
     for (int i = 0; i < name.length(); i++) {
@@ -32,16 +32,12 @@ final class NodeNames {
     return hash;
   }
 
-  /** Whether no endpoint names a node, existing or not. */
+  /** Returns whether no endpoint has a node name. */
   boolean isEmpty() {
     return hashes.length == 0;
   }
 
-  /**
-   * The names that belong to nodes, once for each endpoint.
-   *
-   * @param nodes each node's name by its hash
-   */
+  /** Resolves the hashes with {@code nodes}, and returns one name per endpoint. */
   List<String> among(Map<Long, String> nodes) {
     return Arrays.stream(hashes).mapToObj(nodes::get).filter(Objects::nonNull).toList();
   }

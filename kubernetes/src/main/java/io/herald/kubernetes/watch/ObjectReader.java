@@ -19,14 +19,14 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Turns API objects into the values that Herald keeps. Accepts whatever the API server does, since
- * leaving out a Service would free its address. Pure.
+ * Converts API objects into the values that Herald caches. It accepts whatever the API server
+ * accepts, because skipping a Service would release its address. Pure.
  */
 public final class ObjectReader {
 
   private static final String SERVICE_NAME = "kubernetes.io/service-name";
 
-  /** Put on a node that is down for good, by an operator or a cloud provider. */
+  /** An operator or a cloud provider sets these taints on a node that is permanently down. */
   private static final Set<String> LEAVING_TAINTS =
       Set.of("node.kubernetes.io/out-of-service", "node.cloudprovider.kubernetes.io/shutdown");
 
@@ -80,7 +80,7 @@ public final class ObjectReader {
     return new ServiceKey(Json.text(metadata, "namespace"), Json.text(metadata, "name"));
   }
 
-  /** Leaves out texts that are no addresses, such as "None". */
+  /** Parses addresses, skipping other strings such as "None". */
   static List<IpAddress> addresses(List<String> texts) {
     return texts.stream().flatMap(text -> IpAddress.tryParse(text).stream()).toList();
   }
@@ -97,7 +97,7 @@ public final class ObjectReader {
             hasCondition(status, "NetworkUnavailable", "True"),
             leaving,
             internalAddresses(status))
-        // Not "False", which a restarting kubelet posts briefly.
+        // "False" does not count, because a restarting kubelet posts it briefly.
         .withReadyUnknown(hasCondition(status, "Ready", "Unknown"));
   }
 
@@ -109,7 +109,7 @@ public final class ObjectReader {
                     && value.equals(Json.text(condition, "status")));
   }
 
-  /** Tools that describe a node's hardware add hundreds. */
+  /** Applies a higher limit to nodes, because hardware discovery tools add hundreds of labels. */
   private static Map<String, String> nodeLabels(Map<String, String> all) {
     Map<String, String> kept = Labels.kept(all, MAX_NODE_LABELS, LONGEST_NODE_LABELS);
     if (kept == all) {
@@ -124,7 +124,7 @@ public final class ObjectReader {
     return withOurs;
   }
 
-  /** An external address may belong to a router that translates it. */
+  /** Skips external addresses, which may belong to a NAT router. */
   private static Set<IpAddress> internalAddresses(JsonObject status) {
     return Set.copyOf(
         addresses(
@@ -153,7 +153,7 @@ public final class ObjectReader {
 
   /** Terminating pods that still serve count, so that draining a node loses nothing. */
   private static boolean serves(JsonObject endpoint) {
-    // A slice made by hand may leave it out, which means true.
+    // A hand-written slice may omit the condition, which means true.
     String serving = condition(endpoint, "serving");
     boolean going = "true".equals(condition(endpoint, "terminating"));
     return isReady(endpoint) || "true".equals(serving) || (serving.isEmpty() && going);
@@ -175,7 +175,7 @@ public final class ObjectReader {
     return Labels.kept(labels(object));
   }
 
-  /** The v0.9 configuration that a ConfigMap holds, if it does. */
+  /** Reads the v0.9 configuration from a ConfigMap. */
   public static ConfigMapSource configMap(JsonObject object) {
     return ConfigMapSource.of(
         ref("v1", "ConfigMap", object),
@@ -190,12 +190,10 @@ public final class ObjectReader {
         : Optional.empty();
   }
 
-  /**
-   * @param asWritten see {@link ResourceSource#asWritten()}
-   */
+  /** Reads a custom resource; see {@link ResourceSource#asWritten()}. */
   static ResourceSource resource(ResourceKind kind, JsonObject object, boolean asWritten) {
     String written = Json.text(object, "apiVersion");
-    // A server leaves it out of the items of a list.
+    // The server may omit apiVersion from the items of a list.
     String known = asWritten && !written.isEmpty() ? written : "metallb.io/" + kind.version();
     return new ResourceSource(
         ref(known, kind.kind(), object), labels(object), Json.child(object, "spec"), asWritten);

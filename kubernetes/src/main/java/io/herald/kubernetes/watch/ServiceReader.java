@@ -23,29 +23,29 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * Reads Services, and keeps only what decides something, since users may create thousands of
- * Services of the largest size that the API server allows. Pure, and accepts any content.
+ * Reads Services and keeps only the fields that affect decisions, because users may create
+ * thousands of Services of the maximum size. It is pure and accepts any content.
  */
 final class ServiceReader {
 
-  /** Set by the allocator; it stays when a Service is no load balancer any more. */
+  /** The allocator sets this annotation, which remains when the Service changes its type. */
   private static final String ALLOCATED_FROM = "ip-allocated-from-pool";
 
   private static final String ALLOW_SHARED_IP = "allow-shared-ip";
 
-  /** Announces the addresses that a Service of any type got from elsewhere. */
+  /** Requests announcements for addresses that Herald did not allocate, on any type of Service. */
   private static final String ANNOUNCE_FOREIGN = "herald.io/announce-foreign";
 
   private static final String SOURCE_RANGES =
       "service.beta.kubernetes.io/load-balancer-source-ranges";
 
-  /** One more than are announced, so that the excess can be reported. */
+  /** One extra address is kept, so that the excess can be reported. */
   private static final int MAX_EXTERNAL_IPS = Service.MAX_EXTERNAL_IPS + 1;
 
-  /** Longer than any message of ours. */
+  /** This is longer than any of Herald's messages. */
   private static final int MESSAGE = 1024;
 
-  /** The annotations that mean something; MetalLB's have two prefixes. */
+  /** The annotations that Herald reads. MetalLB's have two prefixes. */
   private static final List<String> ANNOTATIONS =
       Stream.concat(
               Stream.of(
@@ -175,7 +175,7 @@ final class ServiceReader {
     return ours;
   }
 
-  /** Herald's own conditions, without their transition times. */
+  /** Returns Herald's own conditions, without their transition times. */
   private static Map<String, ServiceCondition> conditions(JsonObject status) {
     Map<String, ServiceCondition> conditions = new HashMap<>();
     for (JsonObject each : Json.objects(status, "conditions")) {

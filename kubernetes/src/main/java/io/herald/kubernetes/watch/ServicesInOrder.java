@@ -23,33 +23,29 @@ import org.slf4j.LoggerFactory;
 /**
  * Holds back a Service that needs an address until all earlier changes to pools and namespaces are
  * in the store. Each kind has its own watch, so a Service may arrive before the pool of the same
- * {@code kubectl apply}. It waits some milliseconds, until the server was asked whether there is
- * anything newer. Other changes to Services pass at once.
+ * {@code kubectl apply}. The check takes a few milliseconds. Other changes pass at once.
  */
 final class ServicesInOrder implements Sink<Stored<ServiceKey, Service>>, AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(ServicesInOrder.class);
 
-  /** The watches lag no further behind, unless the server is in trouble. */
+  /** The watches of a healthy server lag less than this. */
   private static final Duration LONGEST_WAIT = Duration.ofMillis(100);
 
-  /** Questions take at most one part in this many of the time. */
+  /** After a successful check, the thread pauses this many times as long as the check took. */
   private static final int SHARE = 10;
 
-  /** Longer than any request takes. */
+  /** This is longer than any request takes. */
   private static final Duration STALL_TIMEOUT = Duration.ofSeconds(60);
 
   /** Annotations that Herald writes together with the address. */
   private static final Set<String> WRITTEN =
       Set.of("metallb.io/ip-allocated-from-pool", "metallb.universe.tf/ip-allocated-from-pool");
 
-  /** Whether the store knows the newest configuration. */
+  /** Checks whether the store has the latest configuration and the given namespaces. */
   @FunctionalInterface
   interface Question {
 
-    /**
-     * @param namespaces those of the waiting Services
-     */
     boolean isKnown(Collection<String> namespaces) throws ApiException;
   }
 
@@ -69,11 +65,7 @@ final class ServicesInOrder implements Sink<Stored<ServiceKey, Service>>, AutoCl
     loop.start();
   }
 
-  /**
-   * Whether the change may need a new address.
-   *
-   * @param known the Service in the store, if any
-   */
+  /** Returns whether the change from the cached Service may need a new address. */
   static boolean isToWait(@Nullable Service known, Service now) {
     if (!now.loadBalancer()) {
       return false;
@@ -112,7 +104,7 @@ final class ServicesInOrder implements Sink<Stored<ServiceKey, Service>>, AutoCl
     store.remove(service);
   }
 
-  /** A waiting Service stays in the store as it was. */
+  /** Keeps the cached version of each Service that has to wait. */
   @Override
   public synchronized void replaceAll(List<Stored<ServiceKey, Service>> all) {
     waiting.clear();
@@ -158,7 +150,7 @@ final class ServicesInOrder implements Sink<Stored<ServiceKey, Service>>, AutoCl
       LOG.atDebug()
           .addKeyValue("services", asking.size())
           .addKeyValue("problem", problem.message())
-          .log("cannot ask for the newest configuration, new Services wait");
+          .log("cannot check for the latest configuration; new Services are delayed");
       Duration wait = failures.next();
       rest = problem.retryAfter().filter(asked -> asked.compareTo(wait) > 0).orElse(wait);
     }
@@ -175,15 +167,15 @@ final class ServicesInOrder implements Sink<Stored<ServiceKey, Service>>, AutoCl
   }
 
   /**
-   * Passes on the Services that have not changed since, all together, so that the allocator sees at
-   * once which of them ask for a certain address.
+   * Releases the Services that have not changed since the check. They are stored in one batch, so
+   * that the allocator sees all requests for specific addresses together.
    */
   private synchronized void pass(Collection<Stored<ServiceKey, Service>> services) {
     store.putAll(
         services.stream().filter(service -> waiting.remove(service.key(), service)).toList());
   }
 
-  /** Why waiting Services cannot go on; empty when they can. */
+  /** Returns why the waiting Services are stuck, or an empty string. */
   String problem() {
     return loop.problem(STALL_TIMEOUT);
   }

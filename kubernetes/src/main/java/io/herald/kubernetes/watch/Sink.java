@@ -2,16 +2,16 @@ package io.herald.kubernetes.watch;
 
 import java.util.List;
 
-/** Takes what a watch of one kind brings. Called by one thread. */
+/** Receives the results of a {@link ListWatch}, on one thread. */
 public interface Sink<T> {
 
-  /** These are all the objects; others that were known are gone. */
+  /** Replaces all known objects with the result of a list. */
   void replaceAll(List<T> objects);
 
   void put(T object);
 
   void remove(T object);
 
-  /** The server does not know the kind. */
+  /** Reports that the server does not know the kind. */
   void absent();
 }

@@ -4,12 +4,12 @@ import io.herald.actors.snapshot.ServiceKey;
 import java.util.Optional;
 
 /**
- * What an EndpointSlice says.
+ * The relevant content of an EndpointSlice.
  *
- * @param service empty for a slice that belongs to no Service
- * @param serving the nodes of the endpoints that serve
- * @param ready the nodes of those that are ready
- * @param idle the nodes of the endpoints that do not serve
+ * @param service empty if the slice belongs to no Service
+ * @param serving the nodes of the serving endpoints
+ * @param ready the nodes of the ready endpoints
+ * @param idle the nodes of the endpoints that are not serving
  */
 record Slice(
     Optional<ServiceKey> service,
@@ -18,7 +18,7 @@ record Slice(
     NodeNames ready,
     NodeNames idle) {
 
-  /** The two are nearly always the same, and there are thousands of slices. */
+  /** Shares equal values to save memory, because there are thousands of slices. */
   Slice {
     ready = ready.equals(serving) ? serving : ready;
   }

@@ -1,10 +1,4 @@
 package io.herald.kubernetes.watch;
 
-/**
- * An object as it is kept.
- *
- * @param key names it among its kind
- * @param version its resource version; may be empty
- * @param uid tells it from an earlier object of the same name
- */
+/** A cached value with the key, resource version (possibly empty) and UID of its object. */
 public record Stored<K, V>(K key, String version, String uid, V value) {}

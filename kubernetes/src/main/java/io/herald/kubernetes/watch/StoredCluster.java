@@ -16,16 +16,16 @@ import io.kubernetes.client.openapi.models.V1ObjectMeta;
 import io.kubernetes.client.openapi.models.V1Service;
 import org.jspecify.annotations.Nullable;
 
-/** A cluster's state from a set of objects, read as the watches read them. */
+/** Builds a snapshot from a set of objects, using the same readers as the watches. */
 public final class StoredCluster {
 
   private final ClusterStore store = new ClusterStore(false);
 
   /**
-   * Adds an object, unless its kind means nothing to Herald.
+   * Adds an object if Herald uses its kind.
    *
-   * @param asWritten whether it comes straight from its author, so that unknown fields are errors
-   * @throws RuntimeException when the object does not have the form of its kind
+   * @param asWritten whether the object comes from a user's file, so that unknown fields are errors
+   * @throws RuntimeException if the object does not match the schema of its kind
    */
   public void put(JsonObject object, boolean asWritten) {
     String version = Json.text(object, "apiVersion");
@@ -62,7 +62,7 @@ public final class StoredCluster {
     sink.put(kind.read().apply(object));
   }
 
-  /** No API server may have checked the object yet. */
+  /** Validates an object, which an API server may never have seen. */
   private static void check(JsonObject object, Class<?> form) {
     Object formed = ApiConnection.gson().fromJson(object, form);
     if (formed == null || Json.text(ObjectReader.metadata(object), "name").isEmpty()) {
@@ -70,7 +70,7 @@ public final class StoredCluster {
     }
   }
 
-  /** Any custom resource; the JSON reader sets the fields. */
+  /** The schema of any custom resource. Gson sets the fields. */
   private static final class Resource {
     @Nullable V1ObjectMeta metadata;
     @Nullable JsonObject spec;
@@ -78,10 +78,9 @@ public final class StoredCluster {
   }
 
   /**
-   * The cluster with everything that was added.
+   * Returns a snapshot of all added objects.
    *
-   * @param configuration decides which configuration is in force
-   * @param afterwards lets its clock run, so that changes that wait for a quiet time count
+   * @param afterwards advances the clock of {@code configuration}, so that debounced changes apply
    */
   public ClusterSnapshot snapshot(ConfigurationInForce configuration, Runnable afterwards) {
     ClusterStore.Contents contents = store.take();

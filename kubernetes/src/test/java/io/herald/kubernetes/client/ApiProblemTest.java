@@ -64,10 +64,10 @@ class ApiProblemTest {
         arguments(new SocketTimeoutException("timeout"), "no answer in time"),
         arguments(
             new SSLPeerUnverifiedException("Hostname a not verified:\n  certificate: sha256/x"),
-            "its certificate has another name; give that as tls-server-name in the kubeconfig"),
+            "its certificate is for another name; set tls-server-name in the kubeconfig"),
         arguments(
             new SSLHandshakeException("PKIX path building failed: sun.security.provider"),
-            "its certificate is signed by an unknown authority; give certificate-authority in the"
+            "its certificate is signed by an unknown authority; set certificate-authority in the"
                 + " kubeconfig"),
         arguments(
             new SSLHandshakeException("x").initCause(new CertificateExpiredException("NotAfter")),
@@ -78,7 +78,7 @@ class ApiProblemTest {
             "its certificate is not valid yet: this machine's clock is behind"),
         arguments(
             new IOException("unexpected end of stream on https://10.0.0.1/..."),
-            "it ended the connection"));
+            "it closed the connection"));
   }
 
   @ParameterizedTest

@@ -229,7 +229,7 @@ class KubeconfigAccessTest {
     String fails = program("exit 3\n");
     assertThatThrownBy(() -> open("server: '" + url() + "'", fails))
         .isInstanceOf(IOException.class)
-        .hasMessageContainingAll("login", "ended with status 3; get it");
+        .hasMessageContainingAll("login", "exited with status 3; get it");
     String old =
         program("echo '{\"apiVersion\": \"x/v1beta1\", \"status\": {\"token\": \"t\"}}'\n");
     assertThatThrownBy(() -> open("server: '" + url() + "'", old))

@@ -76,7 +76,7 @@ class ServerProxyTest {
   void proxyThatCannotBeUsed_isNamedWithoutItsPassword() {
     assertThatThrownBy(() -> ServerProxy.to("https://api", "https://me:secret@proxy:1", Map.of()))
         .isInstanceOf(IOException.class)
-        .hasMessageContaining("https://proxy:1", "give http://")
+        .hasMessageContaining("https://proxy:1", "use http://")
         .hasMessageNotContaining("secret");
   }
 }

@@ -124,7 +124,7 @@ class DeadEndpointsTest {
     Outcome outcome = endpoints.survey().withdraw(SILENT, Set.of(), List.of());
     assertThat(outcome.withdrawn()).isEmpty();
     assertThat(outcome.problem())
-        .contains("herald-dead-endpoints is not in force")
+        .contains("herald-dead-endpoints is not active")
         .contains("apply manifests/dead-endpoints");
     assertThat(outcome.passing()).isFalse();
     assertThat(writes()).isEmpty();

@@ -364,7 +364,7 @@ class ClusterWatchTest {
           .filteredOn(line -> line.contains("L2Advertisement"))
           .singleElement()
           .asString()
-          .contains("stays in force");
+          .contains("stay active");
     }
     server.delete(Objects.ADVERTISEMENTS + "ad");
     server.interceptor = request -> null;
