@@ -63,7 +63,7 @@ final class Shutdown {
     long since = System.nanoTime();
     return parts.addresses().canStandIn()
         ? StopCause.find(speaker.settings())
-            .thenCompose(cause -> cause == StopReason.POD_ENDS ? stepAside(since) : handOver())
+            .thenCompose(cause -> cause == StopReason.POD_DELETED ? stepAside(since) : handOver())
         : handOver();
   }
 

@@ -40,11 +40,11 @@ final class StopCause {
       account = ServiceAccount.ofPod(System.getenv());
     } catch (IOException e) {
       LOG.debug("no API server to ask why this speaker stops", e);
-      return CompletableFuture.completedFuture(StopReason.NODE_ENDS);
+      return CompletableFuture.completedFuture(StopReason.NODE_SHUTDOWN);
     }
     return CompletableFuture.supplyAsync(
             () -> ask(account, settings), task -> Threads.start("herald-farewell", task))
-        .completeOnTimeout(StopReason.POD_ENDS, LOOKUP_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
+        .completeOnTimeout(StopReason.POD_DELETED, LOOKUP_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
   }
 
   /**
@@ -102,15 +102,15 @@ final class StopCause {
               settings.discovery().podLabelSelector(),
               settings.node().name());
       // Stand-ins would wait for a speaker that never comes, and then cut the connections anyway.
-      return reason == StopReason.POD_ENDS
+      return reason == StopReason.POD_DELETED
               && speakers(settings).runsOnlyElsewhere(settings.node().name())
-          ? StopReason.NODE_ENDS
+          ? StopReason.NODE_SHUTDOWN
           : reason;
     } catch (IOException e) {
       LOG.atInfo()
           .addKeyValue("reason", e.getMessage())
           .log("cannot ask why this speaker stops, assuming that only its pod ends");
-      return StopReason.POD_ENDS;
+      return StopReason.POD_DELETED;
     }
   }
 }

@@ -13,7 +13,7 @@ import io.herald.actors.api.StatusUpdate;
 import io.herald.actors.snapshot.ObjectRef;
 import io.herald.kubernetes.client.ApiConnection;
 import io.herald.kubernetes.client.Fence;
-import io.herald.kubernetes.configuration.ConfigurationInForce;
+import io.herald.kubernetes.configuration.ActiveConfiguration;
 import io.herald.kubernetes.lease.KubernetesLease;
 import io.herald.kubernetes.objects.ConfigurationStateWriter;
 import io.herald.kubernetes.objects.EventWriter;
@@ -117,8 +117,8 @@ public final class KubernetesConnection implements KubernetesApi {
     }
     ObjectRef configMap =
         new ObjectRef("v1", "ConfigMap", settings.namespace(), settings.configMap(), "");
-    ConfigurationInForce configuration =
-        new ConfigurationInForce(
+    ActiveConfiguration configuration =
+        new ActiveConfiguration(
             configMap,
             System::nanoTime,
             lease.inherited().equals(FROM_RESOURCES),

@@ -20,7 +20,7 @@ public record KubernetesSettings(
   /** Returns the defaults for a speaker on {@code node}. */
   public static KubernetesSettings of(String namespace, String node) {
     return new KubernetesSettings(
-        Kubeconfig.USUAL, namespace, "config", LeaseSettings.heldBy(node), WatchSettings.DEFAULT);
+        Kubeconfig.DEFAULT, namespace, "config", LeaseSettings.heldBy(node), WatchSettings.DEFAULT);
   }
 
   public KubernetesSettings withKubeconfig(Path path) {
@@ -57,18 +57,18 @@ public record KubernetesSettings(
       String name, String identity, Duration duration, Duration renewInterval, Duration margin) {
 
     /** The API stores the duration in seconds. */
-    public static final Duration LEAST_DURATION = Duration.ofSeconds(1);
+    public static final Duration MIN_DURATION = Duration.ofSeconds(1);
 
     /** A shorter tenure leaves hardly any time to write between two renewals. */
-    public static final Duration LEAST_TENURE = Duration.ofMillis(500);
+    public static final Duration MIN_TENURE = Duration.ofMillis(500);
 
     public LeaseSettings {
       if (identity.isEmpty()) {
         throw new IllegalArgumentException("the Lease holder's identity must not be empty");
       }
-      if (duration.compareTo(LEAST_DURATION) < 0
+      if (duration.compareTo(MIN_DURATION) < 0
           || margin.isNegative()
-          || duration.minus(margin).compareTo(LEAST_TENURE) < 0
+          || duration.minus(margin).compareTo(MIN_TENURE) < 0
           || renewInterval.plus(margin).compareTo(duration) >= 0) {
         throw new IllegalArgumentException(
             "Lease times do not fit: renewing every %s, giving up %s before %s"
@@ -91,19 +91,19 @@ public record KubernetesSettings(
    * Timeouts and intervals of the watches.
    *
    * @param serverTimeout the time after which the server ends a watch, which is resumed at once
-   * @param silence the time without events after which a watch is reopened. It is longer than
+   * @param idleTimeout the time without events after which a watch is reopened. It is longer than
    *     {@code serverTimeout}, so it only affects half-open connections
-   * @param firstBackOff the delay after the first failure; each further failure doubles it
+   * @param minBackOff the delay after the first failure; each further failure doubles it
    * @param absentKindInterval how often to check whether missing CRDs have been installed
-   * @param burst the minimum time between two snapshots; the first change is not delayed
+   * @param batchInterval the minimum time between two snapshots; the first change is not delayed
    */
   public record WatchSettings(
       Duration serverTimeout,
-      Duration silence,
-      Duration firstBackOff,
-      Duration longestBackOff,
+      Duration idleTimeout,
+      Duration minBackOff,
+      Duration maxBackOff,
       Duration absentKindInterval,
-      Duration burst) {
+      Duration batchInterval) {
 
     public static final WatchSettings DEFAULT =
         new WatchSettings(

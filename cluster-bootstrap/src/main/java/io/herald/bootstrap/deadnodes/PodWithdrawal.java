@@ -57,7 +57,7 @@ interface PodWithdrawal {
             aside,
             () -> {
               try (DeadEndpoints endpoints = DeadEndpoints.open(settings, node)) {
-                return endpoints.takeBack();
+                return endpoints.revertMarks();
               }
             });
       }
@@ -116,7 +116,7 @@ interface PodWithdrawal {
     public void end(Optional<Event> event) {
       endpoints.thenAcceptAsync(
           open -> {
-            event.ifPresent(open::tell);
+            event.ifPresent(open::publish);
             open.close();
           },
           aside);

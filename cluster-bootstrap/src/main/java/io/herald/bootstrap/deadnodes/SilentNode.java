@@ -157,6 +157,6 @@ final class SilentNode {
 
   /** Whether a retry may succeed before Kubernetes notices by itself. */
   boolean isWorthRetrying(Outcome outcome, long now) {
-    return outcome.passing() && silence(now).compareTo(MAX_RETRYING) < 0;
+    return outcome.retryable() && silence(now).compareTo(MAX_RETRYING) < 0;
   }
 }

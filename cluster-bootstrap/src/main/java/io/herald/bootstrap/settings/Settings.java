@@ -283,8 +283,8 @@ public record Settings(
 
   private static Allocator allocator(Section section) {
     var max = Duration.ofMinutes(5);
-    var duration = section.duration("lease-duration", LeaseSettings.LEAST_DURATION, max);
-    var renew = section.duration("lease-renew-deadline", LeaseSettings.LEAST_TENURE, max);
+    var duration = section.duration("lease-duration", LeaseSettings.MIN_DURATION, max);
+    var renew = section.duration("lease-renew-deadline", LeaseSettings.MIN_TENURE, max);
     var retry = section.duration("lease-retry-period", Duration.ofMillis(100), max);
     // If the user sets only some of the three, the defaults of the others are adjusted to fit.
     var renewIsDefault = section.isDefault("lease-renew-deadline");

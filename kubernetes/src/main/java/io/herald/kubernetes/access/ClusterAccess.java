@@ -31,7 +31,7 @@ public final class ClusterAccess implements AutoCloseable {
    * @throws IOException when there are no usable credentials
    */
   public static ClusterAccess open(Kubeconfig kubeconfig) throws IOException {
-    return new ClusterAccess(ApiConnection.openFromAfar(kubeconfig));
+    return new ClusterAccess(ApiConnection.openForCli(kubeconfig));
   }
 
   /** Returns the API server's address. */

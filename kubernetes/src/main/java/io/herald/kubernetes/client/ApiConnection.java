@@ -67,10 +67,10 @@ public final class ApiConnection implements AutoCloseable {
   private static final Duration BULK_PING_INTERVAL = Duration.ofSeconds(3);
 
   /** The timeout for CLI commands, which may run over a slow connection. */
-  private static final Duration FAR_TIMEOUT = Duration.ofSeconds(10);
+  private static final Duration CLI_TIMEOUT = Duration.ofSeconds(10);
 
   /** The number of bytes that are read from an error response. */
-  private static final long LONGEST_REFUSAL = 1 << 16;
+  private static final long MAX_ERROR_BYTES = 1 << 16;
 
   static {
     JSON.setGson(lenientGson());
@@ -78,10 +78,10 @@ public final class ApiConnection implements AutoCloseable {
 
   private final ApiClient client;
   private final Reachability reachability;
-  private final Line requests;
-  private final Line bulk;
+  private final Channel requests;
+  private final Channel bulk;
 
-  private ApiConnection(ApiClient client, Line requests, Line bulk) {
+  private ApiConnection(ApiClient client, Channel requests, Channel bulk) {
     this.client = client;
     this.requests = requests;
     this.bulk = bulk;
@@ -91,7 +91,7 @@ public final class ApiConnection implements AutoCloseable {
   public static ApiConnection open(Kubeconfig kubeconfig) throws IOException {
     ApiClient client = client(kubeconfig, PING_INTERVAL, CONNECT_TIMEOUT, new ConnectRetries());
     return new ApiConnection(
-        client, new Line(client, PING_INTERVAL), new Line(client, BULK_PING_INTERVAL));
+        client, new Channel(client, PING_INTERVAL), new Channel(client, BULK_PING_INTERVAL));
   }
 
   /**
@@ -106,14 +106,15 @@ public final class ApiConnection implements AutoCloseable {
             CONNECT_TIMEOUT,
             new ServerErrorRetries(),
             new ConnectRetries());
-    Line line = new Line(client, BULK_PING_INTERVAL);
-    return new ApiConnection(client, line, line);
+    Channel channel = new Channel(client, BULK_PING_INTERVAL);
+    return new ApiConnection(client, channel, channel);
   }
 
   /** Opens a connection for a CLI command, with timeouts that tolerate a slow network. */
-  public static ApiConnection openFromAfar(Kubeconfig kubeconfig) throws IOException {
-    ApiClient client = client(kubeconfig, FAR_TIMEOUT, FAR_TIMEOUT);
-    return new ApiConnection(client, new Line(client, FAR_TIMEOUT), new Line(client, FAR_TIMEOUT));
+  public static ApiConnection openForCli(Kubeconfig kubeconfig) throws IOException {
+    ApiClient client = client(kubeconfig, CLI_TIMEOUT, CLI_TIMEOUT);
+    return new ApiConnection(
+        client, new Channel(client, CLI_TIMEOUT), new Channel(client, CLI_TIMEOUT));
   }
 
   private static ApiClient client(
@@ -187,8 +188,8 @@ public final class ApiConnection implements AutoCloseable {
         body,
         json(contentType),
         timeout,
-        answer ->
-            selection.read(new JsonReader(answer.charStream())) instanceof JsonObject object
+        result ->
+            selection.read(new JsonReader(result.charStream())) instanceof JsonObject object
                 ? object
                 : new JsonObject());
   }
@@ -226,23 +227,23 @@ public final class ApiConnection implements AutoCloseable {
       Consumer<JsonObject> each,
       Duration timeout)
       throws ApiException {
-    Map<String, String> asked = new HashMap<>(query);
+    Map<String, String> parameters = new HashMap<>(query);
     PageSize size = new PageSize();
     Page page;
     do {
-      asked.put("limit", Integer.toString(size.next()));
+      parameters.put("limit", Integer.toString(size.next()));
       page =
           exchange(
               bulk,
               "GET",
               path,
-              asked,
+              parameters,
               null,
               json(OBJECT),
               timeout,
-              answer -> page(answer.charStream(), selection, each));
-      size.was(page.objects, page.length);
-      asked.put("continue", page.next);
+              result -> page(result.charStream(), selection, each));
+      size.update(page.objects, page.length);
+      parameters.put("continue", page.next);
     } while (!page.next.isEmpty());
     return page.version;
   }
@@ -252,8 +253,8 @@ public final class ApiConnection implements AutoCloseable {
 
   private static Page page(Reader text, Selection selection, Consumer<JsonObject> each)
       throws IOException {
-    Measured measured = new Measured(text);
-    JsonReader in = new JsonReader(measured);
+    CountingReader counted = new CountingReader(text);
+    JsonReader in = new JsonReader(counted);
     JsonObject metadata = new JsonObject();
     int objects = 0;
     in.beginObject();
@@ -279,18 +280,18 @@ public final class ApiConnection implements AutoCloseable {
         Json.text(metadata, "resourceVersion"),
         Json.text(metadata, "continue"),
         objects,
-        measured.length);
+        counted.length);
   }
 
   /**
    * Prepares a watch, so that it can be cancelled while it waits for the response headers.
    *
-   * @param silence the watch fails if it receives nothing for this long
+   * @param idleTimeout the watch fails if it receives nothing for this long
    */
-  public Call watchCall(String path, Map<String, String> query, Duration silence)
+  public Call watchCall(String path, Map<String, String> query, Duration idleTimeout)
       throws ApiException {
     Call call = call("GET", path, query, null, json(OBJECT));
-    return bulk.client.newBuilder().readTimeout(silence).build().newCall(call.request());
+    return bulk.client.newBuilder().readTimeout(idleTimeout).build().newCall(call.request());
   }
 
   public EventStream watch(Call call, Selection selection) throws ApiException {
@@ -298,20 +299,20 @@ public final class ApiConnection implements AutoCloseable {
   }
 
   private <T> T exchange(
-      Line line,
+      Channel channel,
       String method,
       String path,
       Map<String, String> query,
       @Nullable JsonObject body,
       Map<String, String> headers,
       Duration timeout,
-      Content<T> content)
+      BodyReader<T> content)
       throws ApiException {
-    OkHttpClient used = line.client;
+    OkHttpClient used = channel.client;
     Call call = used.newCall(call(method, path, query, body, headers).request());
     call.timeout().timeout(timeout.toMillis(), TimeUnit.MILLISECONDS);
     return track(
-        line,
+        channel,
         used,
         () -> {
           try (Response response = accepted(call.execute())) {
@@ -358,25 +359,25 @@ public final class ApiConnection implements AutoCloseable {
           response.message(),
           response.code(),
           response.headers().toMultimap(),
-          response.peekBody(LONGEST_REFUSAL).string());
+          response.peekBody(MAX_ERROR_BYTES).string());
     }
   }
 
-  private <T> T track(Line line, OkHttpClient used, Request<T> request) throws ApiException {
+  private <T> T track(Channel channel, OkHttpClient used, Request<T> request) throws ApiException {
     try {
-      T answer = request.send();
+      T result = request.send();
       reachability.succeeded();
-      return answer;
+      return result;
     } catch (MalformedJsonException e) {
       reachability.succeeded();
       throw new JsonParseException(server() + " did not return JSON: " + e.getMessage(), e);
     } catch (IOException e) {
-      failed(line, used, ApiProblem.unreachable(e));
+      failed(channel, used, ApiProblem.unreachable(e));
       throw new ApiException(e);
     } catch (ApiException e) {
       ApiProblem problem = ApiProblem.of(e);
       if (problem.kind() == ApiProblem.Kind.UNREACHABLE) {
-        failed(line, used, problem);
+        failed(channel, used, problem);
       } else {
         reachability.succeeded();
       }
@@ -385,8 +386,8 @@ public final class ApiConnection implements AutoCloseable {
   }
 
   /** Counts requests that failed on the same connection as one failure. */
-  private void failed(Line line, OkHttpClient used, ApiProblem problem) {
-    if (line.abandon(used)) {
+  private void failed(Channel channel, OkHttpClient used, ApiProblem problem) {
+    if (channel.abandon(used)) {
       reachability.failed(problem.message());
     }
   }
@@ -398,11 +399,11 @@ public final class ApiConnection implements AutoCloseable {
     bulk.client.connectionPool().evictAll();
   }
 
-  private static final class Line {
+  private static final class Channel {
     /** The client is replaced when its connection may be dead. */
     private volatile OkHttpClient client;
 
-    Line(ApiClient api, Duration pingInterval) {
+    Channel(ApiClient api, Duration pingInterval) {
       this.client =
           api.getHttpClient()
               .newBuilder()
@@ -434,20 +435,20 @@ public final class ApiConnection implements AutoCloseable {
   }
 
   @FunctionalInterface
-  private interface Content<T> {
-    T read(ResponseBody answer) throws IOException;
+  private interface BodyReader<T> {
+    T read(ResponseBody result) throws IOException;
   }
 
-  private static final class Measured extends FilterReader {
+  private static final class CountingReader extends FilterReader {
     private long length;
 
-    Measured(Reader text) {
+    CountingReader(Reader text) {
       super(text);
     }
 
     @Override
-    public int read(char[] buffer, int offset, int most) throws IOException {
-      int count = super.read(buffer, offset, most);
+    public int read(char[] buffer, int offset, int max) throws IOException {
+      int count = super.read(buffer, offset, max);
       length += Math.max(0, count);
       return count;
     }

@@ -41,7 +41,7 @@ public record ApiProblem(Kind kind, String message, Optional<Duration> retryAfte
     REFUSED
   }
 
-  public boolean isPassing() {
+  public boolean isTransient() {
     return kind == Kind.UNREACHABLE || kind == Kind.BUSY;
   }
 
@@ -54,11 +54,11 @@ public record ApiProblem(Kind kind, String message, Optional<Duration> retryAfte
   }
 
   public static ApiProblem unreachable(Throwable cause) {
-    return new ApiProblem(Kind.UNREACHABLE, words(cause), Optional.empty());
+    return new ApiProblem(Kind.UNREACHABLE, describe(cause), Optional.empty());
   }
 
   /** Describes a network error for operators, without Java's class names. */
-  private static String words(Throwable cause) {
+  private static String describe(Throwable cause) {
     String text = String.valueOf(cause.getMessage());
     if (cause instanceof UnknownHostException) {
       return "no address is known for " + text.replaceFirst(": .*", "");
@@ -76,7 +76,7 @@ public record ApiProblem(Kind kind, String message, Optional<Duration> retryAfte
       return "its certificate is for another name; set tls-server-name in the kubeconfig";
     }
     if (cause instanceof SSLException) {
-      return tlsWords(cause, text);
+      return describeTls(cause, text);
     }
     if (cause instanceof EOFException || text.startsWith("unexpected end of stream")) {
       return "it closed the connection";
@@ -84,7 +84,7 @@ public record ApiProblem(Kind kind, String message, Optional<Duration> retryAfte
     return cause.getMessage() == null ? cause.getClass().getSimpleName() : text;
   }
 
-  private static String tlsWords(Throwable cause, String text) {
+  private static String describeTls(Throwable cause, String text) {
     for (Throwable one = cause; one != null; one = one.getCause()) {
       if (one instanceof CertificateExpiredException) {
         return "its certificate has expired, or this machine's clock is ahead";

@@ -7,28 +7,28 @@ import java.util.random.RandomGenerator;
 /** Exponential backoff with jitter, so that clients do not all retry at once. Not thread-safe. */
 public final class BackOff {
 
-  private final Duration first;
-  private final Duration longest;
+  private final Duration min;
+  private final Duration max;
   private final RandomGenerator random;
   private int failures;
 
-  public BackOff(Duration first, Duration longest) {
-    this(first, longest, new SplittableRandom());
+  public BackOff(Duration min, Duration max) {
+    this(min, max, new SplittableRandom());
   }
 
-  BackOff(Duration first, Duration longest, RandomGenerator random) {
-    this.first = first;
-    this.longest = longest;
+  BackOff(Duration min, Duration max, RandomGenerator random) {
+    this.min = min;
+    this.max = max;
     this.random = random;
   }
 
   public Duration next() {
-    long full = first.toNanos() << Math.min(failures, 30);
-    boolean tooLong = full > longest.toNanos() || full < 0;
+    long full = min.toNanos() << Math.min(failures, 30);
+    boolean tooLong = full > max.toNanos() || full < 0;
     if (!tooLong) {
       failures++;
     }
-    long capped = tooLong ? longest.toNanos() : full;
+    long capped = tooLong ? max.toNanos() : full;
     return Duration.ofNanos(capped / 2 + random.nextLong(capped / 2 + 1));
   }
 

@@ -19,7 +19,7 @@ import okhttp3.OkHttpClient;
 /** Configures the client from a kubeconfig file or from the pod's service account. */
 final class Credentials {
   /** Limits how long a pod keeps using a token that has been rotated. */
-  private static final Duration TOKEN_IS_READ_EVERY = Duration.ofSeconds(10);
+  private static final Duration TOKEN_RELOAD_INTERVAL = Duration.ofSeconds(10);
 
   private Credentials() {}
 
@@ -40,14 +40,14 @@ final class Credentials {
 
   private static ApiClient client(
       List<Path> files, KubeconfigContext context, Duration pingInterval) throws IOException {
-    Optional<LoginProgram> login = LoginProgram.of(context);
+    Optional<ExecPlugin> login = ExecPlugin.of(context);
     ApiClient client = build(from(files, context.config(), login), pingInterval);
     OkHttpClient.Builder http = client.getHttpClient().newBuilder();
     ServerProxy.to(
             client.getBasePath(),
             KubeconfigContext.text(context.cluster(), "proxy-url"),
             System.getenv())
-        .ifPresent(way -> way.applyTo(http));
+        .ifPresent(proxy -> proxy.applyTo(http));
     login.ifPresent(http::addInterceptor);
     Impersonation.of(context.user()).ifPresent(http::addInterceptor);
     client.setHttpClient(http.build());
@@ -69,11 +69,11 @@ final class Credentials {
     }
     return ClientBuilder.cluster()
         .setAuthentication(
-            new TokenFileAuthentication(Config.SERVICEACCOUNT_TOKEN_PATH, TOKEN_IS_READ_EVERY));
+            new TokenFileAuthentication(Config.SERVICEACCOUNT_TOKEN_PATH, TOKEN_RELOAD_INTERVAL));
   }
 
-  private static ClientBuilder from(
-      List<Path> files, KubeConfig config, Optional<LoginProgram> login) throws IOException {
+  private static ClientBuilder from(List<Path> files, KubeConfig config, Optional<ExecPlugin> login)
+      throws IOException {
     try {
       ClientBuilder builder = ClientBuilder.kubeconfig(config);
       Optional<ClientCertificate> certificate = certificate(config);

@@ -23,10 +23,10 @@ public final class FencedWrites {
       Selection.of("metadata name", "metadata uid", "metadata resourceVersion");
 
   /** A healthy server answers within a few milliseconds. */
-  private static final Duration LONGEST = Duration.ofSeconds(2);
+  private static final Duration MAX_TIMEOUT = Duration.ofSeconds(2);
 
   /** With less time left, a write waits for the next renewal. */
-  private static final Duration LEAST = Duration.ofMillis(200);
+  private static final Duration MIN_TIMEOUT = Duration.ofMillis(200);
 
   private final ApiConnection connection;
   private final Fence fence;
@@ -46,10 +46,10 @@ public final class FencedWrites {
   public JsonObject send(String method, String path, @Nullable JsonObject body, String contentType)
       throws ApiException, FenceClosedException {
     Duration left = fence.left();
-    if (left.compareTo(LEAST) < 0) {
+    if (left.compareTo(MIN_TIMEOUT) < 0) {
       throw new FenceClosedException();
     }
-    Duration timeout = left.compareTo(LONGEST) < 0 ? left : LONGEST;
+    Duration timeout = left.compareTo(MAX_TIMEOUT) < 0 ? left : MAX_TIMEOUT;
     return connection.send(
         method,
         path,

@@ -13,7 +13,7 @@ import java.util.Optional;
 public record Kubeconfig(Optional<Path> file, Optional<String> context) {
 
   /** The defaults of kubectl. */
-  public static final Kubeconfig USUAL = new Kubeconfig(Optional.empty(), Optional.empty());
+  public static final Kubeconfig DEFAULT = new Kubeconfig(Optional.empty(), Optional.empty());
 
   public static Kubeconfig at(Path file) {
     return new Kubeconfig(Optional.of(file), Optional.empty());

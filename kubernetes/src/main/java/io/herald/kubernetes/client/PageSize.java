@@ -13,7 +13,7 @@ final class PageSize {
   private static final int MAX_OBJECTS = 500;
 
   /** The target length of a page, in characters. */
-  private static final long WANTED = 2 << 20;
+  private static final long TARGET_LENGTH = 2 << 20;
 
   private int size = FIRST;
 
@@ -22,8 +22,8 @@ final class PageSize {
   }
 
   /** Records a page and its length in characters. */
-  void was(int objects, long length) {
-    long fitting = objects == 0 ? MAX_OBJECTS : WANTED * objects / Math.max(1, length);
+  void update(int objects, long length) {
+    long fitting = objects == 0 ? MAX_OBJECTS : TARGET_LENGTH * objects / Math.max(1, length);
     size = (int) Math.max(MIN_OBJECTS, Math.min(MAX_OBJECTS, fitting));
   }
 }

@@ -37,11 +37,11 @@ public final class ConfigMapReader {
     this.problems = new Problems(source.ref());
   }
 
-  public static Reading read(ConfigMapSource source) {
-    Reading inOrder = readInOrder(source);
+  public static ParseResult read(ConfigMapSource source) {
+    ParseResult inOrder = readInOrder(source);
     return inOrder
         .configuration()
-        .map(read -> Reading.of(byName(read), inOrder.problems()))
+        .map(read -> ParseResult.of(byName(read), inOrder.problems()))
         .orElse(inOrder);
   }
 
@@ -55,26 +55,26 @@ public final class ConfigMapReader {
   }
 
   /** Works like {@link #read}, but keeps the order of the text. */
-  static Reading readInOrder(ConfigMapSource source) {
+  static ParseResult readInOrder(ConfigMapSource source) {
     ConfigMapReader reader = new ConfigMapReader(source);
     if (source.flaw().isPresent()) {
       reader.problems.add(
           "binaryData." + ConfigMapSource.KEY,
           source.flaw().get(),
           "save the file as UTF-8 and create the ConfigMap again");
-      return Reading.invalid(reader.problems.found());
+      return ParseResult.invalid(reader.problems.found());
     }
     if (source.text().isEmpty()) {
       reader.problems.add(
           "data", "has no key \"config\"", "put the configuration under data.config");
-      return Reading.invalid(reader.problems.found());
+      return ParseResult.invalid(reader.problems.found());
     }
-    List<Reading> read = new ArrayList<>();
+    List<ParseResult> read = new ArrayList<>();
     reader.problems.within(() -> read.add(reader.read(source.text().get())));
-    return read.isEmpty() ? Reading.invalid(reader.problems.found()) : read.get(0);
+    return read.isEmpty() ? ParseResult.invalid(reader.problems.found()) : read.get(0);
   }
 
-  private Reading read(String text) {
+  private ParseResult read(String text) {
     Fields root = Fields.of(YamlTree.parse(text, problems), "", problems);
     Map<String, BgpCommunity> communities = BgpReader.communities(root);
     List<BfdProfile> profiles = BgpReader.bfdProfiles(root);
@@ -97,7 +97,7 @@ public final class ConfigMapReader {
             profiles,
             communities,
             peers.stream().collect(Collectors.toMap(BgpPeer::name, peer -> source.ref())));
-    return Reading.of(new Configuration(pools, l2Advertisements, bgp), problems.found());
+    return ParseResult.of(new Configuration(pools, l2Advertisements, bgp), problems.found());
   }
 
   /** Reads one pool with its advertisements, and returns its name. */

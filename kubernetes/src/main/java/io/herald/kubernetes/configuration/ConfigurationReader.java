@@ -39,15 +39,15 @@ public final class ConfigurationReader {
    *
    * @param namespace where Herald looks for its configuration
    */
-  public static Reading read(ConfigurationInput input, String namespace) {
+  public static ParseResult read(ConfigurationInput input, String namespace) {
     return read(input, new ObjectRef("v1", "ConfigMap", namespace, CONFIG_MAP, ""));
   }
 
   /**
    * @param expected the ConfigMap to name in the error if there is no configuration
    */
-  static Reading read(ConfigurationInput input, ObjectRef expected) {
-    Reading reading =
+  static ParseResult read(ConfigurationInput input, ObjectRef expected) {
+    ParseResult reading =
         usesResources(input)
             ? CustomResourceReader.read(input)
             : input
@@ -60,10 +60,10 @@ public final class ConfigurationReader {
   }
 
   /** Still validates the other objects: the pools may be in another file, or not created yet. */
-  private static Reading withoutPools(ConfigurationInput input, ObjectRef expected) {
+  private static ParseResult withoutPools(ConfigurationInput input, ObjectRef expected) {
     List<ConfigurationProblem> problems = new ArrayList<>(List.of(nothing(expected)));
     problems.addAll(CustomResourceReader.read(input).errors());
-    return Reading.invalid(problems);
+    return ParseResult.invalid(problems);
   }
 
   private static ConfigurationProblem nothing(ObjectRef expected) {

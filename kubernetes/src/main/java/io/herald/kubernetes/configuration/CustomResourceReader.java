@@ -57,7 +57,7 @@ public final class CustomResourceReader {
   }
 
   /** Reads the custom resources and ignores the ConfigMap. */
-  public static Reading read(ConfigurationInput input) {
+  public static ParseResult read(ConfigurationInput input) {
     return new CustomResourceReader(input).read();
   }
 
@@ -72,7 +72,7 @@ public final class CustomResourceReader {
         : read.stream().findFirst();
   }
 
-  private Reading read() {
+  private ParseResult read() {
     List<ConfigurationRules.Entry> entries = new ArrayList<>();
     List<AddressPool> pools =
         each("IPAddressPool", (source, fields) -> PoolReader.pool(source, fields, entries));
@@ -85,7 +85,7 @@ public final class CustomResourceReader {
     // Check the valid objects now, so that users see all errors in one pass.
     problems.addAll(
         new BgpRules(references, input.nodeLabels().values()).check(withoutInvalid(read)));
-    return Reading.of(read, problems);
+    return ParseResult.of(read, problems);
   }
 
   /** Returns the configuration without the objects that have an error. */

@@ -57,7 +57,7 @@ public final class LegacyConverter {
    * @param namespace the namespace of the new custom resources
    */
   public static Conversion convert(ConfigMapSource source, String namespace) {
-    Reading reading = ConfigMapReader.readInOrder(source);
+    ParseResult reading = ConfigMapReader.readInOrder(source);
     Optional<Configuration> read = reading.configuration();
     return read.isEmpty()
         ? new Conversion(List.of(), reading.problems())
@@ -110,7 +110,7 @@ public final class LegacyConverter {
   }
 
   /** Validates the result as if it had been applied. */
-  private Reading readBack() {
+  private ParseResult readBack() {
     List<ResourceSource> sources = new ArrayList<>();
     for (Map<String, Object> resource : resources) {
       String version = String.valueOf(resource.get("apiVersion"));

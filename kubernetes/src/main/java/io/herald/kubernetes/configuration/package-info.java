@@ -1,7 +1,7 @@
 /**
  * Turns the v0.9 ConfigMap or the custom resources of group {@code metallb.io} into a validated
  * {@link io.herald.actors.config.Configuration}. Everything is pure except {@link
- * io.herald.kubernetes.configuration.ConfigurationInForce}, which keeps the last valid one.
+ * io.herald.kubernetes.configuration.ActiveConfiguration}, which keeps the last valid one.
  *
  * <p><b>Errors</b> are what MetalLB rejects: an invalid object, overlapping pools, a peer's missing
  * BFD profile, an unknown community, and conflicting BGP advertisements. <b>Warnings</b> do not

@@ -5,7 +5,7 @@ import io.herald.actors.json.Json;
 import io.herald.actors.snapshot.ClusterSnapshot;
 import io.herald.actors.snapshot.ObjectRef;
 import io.herald.actors.snapshot.ServiceKey;
-import io.herald.kubernetes.configuration.ConfigurationInForce;
+import io.herald.kubernetes.configuration.ActiveConfiguration;
 import io.herald.kubernetes.watch.StoredCluster;
 import java.time.Duration;
 import java.util.HashMap;
@@ -24,7 +24,7 @@ public final class ClusterReading {
 
   private final String namespace;
   private final String configMap;
-  private final ConfigurationInForce configuration;
+  private final ActiveConfiguration configuration;
   private long now;
 
   /**
@@ -37,7 +37,7 @@ public final class ClusterReading {
     this.namespace = namespace;
     this.configMap = configMap;
     ObjectRef expected = new ObjectRef("v1", "ConfigMap", namespace, configMap, "");
-    configuration = new ConfigurationInForce(expected, () -> now);
+    configuration = new ActiveConfiguration(expected, () -> now);
   }
 
   /**

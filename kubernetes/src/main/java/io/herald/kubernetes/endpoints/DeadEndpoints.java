@@ -36,11 +36,11 @@ public final class DeadEndpoints implements AutoCloseable {
   private static final Duration EVENT_TIMEOUT = Duration.ofSeconds(5);
   private static final Selection NOTHING = Selection.of("kind");
   private static final String SLICES = "/apis/discovery.k8s.io/v1/endpointslices";
-  private static final int IN_FLIGHT = 8;
+  private static final int MAX_IN_FLIGHT = 8;
 
-  private static final String NO_POLICY =
+  private static final String NO_POLICY_MESSAGE =
       "the admission policy herald-dead-endpoints is not active, so Herald does not patch pods; apply manifests/dead-endpoints/policy";
-  private static final String NO_RIGHT =
+  private static final String NO_PERMISSION_MESSAGE =
       "Herald's account may not patch pods/status; apply manifests/dead-endpoints/right";
 
   /**
@@ -49,9 +49,9 @@ public final class DeadEndpoints implements AutoCloseable {
    * @param withdrawn the pods that were marked as not ready
    * @param kept the number of pods that were skipped because a Service depends on them
    * @param problem why writes failed, or an empty string
-   * @param passing whether a retry may succeed
+   * @param retryable whether a retry may succeed
    */
-  public record Outcome(List<ObjectRef> withdrawn, int kept, String problem, boolean passing) {}
+  public record Outcome(List<ObjectRef> withdrawn, int kept, String problem, boolean retryable) {}
 
   private final ApiConnection connection;
   private final String node;
@@ -94,9 +94,9 @@ public final class DeadEndpoints implements AutoCloseable {
       if (pods.stream().anyMatch(before::contains)) {
         return new Outcome(List.of(), kept, "its kubelet declares its pods ready again", false);
       }
-      Objection objection = objection(pods);
-      if (!objection.reason().isEmpty()) {
-        return new Outcome(List.of(), kept, objection.reason(), objection.passing());
+      PolicyCheck policyCheck = policyCheck(pods);
+      if (!policyCheck.reason().isEmpty()) {
+        return new Outcome(List.of(), kept, policyCheck.reason(), policyCheck.retryable());
       }
       if (!pods.isEmpty()) {
         try {
@@ -112,7 +112,7 @@ public final class DeadEndpoints implements AutoCloseable {
       Optional<String> problem =
           writes.stream().map(Write::problem).filter(text -> !text.isEmpty()).findFirst();
       return new Outcome(
-          done(writes), kept, problem.orElse(""), writes.stream().anyMatch(Write::passing));
+          done(writes), kept, problem.orElse(""), writes.stream().anyMatch(Write::retryable));
     }
   }
 
@@ -124,8 +124,8 @@ public final class DeadEndpoints implements AutoCloseable {
    * Reverts the marks that other speakers put on the pods of this speaker's node, and returns how
    * many pods are ready again. It tries every unready pod; the policy rejects unmarked ones.
    */
-  public int takeBack() throws IOException {
-    return takeBack(List.copyOf(read().unready()));
+  public int revertMarks() throws IOException {
+    return revertMarks(List.copyOf(read().unready()));
   }
 
   /**
@@ -134,14 +134,14 @@ public final class DeadEndpoints implements AutoCloseable {
    * @param pods the pods to mark as ready; empty if the node may have rebooted
    */
   public int release(List<ObjectRef> pods) {
-    int ready = takeBack(pods);
+    int ready = revertMarks(pods);
     lease.remove();
     return ready;
   }
 
-  private int takeBack(List<ObjectRef> pods) {
-    return objection(pods).reason().isEmpty()
-        ? done(write(pods, pod -> ReadyPatch.takeBack(Instant.now()))).size()
+  private int revertMarks(List<ObjectRef> pods) {
+    return policyCheck(pods).reason().isEmpty()
+        ? done(write(pods, pod -> ReadyPatch.revertMarks(Instant.now()))).size()
         : 0;
   }
 
@@ -149,7 +149,7 @@ public final class DeadEndpoints implements AutoCloseable {
     return writes.stream().filter(Write::done).map(Write::pod).toList();
   }
 
-  public void tell(Event event) {
+  public void publish(Event event) {
     EventWriter.publish(connection, event, EVENT_TIMEOUT);
   }
 
@@ -166,48 +166,48 @@ public final class DeadEndpoints implements AutoCloseable {
   }
 
   /** The reason why nothing may be written. It is empty if the policy works. */
-  private record Objection(String reason, boolean passing) {
-    static final Objection NONE = new Objection("", false);
+  private record PolicyCheck(String reason, boolean retryable) {
+    static final PolicyCheck NONE = new PolicyCheck("", false);
   }
 
-  private Objection objection(List<ObjectRef> pods) {
+  private PolicyCheck policyCheck(List<ObjectRef> pods) {
     for (ObjectRef pod : pods) {
       try {
         send(pod, Map.of("dryRun", "All"), ReadyPatch.forbidden());
-        return new Objection(NO_POLICY, false);
+        return new PolicyCheck(NO_POLICY_MESSAGE, false);
       } catch (ApiException e) {
         ApiProblem problem = ApiProblem.of(e);
-        switch (Refusal.of(problem)) {
+        switch (Rejection.of(problem)) {
           case BY_POLICY -> {
-            return Objection.NONE;
+            return PolicyCheck.NONE;
           }
           case NO_PERMISSION -> {
-            return new Objection(NO_RIGHT, false);
+            return new PolicyCheck(NO_PERMISSION_MESSAGE, false);
           }
           case POD_IS_GONE -> LOG.atDebug().addKeyValue("pod", pod).log("the pod is gone");
           case OTHER -> {
-            return new Objection(problem.message(), problem.isPassing());
+            return new PolicyCheck(problem.message(), problem.isTransient());
           }
         }
       }
     }
-    return Objection.NONE;
+    return PolicyCheck.NONE;
   }
 
   /**
    * The result of one write. If it is not done and has no problem, the pod was deleted or already
    * has the condition.
    */
-  private record Write(ObjectRef pod, boolean done, String problem, boolean passing) {}
+  private record Write(ObjectRef pod, boolean done, String problem, boolean retryable) {}
 
   private List<Write> write(List<ObjectRef> pods, Function<ObjectRef, JsonObject> patch) {
-    ThreadPoolExecutor threads = Threads.pool("herald-endpoints", IN_FLIGHT, Integer.MAX_VALUE);
+    ThreadPoolExecutor threads = Threads.pool("herald-endpoints", MAX_IN_FLIGHT, Integer.MAX_VALUE);
     try {
-      List<CompletableFuture<Write>> answers =
+      List<CompletableFuture<Write>> results =
           pods.stream()
               .map(pod -> CompletableFuture.supplyAsync(() -> write(pod, patch), threads))
               .toList();
-      return answers.stream().map(CompletableFuture::join).toList();
+      return results.stream().map(CompletableFuture::join).toList();
     } finally {
       threads.shutdown();
     }
@@ -219,14 +219,14 @@ public final class DeadEndpoints implements AutoCloseable {
       return new Write(pod, true, "", false);
     } catch (ApiException e) {
       ApiProblem problem = ApiProblem.of(e);
-      return switch (Refusal.of(problem)) {
+      return switch (Rejection.of(problem)) {
         case BY_POLICY, POD_IS_GONE -> new Write(pod, false, "", false);
         case NO_PERMISSION, OTHER -> {
           LOG.atWarn()
               .addKeyValue("pod", pod)
               .addKeyValue("reason", problem.message())
               .log("could not write a pod's status");
-          yield new Write(pod, false, pod + ": " + problem.message(), problem.isPassing());
+          yield new Write(pod, false, pod + ": " + problem.message(), problem.isTransient());
         }
       };
     }

@@ -68,7 +68,7 @@ final class DeadNodeLease {
       lease = patchOrCreate(object(field(key, now + " " + node)));
     } catch (ApiException e) {
       ApiProblem problem = ApiProblem.of(e);
-      if (problem.isPassing()) {
+      if (problem.isTransient()) {
         throw e;
       }
       // The Role of an earlier release does not allow it.

@@ -68,16 +68,16 @@ final class EndpointSurvey {
   }
 
   private void add(ServiceKey service, JsonObject endpoint) {
-    boolean takesConnections = takesConnections(Json.child(endpoint, "conditions"));
+    boolean isServing = isServing(Json.child(endpoint, "conditions"));
     String where = Json.text(endpoint, "nodeName");
     JsonObject target = Json.child(endpoint, "targetRef");
     if (!where.equals(node)) {
-      if (takesConnections) {
+      if (isServing) {
         elsewhere.computeIfAbsent(service, key -> new HashSet<>(4)).add(where);
       }
     } else if (!Json.text(target, "kind").equals("Pod")) {
       return;
-    } else if (takesConnections) {
+    } else if (isServing) {
       pods.computeIfAbsent(pod(target), key -> new HashSet<>(4)).add(service);
       if (headless.contains(service) && !Json.text(endpoint, "hostname").isEmpty()) {
         named.add(pod(target));
@@ -97,7 +97,7 @@ final class EndpointSurvey {
   }
 
   /** A missing condition means true. */
-  private static boolean takesConnections(JsonObject conditions) {
+  private static boolean isServing(JsonObject conditions) {
     return !Json.text(conditions, "ready").equals("false")
         && !Json.text(conditions, "serving").equals("false");
   }

@@ -24,7 +24,7 @@ final class ReadyPatch {
     return patch;
   }
 
-  static JsonObject takeBack(Instant now) {
+  static JsonObject revertMarks(Instant now) {
     return ready("True", now, null, null);
   }
 

@@ -63,7 +63,7 @@ public final class KubernetesLease implements AllocatorLease {
 
   private volatile boolean contending;
   private volatile @Nullable HeldTerm held;
-  private volatile Standing standing = Standing.IDLE;
+  private volatile State state = State.IDLE;
   private volatile String inherited = "";
 
   /** Why the Lease cannot be held, or empty if there is no such problem. */
@@ -83,7 +83,7 @@ public final class KubernetesLease implements AllocatorLease {
   private String lastFailure = "";
 
   /** The state of this process in the election. */
-  public enum Standing {
+  public enum State {
     /** This process is not a candidate. */
     IDLE,
     /** This process holds the Lease. */
@@ -150,8 +150,8 @@ public final class KubernetesLease implements AllocatorLease {
   }
 
   /** Returns the state. Only {@link #isHeld} says whether this process may write. */
-  public Standing standing() {
-    return standing;
+  public State state() {
+    return state;
   }
 
   /**
@@ -218,7 +218,7 @@ public final class KubernetesLease implements AllocatorLease {
         return 0;
       }
       record = lease.replace(renewed, timeout(left));
-      if (standing == Standing.UNREACHABLE) {
+      if (state == State.UNREACHABLE) {
         LOG.atInfo()
             .addKeyValue("lease", lease)
             .addKeyValue("term", now.term)
@@ -240,8 +240,8 @@ public final class KubernetesLease implements AllocatorLease {
 
   /** Only updates the state and logs: writes are already fenced, because the time is up. */
   private void lapse(String reason) {
-    if (standing == Standing.HELD) {
-      standing = Standing.UNREACHABLE;
+    if (state == State.HELD) {
+      state = State.UNREACHABLE;
       logReason(LOG.atWarn(), reason, "nothing is written until the Lease is renewed again");
     }
   }
@@ -297,7 +297,7 @@ public final class KubernetesLease implements AllocatorLease {
   private synchronized boolean hold(HeldTerm gained) {
     if (!finished) {
       held = gained;
-      standing = Standing.HELD;
+      state = State.HELD;
     }
     return !finished;
   }
@@ -307,7 +307,7 @@ public final class KubernetesLease implements AllocatorLease {
     HeldTerm last = held;
     finished = true;
     held = null;
-    standing = Standing.IDLE;
+    state = State.IDLE;
     return last;
   }
 
@@ -344,14 +344,14 @@ public final class KubernetesLease implements AllocatorLease {
         take(next -> lease.replace(next, LeaseObject.TIMEOUT));
         return settings.renewInterval().toMillis();
       }
-      setStanding(Standing.HELD_BY_ANOTHER, "held by " + record.holder());
+      setState(State.HELD_BY_ANOTHER, "held by " + record.holder());
       return untilNextPoll();
     } catch (ApiException e) {
       ApiProblem problem = ApiProblem.of(e);
       switch (problem.kind()) {
-        case CONFLICT -> setStanding(Standing.HELD_BY_ANOTHER, "another speaker acquired it first");
-        case UNREACHABLE, BUSY -> setStanding(Standing.UNREACHABLE, problem.message());
-        default -> setStanding(Standing.REFUSED, describe(problem));
+        case CONFLICT -> setState(State.HELD_BY_ANOTHER, "another speaker acquired it first");
+        case UNREACHABLE, BUSY -> setState(State.UNREACHABLE, problem.message());
+        default -> setState(State.REFUSED, describe(problem));
       }
       return jittered(settings.renewInterval().toMillis());
     }
@@ -390,11 +390,11 @@ public final class KubernetesLease implements AllocatorLease {
     }
   }
 
-  private void setStanding(Standing now, String why) {
-    if (standing == now) {
+  private void setState(State now, String why) {
+    if (state == now) {
       return;
     }
-    standing = now;
+    state = now;
     blocker = "";
     switch (now) {
       case HELD_BY_ANOTHER -> logReason(LOG.atInfo(), why, "waiting for the Lease");

@@ -29,7 +29,7 @@ final class Retries {
         return request.send();
       } catch (ApiException e) {
         ApiProblem problem = ApiProblem.of(e);
-        if (!problem.isPassing()
+        if (!problem.isTransient()
             || attempt == MAX_ATTEMPTS
             || !connection.reachability().isReachable()) {
           throw e;

@@ -6,7 +6,7 @@ import io.herald.kubernetes.client.ApiProblem;
 import io.herald.kubernetes.client.BackOff;
 import io.herald.kubernetes.client.FenceClosedException;
 import io.herald.kubernetes.client.PacedRequests;
-import io.herald.kubernetes.client.Refusals;
+import io.herald.kubernetes.client.RejectedWrites;
 import io.kubernetes.client.openapi.ApiException;
 import java.time.Duration;
 import java.util.concurrent.Semaphore;
@@ -33,7 +33,7 @@ final class WriterLoop implements AutoCloseable {
   private final Semaphore wake = new Semaphore(0);
   private final BackOff backOff = new BackOff(Duration.ofSeconds(1), Duration.ofSeconds(30));
 
-  private final Refusals refusals = new Refusals();
+  private final RejectedWrites refusals = new RejectedWrites();
   private final PacedRequests requests = new PacedRequests();
   private boolean started;
   private volatile boolean closed;

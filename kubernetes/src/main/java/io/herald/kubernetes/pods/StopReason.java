@@ -13,12 +13,12 @@ import java.util.Set;
 /** Why a speaker is told to stop. */
 public enum StopReason {
   /** The pod is replaced, evicted or deleted. The node stays up and keeps its addresses. */
-  POD_ENDS,
+  POD_DELETED,
   /**
    * The node is or may be going down, or gets no speaker again, so other nodes must take over its
    * addresses.
    */
-  NODE_ENDS;
+  NODE_SHUTDOWN;
 
   /** These taints mark a node that is shutting down or out of service. */
   private static final Set<String> TAINTS =
@@ -68,7 +68,7 @@ public enum StopReason {
     boolean stays = !nodes.isEmpty() && nodes.stream().noneMatch(StopReason::isGoingDown);
     boolean deleted =
         pods.stream().anyMatch(pod -> Json.child(pod, "metadata").has("deletionTimestamp"));
-    return stays && deleted ? POD_ENDS : NODE_ENDS;
+    return stays && deleted ? POD_DELETED : NODE_SHUTDOWN;
   }
 
   private static boolean isGoingDown(JsonObject node) {

@@ -5,8 +5,8 @@ import io.herald.actors.snapshot.Endpoints;
 import io.herald.actors.snapshot.Node;
 import io.herald.actors.snapshot.Service;
 import io.herald.actors.snapshot.ServiceKey;
+import io.herald.kubernetes.configuration.ActiveConfiguration;
 import io.herald.kubernetes.configuration.ConfigMapSource;
-import io.herald.kubernetes.configuration.ConfigurationInForce;
 import io.herald.kubernetes.configuration.ConfigurationInput;
 import io.herald.kubernetes.configuration.ResourceKind;
 import io.herald.kubernetes.configuration.ResourceSource;
@@ -101,7 +101,7 @@ final class ClusterStore {
                     Stream.of(services, slices, nodes, namespaces, configMaps),
                     resources.values().stream())
                 .allMatch(KindCache::isSynced)
-            && !isDoubtful();
+            && !isExpectedKindMissing();
     changed(true);
   }
 
@@ -109,11 +109,11 @@ final class ClusterStore {
    * Returns whether a kind that should exist was missing at the first attempt, which happens while
    * some servers start. Proceeding without it would withdraw every announcement.
    */
-  private boolean isDoubtful() {
-    List<KindCache<?, ?>> together =
+  private boolean isExpectedKindMissing() {
+    List<KindCache<?, ?>> coreKinds =
         List.of(resources.get(ResourceKind.POOLS), resources.get(ResourceKind.L2_ADVERTISEMENTS));
-    return together.stream().anyMatch(KindCache::isAbsentAtFirstLook)
-        && (resourcesExpected || together.stream().anyMatch(KindCache::isPresent));
+    return coreKinds.stream().anyMatch(KindCache::isAbsentOnce)
+        && (resourcesExpected || coreKinds.stream().anyMatch(KindCache::isPresent));
   }
 
   void wake() {
@@ -166,7 +166,7 @@ final class ClusterStore {
   }
 
   /** Marks the contents as changed again, because their delivery failed. */
-  void giveBack(Contents contents) {
+  void requeue(Contents contents) {
     synchronized (lock) {
       changed(contents.inputChanged());
     }
@@ -194,13 +194,13 @@ final class ClusterStore {
       ConfigurationInput input,
       boolean inputChanged) {
 
-    ClusterSnapshot snapshot(ConfigurationInForce configuration) {
+    ClusterSnapshot snapshot(ActiveConfiguration configuration) {
       return new ClusterSnapshot(
           services,
           endpoints,
           nodes,
           namespaceLabels,
-          configuration.inForce(),
+          configuration.active(),
           configuration.problems(),
           configuration.coming());
     }

@@ -7,7 +7,7 @@ import io.herald.actors.watchdog.Progress;
 import io.herald.kubernetes.KubernetesSettings;
 import io.herald.kubernetes.KubernetesSettings.WatchSettings;
 import io.herald.kubernetes.client.ApiConnection;
-import io.herald.kubernetes.configuration.ConfigurationInForce;
+import io.herald.kubernetes.configuration.ActiveConfiguration;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,22 +28,22 @@ public final class ClusterWatch implements AutoCloseable {
 
   private final ApiConnection connection;
   private final ClusterListener listener;
-  private final ConfigurationInForce configuration;
+  private final ActiveConfiguration configuration;
   private final WatchSettings times;
   private final ClusterStore store;
-  private final ServicesInOrder services;
+  private final ServiceGate services;
   private final List<ListWatch<?>> watches = new ArrayList<>();
   private final Loop loop = new Loop("herald-snapshots", this::round);
   private final Pace pace = new Pace(System.nanoTime());
   private volatile boolean closed;
   private volatile long started;
-  private @Nullable Boolean toldReachable;
+  private @Nullable Boolean reportedReachable;
 
   /** Prepares the watches. No other thread may use {@code configuration}. */
   public ClusterWatch(
       ApiConnection connection,
       KubernetesSettings settings,
-      ConfigurationInForce configuration,
+      ActiveConfiguration configuration,
       ClusterListener listener) {
     this.connection = connection;
     this.listener = listener;
@@ -52,9 +52,9 @@ public final class ClusterWatch implements AutoCloseable {
     this.times = settings.watch();
     String namespace = settings.namespace();
     this.services =
-        new ServicesInOrder(
+        new ServiceGate(
             store.services,
-            new NewestConfiguration(connection, store, namespace, settings.configMap())::isKnown);
+            new FreshnessCheck(connection, store, namespace, settings.configMap())::isUpToDate);
     watch(Kind.SERVICES, services);
     watch(Kind.ENDPOINT_SLICES, store.slices);
     watch(Kind.NODES, store.nodes);
@@ -83,7 +83,7 @@ public final class ClusterWatch implements AutoCloseable {
       return;
     }
     progress.begins();
-    tellReachable();
+    reportReachability();
     if (changed || (store.isComplete() && configuration.isDue())) {
       long begun = System.nanoTime();
       long cpu = Pace.cpuTime();
@@ -91,15 +91,15 @@ public final class ClusterWatch implements AutoCloseable {
       long ended = System.nanoTime();
       pace.worked(begun, Pace.cpuTime() - cpu, ended);
       progress.waits();
-      Thread.sleep(Math.max(times.burst().toMillis(), pace.rest(ended).toMillis()));
+      Thread.sleep(Math.max(times.batchInterval().toMillis(), pace.rest(ended).toMillis()));
     }
   }
 
-  private void tellReachable() {
+  private void reportReachability() {
     boolean reachable = connection.reachability().isReachable();
-    boolean known = toldReachable != null || store.isComplete();
-    if ((toldReachable == null || toldReachable != reachable) && (known || !reachable)) {
-      toldReachable = reachable;
+    boolean known = reportedReachable != null || store.isComplete();
+    if ((reportedReachable == null || reportedReachable != reachable) && (known || !reachable)) {
+      reportedReachable = reachable;
       listener.onReachable(reachable);
     }
   }
@@ -114,7 +114,7 @@ public final class ClusterWatch implements AutoCloseable {
       configuration.settle();
       listener.onSnapshot(contents.snapshot(configuration));
     } catch (RuntimeException | Error e) {
-      store.giveBack(contents);
+      store.requeue(contents);
       throw e;
     }
   }
@@ -125,13 +125,13 @@ public final class ClusterWatch implements AutoCloseable {
             Stream.concat(
                 Stream.of(loop.problem(STALL_TIMEOUT), services.problem()),
                 watches.stream().map(ListWatch::problem)),
-            beginsLate() ? watches.stream().map(ListWatch::complaint) : Stream.empty())
+            isStartupStalled() ? watches.stream().map(ListWatch::lastFailure) : Stream.empty())
         .filter(problem -> !problem.isEmpty())
         .distinct()
         .collect(Collectors.joining("; "));
   }
 
-  private boolean beginsLate() {
+  private boolean isStartupStalled() {
     return !store.isComplete() && System.nanoTime() - started > STALL_TIMEOUT.toNanos();
   }
 

@@ -81,12 +81,12 @@ final class EndpointsIndex {
     TreeSet<String> ready = new TreeSet<>();
     Map<String, Integer> counts = new HashMap<>();
     for (Slice part : parts) {
-      serving.addAll(part.serving().among(nodes));
-      for (String node : part.ready().among(nodes)) {
+      serving.addAll(part.serving().resolve(nodes));
+      for (String node : part.ready().resolve(nodes)) {
         ready.add(node);
         counts.merge(node, 1, Integer::sum);
       }
-      part.idle().among(nodes).forEach(node -> counts.putIfAbsent(node, 0));
+      part.idle().resolve(nodes).forEach(node -> counts.putIfAbsent(node, 0));
     }
     counts.entrySet().removeIf(count -> count.getValue() <= 1 && serving.contains(count.getKey()));
     return new Endpoints(anyServing, serving, ready, counts);

@@ -48,10 +48,10 @@ final class KindCache<K, V> implements Sink<Stored<K, V>> {
       for (K gone : values.keySet().stream().filter(k -> !seen.contains(k)).toList()) {
         drop(gone);
       }
-      boolean news = !synced || absences > 0;
+      boolean presenceChanged = !synced || absences > 0;
       synced = true;
       absences = 0;
-      if (news) {
+      if (presenceChanged) {
         onPresence.run();
       }
     }
@@ -151,13 +151,13 @@ final class KindCache<K, V> implements Sink<Stored<K, V>> {
   }
 
   /** Returns whether the server has reported the kind as missing only once so far. */
-  boolean isAbsentAtFirstLook() {
+  boolean isAbsentOnce() {
     return absences == 1;
   }
 
   /** Returns whether the kind has just gone missing although objects are cached. */
   boolean hasJustVanished() {
-    return isAbsentAtFirstLook() && !values.isEmpty();
+    return isAbsentOnce() && !values.isEmpty();
   }
 
   /** Returns an immutable copy, which is reused until something changes. */

@@ -40,10 +40,10 @@ public final class ListWatch<T> implements AutoCloseable {
   private static final Duration PAGE_TIMEOUT = Duration.ofSeconds(30);
 
   /** A shorter watch without events counts as failed, because a proxy may have answered it. */
-  private static final Duration SHORT = Duration.ofSeconds(1);
+  private static final Duration MIN_WATCH_DURATION = Duration.ofSeconds(1);
 
   /** The kind is relisted after this many consecutive "busy" responses. */
-  private static final int MAX_REFUSALS = 10;
+  private static final int MAX_BUSY_RESPONSES = 10;
 
   /** This is longer than a transient failure or any single step. */
   private static final Duration STALL_TIMEOUT = Duration.ofSeconds(30);
@@ -64,10 +64,10 @@ public final class ListWatch<T> implements AutoCloseable {
   /** The version to resume from, or null if the kind must be listed. */
   private @Nullable String version;
 
-  private int refusals;
+  private int busyResponses;
 
   /** The reason why the server rejects the watch, or an empty string. */
-  private volatile String complaint = "";
+  private volatile String lastFailure = "";
 
   /** Prepares the watch, which calls {@code sink} on its own thread after {@link #start}. */
   public ListWatch(ApiConnection connection, Kind<T> kind, Sink<T> sink, WatchSettings settings) {
@@ -75,7 +75,7 @@ public final class ListWatch<T> implements AutoCloseable {
     this.kind = kind;
     this.sink = sink;
     this.settings = settings;
-    this.backOff = new BackOff(settings.firstBackOff(), settings.longestBackOff());
+    this.backOff = new BackOff(settings.minBackOff(), settings.maxBackOff());
     this.loop = new Loop("herald-watch-" + kind.name(), this::round);
   }
 
@@ -117,7 +117,7 @@ public final class ListWatch<T> implements AutoCloseable {
             PAGE_TIMEOUT);
     sink.replaceAll(objects);
     version = listed;
-    settle();
+    resetFailures();
   }
 
   private void watch(Progress progress) throws ApiException, IOException, InterruptedException {
@@ -126,7 +126,7 @@ public final class ListWatch<T> implements AutoCloseable {
     query.put("allowWatchBookmarks", "true");
     query.put("resourceVersion", version == null ? "" : version);
     query.put("timeoutSeconds", Long.toString(serverTimeout().toSeconds()));
-    Call call = connection.watchCall(kind.path(), query, settings.silence());
+    Call call = connection.watchCall(kind.path(), query, settings.idleTimeout());
     answered = false;
     running = call;
     if (closed) {
@@ -142,16 +142,16 @@ public final class ListWatch<T> implements AutoCloseable {
           end.isEmpty() && event.isPresent();
           event = end.isEmpty() ? events.next() : event) {
         progress.begins();
-        end = take(event.get());
+        end = handleEvent(event.get());
         useful |= end.isEmpty();
         progress.waits();
         progress.succeeds();
       }
     } finally {
       running = null;
-      useful |= answered && System.nanoTime() - start >= SHORT.toNanos();
+      useful |= answered && System.nanoTime() - start >= MIN_WATCH_DURATION.toNanos();
       if (useful) {
-        settle();
+        resetFailures();
       }
     }
     if (end.isPresent()) {
@@ -170,7 +170,7 @@ public final class ListWatch<T> implements AutoCloseable {
   }
 
   /** Applies an event, and returns the error if the server ended the watch with one. */
-  private Optional<ApiProblem> take(EventStream.Event event) {
+  private Optional<ApiProblem> handleEvent(EventStream.Event event) {
     JsonObject object = event.object();
     if (event.type().equals("ERROR")) {
       return Optional.of(ApiProblem.ofStatus(object));
@@ -187,10 +187,10 @@ public final class ListWatch<T> implements AutoCloseable {
     return Optional.empty();
   }
 
-  private void settle() {
+  private void resetFailures() {
     backOff.reset();
-    refusals = 0;
-    complaint = "";
+    busyResponses = 0;
+    lastFailure = "";
   }
 
   private void recover(ApiProblem problem) throws InterruptedException {
@@ -210,9 +210,9 @@ public final class ListWatch<T> implements AutoCloseable {
               .addKeyValue("reason", problem.message())
               .log("the watch ended");
       case BUSY -> {
-        complain(problem);
-        if (problem.retryAfter().isEmpty() && ++refusals >= MAX_REFUSALS) {
-          refusals = 0;
+        logFailure(problem);
+        if (problem.retryAfter().isEmpty() && ++busyResponses >= MAX_BUSY_RESPONSES) {
+          busyResponses = 0;
           version = null;
         }
       }
@@ -222,27 +222,27 @@ public final class ListWatch<T> implements AutoCloseable {
           sink.absent();
           wait = settings.absentKindInterval();
         } else {
-          complain(problem);
+          logFailure(problem);
         }
       }
       default -> {
-        complain(problem);
+        logFailure(problem);
         version = null;
       }
     }
-    rest(problem.retryAfter().orElse(Duration.ZERO));
+    awaitRetryAfter(problem.retryAfter().orElse(Duration.ZERO));
     pause(wait);
   }
 
-  private void complain(ApiProblem problem) {
+  private void logFailure(ApiProblem problem) {
     String reason =
         problem.message()
             + (problem.kind() == ApiProblem.Kind.FORBIDDEN
                 ? "; grant list and watch on " + kind.name() + " to Herald's service account"
                 : "");
-    if (!reason.equals(complaint)) {
-      complaint = reason;
-      LOG.atLevel(problem.isPassing() ? Level.WARN : Level.ERROR)
+    if (!reason.equals(lastFailure)) {
+      lastFailure = reason;
+      LOG.atLevel(problem.isTransient() ? Level.WARN : Level.ERROR)
           .addKeyValue("kind", kind.name())
           .addKeyValue("path", kind.path())
           .addKeyValue("reason", reason)
@@ -251,9 +251,9 @@ public final class ListWatch<T> implements AutoCloseable {
   }
 
   /** Waits for the server's Retry-After time, even if reachability changes. */
-  private void rest(Duration asked) throws InterruptedException {
-    long until = System.nanoTime() + asked.toNanos();
-    for (long left = asked.toNanos(); left > 0 && !closed; left = until - System.nanoTime()) {
+  private void awaitRetryAfter(Duration retryAfter) throws InterruptedException {
+    long until = System.nanoTime() + retryAfter.toNanos();
+    for (long left = retryAfter.toNanos(); left > 0 && !closed; left = until - System.nanoTime()) {
       pause(Duration.ofNanos(left));
     }
   }
@@ -283,8 +283,8 @@ public final class ListWatch<T> implements AutoCloseable {
     return loop.problem(STALL_TIMEOUT);
   }
 
-  String complaint() {
-    return complaint.isEmpty() ? "" : "cannot watch " + kind.name() + ": " + complaint;
+  String lastFailure() {
+    return lastFailure.isEmpty() ? "" : "cannot watch " + kind.name() + ": " + lastFailure;
   }
 
   @Override

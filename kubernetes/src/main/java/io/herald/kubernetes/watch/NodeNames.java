@@ -38,7 +38,7 @@ final class NodeNames {
   }
 
   /** Resolves the hashes with {@code nodes}, and returns one name per endpoint. */
-  List<String> among(Map<Long, String> nodes) {
+  List<String> resolve(Map<Long, String> nodes) {
     return Arrays.stream(hashes).mapToObj(nodes::get).filter(Objects::nonNull).toList();
   }
 

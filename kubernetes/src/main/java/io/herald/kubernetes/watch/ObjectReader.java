@@ -31,7 +31,7 @@ public final class ObjectReader {
       Set.of("node.kubernetes.io/out-of-service", "node.cloudprovider.kubernetes.io/shutdown");
 
   private static final int MAX_NODE_LABELS = 1000;
-  private static final int LONGEST_NODE_LABELS = 1 << 16;
+  private static final int MAX_NODE_LABEL_CHARACTERS = 1 << 16;
 
   static final Selection LABELS = Selection.of("metadata labels");
 
@@ -111,7 +111,7 @@ public final class ObjectReader {
 
   /** Applies a higher limit to nodes, because hardware discovery tools add hundreds of labels. */
   private static Map<String, String> nodeLabels(Map<String, String> all) {
-    Map<String, String> kept = Labels.kept(all, MAX_NODE_LABELS, LONGEST_NODE_LABELS);
+    Map<String, String> kept = Labels.kept(all, MAX_NODE_LABELS, MAX_NODE_LABEL_CHARACTERS);
     if (kept == all) {
       return kept;
     }
@@ -155,8 +155,8 @@ public final class ObjectReader {
   private static boolean serves(JsonObject endpoint) {
     // A hand-written slice may omit the condition, which means true.
     String serving = condition(endpoint, "serving");
-    boolean going = "true".equals(condition(endpoint, "terminating"));
-    return isReady(endpoint) || "true".equals(serving) || (serving.isEmpty() && going);
+    boolean terminating = "true".equals(condition(endpoint, "terminating"));
+    return isReady(endpoint) || "true".equals(serving) || (serving.isEmpty() && terminating);
   }
 
   private static boolean isReady(JsonObject endpoint) {

@@ -43,7 +43,7 @@ final class ServiceReader {
   private static final int MAX_EXTERNAL_IPS = Service.MAX_EXTERNAL_IPS + 1;
 
   /** This is longer than any of Herald's messages. */
-  private static final int MESSAGE = 1024;
+  private static final int MAX_MESSAGE_LENGTH = 1024;
 
   /** The annotations that Herald reads. MetalLB's have two prefixes. */
   private static final List<String> ANNOTATIONS =
@@ -94,8 +94,8 @@ final class ServiceReader {
         addresses(entries.stream().map(entry -> Json.text(entry, "ip")).toList());
     boolean loadBalancer = "LoadBalancer".equals(Json.text(spec, "type"));
     boolean announcesForeign = announcesForeign(metadata);
-    boolean concernsUs = loadBalancer || announcesForeign;
-    Map<String, String> annotations = annotations(metadata, concernsUs);
+    boolean relevant = loadBalancer || announcesForeign;
+    Map<String, String> annotations = annotations(metadata, relevant);
     boolean shares =
         annotations.keySet().stream().anyMatch(name -> name.endsWith("/" + ALLOW_SHARED_IP));
     boolean local = "Local".equals(Json.text(spec, "externalTrafficPolicy"));
@@ -104,25 +104,25 @@ final class ServiceReader {
         Json.text(metadata, "uid"),
         Json.text(metadata, "resourceVersion"),
         time(Json.text(metadata, "creationTimestamp")),
-        concernsUs ? Labels.kept(ObjectReader.labels(object)) : Map.of(),
+        relevant ? Labels.kept(ObjectReader.labels(object)) : Map.of(),
         annotations,
         loadBalancer,
         nonEmpty(Json.text(spec, "loadBalancerClass")),
-        nonEmpty(LongText.shorten(Json.text(spec, "loadBalancerIP"))),
+        nonEmpty(Truncation.shorten(Json.text(spec, "loadBalancerIP"))),
         local,
         Json.number(spec, "healthCheckNodePort"),
         policy(Json.text(spec, "ipFamilyPolicy")),
         families(spec),
         addresses(clusterIps(spec)),
         shares ? ServicePort.kept(ports(spec)) : List.of(),
-        shares && local ? LongText.shorten(Json.map(spec, "selector")) : Map.of(),
+        shares && local ? Truncation.shorten(Json.map(spec, "selector")) : Map.of(),
         addresses,
         addresses.size() != entries.size()
             || entries.stream().anyMatch(entry -> !Json.text(entry, "hostname").isEmpty()),
         conditions(status),
-        concernsUs && "PreferSameNode".equals(Json.text(spec, "trafficDistribution")),
+        relevant && "PreferSameNode".equals(Json.text(spec, "trafficDistribution")),
         announcesForeign ? externalIps(spec) : List.of(),
-        concernsUs ? probePort(metadata, spec) : 0,
+        relevant ? probePort(metadata, spec) : 0,
         hasAffinity(spec));
   }
 
@@ -164,12 +164,12 @@ final class ServiceReader {
     }
   }
 
-  private static Map<String, String> annotations(JsonObject metadata, boolean concernsUs) {
+  private static Map<String, String> annotations(JsonObject metadata, boolean relevant) {
     JsonObject all = Json.child(metadata, "annotations");
     Map<String, String> ours = new HashMap<>();
     for (String name : ANNOTATIONS) {
-      if (all.has(name) && (concernsUs || name.endsWith("/" + ALLOCATED_FROM))) {
-        ours.put(name, LongText.shorten(Json.text(all, name)));
+      if (all.has(name) && (relevant || name.endsWith("/" + ALLOCATED_FROM))) {
+        ours.put(name, Truncation.shorten(Json.text(all, name)));
       }
     }
     return ours;
@@ -186,8 +186,8 @@ final class ServiceReader {
             new ServiceCondition(
                 type,
                 "True".equals(Json.text(each, "status")),
-                LongText.shorten(Json.text(each, "reason")),
-                LongText.shorten(Json.text(each, "message"), MESSAGE)));
+                Truncation.shorten(Json.text(each, "reason")),
+                Truncation.shorten(Json.text(each, "message"), MAX_MESSAGE_LENGTH)));
       }
     }
     return conditions;

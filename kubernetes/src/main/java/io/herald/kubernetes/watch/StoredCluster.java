@@ -5,7 +5,7 @@ import io.herald.actors.json.Json;
 import io.herald.actors.snapshot.ClusterSnapshot;
 import io.herald.actors.snapshot.ObjectRef;
 import io.herald.kubernetes.client.ApiConnection;
-import io.herald.kubernetes.configuration.ConfigurationInForce;
+import io.herald.kubernetes.configuration.ActiveConfiguration;
 import io.herald.kubernetes.configuration.CustomResourceReader;
 import io.herald.kubernetes.configuration.ResourceKind;
 import io.kubernetes.client.openapi.models.V1ConfigMap;
@@ -57,15 +57,15 @@ public final class StoredCluster {
     }
   }
 
-  private static <T> void put(Sink<T> sink, Kind<T> kind, JsonObject object, Class<?> form) {
-    check(object, form);
+  private static <T> void put(Sink<T> sink, Kind<T> kind, JsonObject object, Class<?> schema) {
+    check(object, schema);
     sink.put(kind.read().apply(object));
   }
 
   /** Validates an object, which an API server may never have seen. */
-  private static void check(JsonObject object, Class<?> form) {
-    Object formed = ApiConnection.gson().fromJson(object, form);
-    if (formed == null || Json.text(ObjectReader.metadata(object), "name").isEmpty()) {
+  private static void check(JsonObject object, Class<?> schema) {
+    Object parsed = ApiConnection.gson().fromJson(object, schema);
+    if (parsed == null || Json.text(ObjectReader.metadata(object), "name").isEmpty()) {
       throw new IllegalArgumentException("metadata.name is missing; give it a name");
     }
   }
@@ -80,12 +80,13 @@ public final class StoredCluster {
   /**
    * Returns a snapshot of all added objects.
    *
-   * @param afterwards advances the clock of {@code configuration}, so that debounced changes apply
+   * @param advanceClock advances the clock of {@code configuration}, so that debounced changes
+   *     apply
    */
-  public ClusterSnapshot snapshot(ConfigurationInForce configuration, Runnable afterwards) {
+  public ClusterSnapshot snapshot(ActiveConfiguration configuration, Runnable advanceClock) {
     ClusterStore.Contents contents = store.take();
     configuration.onInput(contents.input());
-    afterwards.run();
+    advanceClock.run();
     configuration.settle();
     return contents.snapshot(configuration);
   }

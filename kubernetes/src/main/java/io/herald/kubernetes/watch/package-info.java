@@ -13,8 +13,8 @@
  *       version. The kind is relisted only after ten such responses without Retry-After.
  *   <li><b>Half-open connections</b> are detected by pings: the Lease is renewed over a new one
  *       within a second, and watches resume within six. A watch is idle for 65 s at most.
- *   <li><b>Kinds are not ordered</b>: {@code ServicesInOrder} holds a new Service back until the
- *       pools of the same {@code kubectl apply} are known.
+ *   <li><b>Kinds are not ordered</b>: {@code ServiceGate} holds a new Service back until the pools
+ *       of the same {@code kubectl apply} are known.
  * </ul>
  */
 @NullMarked

@@ -43,7 +43,7 @@ class ApiProblemTest {
     ApiProblem problem =
         ApiProblem.of(new ApiException(code, Map.of(), "{\"message\":\"because\"}"));
     assertThat(problem.kind()).isEqualTo(kind);
-    assertThat(problem.isPassing()).isEqualTo(passing);
+    assertThat(problem.isTransient()).isEqualTo(passing);
     assertThat(problem.message()).isEqualTo(code + " because");
   }
 

@@ -122,7 +122,7 @@ class DeadConnectionTest {
                 .build();
           }
         });
-    try (ApiConnection far = ApiConnection.openFromAfar(file)) {
+    try (ApiConnection far = ApiConnection.openForCli(file)) {
       assertThat(far.get("/api/v1/nodes", Map.of(), WAIT_TIMEOUT).has("items")).isTrue();
     }
     assertThatThrownBy(() -> connection.get("/api/v1/nodes", Map.of(), WAIT_TIMEOUT))

@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class KubeconfigFilesTest {
 
-  private static final Kubeconfig USUAL = Kubeconfig.USUAL;
+  private static final Kubeconfig USUAL = Kubeconfig.DEFAULT;
 
   @TempDir Path folder;
 

@@ -19,7 +19,7 @@ class PageSizeTest {
   void next_afterAPage_isWhatFitsTwoMillionCharacters(int objects, long each, int next) {
     PageSize size = new PageSize();
     assertThat(size.next()).isEqualTo(20);
-    size.was(objects, objects * each);
+    size.update(objects, objects * each);
     assertThat(size.next()).isEqualTo(next);
   }
 }

@@ -56,7 +56,7 @@ class BadConfigMapsTest {
   @ParameterizedTest
   @MethodSource("cases")
   void badConfigMap_errorNamesObjectFieldAndFix(Case bad) {
-    Reading reading = ConfigMapReaderTest.read(bad.text());
+    ParseResult reading = ConfigMapReaderTest.read(bad.text());
     assertThat(reading.configuration()).isEmpty();
     assertThat(reading.problems())
         .allSatisfy(
@@ -74,20 +74,20 @@ class BadConfigMapsTest {
   @ParameterizedTest
   @MethodSource("cases")
   void badConfigMap_leavesTheConfigurationInForceAndHealsWhenItIsMended(Case bad) {
-    ConfigurationInForce state = new ConfigurationInForce(ConfigMapReaderTest.REF, () -> now);
+    ActiveConfiguration state = new ActiveConfiguration(ConfigMapReaderTest.REF, () -> now);
     state.onInput(input(GOOD));
-    Configuration before = state.inForce().orElseThrow();
+    Configuration before = state.active().orElseThrow();
 
     state.onInput(input(bad.text()));
-    now += ConfigurationInForce.MAX_DEBOUNCE.toNanos();
+    now += ActiveConfiguration.MAX_DEBOUNCE.toNanos();
     state.settle();
-    assertThat(state.inForce()).contains(before);
+    assertThat(state.active()).contains(before);
     assertThat(state.problems()).anyMatch(ConfigurationProblem::isError);
 
     state.onInput(input(GOOD));
-    now += ConfigurationInForce.MAX_DEBOUNCE.toNanos();
+    now += ActiveConfiguration.MAX_DEBOUNCE.toNanos();
     state.settle();
-    assertThat(state.inForce()).contains(before);
+    assertThat(state.active()).contains(before);
     assertThat(state.problems()).isEmpty();
   }
 }

@@ -32,7 +32,7 @@ class BadObjectsTest {
 
   @Test
   void goodConfiguration_hasNoProblem() {
-    Reading reading = ConfigurationReader.read(input(BadObjects.GOOD), BadObjects.NAMESPACE);
+    ParseResult reading = ConfigurationReader.read(input(BadObjects.GOOD), BadObjects.NAMESPACE);
     assertThat(reading.problems()).isEmpty();
     assertThat(reading.configuration()).isPresent();
   }
@@ -40,7 +40,7 @@ class BadObjectsTest {
   @ParameterizedTest
   @MethodSource("cases")
   void badObject_errorNamesObjectFieldAndFix(Case bad) {
-    Reading reading = ConfigurationReader.read(input(bad.resources()), BadObjects.NAMESPACE);
+    ParseResult reading = ConfigurationReader.read(input(bad.resources()), BadObjects.NAMESPACE);
     assertThat(reading.configuration()).isEmpty();
     assertThat(reading.errors())
         .as("%s", reading.errors())
@@ -59,20 +59,20 @@ class BadObjectsTest {
   @ParameterizedTest
   @MethodSource("cases")
   void badObject_leavesTheConfigurationInForceAndHealsWhenItGoes(Case bad) {
-    ConfigurationInForce state = new ConfigurationInForce(CONFIG_MAP, () -> now);
+    ActiveConfiguration state = new ActiveConfiguration(CONFIG_MAP, () -> now);
     state.onInput(input(BadObjects.GOOD));
-    Configuration before = state.inForce().orElseThrow();
+    Configuration before = state.active().orElseThrow();
 
     state.onInput(input(bad.resources()));
-    now += ConfigurationInForce.MAX_DEBOUNCE.toNanos();
+    now += ActiveConfiguration.MAX_DEBOUNCE.toNanos();
     state.settle();
-    assertThat(state.inForce()).contains(before);
+    assertThat(state.active()).contains(before);
     assertThat(state.problems()).anyMatch(ConfigurationProblem::isError);
 
     state.onInput(input(BadObjects.GOOD));
-    now += ConfigurationInForce.MAX_DEBOUNCE.toNanos();
+    now += ActiveConfiguration.MAX_DEBOUNCE.toNanos();
     state.settle();
-    assertThat(state.inForce()).contains(before);
+    assertThat(state.active()).contains(before);
     assertThat(state.problems()).isEmpty();
   }
 }

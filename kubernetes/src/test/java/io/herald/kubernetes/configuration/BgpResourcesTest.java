@@ -44,13 +44,13 @@ class BgpResourcesTest {
     return this;
   }
 
-  private Reading read() {
+  private ParseResult read() {
     return ConfigurationReader.read(
         new ConfigurationInput(Optional.empty(), resources, nodes), BadObjects.NAMESPACE);
   }
 
   private BgpConfiguration valid() {
-    Reading reading = read();
+    ParseResult reading = read();
     assertThat(reading.errors()).isEmpty();
     return reading.configuration().orElseThrow().bgp();
   }
@@ -131,7 +131,7 @@ class BgpResourcesTest {
         .contains("spec.peerPort");
   }
 
-  private static Reading written(String apiVersion, String spec) {
+  private static ParseResult written(String apiVersion, String spec) {
     ObjectRef ref = new ObjectRef(apiVersion, "BGPPeer", BadObjects.NAMESPACE, "p", "");
     Value tree = JsonTree.convert(JsonParser.parseString(spec.replace('\'', '"')));
     List<ResourceSource> resources = new ArrayList<>(BadObjects.GOOD);

@@ -20,12 +20,12 @@ class ConfigMapReaderTest {
 
   static final ObjectRef REF = new ObjectRef("v1", "ConfigMap", "herald-system", "config", "u");
 
-  static Reading read(String text) {
+  static ParseResult read(String text) {
     return ConfigMapReader.read(new ConfigMapSource(REF, Optional.of(text)));
   }
 
   private static Configuration valid(String text) {
-    Reading reading = read(text);
+    ParseResult reading = read(text);
     assertThat(reading.errors()).isEmpty();
     return reading.configuration().orElseThrow();
   }
@@ -228,7 +228,7 @@ class ConfigMapReaderTest {
   @ParameterizedTest
   @ValueSource(strings = {"address-pools: []\n", "x: [\n", "\"\\UFFFFFFFF\"\n"})
   void read_secondDocument_isIgnoredWithAWarning(String second) {
-    Reading reading = read(POOL + "---\n" + second);
+    ParseResult reading = read(POOL + "---\n" + second);
 
     assertThat(reading.errors()).isEmpty();
     assertThat(reading.pools().orElseThrow()).hasSize(1);
@@ -247,7 +247,7 @@ class ConfigMapReaderTest {
 
   @Test
   void read_withoutTheDataKey_saysSo() {
-    Reading reading = ConfigMapReader.read(new ConfigMapSource(REF, Optional.empty()));
+    ParseResult reading = ConfigMapReader.read(new ConfigMapSource(REF, Optional.empty()));
     assertThat(reading.problems().toString()).contains("data.config");
   }
 

@@ -45,12 +45,12 @@ class CustomResourceReaderTest {
     return source("L2Advertisement", name, spec);
   }
 
-  static Reading read(List<ResourceSource> resources) {
+  static ParseResult read(List<ResourceSource> resources) {
     return CustomResourceReader.read(new ConfigurationInput(Optional.empty(), resources, Map.of()));
   }
 
   private static Configuration valid(List<ResourceSource> pools, List<ResourceSource> ads) {
-    Reading reading = read(both(pools, ads));
+    ParseResult reading = read(both(pools, ads));
     assertThat(reading.errors()).isEmpty();
     return reading.configuration().orElseThrow();
   }
@@ -80,7 +80,7 @@ class CustomResourceReaderTest {
     "fe80::/64, link-local"
   })
   void pool_entryThatNoHostCanHave_isRefusedAndTheOthersCount(String entry, String why) {
-    Reading reading = read(List.of(pool("p", "{'addresses':['10.0.0.0/24','" + entry + "']}")));
+    ParseResult reading = read(List.of(pool("p", "{'addresses':['10.0.0.0/24','" + entry + "']}")));
 
     assertThat(reading.errors())
         .singleElement()
@@ -102,7 +102,7 @@ class CustomResourceReaderTest {
         "0.1.0.0/16"
       })
   void pool_oddEntry_countsWithAWarning(String entry) {
-    Reading reading =
+    ParseResult reading =
         read(List.of(pool("p", "{'addresses':['" + entry + "']}"), advertisement("a", null)));
 
     assertThat(reading.errors()).isEmpty();
@@ -116,7 +116,7 @@ class CustomResourceReaderTest {
   /** Some allow every address on request. */
   @Test
   void pool_ofEveryAddress_leavesOutWhatNoHostCanHave() {
-    Reading reading =
+    ParseResult reading =
         read(
             List.of(
                 pool("p", "{'addresses':['0.0.0.0/0','::/0'],'autoAssign':false}"),
@@ -301,7 +301,8 @@ class CustomResourceReaderTest {
     assertThat(pool.serviceAllocation().orElseThrow().priority()).isEqualTo(Long.MAX_VALUE);
   }
 
-  private static void assertProblem(Reading reading, String name, String field, String message) {
+  private static void assertProblem(
+      ParseResult reading, String name, String field, String message) {
     assertThat(reading.configuration()).isEmpty();
     assertThat(reading.problems())
         .anySatisfy(
@@ -315,7 +316,7 @@ class CustomResourceReaderTest {
 
   @Test
   void overlappingPools_problemNamesBothObjects() {
-    Reading reading =
+    ParseResult reading =
         read(
             List.of(
                 pool("first", "{'addresses':['10.0.0.0/24']}"),
@@ -329,7 +330,7 @@ class CustomResourceReaderTest {
 
   @Test
   void oneBadObject_makesItsPartInvalid() {
-    Reading reading =
+    ParseResult reading =
         read(
             List.of(
                 pool("good", "{'addresses':['10.0.0.0/24']}"),

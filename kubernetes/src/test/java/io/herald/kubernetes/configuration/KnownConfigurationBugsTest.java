@@ -41,7 +41,7 @@ class KnownConfigurationBugsTest {
           "Community/c", Map.of("communities", List.of(Map.of("name", "vpn", "value", "65000:1"))));
 
   private long now;
-  private final ConfigurationInForce state = new ConfigurationInForce(CONFIG_MAP, () -> now);
+  private final ActiveConfiguration state = new ActiveConfiguration(CONFIG_MAP, () -> now);
 
   private static Map<String, Object> peer(Map<String, Object> more) {
     Map<String, Object> spec = new java.util.HashMap<>(more);
@@ -69,7 +69,7 @@ class KnownConfigurationBugsTest {
   @Property(tries = 100)
   void bug013_applyOrder_anyOrder_endsInTheSameConfiguration(
       @ForAll("orders") List<ResourceSource> order) {
-    ConfigurationInForce applying = new ConfigurationInForce(CONFIG_MAP, () -> now);
+    ActiveConfiguration applying = new ActiveConfiguration(CONFIG_MAP, () -> now);
     List<ResourceSource> applied = new ArrayList<>();
     for (ResourceSource next : order) {
       applied.add(next);
@@ -78,8 +78,8 @@ class KnownConfigurationBugsTest {
     now += Duration.ofSeconds(5).toNanos();
     applying.settle();
     assertThat(applying.problems()).isEmpty();
-    Reading whole = ConfigurationReader.read(input(everything()), BadObjects.NAMESPACE);
-    assertThat(applying.inForce()).isEqualTo(whole.configuration());
+    ParseResult whole = ConfigurationReader.read(input(everything()), BadObjects.NAMESPACE);
+    assertThat(applying.active()).isEqualTo(whole.configuration());
   }
 
   @Provide
@@ -93,13 +93,13 @@ class KnownConfigurationBugsTest {
   void bug1715_1990_changeBesideBgp_leavesItsPartAsItWas() {
     List<ResourceSource> resources = everything();
     state.onInput(input(resources));
-    Configuration before = state.inForce().orElseThrow();
+    Configuration before = state.active().orElseThrow();
     resources.add(source("IPAddressPool/more", Map.of("addresses", List.of("10.1.0.0/24"))));
     Collections.reverse(resources);
     state.onInput(input(resources));
     quiet();
-    assertThat(state.inForce().orElseThrow().pools()).hasSize(before.pools().size() + 1);
-    assertThat(state.inForce().orElseThrow().bgp()).isEqualTo(before.bgp());
+    assertThat(state.active().orElseThrow().pools()).hasSize(before.pools().size() + 1);
+    assertThat(state.active().orElseThrow().bgp()).isEqualTo(before.bgp());
   }
 
   // Services stay on an old configuration and nobody knows (#462, #2245, #2449, #2887).
@@ -107,13 +107,13 @@ class KnownConfigurationBugsTest {
   @Test
   void bug2449_staleConfiguration_staysSaidUntilItIsMended() {
     state.onInput(input(everything()));
-    Configuration before = state.inForce().orElseThrow();
+    Configuration before = state.active().orElseThrow();
     List<ResourceSource> broken = new ArrayList<>(everything());
     broken.add(source("IPAddressPool/bad", Map.of("addresses", List.of("10.0.0.0/8"))));
     for (int i = 0; i < 3; i++) {
       state.onInput(input(broken));
       quiet();
-      assertThat(state.inForce()).contains(before);
+      assertThat(state.active()).contains(before);
       assertThat(state.problems())
           .singleElement()
           .asString()
@@ -143,11 +143,11 @@ class KnownConfigurationBugsTest {
   void bug2889_sameObjectsAgainInAnotherOrder_areTheSameConfiguration() {
     List<ResourceSource> resources = everything();
     state.onInput(input(resources));
-    Configuration first = state.inForce().orElseThrow();
+    Configuration first = state.active().orElseThrow();
     List<ResourceSource> copy = List.copyOf(resources);
     Collections.reverse(resources);
     state.onInput(input(resources));
-    assertThat(state.inForce().orElseThrow()).isSameAs(first);
+    assertThat(state.active().orElseThrow()).isSameAs(first);
     assertThat(state.millisUntilDue()).as("nothing waits").isEmpty();
     Collections.reverse(resources);
     assertThat(resources).as("reading leaves its input alone").isEqualTo(copy);
@@ -162,11 +162,11 @@ class KnownConfigurationBugsTest {
         source(
             "BGPPeer/q",
             peer(Map.of("password", "hunter2", "passwordSecret", Map.of("name", "s")))));
-    Reading reading = ConfigurationReader.read(input(resources), BadObjects.NAMESPACE);
+    ParseResult reading = ConfigurationReader.read(input(resources), BadObjects.NAMESPACE);
     assertThat(reading.errors()).isNotEmpty();
     assertThat(reading.toString()).doesNotContain("hunter2");
     state.onInput(input(everything()));
-    assertThat(state.inForce().orElseThrow().toString()).doesNotContain("hunter2");
+    assertThat(state.active().orElseThrow().toString()).doesNotContain("hunter2");
   }
 
   // A deprecated switch turned validation off: disableMP (webhook of 0.13 to 0.16).
@@ -189,8 +189,8 @@ class KnownConfigurationBugsTest {
     rest.remove(PROFILE);
     state.onInput(input(rest));
     quiet();
-    assertThat(state.inForce().orElseThrow().bgp().peers()).hasSize(1);
-    assertThat(state.inForce().orElseThrow().bgp().bfdProfiles()).hasSize(1);
+    assertThat(state.active().orElseThrow().bgp().peers()).hasSize(1);
+    assertThat(state.active().orElseThrow().bgp().bfdProfiles()).hasSize(1);
     assertThat(state.problems())
         .singleElement()
         .asString()
@@ -208,7 +208,7 @@ class KnownConfigurationBugsTest {
     rest.add(source("BGPPeer/p", peer(Map.of())));
     state.onInput(input(rest));
     quiet();
-    assertThat(state.inForce().orElseThrow().bgp().bfdProfiles()).isEmpty();
+    assertThat(state.active().orElseThrow().bgp().bfdProfiles()).isEmpty();
   }
 
   // All pools deleted: every Service was cleared, or the deletion was ignored (#462).
@@ -219,11 +219,11 @@ class KnownConfigurationBugsTest {
     state.onInput(
         new ConfigurationInput(Optional.empty(), List.of(), Map.of(), Set.of("IPAddressPool")));
     quiet();
-    assertThat(state.inForce().orElseThrow().pools()).hasSize(1);
+    assertThat(state.active().orElseThrow().pools()).hasSize(1);
     state.onInput(input(BadObjects.GOOD));
     state.onInput(input(List.of()));
     quiet();
-    assertThat(state.inForce().orElseThrow().pools()).isEmpty();
+    assertThat(state.active().orElseThrow().pools()).isEmpty();
   }
 
   // A node that joins changes what may meet; its heartbeat does not.
@@ -231,10 +231,10 @@ class KnownConfigurationBugsTest {
   @Test
   void nodesChange_sameLabels_changeNothingInForce() {
     state.onInput(input(everything()));
-    Configuration first = state.inForce().orElseThrow();
+    Configuration first = state.active().orElseThrow();
     state.onInput(
         new ConfigurationInput(Optional.empty(), everything(), Map.of("n1", Map.of("rack", "1"))));
-    assertThat(state.inForce().orElseThrow()).isSameAs(first);
+    assertThat(state.active().orElseThrow()).isSameAs(first);
     assertThat(state.problems()).isEmpty();
   }
 }

@@ -62,7 +62,7 @@ class ReaderFuzzTest {
                            {"key":"gpu","operator":"DoesNotExist"}]}
       """;
 
-  private static void check(Reading reading) {
+  private static void check(ParseResult reading) {
     assertThat(reading.configuration().isPresent())
         .isEqualTo(reading.problems().stream().noneMatch(ConfigurationProblem::isInvalidating));
     assertThat(reading.problems()).hasSizeLessThanOrEqualTo(4 * Problems.MAX_PROBLEMS + 40);
@@ -113,7 +113,8 @@ class ReaderFuzzTest {
   @Property(tries = 2000)
   @StatisticsReport(StatisticsReport.StatisticsReportMode.OFF)
   void addressEntry_almostRange(@ForAll("almostRanges") String entry) {
-    Reading reading = read(source("IPAddressPool", listing("addresses", new JsonPrimitive(entry))));
+    ParseResult reading =
+        read(source("IPAddressPool", listing("addresses", new JsonPrimitive(entry))));
     check(reading);
     seenBoth(reading.pools().isPresent());
   }
@@ -131,7 +132,7 @@ class ReaderFuzzTest {
     JsonObject spec = listing("nodeSelectors", selector);
     spec.add("serviceSelectors", spec.get("nodeSelectors"));
     spec.add("ipAddressPoolSelectors", spec.get("nodeSelectors"));
-    Reading reading = read(BadObjects.GOOD.get(0), source("L2Advertisement", spec));
+    ParseResult reading = read(BadObjects.GOOD.get(0), source("L2Advertisement", spec));
     check(reading);
     seenBoth(reading.layer2().isPresent());
   }
@@ -236,7 +237,7 @@ class ReaderFuzzTest {
       resources.add(named("BGPPeer", "n" + i, JsonParser.parseString(PEER).getAsJsonObject()));
     }
     long start = System.nanoTime();
-    Reading reading = CustomResourceReaderTest.read(resources);
+    ParseResult reading = CustomResourceReaderTest.read(resources);
     assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(Duration.ofSeconds(10));
     assertThat(reading.errors()).hasSizeBetween(1, Problems.MAX_PROBLEMS);
   }
@@ -275,7 +276,7 @@ class ReaderFuzzTest {
         new ObjectRef("metallb.io/v1beta1", kind, "ns", name, ""), Map.of(), spec, false);
   }
 
-  private static Reading read(ResourceSource... sources) {
+  private static ParseResult read(ResourceSource... sources) {
     return CustomResourceReaderTest.read(List.of(sources));
   }
 

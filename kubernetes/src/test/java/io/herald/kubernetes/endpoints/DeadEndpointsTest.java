@@ -126,7 +126,7 @@ class DeadEndpointsTest {
     assertThat(outcome.problem())
         .contains("herald-dead-endpoints is not active")
         .contains("apply manifests/dead-endpoints");
-    assertThat(outcome.passing()).isFalse();
+    assertThat(outcome.retryable()).isFalse();
     assertThat(writes()).isEmpty();
   }
 
@@ -174,7 +174,7 @@ class DeadEndpointsTest {
     Outcome outcome = endpoints.survey().withdraw(SILENT, Set.of(), List.of());
     assertThat(outcome.withdrawn()).hasSize(1);
     assertThat(outcome.problem()).contains("Pod default/a").contains("a webhook says no");
-    assertThat(outcome.passing()).isFalse();
+    assertThat(outcome.retryable()).isFalse();
   }
 
   @Test
@@ -200,7 +200,7 @@ class DeadEndpointsTest {
     Outcome outcome = endpoints.survey().withdraw(SILENT, Set.of(), List.of());
     assertThat(outcome.withdrawn()).hasSize(1);
     assertThat(outcome.problem()).contains("Pod default/a").contains("503");
-    assertThat(outcome.passing()).isTrue();
+    assertThat(outcome.retryable()).isTrue();
   }
 
   @Test
@@ -222,10 +222,10 @@ class DeadEndpointsTest {
   }
 
   @Test
-  void takeBack_countsWhatThePolicyLetsPass() throws Exception {
+  void revertMarks_countsWhatThePolicyLetsPass() throws Exception {
     put("web", "a@dead-", "e@dead-", "b@one");
     answer(request -> request.path().contains("/a/") ? OK : REFUSED);
-    assertThat(endpoints.takeBack()).isEqualTo(1);
+    assertThat(endpoints.revertMarks()).isEqualTo(1);
     assertThat(writes().get(0).body()).contains("\"status\":\"True\"").contains("\"reason\":null");
   }
 
@@ -242,7 +242,7 @@ class DeadEndpointsTest {
 
   @Test
   void tell_writesAnEventAboutTheNode() {
-    endpoints.tell(
+    endpoints.publish(
         new Event(
             new ObjectRef("v1", "Node", "", "dead", "dead"),
             Event.Type.WARNING,

@@ -174,7 +174,7 @@ class SimultaneousVerdictsTest {
   @Test
   void leaseCannotBeWrittenNow_nothingIsMarked_andTheAttemptIsRepeated() throws Exception {
     leaseAnswer = Optional.of(Answer.status(503, "later"));
-    assertThat(judge("one", "two").passing()).isTrue();
+    assertThat(judge("one", "two").retryable()).isTrue();
     assertThat(marked).isEmpty();
   }
 

@@ -12,7 +12,7 @@ import io.herald.kubernetes.Logs;
 import io.herald.kubernetes.Objects;
 import io.herald.kubernetes.client.ApiConnection;
 import io.herald.kubernetes.client.Kubeconfig;
-import io.herald.kubernetes.lease.KubernetesLease.Standing;
+import io.herald.kubernetes.lease.KubernetesLease.State;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -100,7 +100,7 @@ class KubernetesLeaseTest {
     RecordingLeaseListener listener = contend(lease);
     await().until(() -> listener.terms.equals(List.of(1L)));
     assertThat(lease.isHeld()).isTrue();
-    assertThat(lease.standing()).isEqualTo(Standing.HELD);
+    assertThat(lease.state()).isEqualTo(State.HELD);
     assertThat(text("holderIdentity")).isEqualTo("node-a");
     assertThat(text("leaseDurationSeconds")).isEqualTo("1");
     String first = text("renewTime");
@@ -117,7 +117,7 @@ class KubernetesLeaseTest {
     await().until(first::isHeld);
     KubernetesLease second = lease("node-b");
     RecordingLeaseListener listener = contend(second);
-    await().until(() -> second.standing() == Standing.HELD_BY_ANOTHER);
+    await().until(() -> second.state() == State.HELD_BY_ANOTHER);
     assertThat(second.isHeld()).isFalse();
     first.close();
     assertThat(first.isHeld()).isFalse();
@@ -223,10 +223,10 @@ class KubernetesLeaseTest {
     server.freeze();
     Thread.sleep(DURATION.minus(MARGIN).toMillis());
     assertThat(lease.isHeld()).as("held at most until the margin before the end").isFalse();
-    await().until(() -> lease.standing() == Standing.UNREACHABLE);
+    await().until(() -> lease.state() == State.UNREACHABLE);
     server.thaw();
     await().until(lease::isHeld);
-    assertThat(lease.standing()).isEqualTo(Standing.HELD);
+    assertThat(lease.state()).isEqualTo(State.HELD);
     assertThat(listener.terms).containsExactly(1L);
     assertThat(listener.losses).isEmpty();
     assertThat(text("leaseTransitions")).isEqualTo("1");
@@ -256,10 +256,10 @@ class KubernetesLeaseTest {
     assertThat(lease.isHeld()).as("held at most until the margin before the end").isFalse();
     await().until(() -> listener.losses.size() == 1);
     assertThat(listener.losses.get(0)).contains("the API does not answer");
-    assertThat(lease.standing()).isEqualTo(Standing.IDLE);
+    assertThat(lease.state()).isEqualTo(State.IDLE);
     KubernetesLease successor = lease("node-a");
     RecordingLeaseListener hears = contend(successor);
-    await().until(() -> successor.standing() == Standing.UNREACHABLE);
+    await().until(() -> successor.state() == State.UNREACHABLE);
     server.thaw();
     await().until(successor::isHeld);
     long renewals = server.count("PUT", "/leases/");
@@ -281,7 +281,7 @@ class KubernetesLeaseTest {
     await().until(() -> listener.losses.size() == 1);
     assertThat(listener.losses.get(0)).contains("taken by thief");
     assertThat(lease.isHeld()).isFalse();
-    assertThat(lease.standing()).isEqualTo(Standing.IDLE);
+    assertThat(lease.state()).isEqualTo(State.IDLE);
   }
 
   @Test
@@ -356,9 +356,9 @@ class KubernetesLeaseTest {
     try (Logs logs = new Logs()) {
       KubernetesLease lease = lease("node-a");
       contend(lease);
-      await().until(() -> lease.standing() == Standing.REFUSED);
+      await().until(() -> lease.state() == State.REFUSED);
       server.interceptor = request -> Answer.status(503, "away");
-      await().until(() -> lease.standing() == Standing.UNREACHABLE);
+      await().until(() -> lease.state() == State.UNREACHABLE);
       assertThat(logs.lines())
           .anyMatch(line -> line.contains("grant get, create and update on leases"))
           .anyMatch(line -> line.contains("cannot determine who holds the Lease"));

@@ -10,7 +10,7 @@ import com.google.gson.JsonParser;
 import com.google.gson.JsonPrimitive;
 import io.herald.actors.snapshot.ObjectRef;
 import io.herald.kubernetes.Objects;
-import io.herald.kubernetes.configuration.ConfigurationInForce;
+import io.herald.kubernetes.configuration.ActiveConfiguration;
 import io.herald.kubernetes.configuration.ResourceKind;
 import java.util.ArrayList;
 import java.util.List;
@@ -178,8 +178,8 @@ class ObjectFuzzTest {
                   spoilt, ObjectReader.resource(ResourceKind.POOLS, spoilt, random.nextBoolean())));
     }
     ClusterStore.Contents contents = store.take();
-    ConfigurationInForce configuration =
-        new ConfigurationInForce(
+    ActiveConfiguration configuration =
+        new ActiveConfiguration(
             new ObjectRef("v1", "ConfigMap", Objects.NAMESPACE, "config", ""), () -> 0);
     configuration.onInput(contents.input());
     assertThat(contents.services()).hasSize(1);

@@ -88,11 +88,11 @@ class KubernetesConnectionTest {
     WatchSettings usual = WatchSettings.DEFAULT;
     return new WatchSettings(
         usual.serverTimeout(),
-        usual.silence(),
-        usual.firstBackOff(),
-        usual.longestBackOff(),
+        usual.idleTimeout(),
+        usual.minBackOff(),
+        usual.maxBackOff(),
         Duration.ofMillis(200),
-        usual.burst());
+        usual.batchInterval());
   }
 
   @AfterEach

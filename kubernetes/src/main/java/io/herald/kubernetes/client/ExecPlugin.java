@@ -28,10 +28,10 @@ import org.jspecify.annotations.Nullable;
  * Runs the credential plugin that a kubeconfig names under {@code exec}, as {@code kubectl} does.
  * The plugin runs again when its token has expired or is rejected. Thread-safe.
  */
-final class LoginProgram implements Interceptor {
+final class ExecPlugin implements Interceptor {
 
   /** All connections of a command share one login. */
-  private static final Map<Map<?, ?>, LoginProgram> KNOWN = new ConcurrentHashMap<>();
+  private static final Map<Map<?, ?>, ExecPlugin> KNOWN = new ConcurrentHashMap<>();
 
   private static final int UNAUTHORIZED = 401;
 
@@ -45,19 +45,19 @@ final class LoginProgram implements Interceptor {
   /** The plugin's credentials. The token may be empty if there is a certificate. */
   record Login(String token, Optional<ClientCertificate> certificate, Optional<Instant> expires) {}
 
-  private LoginProgram(Map<?, ?> exec, Map<?, ?> cluster) {
+  private ExecPlugin(Map<?, ?> exec, Map<?, ?> cluster) {
     this.exec = exec;
     this.cluster = cluster;
   }
 
-  static Optional<LoginProgram> of(KubeconfigContext context) {
+  static Optional<ExecPlugin> of(KubeconfigContext context) {
     Map<?, ?> exec = KubeconfigContext.map(context.user(), "exec");
     return exec.isEmpty()
         ? Optional.empty()
         : Optional.of(
             KNOWN.computeIfAbsent(
                 Map.of("exec", exec, "cluster", context.cluster()),
-                key -> new LoginProgram(exec, context.cluster())));
+                key -> new ExecPlugin(exec, context.cluster())));
   }
 
   /** Logs in, unless an earlier login is still valid. */
@@ -70,7 +70,7 @@ final class LoginProgram implements Interceptor {
     return known;
   }
 
-  private synchronized void forget(Login refused) {
+  private synchronized void invalidate(Login refused) {
     if (refused.equals(login)) {
       login = null;
     }
@@ -86,7 +86,7 @@ final class LoginProgram implements Interceptor {
     if (response.code() != UNAUTHORIZED) {
       return response;
     }
-    forget(used);
+    invalidate(used);
     Login other = login();
     if (other.token().equals(used.token())) {
       return response;
@@ -121,7 +121,7 @@ final class LoginProgram implements Interceptor {
         }
       }
     }
-    builder.environment().put("KUBERNETES_EXEC_INFO", new Gson().toJson(question(interactive)));
+    builder.environment().put("KUBERNETES_EXEC_INFO", new Gson().toJson(execInfo(interactive)));
     Process process;
     try {
       process = builder.start();
@@ -130,12 +130,12 @@ final class LoginProgram implements Interceptor {
     }
     try {
       process.getOutputStream().close();
-      String answer = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+      String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
       int status = process.waitFor();
       if (status != 0) {
         throw failure(command, "exited with status " + status);
       }
-      return read(command, answer);
+      return read(command, output);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new IOException("interrupted", e);
@@ -162,7 +162,7 @@ final class LoginProgram implements Interceptor {
   }
 
   /** Builds the plugin's input, which describes the cluster only if the kubeconfig requests it. */
-  private Map<String, Object> question(boolean interactive) throws IOException {
+  private Map<String, Object> execInfo(boolean interactive) throws IOException {
     Map<String, Object> spec = new LinkedHashMap<>(Map.of("interactive", interactive));
     if (Boolean.TRUE.equals(exec.get("provideClusterInfo"))) {
       Map<Object, Object> about = new LinkedHashMap<>(cluster);
@@ -198,10 +198,10 @@ final class LoginProgram implements Interceptor {
     return KubeconfigContext.text(exec, "apiVersion");
   }
 
-  private Login read(String command, String answer) throws IOException {
+  private Login read(String command, String output) throws IOException {
     JsonObject object;
     try {
-      object = Json.parse(answer);
+      object = Json.parse(output);
     } catch (JsonParseException e) {
       throw failure(command, "did not print a JSON object");
     }

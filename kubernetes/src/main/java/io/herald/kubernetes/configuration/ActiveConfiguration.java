@@ -34,9 +34,9 @@ import org.slf4j.LoggerFactory;
  * decision to remove the pools or advertisements, so the last ones stay active until an object of
  * that kind exists again.
  */
-public final class ConfigurationInForce {
+public final class ActiveConfiguration {
 
-  private static final Logger LOG = LoggerFactory.getLogger(ConfigurationInForce.class);
+  private static final Logger LOG = LoggerFactory.getLogger(ActiveConfiguration.class);
 
   /** How long the sources must be unchanged before a removal is applied. */
   static final Duration DEBOUNCE = Duration.ofSeconds(1);
@@ -50,7 +50,7 @@ public final class ConfigurationInForce {
   private final BooleanSupplier crdsRecreated;
   private @Nullable Boolean recordedSource;
 
-  private Optional<Configuration> inForce = Optional.empty();
+  private Optional<Configuration> active = Optional.empty();
   private List<ConfigurationProblem> errors = List.of();
   private List<ConfigurationProblem> warnings = List.of();
   private boolean fromResources;
@@ -65,7 +65,7 @@ public final class ConfigurationInForce {
    *
    * @param expected the ConfigMap to name in the error if there is no configuration
    */
-  public ConfigurationInForce(ObjectRef expected, LongSupplier nanoTime) {
+  public ActiveConfiguration(ObjectRef expected, LongSupplier nanoTime) {
     this(expected, nanoTime, false, () -> false, unused -> {});
   }
 
@@ -78,7 +78,7 @@ public final class ConfigurationInForce {
    *     called only when the answer is needed
    * @param source receives {@code fromResources} for the next allocator when it changes
    */
-  public ConfigurationInForce(
+  public ActiveConfiguration(
       ObjectRef expected,
       LongSupplier nanoTime,
       boolean fromResources,
@@ -97,8 +97,8 @@ public final class ConfigurationInForce {
   }
 
   /** Returns the last valid parts, or empty if there never were any. */
-  public Optional<Configuration> inForce() {
-    return inForce;
+  public Optional<Configuration> active() {
+    return active;
   }
 
   /** Returns the problems of the latest input, errors first. */
@@ -109,50 +109,51 @@ public final class ConfigurationInForce {
   /** Returns what was read but is not active yet, for Services that need an address now. */
   public ComingConfiguration coming() {
     Pending next = pending;
-    return next == null || inForce.isEmpty()
+    return next == null || active.isEmpty()
         ? new ComingConfiguration(remaining, false, refused)
         : new ComingConfiguration(Optional.of(next.configuration), true, refused);
   }
 
   public void onInput(ConfigurationInput input) {
-    if (inForce.isEmpty()
+    if (active.isEmpty()
         && pending == null
         && fromEmptiedResources(input)
         && crdsRecreated.getAsBoolean()) {
       fromResources = false;
       recordSource(false);
     }
-    Reading reading = read(input);
+    ParseResult reading = read(input);
     refused = reading.refused();
     remaining = reading.pools().isPresent() ? Optional.empty() : remaining(input);
     onErrors(reading.errors());
-    if (fromResources && inForce.isPresent() && isBlankOfPools(input)) {
+    if (fromResources && active.isPresent() && isBlankOfPools(input)) {
       recordSource(false);
     }
     long now = nanoTime.getAsLong();
     pendingWarnings = pendingWarnings(reading.warnings(), now);
     boolean resources = ConfigurationReader.usesResources(input) || fromEmptiedResources(input);
     // Parts of two sources cannot be mixed, so switch only when the new source is fully valid.
-    boolean otherSource = inForce.isPresent() && fromResources != resources;
+    boolean otherSource = active.isPresent() && fromResources != resources;
     Optional<Configuration> next =
-        otherSource ? reading.configuration() : reading.completedBy(inForce);
+        otherSource ? reading.configuration() : reading.completedBy(active);
     pending = next.map(found -> pending(found, resources, now)).orElse(null);
     settle();
   }
 
-  private Reading read(ConfigurationInput input) {
-    Reading reading =
+  private ParseResult read(ConfigurationInput input) {
+    ParseResult reading =
         fromEmptiedResources(input)
             ? CustomResourceReader.read(input)
             : ConfigurationReader.read(input, expected);
-    return fromResources && inForce.isPresent() && ConfigurationReader.usesResources(input)
-        ? withoutBlank(reading, input, inForce.get())
+    return fromResources && active.isPresent() && ConfigurationReader.usesResources(input)
+        ? withoutBlank(reading, input, active.get())
         : reading;
   }
 
   /** Discards each part whose objects were deleted together with their CRD. */
-  private Reading withoutBlank(Reading reading, ConfigurationInput input, Configuration last) {
-    Reading read = reading;
+  private ParseResult withoutBlank(
+      ParseResult reading, ConfigurationInput input, Configuration last) {
+    ParseResult read = reading;
     if (input.isBlank("L2Advertisement") && !last.l2Advertisements().isEmpty()) {
       read = read.withoutLayer2(crdDeleted("L2Advertisement"));
     }
@@ -201,10 +202,10 @@ public final class ConfigurationInForce {
    * Services keep their addresses from a deleted pool, but no other Service gets one.
    */
   private Optional<Configuration> remaining(ConfigurationInput input) {
-    if (inForce.isEmpty() || (!fromResources && input.configMap().isPresent())) {
+    if (active.isEmpty() || (!fromResources && input.configMap().isPresent())) {
       return Optional.empty();
     }
-    Configuration last = inForce.get();
+    Configuration last = active.get();
     Set<String> present =
         input.ofKind("IPAddressPool").stream()
             .map(source -> source.ref().name())
@@ -219,7 +220,7 @@ public final class ConfigurationInForce {
   private void onErrors(List<ConfigurationProblem> found) {
     if (!found.equals(errors)) {
       errors = found;
-      String last = inForce.isPresent() ? "the last valid part" : "nothing, no Service is touched";
+      String last = active.isPresent() ? "the last valid part" : "nothing, no Service is touched";
       found.forEach(
           problem ->
               LOG.atError()
@@ -239,10 +240,10 @@ public final class ConfigurationInForce {
 
   private Pending pending(Configuration next, boolean resources, long now) {
     boolean waits =
-        inForce
+        active
                 .map(old -> ConfigurationRules.losesSomething(old, next))
                 .orElseGet(() -> next.pools().isEmpty())
-            || ConfigurationRules.gainsUnannouncedPool(inForce, next);
+            || ConfigurationRules.gainsUnannouncedPool(active, next);
     long first = pending == null ? now : pending.firstChange;
     // Wait longer for the last object of a kind: its CRD may be in the middle of being deleted, or
     // a backup may be being restored.
@@ -254,7 +255,7 @@ public final class ConfigurationInForce {
   private boolean isEmptied(Configuration next) {
     return next.pools().isEmpty()
         || (!hasAdvertisements(next)
-            && inForce.map(ConfigurationInForce::hasAdvertisements).orElse(true));
+            && active.map(ActiveConfiguration::hasAdvertisements).orElse(true));
   }
 
   private static boolean hasAdvertisements(Configuration some) {
@@ -283,8 +284,8 @@ public final class ConfigurationInForce {
   }
 
   private void activate(Configuration next) {
-    if (!inForce.equals(Optional.of(next))) {
-      inForce = Optional.of(next);
+    if (!active.equals(Optional.of(next))) {
+      active = Optional.of(next);
       LOG.atInfo()
           .addKeyValue("pools", next.pools().size())
           .addKeyValue("l2Advertisements", next.l2Advertisements().size())

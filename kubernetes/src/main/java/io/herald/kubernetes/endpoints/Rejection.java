@@ -3,7 +3,7 @@ package io.herald.kubernetes.endpoints;
 import io.herald.kubernetes.client.ApiProblem;
 
 /** The reason why the API server rejected a write to a pod's status. */
-enum Refusal {
+enum Rejection {
   /** Herald's admission policy denied the write. It also denies writes that change nothing. */
   BY_POLICY,
   /** The account may not patch pods/status. */
@@ -14,7 +14,7 @@ enum Refusal {
   OTHER;
 
   /** Classifies by message, because webhooks and policies can return any status code. */
-  static Refusal of(ApiProblem problem) {
+  static Rejection of(ApiProblem problem) {
     String message = problem.message();
     return switch (problem.kind()) {
       case NOT_FOUND, CONFLICT -> POD_IS_GONE;

@@ -20,7 +20,7 @@ import java.util.stream.Stream;
  * @param refused the pools as far as they could be read, if one of them has an error
  * @param problems errors and warnings
  */
-public record Reading(
+public record ParseResult(
     Optional<List<AddressPool>> pools,
     Optional<List<L2Advertisement>> layer2,
     Optional<BgpConfiguration> bgp,
@@ -30,13 +30,13 @@ public record Reading(
   /** A ConfigMap is one object, so it is valid as a whole or not at all. */
   private static final String CONFIG_MAP = "ConfigMap";
 
-  public Reading {
+  public ParseResult {
     refused = List.copyOf(refused);
     problems = List.copyOf(problems);
   }
 
   /** Leaves out the parts that have an error. */
-  static Reading of(Configuration read, List<ConfigurationProblem> problems) {
+  static ParseResult of(Configuration read, List<ConfigurationProblem> problems) {
     Set<String> wrong =
         problems.stream()
             .filter(ConfigurationProblem::isInvalidating)
@@ -45,7 +45,7 @@ public record Reading(
     boolean pools = Collections.disjoint(wrong, Set.of(CONFIG_MAP, "IPAddressPool"));
     boolean layer2 = Collections.disjoint(wrong, Set.of(CONFIG_MAP, "L2Advertisement"));
     boolean bgp = Set.of("L2Advertisement").containsAll(wrong);
-    return new Reading(
+    return new ParseResult(
         Optional.of(read.pools()).filter(all -> pools),
         Optional.of(read.l2Advertisements()).filter(all -> layer2),
         Optional.of(read.bgp()).filter(all -> bgp),
@@ -53,20 +53,21 @@ public record Reading(
         problems);
   }
 
-  static Reading invalid(List<ConfigurationProblem> problems) {
-    return new Reading(Optional.empty(), Optional.empty(), Optional.empty(), List.of(), problems);
+  static ParseResult invalid(List<ConfigurationProblem> problems) {
+    return new ParseResult(
+        Optional.empty(), Optional.empty(), Optional.empty(), List.of(), problems);
   }
 
-  Reading withProblems(List<ConfigurationProblem> others) {
-    return new Reading(pools, layer2, bgp, refused, others);
+  ParseResult withProblems(List<ConfigurationProblem> others) {
+    return new ParseResult(pools, layer2, bgp, refused, others);
   }
 
-  Reading withoutLayer2(ConfigurationProblem why) {
-    return new Reading(pools, Optional.empty(), bgp, refused, and(why));
+  ParseResult withoutLayer2(ConfigurationProblem why) {
+    return new ParseResult(pools, Optional.empty(), bgp, refused, and(why));
   }
 
-  Reading withoutBgp(ConfigurationProblem why) {
-    return new Reading(pools, layer2, Optional.empty(), refused, and(why));
+  ParseResult withoutBgp(ConfigurationProblem why) {
+    return new ParseResult(pools, layer2, Optional.empty(), refused, and(why));
   }
 
   private List<ConfigurationProblem> and(ConfigurationProblem another) {

@@ -17,7 +17,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-class ConfigurationInForceTest {
+class ActiveConfigurationTest {
 
   private static final String LAYER2 =
       "address-pools: [{name: old, protocol: layer2, addresses: [10.0.0.0/24]}]";
@@ -26,7 +26,7 @@ class ConfigurationInForceTest {
       new ObjectRef("v1", "ConfigMap", "herald-system", "config", "");
 
   private long now;
-  private final ConfigurationInForce state = new ConfigurationInForce(EXPECTED, () -> now);
+  private final ActiveConfiguration state = new ActiveConfiguration(EXPECTED, () -> now);
 
   private void pass(Duration time) {
     now += time.toNanos();
@@ -51,13 +51,13 @@ class ConfigurationInForceTest {
   }
 
   private List<String> pools() {
-    return state.inForce().orElseThrow().pools().stream().map(pool -> pool.name()).toList();
+    return state.active().orElseThrow().pools().stream().map(pool -> pool.name()).toList();
   }
 
   @Test
   void nothingAtAll_isAProblemAndNothingIsInForce() {
     state.onInput(input(null, List.of(), List.of()));
-    assertThat(state.inForce()).isEmpty();
+    assertThat(state.active()).isEmpty();
     assertThat(state.problems().toString())
         .contains("there is no configuration")
         .contains("create an IPAddressPool");
@@ -66,15 +66,15 @@ class ConfigurationInForceTest {
   @Test
   void nothingAtAll_afterCustomResources_meansThatTheLastPoolWasDeleted() {
     List<Boolean> sources = new ArrayList<>();
-    ConfigurationInForce next =
-        new ConfigurationInForce(EXPECTED, () -> now, true, () -> false, sources::add);
+    ActiveConfiguration next =
+        new ActiveConfiguration(EXPECTED, () -> now, true, () -> false, sources::add);
     next.onInput(input(null, List.of(), List.of(announcesAll())));
     now += Duration.ofMillis(4900).toNanos();
     next.settle();
-    assertThat(next.inForce()).as("not at once").isEmpty();
+    assertThat(next.active()).as("not at once").isEmpty();
     now += Duration.ofMillis(100).toNanos();
     next.settle();
-    assertThat(next.inForce().orElseThrow().pools()).isEmpty();
+    assertThat(next.active().orElseThrow().pools()).isEmpty();
     assertThat(next.problems()).noneMatch(problem -> problem.severity() == Severity.ERROR);
     assertThat(sources).containsExactly(true);
   }
@@ -82,45 +82,45 @@ class ConfigurationInForceTest {
   @Test
   void nothingAtAll_withNewDefinitions_isNobodysWish() {
     List<Boolean> sources = new ArrayList<>();
-    ConfigurationInForce next =
-        new ConfigurationInForce(EXPECTED, () -> now, true, () -> true, sources::add);
+    ActiveConfiguration next =
+        new ActiveConfiguration(EXPECTED, () -> now, true, () -> true, sources::add);
     next.onInput(input(null, List.of(), List.of()));
     now += Duration.ofMinutes(1).toNanos();
     next.settle();
-    assertThat(next.inForce()).isEmpty();
+    assertThat(next.active()).isEmpty();
     assertThat(sources).containsExactly(false);
   }
 
   @Test
   void poolsThatComeAfterAll_afterCustomResources_areInForceAndNothingWasLost() {
-    ConfigurationInForce next =
-        new ConfigurationInForce(EXPECTED, () -> now, true, () -> false, unused -> {});
+    ActiveConfiguration next =
+        new ActiveConfiguration(EXPECTED, () -> now, true, () -> false, unused -> {});
     next.onInput(input(null, List.of(), List.of()));
     now += Duration.ofSeconds(3).toNanos();
     next.onInput(input(null, List.of(pool("a", "10.0.0.0/24")), List.of(announcesAll())));
-    assertThat(next.inForce().orElseThrow().pools()).hasSize(1);
+    assertThat(next.active().orElseThrow().pools()).hasSize(1);
     now += Duration.ofMinutes(1).toNanos();
     next.settle();
-    assertThat(next.inForce().orElseThrow().pools()).hasSize(1);
+    assertThat(next.active().orElseThrow().pools()).hasSize(1);
   }
 
   @Test
   void kindsUnknown_afterCustomResources_changesNothing() {
-    ConfigurationInForce next =
-        new ConfigurationInForce(EXPECTED, () -> now, true, () -> false, unused -> {});
+    ActiveConfiguration next =
+        new ActiveConfiguration(EXPECTED, () -> now, true, () -> false, unused -> {});
     next.onInput(
         new ConfigurationInput(Optional.empty(), List.of(), Map.of(), Set.of("IPAddressPool")));
     now += Duration.ofMinutes(1).toNanos();
     next.settle();
-    assertThat(next.inForce()).isEmpty();
+    assertThat(next.active()).isEmpty();
     assertThat(next.problems().toString()).contains("there is no configuration");
   }
 
   @Test
   void source_isToldWithEachConfiguration() {
     List<Boolean> sources = new ArrayList<>();
-    ConfigurationInForce next =
-        new ConfigurationInForce(EXPECTED, () -> now, false, () -> false, sources::add);
+    ActiveConfiguration next =
+        new ActiveConfiguration(EXPECTED, () -> now, false, () -> false, sources::add);
     next.onInput(input(null, List.of(), List.of()));
     assertThat(sources).isEmpty();
     next.onInput(input(LAYER2, List.of(), List.of()));
@@ -160,7 +160,7 @@ class ConfigurationInForceTest {
     state.onInput(input(null, List.of(pool("b", "10.0.1.0/24")), List.of(announcesAll())));
     assertThat(pools()).containsExactly("a", "b");
     assertThat(state.millisUntilDue().orElseThrow()).isBetween(900L, 1001L);
-    pass(ConfigurationInForce.DEBOUNCE);
+    pass(ActiveConfiguration.DEBOUNCE);
     assertThat(pools()).containsExactly("b");
     assertThat(state.millisUntilDue()).isEmpty();
   }
@@ -168,7 +168,7 @@ class ConfigurationInForceTest {
   @Test
   void poolBeforeItsAdvertisement_countsWithIt_orWhenTheSourcesAreQuiet() {
     state.onInput(input(null, List.of(pool("a", "10.0.0.0/24")), List.of()));
-    assertThat(state.inForce()).isEmpty();
+    assertThat(state.active()).isEmpty();
     state.onInput(input(null, List.of(pool("a", "10.0.0.0/24")), List.of(announcesAll())));
     assertThat(pools()).containsExactly("a");
 
@@ -194,7 +194,7 @@ class ConfigurationInForceTest {
     assertThat(pools()).as("the pool is not announced yet").containsExactly("old");
     pass(Duration.ofMillis(300));
     state.onInput(input(LAYER2, List.of(other, same), List.of(announcesAll())));
-    pass(ConfigurationInForce.DEBOUNCE);
+    pass(ActiveConfiguration.DEBOUNCE);
     assertThat(pools()).containsExactly("other", "same");
   }
 
@@ -213,7 +213,7 @@ class ConfigurationInForceTest {
     state.onInput(input(LAYER2, List.of(pool("cr", "10.5.0.0/24")), List.of(announcesAll())));
     assertThat(pools()).containsExactly("cr");
     assertThat(state.problems()).as("not while files are being applied").isEmpty();
-    pass(ConfigurationInForce.DEBOUNCE);
+    pass(ActiveConfiguration.DEBOUNCE);
     assertThat(state.problems())
         .singleElement()
         .satisfies(
@@ -238,7 +238,7 @@ class ConfigurationInForceTest {
   void advertisementsWithoutPools_besideAConfigMap_areIgnoredAndItIsSaid() {
     state.onInput(input(LAYER2, List.of(), List.of(announcesAll())));
     assertThat(pools()).containsExactly("old");
-    pass(ConfigurationInForce.DEBOUNCE);
+    pass(ActiveConfiguration.DEBOUNCE);
     assertThat(state.problems())
         .singleElement()
         .asString()
@@ -260,12 +260,12 @@ class ConfigurationInForceTest {
     assertThat(state.coming()).isEqualTo(ComingConfiguration.NONE);
     state.onInput(input(null, List.of(pool("a", "10.0.1.0/31")), List.of(announcesAll())));
 
-    assertThat(ranges(state.inForce())).containsExactly("10.0.0.0-10.0.0.1");
+    assertThat(ranges(state.active())).containsExactly("10.0.0.0-10.0.0.1");
     assertThat(state.coming().soon()).isTrue();
     assertThat(ranges(state.coming().successor())).containsExactly("10.0.1.0-10.0.1.1");
 
-    pass(ConfigurationInForce.DEBOUNCE);
-    assertThat(ranges(state.inForce())).containsExactly("10.0.1.0-10.0.1.1");
+    pass(ActiveConfiguration.DEBOUNCE);
+    assertThat(ranges(state.active())).containsExactly("10.0.1.0-10.0.1.1");
     assertThat(state.coming()).isEqualTo(ComingConfiguration.NONE);
   }
 
@@ -332,8 +332,8 @@ class ConfigurationInForceTest {
     given(a);
     given(a, badPeer(), pool("b", "10.0.1.0/24"), announcesAll());
     assertThat(pools()).containsExactly("a", "b");
-    assertThat(state.inForce().orElseThrow().l2Advertisements()).hasSize(1);
-    assertThat(state.inForce().orElseThrow().bgp().peers()).isEmpty();
+    assertThat(state.active().orElseThrow().l2Advertisements()).hasSize(1);
+    assertThat(state.active().orElseThrow().bgp().peers()).isEmpty();
     assertThat(state.problems()).singleElement().asString().contains("BGPPeer herald-system/bad");
   }
 
@@ -351,7 +351,7 @@ class ConfigurationInForceTest {
             "BGPPeer", "good", "{'myASN':1,'peerASN':2,'peerAddress':'10.9.0.2'}");
     given(a, peer);
     given(a, badPeer());
-    assertThat(state.inForce().orElseThrow().bgp().peers())
+    assertThat(state.active().orElseThrow().bgp().peers())
         .extracting("name")
         .containsExactly("good");
   }
@@ -362,7 +362,7 @@ class ConfigurationInForceTest {
     given(a, announcesAll());
     given(a, pool("b", "10.0.1.0/24"), advertisement("all", "{'interfaces':'eth0'}"));
     assertThat(pools()).containsExactly("a", "b");
-    assertThat(state.inForce().orElseThrow().l2Advertisements())
+    assertThat(state.active().orElseThrow().l2Advertisements())
         .extracting("name")
         .containsExactly("all");
   }
@@ -372,7 +372,7 @@ class ConfigurationInForceTest {
     given(pool("a", "10.0.0.0/24"));
     given(pool("a", "10.0.0.0/24"), pool("b", "10.0.0.0/25"), announcesAll());
     assertThat(pools()).containsExactly("a");
-    assertThat(state.inForce().orElseThrow().l2Advertisements()).hasSize(1);
+    assertThat(state.active().orElseThrow().l2Advertisements()).hasSize(1);
   }
 
   @Test
@@ -389,7 +389,7 @@ class ConfigurationInForceTest {
   @Test
   void badAdvertisement_fromTheStart_putsNothingInForce() {
     given(pool("a", "10.0.0.0/24"), advertisement("all", "{'interfaces':'eth0'}"));
-    assertThat(state.inForce()).as("it would withdraw what is announced").isEmpty();
+    assertThat(state.active()).as("it would withdraw what is announced").isEmpty();
   }
 
   @Test
@@ -417,8 +417,8 @@ class ConfigurationInForceTest {
   void lastPoolDeleted_isMeantAndCounts() {
     state.onInput(input(null, List.of(pool("a", "10.0.0.0/24")), List.of(announcesAll())));
     state.onInput(input(null, List.of(), List.of()));
-    pass(ConfigurationInForce.MAX_DEBOUNCE);
-    assertThat(state.inForce().orElseThrow().pools()).isEmpty();
+    pass(ActiveConfiguration.MAX_DEBOUNCE);
+    assertThat(state.active().orElseThrow().pools()).isEmpty();
     assertThat(state.problems()).isEmpty();
   }
 
@@ -441,8 +441,8 @@ class ConfigurationInForceTest {
   @Test
   void definitionsThatComeBackEmpty_keepTheLastConfiguration_untilThereIsAnObject() {
     List<Boolean> sources = new ArrayList<>();
-    ConfigurationInForce state =
-        new ConfigurationInForce(EXPECTED, () -> now, true, () -> false, sources::add);
+    ActiveConfiguration state =
+        new ActiveConfiguration(EXPECTED, () -> now, true, () -> false, sources::add);
     ResourceSource a = pool("a", "10.0.0.0/24");
     state.onInput(input(null, List.of(a), List.of(announcesAll())));
     state.onInput(input(null, List.of(a), List.of()));
@@ -453,7 +453,7 @@ class ConfigurationInForceTest {
     state.onInput(new ConfigurationInput(Optional.empty(), List.of(), Map.of(), blank));
     now += Duration.ofMinutes(1).toNanos();
     state.settle();
-    assertThat(state.inForce().orElseThrow().pools()).hasSize(1);
+    assertThat(state.active().orElseThrow().pools()).hasSize(1);
     assertThat(state.problems()).singleElement().asString().contains("create an IPAddressPool");
     assertThat(sources).as("the next allocator takes nothing away either").endsWith(false);
 
@@ -461,7 +461,7 @@ class ConfigurationInForceTest {
         new ConfigurationInput(Optional.empty(), List.of(a), Map.of(), Set.of("L2Advertisement")));
     now += Duration.ofMinutes(1).toNanos();
     state.settle();
-    assertThat(state.inForce().orElseThrow().l2Advertisements()).as("announced").hasSize(1);
+    assertThat(state.active().orElseThrow().l2Advertisements()).as("announced").hasSize(1);
     assertThat(state.problems().toString()).contains("create each L2Advertisement again");
     assertThat(sources).endsWith(true);
 
@@ -479,12 +479,12 @@ class ConfigurationInForceTest {
     given(a, peer, routes);
 
     givenAfterDefinitionsWereGone(Set.of("BGPPeer"), a, routes);
-    assertThat(state.inForce().orElseThrow().bgp().peers()).hasSize(1);
+    assertThat(state.active().orElseThrow().bgp().peers()).hasSize(1);
     givenAfterDefinitionsWereGone(Set.of("BGPAdvertisement"), a, peer);
-    assertThat(state.inForce().orElseThrow().bgp().advertisements()).hasSize(1);
+    assertThat(state.active().orElseThrow().bgp().advertisements()).hasSize(1);
 
     given(a, peer);
-    assertThat(state.inForce().orElseThrow().bgp().advertisements()).as("deleted").isEmpty();
+    assertThat(state.active().orElseThrow().bgp().advertisements()).as("deleted").isEmpty();
   }
 
   /** Definitions of an older release lack some. */
@@ -493,7 +493,7 @@ class ConfigurationInForceTest {
     ResourceSource a = pool("a", "10.0.0.0/24");
     givenAfterDefinitionsWereGone(Set.of("BGPPeer", "Community"), a);
     givenAfterDefinitionsWereGone(Set.of("BGPPeer", "Community"), a, announcesAll());
-    assertThat(state.inForce().orElseThrow().l2Advertisements()).hasSize(1);
+    assertThat(state.active().orElseThrow().l2Advertisements()).hasSize(1);
     assertThat(state.problems()).isEmpty();
   }
 

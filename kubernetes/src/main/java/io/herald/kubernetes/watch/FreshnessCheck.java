@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /** Checks whether the store has the server's current pools and new namespaces. */
-final class NewestConfiguration {
+final class FreshnessCheck {
 
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
@@ -21,8 +21,7 @@ final class NewestConfiguration {
   private final Kind<?> pools;
   private final Kind<?> configMap;
 
-  NewestConfiguration(
-      ApiConnection connection, ClusterStore store, String namespace, String configMap) {
+  FreshnessCheck(ApiConnection connection, ClusterStore store, String namespace, String configMap) {
     this.connection = connection;
     this.store = store;
     this.pools = Kind.configuring(namespace, ResourceKind.POOLS);
@@ -30,7 +29,7 @@ final class NewestConfiguration {
   }
 
   /** Compares names and versions; {@code namespaces} are those of the waiting Services. */
-  boolean isKnown(Collection<String> namespaces) throws ApiException {
+  boolean isUpToDate(Collection<String> namespaces) throws ApiException {
     // If the CRD is missing, the cached pools stay active.
     Optional<Map<String, String>> listed = ApiProblem.ifFound(() -> versions(pools, pools.query()));
     if (listed.filter(all -> !store.resources.get(ResourceKind.POOLS).isAt(all)).isPresent()) {

@@ -11,28 +11,30 @@ import java.util.TreeMap;
  * Truncates strings that users may write at any length. No valid pool, address or sharing key
  * exceeds the limit. A hash is appended, so that different strings stay different.
  */
-final class LongText {
+final class Truncation {
 
   /** This is longer than any name or any pair of addresses. */
-  static final int LIMIT = 256;
+  static final int MAX_LENGTH = 256;
 
-  private static final int KEPT = 200;
-  private static final int SELECTOR = 1024;
+  private static final int PREFIX_LENGTH = 200;
+  private static final int MAX_SELECTOR_LENGTH = 1024;
 
-  private LongText() {}
+  private Truncation() {}
 
   static String shorten(String text) {
-    return shorten(text, LIMIT);
+    return shorten(text, MAX_LENGTH);
   }
 
   static String shorten(String text, int limit) {
-    return text.length() <= limit ? text : text.substring(0, KEPT) + "… " + hash(text);
+    return text.length() <= limit ? text : text.substring(0, PREFIX_LENGTH) + "… " + hash(text);
   }
 
   /** Replaces very long labels with a placeholder, which is enough to compare them. */
   static Map<String, String> shorten(Map<String, String> labels) {
     String text = new TreeMap<>(labels).toString();
-    return text.length() <= SELECTOR ? labels : Map.of(text.substring(1, KEPT) + "…", hash(text));
+    return text.length() <= MAX_SELECTOR_LENGTH
+        ? labels
+        : Map.of(text.substring(1, PREFIX_LENGTH) + "…", hash(text));
   }
 
   private static String hash(String text) {

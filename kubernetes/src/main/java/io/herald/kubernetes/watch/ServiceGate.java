@@ -25,15 +25,15 @@ import org.slf4j.LoggerFactory;
  * in the store. Each kind has its own watch, so a Service may arrive before the pool of the same
  * {@code kubectl apply}. The check takes a few milliseconds. Other changes pass at once.
  */
-final class ServicesInOrder implements Sink<Stored<ServiceKey, Service>>, AutoCloseable {
+final class ServiceGate implements Sink<Stored<ServiceKey, Service>>, AutoCloseable {
 
-  private static final Logger LOG = LoggerFactory.getLogger(ServicesInOrder.class);
+  private static final Logger LOG = LoggerFactory.getLogger(ServiceGate.class);
 
   /** The watches of a healthy server lag less than this. */
-  private static final Duration LONGEST_WAIT = Duration.ofMillis(100);
+  private static final Duration MAX_RECHECK_DELAY = Duration.ofMillis(100);
 
   /** After a successful check, the thread pauses this many times as long as the check took. */
-  private static final int SHARE = 10;
+  private static final int PAUSE_FACTOR = 10;
 
   /** This is longer than any request takes. */
   private static final Duration STALL_TIMEOUT = Duration.ofSeconds(60);
@@ -44,21 +44,21 @@ final class ServicesInOrder implements Sink<Stored<ServiceKey, Service>>, AutoCl
 
   /** Checks whether the store has the latest configuration and the given namespaces. */
   @FunctionalInterface
-  interface Question {
+  interface Check {
 
-    boolean isKnown(Collection<String> namespaces) throws ApiException;
+    boolean isUpToDate(Collection<String> namespaces) throws ApiException;
   }
 
   private final KindCache<ServiceKey, Service> store;
-  private final Question question;
+  private final Check check;
   private final Map<ServiceKey, Stored<ServiceKey, Service>> waiting = new HashMap<>();
   private final Loop loop = new Loop("herald-services", this::round);
   private final BackOff failures = new BackOff(Duration.ofMillis(50), Duration.ofSeconds(2));
-  private final BackOff delays = new BackOff(Duration.ofMillis(2), LONGEST_WAIT);
+  private final BackOff delays = new BackOff(Duration.ofMillis(2), MAX_RECHECK_DELAY);
 
-  ServicesInOrder(KindCache<ServiceKey, Service> store, Question question) {
+  ServiceGate(KindCache<ServiceKey, Service> store, Check check) {
     this.store = store;
-    this.question = question;
+    this.check = check;
   }
 
   void start() {
@@ -66,7 +66,7 @@ final class ServicesInOrder implements Sink<Stored<ServiceKey, Service>>, AutoCl
   }
 
   /** Returns whether the change from the cached Service may need a new address. */
-  static boolean isToWait(@Nullable Service known, Service now) {
+  static boolean mustWait(@Nullable Service known, Service now) {
     if (!now.loadBalancer()) {
       return false;
     }
@@ -78,10 +78,10 @@ final class ServicesInOrder implements Sink<Stored<ServiceKey, Service>>, AutoCl
             && known.ipFamilyPolicy() == now.ipFamilyPolicy()
             && known.ipFamilies().equals(now.ipFamilies())
             && known.labels().equals(now.labels())
-            && wishes(known).equals(wishes(now)));
+            && userAnnotations(known).equals(userAnnotations(now)));
   }
 
-  private static Map<String, String> wishes(Service service) {
+  private static Map<String, String> userAnnotations(Service service) {
     return service.annotations().entrySet().stream()
         .filter(annotation -> !WRITTEN.contains(annotation.getKey()))
         .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
@@ -89,7 +89,7 @@ final class ServicesInOrder implements Sink<Stored<ServiceKey, Service>>, AutoCl
 
   @Override
   public synchronized void put(Stored<ServiceKey, Service> service) {
-    if (isToWait(store.value(service.key()), service.value())) {
+    if (mustWait(store.value(service.key()), service.value())) {
       waiting.put(service.key(), service);
       notifyAll();
     } else {
@@ -108,19 +108,19 @@ final class ServicesInOrder implements Sink<Stored<ServiceKey, Service>>, AutoCl
   @Override
   public synchronized void replaceAll(List<Stored<ServiceKey, Service>> all) {
     waiting.clear();
-    List<Stored<ServiceKey, Service>> passing = new ArrayList<>();
+    List<Stored<ServiceKey, Service>> accepted = new ArrayList<>();
     for (Stored<ServiceKey, Service> service : all) {
       Service known = store.value(service.key());
-      if (!isToWait(known, service.value())) {
-        passing.add(service);
+      if (!mustWait(known, service.value())) {
+        accepted.add(service);
       } else {
         waiting.put(service.key(), service);
         if (known != null) {
-          passing.add(new Stored<>(service.key(), known.resourceVersion(), known.uid(), known));
+          accepted.add(new Stored<>(service.key(), known.resourceVersion(), known.uid(), known));
         }
       }
     }
-    store.replaceAll(passing);
+    store.replaceAll(accepted);
     notifyAll();
   }
 
@@ -131,31 +131,31 @@ final class ServicesInOrder implements Sink<Stored<ServiceKey, Service>>, AutoCl
 
   private void round(Progress progress) throws InterruptedException {
     progress.waits();
-    Map<ServiceKey, Stored<ServiceKey, Service>> asking = await();
+    Map<ServiceKey, Stored<ServiceKey, Service>> batch = await();
     progress.begins();
     long begun = System.nanoTime();
-    Duration rest;
+    Duration pause;
     try {
-      if (question.isKnown(
-          asking.keySet().stream().map(ServiceKey::namespace).collect(Collectors.toSet()))) {
-        pass(asking.values());
+      if (check.isUpToDate(
+          batch.keySet().stream().map(ServiceKey::namespace).collect(Collectors.toSet()))) {
+        release(batch.values());
         delays.reset();
-        rest = Duration.ofNanos(SHARE * (System.nanoTime() - begun));
+        pause = Duration.ofNanos(PAUSE_FACTOR * (System.nanoTime() - begun));
       } else {
-        rest = delays.next();
+        pause = delays.next();
       }
       failures.reset();
     } catch (ApiException e) {
       ApiProblem problem = ApiProblem.of(e);
       LOG.atDebug()
-          .addKeyValue("services", asking.size())
+          .addKeyValue("services", batch.size())
           .addKeyValue("problem", problem.message())
           .log("cannot check for the latest configuration; new Services are delayed");
       Duration wait = failures.next();
-      rest = problem.retryAfter().filter(asked -> asked.compareTo(wait) > 0).orElse(wait);
+      pause = problem.retryAfter().filter(asked -> asked.compareTo(wait) > 0).orElse(wait);
     }
     progress.waits();
-    TimeUnit.NANOSECONDS.sleep(rest.toNanos());
+    TimeUnit.NANOSECONDS.sleep(pause.toNanos());
   }
 
   private synchronized Map<ServiceKey, Stored<ServiceKey, Service>> await()
@@ -170,7 +170,7 @@ final class ServicesInOrder implements Sink<Stored<ServiceKey, Service>>, AutoCl
    * Releases the Services that have not changed since the check. They are stored in one batch, so
    * that the allocator sees all requests for specific addresses together.
    */
-  private synchronized void pass(Collection<Stored<ServiceKey, Service>> services) {
+  private synchronized void release(Collection<Stored<ServiceKey, Service>> services) {
     store.putAll(
         services.stream().filter(service -> waiting.remove(service.key(), service)).toList());
   }

@@ -12,7 +12,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Which changes of a Service have to wait for the configuration. */
-class ServicesInOrderTest {
+class ServiceGateTest {
 
   private static Service service(String path, String value) {
     JsonObject object = JsonParser.parseString(Objects.service("nginx")).getAsJsonObject();
@@ -34,9 +34,9 @@ class ServicesInOrderTest {
 
   @Test
   void newService_waitsUnlessItHasAnAddress() {
-    assertThat(ServicesInOrder.isToWait(null, service(null, null))).isTrue();
-    assertThat(ServicesInOrder.isToWait(null, service("status|loadBalancer", ADDRESS))).isFalse();
-    assertThat(ServicesInOrder.isToWait(null, service("spec|type", "ClusterIP"))).isFalse();
+    assertThat(ServiceGate.mustWait(null, service(null, null))).isTrue();
+    assertThat(ServiceGate.mustWait(null, service("status|loadBalancer", ADDRESS))).isFalse();
+    assertThat(ServiceGate.mustWait(null, service("spec|type", "ClusterIP"))).isFalse();
   }
 
   @ParameterizedTest
@@ -57,21 +57,21 @@ class ServicesInOrderTest {
       })
   void changedService_waitsWhenItsWishesChanged(String path, String value, boolean waits) {
     Service known = service(null, null);
-    assertThat(ServicesInOrder.isToWait(known, service(path, value))).isEqualTo(waits);
+    assertThat(ServiceGate.mustWait(known, service(path, value))).isEqualTo(waits);
   }
 
   @Test
   void serviceOfAnotherType_thatBecomesALoadBalancer_waits() {
     Service known = service("spec|type", "ClusterIP");
-    assertThat(ServicesInOrder.isToWait(known, service(null, null))).isTrue();
-    assertThat(ServicesInOrder.isToWait(service(null, null), known)).isFalse();
+    assertThat(ServiceGate.mustWait(known, service(null, null))).isTrue();
+    assertThat(ServiceGate.mustWait(service(null, null), known)).isFalse();
   }
 
   /** Of those that came one by one, the allocator would not see who asks for an address. */
   @Test
   void servicesThatHaveWaited_areSeenTogether() {
     ClusterStore store = new ClusterStore(false);
-    try (ServicesInOrder services = new ServicesInOrder(store.services, namespaces -> true)) {
+    try (ServiceGate services = new ServiceGate(store.services, namespaces -> true)) {
       services.replaceAll(
           IntStream.range(0, 1000)
               .mapToObj(i -> JsonParser.parseString(Objects.service("s" + i)).getAsJsonObject())
