@@ -37,11 +37,11 @@ final class Allocator {
 
   private record Lost(KubernetesApi api, String reason) implements AllocatorCommand {}
 
-  /** The status of the term on this connection. A term that is being stopped may still send one. */
+  /** The status of the term that uses this connection. A stopping term may still send one. */
   private record TermStatus(KubernetesApi api, AllocatorStatus status)
       implements AllocatorCommand {}
 
-  /** Asks the allocator, and through it the term, for a sign of life. */
+  /** Requests a heartbeat from the allocator and, while it has one, from its term. */
   enum SignOfLife implements AllocatorCommand {
     REQUESTED
   }
@@ -51,7 +51,7 @@ final class Allocator {
   private final AllocatorPorts ports;
   private KubernetesApi api;
 
-  /** Names the terms' actors. The Lease's own numbers repeat after it was deleted. */
+  /** Numbers the term actors. The Lease's own numbers repeat after it was deleted. */
   private int started;
 
   private Allocator(
@@ -169,13 +169,13 @@ final class Allocator {
     checkConnection();
     context.unwatch(actor);
     context.stop(actor);
-    // It waits for the network; the next connection need not wait with it.
+    // Closing blocks on the network, which must not delay the next connection.
     Threads.start("herald-close", api::close);
     api = contend();
     return waiting(term);
   }
 
-  /** Only a failure ends a term by itself. The allocator then starts over with a new Lease. */
+  /** A term stops by itself only if it fails. The allocator then restarts with a new Lease. */
   private static Behavior<AllocatorCommand> onTermEnded(@Nullable Throwable cause) {
     throw new IllegalStateException("the term ended: " + cause, cause);
   }
@@ -191,7 +191,7 @@ final class Allocator {
     return forward(actor, SignOfLife.REQUESTED);
   }
 
-  /** A broken connection reports nothing any more, not even that the Lease is lost. */
+  /** Fails if the connection is broken, since it would not even report the loss of the Lease. */
   private void checkConnection() {
     String problem = api.problem();
     if (!problem.isEmpty()) {
@@ -203,13 +203,6 @@ final class Allocator {
       ActorRef<AllocatorCommand> actor, AllocatorCommand message) {
     actor.tell(message);
     return Behaviors.same();
-  }
-
-  /** Closing waits for the network, and the next connection must not wait for that. */
-  private static void closeAside(KubernetesApi lost) {
-    Thread thread = new Thread(lost::close, "herald-close");
-    thread.setDaemon(true);
-    thread.start();
   }
 
   /** Waits until the Lease is released, because the next allocator starts once this one stops. */

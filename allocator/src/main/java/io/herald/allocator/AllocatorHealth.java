@@ -7,8 +7,8 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whether this process's allocator works, over all its restarts. It recovers from a single failure
- * by starting over; repeated failures have to be reported. Thread-safe.
+ * Tracks whether this process's allocator works, across its restarts. It recovers from a single
+ * failure by restarting; repeated failures have to be reported. Thread-safe.
  */
 public final class AllocatorHealth {
 
@@ -16,19 +16,19 @@ public final class AllocatorHealth {
 
   static final Duration WITHIN = Duration.ofMinutes(5);
 
-  /** The allocator gives a sign of life every few seconds, and no single step takes this long. */
+  /** The allocator sends a heartbeat every few seconds, and no single step takes this long. */
   static final Duration SILENCE = Duration.ofMinutes(1);
 
   private final LongSupplier nanoTime;
 
-  /** The times of the last few failures, the newest last. */
+  /** The times of the most recent failures, the newest last. */
   private final Deque<Long> recent = new ArrayDeque<>();
 
   private String last = "";
   private long failures;
   private long sign;
 
-  /** Since when the allocator has been running; null while it is not. */
+  /** The time at which the allocator started; null while it is not running. */
   private @Nullable Long here;
 
   private long failuresBefore;
@@ -42,13 +42,12 @@ public final class AllocatorHealth {
     sign = nanoTime.getAsLong();
   }
 
-  /** This speaker's allocator starts to contend for the Lease. */
+  /** Records that this speaker's allocator has started to contend for the Lease. */
   synchronized void begins() {
     here = nanoTime.getAsLong();
     failuresBefore = failures;
   }
 
-  /** This speaker's allocator has stopped. */
   synchronized void ends() {
     here = null;
   }
@@ -63,9 +62,7 @@ public final class AllocatorHealth {
     sign = nanoTime.getAsLong();
   }
 
-  /**
-   * A sign of life, even if the allocator only waits for the Lease or was short of processor time.
-   */
+  /** Records a heartbeat. Waiting for the Lease or for CPU time also counts as being alive. */
   public synchronized void signOfLife() {
     sign = nanoTime.getAsLong();
   }
@@ -75,7 +72,7 @@ public final class AllocatorHealth {
     return failures;
   }
 
-  /** What has kept the allocator from working for some time; empty if nothing has. */
+  /** Describes a lasting failure of the allocator; empty if it works. */
   public synchronized String problem() {
     if (recent.size() >= MANY && nanoTime.getAsLong() - recent.getFirst() <= WITHIN.toNanos()) {
       return "the allocator fails again and again: " + last;
@@ -85,7 +82,7 @@ public final class AllocatorHealth {
         : "";
   }
 
-  /** Whether another speaker's allocator should take over, since this one has had its chance. */
+  /** Whether the allocator keeps failing or is stuck, so that another one should take over. */
   synchronized boolean isHopeless() {
     return here != null && (failures - failuresBefore >= MANY || silent() > SILENCE.toNanos());
   }

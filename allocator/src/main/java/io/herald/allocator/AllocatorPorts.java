@@ -6,7 +6,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * The outside world of the allocator.
+ * The allocator's external dependencies.
  *
  * @param api opens a connection to the Kubernetes API, once for each attempt to hold the Lease
  * @param status receives the allocator's status, for metrics and {@code /state}; must not block

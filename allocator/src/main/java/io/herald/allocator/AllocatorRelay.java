@@ -13,14 +13,16 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Set;
 
-/** Forwards messages to the allocator wherever it runs, and keeps them while there is none. */
+/** Forwards messages to the allocator wherever it runs, and buffers them while there is none. */
 public final class AllocatorRelay {
 
   /** The receptionist's key for allocators that hold the Lease. */
   static final ServiceKey<AllocatorCommand> ACTING =
       ServiceKey.create(AllocatorCommand.class, "allocator");
 
-  /** The oldest are dropped first, as claims are repeated. */
+  /**
+   * If the buffer is full, the oldest message is dropped. That is safe, since claims are resent.
+   */
   private static final int MAX_QUEUED_MESSAGES = 1000;
 
   private record Listed(Set<ActorRef<AllocatorCommand>> acting) implements AllocatorCommand {}
@@ -38,13 +40,13 @@ public final class AllocatorRelay {
                 context.messageAdapter(
                     Receptionist.Listing.class,
                     listing -> new Listed(listing.getServiceInstances(ACTING)))));
-    // Nobody looks for it there. But a speaker of version 0.0.2 that leaves waits for 5 s while
-    // no other takes its singleton over.
+    // This singleton is unused. But a leaving speaker of version 0.0.2 waits for 5 s unless another
+    // speaker takes its singleton over.
     ClusterSingleton.get(context.getSystem())
         .init(SingletonActor.of(Behaviors.ignore(), "allocator"));
   }
 
-  /** The behaviour; one on each speaker. */
+  /** Creates the relay. Each speaker runs one. */
   public static Behavior<AllocatorCommand> create() {
     return Behaviors.setup(context -> new AllocatorRelay(context).receive());
   }
@@ -77,7 +79,7 @@ public final class AllocatorRelay {
     return Behaviors.same();
   }
 
-  /** There may be two for a moment, until everybody has heard that the Lease was lost. */
+  /** Sends to all allocators: two may be listed briefly after the Lease has changed hands. */
   private void tell(AllocatorCommand message) {
     acting.forEach(allocator -> allocator.tell(message));
   }

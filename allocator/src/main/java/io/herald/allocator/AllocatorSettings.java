@@ -7,10 +7,10 @@ import java.util.Optional;
 /**
  * The allocator's settings.
  *
- * @param node the Node it runs on, for events
- * @param loadBalancerClass the class of the Services that are ours; empty for those without a class
+ * @param node the Node that it runs on, for events
+ * @param loadBalancerClass the class of the Services that Herald manages; empty for no class
  * @param honourExcludeLabelStrictly whether excluded nodes announce nothing even when no other can
- * @param quarantine how long an address is not given out after another host was seen to have it
+ * @param quarantine how long an address is not allocated after another host was seen using it
  */
 public record AllocatorSettings(
     String node,
@@ -19,7 +19,6 @@ public record AllocatorSettings(
     boolean honourExcludeLabelStrictly,
     Duration quarantine) {
 
-  /** The part that placement depends on. */
   PlacementSettings placement() {
     return new PlacementSettings(
         ignoreExcludeLabel,

@@ -12,16 +12,16 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What the allocator does at the moment.
+ * The current state of the allocator.
  *
  * @param running whether the allocator runs on this node at all
  * @param holding whether it holds the Lease
  * @param term the term of the Lease, 0 before the first
  * @param configured whether a valid configuration was ever read
- * @param problems what is wrong with the newest configuration
- * @param quarantined addresses of pools that no Service gets, and who has them
+ * @param problems the problems of the newest configuration
+ * @param quarantined pool addresses that are not allocated, and the hosts that use them
  * @param moves the last change of owner of each address in this term
- * @param planMessageShare the size of the plan's largest message as a share of the limit
+ * @param planMessageShare the size of the plan's largest message as a fraction of the limit
  */
 public record AllocatorStatus(
     boolean running,

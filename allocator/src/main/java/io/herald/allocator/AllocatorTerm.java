@@ -70,15 +70,15 @@ final class AllocatorTerm {
   private static final Logger log = LoggerFactory.getLogger(AllocatorTerm.class);
 
   /**
-   * How long the plan waits before it follows takeovers. Nobody needs it sooner, and thousands of
-   * takeovers are followed in one pass that does not slow them down.
+   * The delay before the plan is updated after a takeover. The update is not urgent, and thousands
+   * of takeovers are then handled in one pass that does not slow them down.
    */
   private static final Duration FOLLOW = Duration.ofSeconds(1);
 
-  /** Passes without any change end quarantines and repeat failed writes. */
+  /** The interval of periodic passes, which end quarantines and retry failed writes. */
   private static final Duration PERIOD = Duration.ofSeconds(5);
 
-  /** How soon to ask a kube-proxy again that does not send traffic to a new pod yet. */
+  /** The interval for polling a kube-proxy that does not send traffic to a new pod yet. */
   private static final Duration ASK_AGAIN = Duration.ofMillis(100);
 
   private enum SnapshotChanged implements AllocatorCommand {
@@ -110,11 +110,11 @@ final class AllocatorTerm {
     NOW,
     PERIODIC,
     AFTER_WAIT,
-    /** A node has begun or ceased to fail a check. */
+    /** A node has started or stopped failing a check. */
     AFTER_CHECK,
     /** A standby has taken over. */
     TO_FOLLOW,
-    /** A status report had to wait for its turn. */
+    /** A status report was delayed by the rate limit. */
     TO_REPORT
   }
 
@@ -232,16 +232,14 @@ final class AllocatorTerm {
     publishStatus(Decisions.Outcome.NOTHING);
   }
 
-  /**
-   * The term fails when one of its parts does, because it watches them without handling their end.
-   */
+  /** Spawns and watches a child. Its termination is not handled, so it fails the term too. */
   private <T> ActorRef<T> spawn(Behavior<T> behavior, String name) {
     ActorRef<T> part = context.spawn(behavior, name);
     context.watch(part);
     return part;
   }
 
-  /** What the releases of the members allow for Services that want several addresses. */
+  /** Determines whether the members' releases support Services with several addresses. */
   private static MultiAddressGate several(Cluster cluster) {
     List<Member> members =
         Members.byAge(cluster.state()).stream()
@@ -252,7 +250,7 @@ final class AllocatorTerm {
         members.stream().filter(member -> member.hasRole(MultiAddressGate.ROLE)).count());
   }
 
-  /** The behaviour; {@code api} holds the Lease and is not watched yet. */
+  /** Creates the term; {@code api} must hold the Lease and must not be watching yet. */
   static Behavior<AllocatorCommand> create(
       AllocatorSettings settings, KubernetesApi api, AllocatorPorts ports, long term) {
     return Behaviors.setup(
@@ -289,7 +287,7 @@ final class AllocatorTerm {
     return Behaviors.same();
   }
 
-  // ---- facts
+  // ---- inputs
 
   private Behavior<AllocatorCommand> onSnapshot() {
     snapshot = Objects.requireNonNull(newest.getAndSet(null));
@@ -355,7 +353,7 @@ final class AllocatorTerm {
     NodeView before = view;
     view = changed.view();
     if (!view.failures().equals(before.failures())) {
-      // Not paced: clients lose requests until the plan changes.
+      // This pass is not throttled, because clients lose requests until the plan changes.
       return onPass(Pass.AFTER_CHECK);
     }
     return sight.away(view).equals(sight.away(before)) && view.down().equals(before.down())
@@ -370,7 +368,7 @@ final class AllocatorTerm {
       return Behaviors.same();
     }
     if (plan.version().term() >= term && plan.version().term() < PlanVersion.LAST_TERM) {
-      // Two allocators could make plans of one version, and the old one's might stay.
+      // Otherwise two allocators could publish the same version, and the old plan might win.
       log.atWarn()
           .addKeyValue("version", plan.version())
           .addKeyValue("term", term)
@@ -473,7 +471,7 @@ final class AllocatorTerm {
       decide(
           observed.addTo(localTraffic.arriving(snapshot), sight.links(), view.failures()), planner);
     } else {
-      // It is renewed in the end, or the word of its loss comes.
+      // The Lease is either renewed late, or its loss is reported soon.
       publishStatus(outcome);
       timers.startSingleTimer(Pass.TO_FOLLOW, FOLLOW);
     }
@@ -483,13 +481,13 @@ final class AllocatorTerm {
           new ConfigurationReport(
               speakers.keySet(), snapshot.nodes().keySet(), problems(snapshot)));
       if (pass == Pass.PERIODIC) {
-        // Not sooner: the configuration may be in the same file as the Service.
+        // This waits for a periodic pass, since the configuration may be applied with the Service.
         unconfigured.see(
             snapshot, service -> Allocation.isOurs(service, settings.loadBalancerClass()));
       }
     }
-    // The periodic pass keeps its own time: counted, it would leave no room for any other where a
-    // pass takes a second.
+    // Periodic passes are not counted. Otherwise, where a pass takes a second, they would leave no
+    // CPU budget for any other pass.
     if (pass == Pass.NOW) {
       pace.worked(begun, Pace.cpuTime() - cpu, System.nanoTime());
     }
@@ -518,7 +516,7 @@ final class AllocatorTerm {
     report();
   }
 
-  /** Reports only the term's own plan: the earlier one may name speakers that are gone. */
+  /** Reports only this term's own plan, since the previous one may name speakers that are gone. */
   private void report() {
     if (planner != null
         && start.hasStarted()

@@ -41,8 +41,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What one term decides, and the writes that it has under way: addresses, the plan and the
- * conditions of Services. Knows neither messages nor timers. Not thread-safe.
+ * Makes the decisions of one term (addresses, the plan and Service conditions) and tracks their
+ * pending writes. It uses neither messages nor timers. Not thread-safe.
  */
 final class Decisions {
 
@@ -60,12 +60,12 @@ final class Decisions {
   private final FailedWrites failures = new FailedWrites();
   private final RefusedStatuses refused;
 
-  /** Adopted addresses that no plan has yet. */
+  /** Adopted addresses that are not in a plan yet. */
   private final Set<IpAddress> inUse = new HashSet<>();
 
   private Ledger ledger = Ledger.EMPTY;
 
-  /** Why Services have no address, why addresses are not announced, and what BGP announces. */
+  /** The result of a pass: reasons for unassigned and unannounced addresses, and BGP routes. */
   record Outcome(
       Map<ServiceKey, String> unassigned,
       Map<IpAddress, Unannounced> unannounced,
@@ -74,10 +74,10 @@ final class Decisions {
   }
 
   /**
-   * Starts without any decision.
+   * Creates an instance without any decisions.
    *
-   * @param write sends a status; {@link #ended} has to be called with the result
-   * @param announce passes on what is to be announced over BGP
+   * @param write writes a status; {@link #ended} has to be called with the result
+   * @param announce receives the addresses to announce over BGP
    */
   Decisions(
       AllocatorSettings settings,
@@ -120,7 +120,7 @@ final class Decisions {
     ledger = allocation.ledger();
     inUse.addAll(allocation.adopted());
     allocation.events().forEach(publish);
-    // On their way before the plan is made: somebody waits for these.
+    // Statuses are written before the plan is computed, because users wait for them.
     conditions
         .complete(
             allocation,
@@ -128,7 +128,7 @@ final class Decisions {
         .forEach(write);
     Map<ServiceKey, List<IpAddress>> named = allocation.withForeign(ledger.named(now));
     RoutingResult routing = routes.route(now, named, routers);
-    // Before the plan as well: BGP needs none.
+    // BGP does not need the plan either.
     announce.accept(new RoutingTerm.Decided(now, routing.addresses()));
     Optional<PlacementResult> placement =
         places ? Optional.of(place(now, named, routing, plans, speakers, nanos)) : Optional.empty();
@@ -148,7 +148,7 @@ final class Decisions {
         routing.addresses());
   }
 
-  /** Why Services would not be announced at the addresses that are about to be written. */
+  /** Predicts which Services would not be announced at the addresses about to be written. */
   private Optional<Map<ServiceKey, Unannounced>> preview(
       ClusterSnapshot now,
       AllocationResult allocation,
@@ -177,7 +177,7 @@ final class Decisions {
     announcements.retainServices(now.services().keySet());
     PlacementResult placed =
         plans.place(input(now, plans, speakers, named, nanos), routing.addresses(), nanos);
-    // From now on the plan knows them.
+    // These addresses are now in the plan.
     inUse.clear();
     return placed;
   }
@@ -201,8 +201,8 @@ final class Decisions {
   /**
    * Handles the result of a write.
    *
-   * @return whether to make another pass now; a failed write waits for the next periodic pass, to
-   *     spare an API server in trouble
+   * @return whether to run another pass now; a failed write waits for the next periodic pass, to
+   *     avoid more load on a struggling API server
    */
   boolean ended(StatusUpdate update, StatusResult result, long nanos) {
     ServiceKey service = update.service().key();
@@ -235,12 +235,12 @@ final class Decisions {
     return true;
   }
 
-  /** Takes the conditions {@code Spread}, and returns whether another pass has to write them. */
+  /** Updates the {@code Spread} conditions, and returns whether a pass has to write them. */
   boolean spread(Map<ServiceKey, ServiceCondition> next) {
     return conditions.spread(next);
   }
 
-  /** How full the pools are; other hosts have the {@code occupied} addresses. */
+  /** Returns the usage of each pool; other hosts use the {@code occupied} addresses. */
   List<PoolUsage> pools(Optional<Configuration> configuration, Set<IpAddress> occupied) {
     return PoolUsage.of(configuration, ledger, occupied);
   }

@@ -11,15 +11,15 @@ import java.util.Set;
  */
 final class Election {
 
-  /** How long each speaker has before the next one contends as well. */
+  /** How long each speaker contends before the next one joins in. */
   static final Duration TURN = Duration.ofSeconds(10);
 
-  /** More at once would burden an API server that is in trouble. */
+  /** More candidates would add load to an API server that is already struggling. */
   static final int MAX_CANDIDATES = 3;
 
   private Election() {}
 
-  /** A member of the cluster; {@code lost} if either failure detector misses it. */
+  /** A cluster member; {@code lost} if either failure detector suspects it. */
   record Voter<M>(M id, boolean lost) {}
 
   /**

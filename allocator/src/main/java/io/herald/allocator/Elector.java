@@ -34,7 +34,7 @@ public final class Elector {
 
   private static final Duration LOOK = Duration.ofSeconds(1);
 
-  /** How long an allocator that cannot work leaves the Lease to others. */
+  /** How long a failing allocator leaves the Lease to others. */
   private static final Duration SETBACK = Duration.ofMinutes(1);
 
   public sealed interface Command {}
@@ -96,7 +96,7 @@ public final class Elector {
                                 .collect(Collectors.toSet())))));
   }
 
-  /** The behaviour; {@code listener} is told which speakers' allocators hold the Lease. */
+  /** Creates the elector; {@code listener} receives the speakers that hold the Lease. */
   public static Behavior<Command> create(
       AllocatorSettings settings, AllocatorPorts ports, Consumer<Set<Address>> listener) {
     return Behaviors.setup(
@@ -175,7 +175,7 @@ public final class Elector {
     allocator = next;
   }
 
-  /** The health outlives this actor system, and the next one may run no allocator. */
+  /** Resets the health, which outlives this actor system: the next one may run no allocator. */
   private Behavior<Command> onEnd() {
     ports.health().ends();
     return Behaviors.same();

@@ -14,13 +14,13 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Why something is not announced, at layer 2 and over BGP together. What one of them announces is
- * announced; without a matching L2Advertisement, the reason is that of BGP. Pure.
+ * Combines the layer 2 and BGP reasons why something is not announced. An address is announced if
+ * either protocol announces it. Without a matching L2Advertisement, BGP's reason is used. Pure.
  */
 public final class Reasons {
   private Reasons() {}
 
-  /** Why Services are not announced, from the same for layer 2 alone. */
+  /** Returns the reason for each Service that neither protocol announces. */
   public static Map<ServiceKey, Unannounced> ofServices(
       Map<ServiceKey, Unannounced> layer2, RoutingResult bgp) {
     Set<ServiceKey> routed = bgp.services();
@@ -34,7 +34,7 @@ public final class Reasons {
     return reasons;
   }
 
-  /** Why addresses are announced by nobody. */
+  /** Returns the reason for each address that neither protocol announces. */
   static Map<IpAddress, Unannounced> ofAddresses(PlacementResult layer2, RoutingResult bgp) {
     Set<IpAddress> routed =
         bgp.addresses().stream()

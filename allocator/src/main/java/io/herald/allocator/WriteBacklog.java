@@ -3,19 +3,19 @@ package io.herald.allocator;
 import java.time.Duration;
 
 /**
- * Spaces passes out while many statuses wait to be written. Each written status asks for a pass,
- * and each pass makes work for every speaker and its router. New writes would wait behind the
+ * Delays passes while many status writes are pending. Each completed write triggers a pass, and
+ * each pass causes work for every speaker and its router. New writes would be queued behind the
  * others anyway. Not thread-safe.
  */
 final class WriteBacklog {
 
-  /** So many are no burst, and somebody waits for each. */
+  /** Up to this many pending writes cause no delay, since a user may be waiting for each. */
   private static final int FEW = 16;
 
-  /** Less than a write takes, so that the pass comes before the backlog is gone. */
+  /** Shorter than a write takes, so that the pass runs before the backlog is empty. */
   private static final Duration EACH = Duration.ofMillis(3);
 
-  /** A pass also follows nodes and pods. */
+  /** The delay is limited because a pass also reacts to changes of nodes and pods. */
   private static final Duration LONGEST = Duration.ofSeconds(1);
 
   private int writes;
@@ -28,7 +28,7 @@ final class WriteBacklog {
     writes--;
   }
 
-  /** How long the next pass waits, which would wait for {@code rest} without a backlog. */
+  /** Returns the delay before the next pass, which is at least {@code rest}. */
   Duration lengthen(Duration rest) {
     long nanos = Math.min(LONGEST.toNanos(), (writes - FEW) * EACH.toNanos());
     return Duration.ofNanos(Math.max(rest.toNanos(), nanos));

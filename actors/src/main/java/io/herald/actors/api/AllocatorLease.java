@@ -1,51 +1,45 @@
 package io.herald.actors.api;
 
 /**
- * The Lease (coordination.k8s.io/v1) that keeps a cluster to one allocator. Its holder renews it. A
- * holder that cannot renew it in time has lost it, by its own clock, before anybody else can get
- * it. Thread-safe.
+ * The Lease (coordination.k8s.io/v1) that limits a cluster to one allocator. A holder that cannot
+ * renew it in time considers it lost, by its own clock, before another one can acquire it.
+ * Thread-safe.
  */
 public interface AllocatorLease extends AutoCloseable {
 
   /**
-   * Contends for the Lease until it is gained, which happens once at most: after a loss, open
-   * another connection. While {@link #isHeld} returns false, the Lease need not be lost: a holder
-   * that renews it late knows that nobody else had it, and keeps it.
+   * Contends for the Lease until it is acquired, which happens at most once: after a loss, open
+   * another connection. The Lease is not necessarily lost while {@link #isHeld} returns false: a
+   * holder whose late renewal succeeds knows that there was no other holder, and keeps it.
    *
    * @param listener called on a thread of the implementation, never concurrently
    */
   void contend(Listener listener);
 
-  /**
-   * Whether the Lease is held right now, by this process's monotonic clock. Ask before each write.
-   */
+  /** Whether the Lease is held now, by the monotonic clock. Check this before each write. */
   boolean isHeld();
 
   /**
-   * Gives the Lease up for a term with a number above this one, which usually begins at once. Terms
-   * fall behind the plan's when the Lease was deleted or restored from a backup. A version would
-   * then no longer tell whose plan is newer.
+   * Ends this term and requests one with a number above {@code term}, which usually begins at once.
+   * The Lease's term falls behind the plan's when the Lease was deleted or restored from a backup,
+   * and versions would then no longer order the plans.
    */
   void restartAbove(long term);
 
-  /** Gives the Lease back, so that the next allocator need not wait for its end, and stops. */
+  /** Stops and releases the Lease, so that the next allocator need not wait for its expiry. */
   @Override
   void close();
 
   interface Listener {
 
     /**
-     * The Lease is held from now on.
+     * Called when the Lease is acquired.
      *
      * @param term grows with each change of the holder ({@code spec.leaseTransitions}), at least 1
      */
     void onAcquired(long term);
 
-    /**
-     * The Lease is no longer held: stop acting at once.
-     *
-     * @param reason why, for the log
-     */
+    /** Called when the Lease is lost. The allocator must stop acting at once. */
     void onLost(String reason);
   }
 }

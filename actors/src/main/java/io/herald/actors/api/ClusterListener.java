@@ -2,17 +2,12 @@ package io.herald.actors.api;
 
 import io.herald.actors.snapshot.ClusterSnapshot;
 
-/** Is told what the watch of the Kubernetes API sees. Calls never overlap. */
+/** Receives updates from the watch of the Kubernetes API. Calls never overlap. */
 public interface ClusterListener {
 
-  /**
-   * Something changed. A burst of changes makes one call; the first call comes once every kind has
-   * been listed.
-   */
+  /** Called once every kind has been listed, and then once for each burst of changes. */
   void onSnapshot(ClusterSnapshot snapshot);
 
-  /**
-   * The API server answers again, or no longer does. Until it does, the last snapshot stays valid.
-   */
+  /** Called when the API server's reachability changes. The last snapshot stays valid. */
   void onReachable(boolean reachable);
 }

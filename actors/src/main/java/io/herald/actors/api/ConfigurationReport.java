@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * What the ConfigurationState objects should say: one for the allocator, one for each speaker.
+ * The desired state of the ConfigurationState objects: one for the allocator, one for each speaker.
  *
  * @param speakers the nodes that have a speaker
  * @param nodes every Node; the object of a speaker without a Node is deleted
@@ -19,7 +19,7 @@ public record ConfigurationReport(
     problems = List.copyOf(problems);
   }
 
-  /** Whether the configuration that was read last is in force. */
+  /** Whether the configuration that was read last has no errors. */
   public boolean isValid() {
     return problems.stream().noneMatch(ConfigurationProblem::isError);
   }

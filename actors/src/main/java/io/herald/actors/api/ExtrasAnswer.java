@@ -5,7 +5,7 @@ import io.herald.actors.snapshot.ObjectRef;
 import java.util.Optional;
 
 /**
- * The result of reading the ConfigMap with FRR's own lines.
+ * The result of reading the ConfigMap with the raw FRR configuration.
  *
  * @param object the ConfigMap, whether it exists or not
  * @param text its lines, {@code ""} without a ConfigMap; empty if it was not read
@@ -13,7 +13,7 @@ import java.util.Optional;
 public record ExtrasAnswer(
     ObjectRef object, Optional<String> text, Optional<ConfigurationProblem> problem) {
 
-  /** Without the lines: there may be passwords in them. */
+  /** Omits the lines, since they may contain passwords. */
   @Override
   public String toString() {
     return "ExtrasAnswer[" + (text.isPresent() ? "***" : "not read") + ", " + problem + "]";

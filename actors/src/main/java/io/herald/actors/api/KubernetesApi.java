@@ -18,34 +18,32 @@ public interface KubernetesApi extends AutoCloseable {
 
   /**
    * Writes {@code status.loadBalancer}, Herald's conditions and the pool annotation of a Service in
-   * one request, unless the Service has changed since the decision. Writes nothing that the Service
-   * says already.
+   * one request, unless the Service has changed since the decision. Fields that are already up to
+   * date are not written.
    */
   CompletionStage<StatusResult> writeStatus(StatusUpdate update);
 
   /**
-   * Makes the ConfigurationState objects say this, and writes only what differs. Returns at once.
-   * Call it every few seconds: that retries what failed and restores what somebody else has
-   * changed.
+   * Reconciles the ConfigurationState objects with the report, asynchronously. Call it every few
+   * seconds, which retries failed writes and reverts external changes.
    */
   void reportConfiguration(ConfigurationReport report);
 
   /**
-   * Keeps the status objects in Herald's namespace like this until the next report: writes what
-   * differs, and restores what somebody else changes. Touches nothing before the first report.
-   * Returns at once.
+   * Reconciles the status objects in Herald's namespace with the report, asynchronously, and
+   * reverts external changes until the next report. Nothing is written before the first report.
    */
   void report(StatusReport report);
 
   /**
    * Reads the password of a BGP session from a Secret of type {@code kubernetes.io/basic-auth} in
-   * Herald's namespace. Only installations with BGP have the right to.
+   * Herald's namespace. Only installations with BGP have the permission.
    */
   CompletionStage<PasswordAnswer> readPassword(String secret);
 
   /**
-   * Reads FRR's own lines from the ConfigMap {@code bgpextras} in Herald's namespace. Only
-   * installations with BGP have the right to.
+   * Reads the raw FRR configuration from the ConfigMap {@code bgpextras} in Herald's namespace.
+   * Only installations with BGP have the permission.
    */
   CompletionStage<ExtrasAnswer> readExtras();
 
@@ -62,15 +60,15 @@ public interface KubernetesApi extends AutoCloseable {
   AllocatorLease lease();
 
   /**
-   * Why this connection no longer works: one of its threads has ended, is stuck or keeps failing,
-   * or the server refuses something essential. A new connection may work. Empty when all is well,
-   * and while the server does not answer.
+   * Explains why this connection no longer works: one of its threads has stopped, is stuck or keeps
+   * failing, or the server rejects an essential request. A new connection may work. The result is
+   * empty if the connection works, and also while the server does not respond.
    */
   String problem();
 
   /**
-   * Stops watching, gives the Lease back and closes the connections. May be called again. Takes a
-   * second or two when the server does not answer.
+   * Stops watching, releases the Lease and closes the connections. It is idempotent, and takes a
+   * second or two if the server does not respond.
    */
   @Override
   void close();

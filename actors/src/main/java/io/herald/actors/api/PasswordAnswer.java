@@ -5,7 +5,7 @@ import java.util.Optional;
 /**
  * The result of reading a password from a Secret.
  *
- * @param problem why there is none; also empty if the server did not answer
+ * @param problem the reason why there is no password; also empty if the server did not answer
  */
 public record PasswordAnswer(Optional<String> password, String problem) {
 
@@ -19,7 +19,7 @@ public record PasswordAnswer(Optional<String> password, String problem) {
     return new PasswordAnswer(Optional.empty(), problem);
   }
 
-  /** Without the password: this ends up in logs. */
+  /** Omits the password, since the result is logged. */
   @Override
   public String toString() {
     return password.isPresent() ? "PasswordAnswer[***]" : "PasswordAnswer[" + problem + "]";

@@ -4,10 +4,10 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * What the status objects in Herald's own namespace should say.
+ * The desired state of the status objects in Herald's namespace.
  *
  * @param announcements one for each ServiceL2Status; any other is deleted
- * @param routed the same for ServiceBGPStatus
+ * @param routed one for each ServiceBGPStatus; any other is deleted
  * @param pools the status of IPAddressPools, by name; those not listed are left alone
  */
 public record StatusReport(

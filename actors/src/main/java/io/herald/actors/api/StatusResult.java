@@ -3,10 +3,10 @@ package io.herald.actors.api;
 /** The result of writing a status. */
 public sealed interface StatusResult {
 
-  /** The Service has this version now. */
+  /** The write succeeded, and the Service now has this version. */
   record Written(String resourceVersion) implements StatusResult {}
 
-  /** Somebody else changed the Service first: decide again, from the next snapshot. */
+  /** The Service was changed concurrently. The decision is repeated with the next snapshot. */
   record Conflict() implements StatusResult {}
 
   record Gone() implements StatusResult {}
@@ -14,11 +14,11 @@ public sealed interface StatusResult {
   /**
    * Nothing was written.
    *
-   * @param refused whether the server had the request and did not take it
+   * @param refused whether the server received the request and rejected it
    */
   record Failed(String reason, boolean refused) implements StatusResult {
 
-    /** The server may never have had the request. */
+    /** Creates a failure for a request that may never have reached the server. */
     public Failed(String reason) {
       this(reason, false);
     }

@@ -25,7 +25,7 @@ public record StatusUpdate(
     conditions = Map.copyOf(conditions);
   }
 
-  /** Leaves the conditions as they are. */
+  /** Creates an update that leaves the conditions unchanged. */
   public StatusUpdate(Service service, List<IpAddress> ingress, Optional<String> pool) {
     this(service, ingress, pool, service.conditions());
   }

@@ -1,11 +1,13 @@
 package io.herald.actors.nodes;
 
-/** What the hello alone says about another node's speaker. */
+/**
+ * The state of another node's speaker, judging only by its hello (the heartbeat between speakers).
+ */
 public enum HelloStatus {
   UNKNOWN,
   HEARD,
   LEAVING,
-  /** A process is heard that is not the one in the node's report. */
+  /** The hello comes from a different process than the one in the node's report. */
   RESTARTED,
   /** No hello arrives, but the node's kernel accepts or refuses connections. */
   NO_PROCESS,
@@ -16,7 +18,7 @@ public enum HelloStatus {
     return this == HEARD || this == LEAVING || this == RESTARTED;
   }
 
-  /** Whether the speaker was heard before and is not heard now. */
+  /** Whether hellos used to arrive and have stopped. */
   public boolean isMissed() {
     return this == NO_PROCESS || this == SILENT;
   }

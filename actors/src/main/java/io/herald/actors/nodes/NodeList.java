@@ -24,7 +24,7 @@ public record NodeList(long term, Map<String, Entry> nodes) {
    * One Node.
    *
    * @param addresses its internal addresses, sorted
-   * @param down whether Kubernetes has given up on it
+   * @param down whether its readiness is unknown or it has a shutdown or out-of-service taint
    */
   public record Entry(List<IpAddress> addresses, boolean down) {
     public Entry {
@@ -46,7 +46,7 @@ public record NodeList(long term, Map<String, Entry> nodes) {
     return new NodeList(term, nodes);
   }
 
-  /** Whether a Node is known to be deleted, or Kubernetes has given up on it. */
+  /** Whether a Node is known to be deleted or down. */
   public boolean isGone(String name) {
     Entry entry = nodes.get(name);
     return entry == null ? !nodes.isEmpty() : entry.down();

@@ -16,7 +16,7 @@ import java.util.stream.Collectors;
  * The state of all other nodes at one moment, as one speaker sees it. Times are those of {@link
  * System#nanoTime}.
  *
- * @param watched the nodes whose hello is watched; the silence of others shows late or never
+ * @param watched the nodes whose hello is watched; failures of others are detected late or never
  * @param failures the failed check of each node that has one, this node included
  */
 public record NodeView(
@@ -32,7 +32,7 @@ public record NodeView(
    *
    * @param since when it got this status
    * @param standIn whether its speaker is down and this speaker answers ARP and NDP for it
-   * @param checked whether its speaker is missed although its kernel has answered, so that this
+   * @param checked whether its hello has stopped although its kernel has answered, so that this
    *     speaker has to check the node itself
    * @param host its speaker's address; empty without a report
    */
@@ -72,21 +72,20 @@ public record NodeView(
     return names(entry -> entry.status() == NodeStatus.NODE_DOWN);
   }
 
-  /** The names of the nodes that match. */
   public Set<String> names(Predicate<Entry> wanted) {
     return nodes.keySet().stream()
         .filter(node -> wanted.test(nodes.get(node)))
         .collect(Collectors.toSet());
   }
 
-  /** The hosts at which the hello misses the speaker. A renamed node has two entries. */
+  /** Returns the hosts whose hello has stopped. A renamed node has two entries for one host. */
   public Set<String> silentHosts() {
     Set<String> silent = hosts(HelloStatus::isMissed);
     silent.removeAll(hosts(HelloStatus::isHeard));
     return silent;
   }
 
-  /** The hosts at which the process that joined the cluster is no longer heard. */
+  /** Returns the hosts from which the process that joined the cluster sends no more hellos. */
   public Set<String> lostHosts() {
     Set<String> lost = silentHosts();
     lost.addAll(hosts(HelloStatus.RESTARTED::equals));
@@ -102,8 +101,8 @@ public record NodeView(
   }
 
   /**
-   * When most of the watched nodes, and at least two, went down together, if they did. Then it is
-   * more likely that this node is cut off. Nodes that were down before do not count.
+   * Returns the time at which most watched nodes, and at least two, went down together, if they
+   * did. Then this node is more likely the one that is cut off. Earlier failures do not count.
    */
   public Optional<Long> isolatedSince() {
     List<Long> deaths =

@@ -1,6 +1,6 @@
 /**
- * What one speaker knows about the other nodes, and the one way to subscribe to it. The announcer
- * module's {@code NodeStates} derives it from the evidence.
+ * One speaker's view of the other nodes, and the feed that distributes it. The announcer module's
+ * {@code NodeStates} derives the view.
  */
 @NullMarked
 package io.herald.actors.nodes;

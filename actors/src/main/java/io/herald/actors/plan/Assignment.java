@@ -9,14 +9,14 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * Who announces one address, and who stands by.
+ * The owner and the standbys of one address.
  *
  * @param services the Services that share it, at least one
  * @param candidates the owner, then the standbys in their order; empty if no node may announce it
  * @param epoch grows with each change of the owner. If two nodes announce the address, the one with
  *     the lower epoch stops
- * @param retiring whether the owner is to lose the address in peace: it keeps the clients that know
- *     it, and the first standby answers those that ask anew
+ * @param retiring whether the owner is being drained: it keeps the clients that have cached its MAC
+ *     address, and the first standby answers new requests
  */
 public record Assignment(
     IpAddress address,
@@ -26,40 +26,36 @@ public record Assignment(
     boolean retiring) {
 
   /**
-   * The epoch of the first announcement ever of an address. The address is new to the LAN, so a
-   * host that has it keeps it. With any later epoch the address is in use.
+   * The epoch of the very first announcement of an address. The address is new to the LAN, so
+   * another host that already uses it keeps it. With any later epoch the address is in use.
    */
   public static final long FIRST_EPOCH = 1;
 
   private static final OneOfEach<Assignment> SHARED = new OneOfEach<>();
 
-  /** Copies the collections. An epoch beyond those of claims becomes the nearest valid one. */
+  /** Copies the collections, and clamps the epoch to the valid range. */
   public Assignment {
     epoch = Math.max(0, Math.min(epoch, Claim.MAX_EPOCH));
     services = Collections.unmodifiableSortedSet(new TreeSet<>(services));
     candidates = candidates.stream().map(Candidate::shared).toList();
   }
 
-  /** The owner answers everybody. */
+  /** Creates an assignment whose owner is not retiring. */
   public Assignment(
       IpAddress address, SortedSet<ServiceKey> services, List<Candidate> candidates, long epoch) {
     this(address, services, candidates, epoch, false);
   }
 
-  /** The same, with an owner that is retiring or not. */
   public Assignment retiring(boolean now) {
     return now == retiring ? this : new Assignment(address, services, candidates, epoch, now);
   }
 
-  /** The one object that stands for all equal ones. */
+  /** Returns the canonical instance that is equal to this one. */
   Assignment shared() {
     return SHARED.of(this);
   }
 
-  /**
-   * The same with only its first Services, at least one, whose names have this many characters
-   * together.
-   */
+  /** Truncates the Services so that their names fit into this many characters, but keeps one. */
   Assignment withFirstServices(int characters) {
     SortedSet<ServiceKey> first = new TreeSet<>();
     int left = characters;
@@ -82,7 +78,7 @@ public record Assignment(
     return !candidates.isEmpty() && candidates.get(0).node().equals(node);
   }
 
-  /** This node as a candidate, be it owner or standby. */
+  /** Returns the node's entry if it is the owner or a standby. */
   public Optional<Candidate> candidate(String node) {
     for (Candidate candidate : candidates) {
       if (candidate.node().equals(node)) {
@@ -92,7 +88,7 @@ public record Assignment(
     return Optional.empty();
   }
 
-  /** Who answers the clients that ask anew, if the owner is retiring. */
+  /** Returns the node that answers new requests while the owner is retiring. */
   public Optional<Candidate> successor() {
     return retiring && candidates.size() > 1 ? Optional.of(candidates.get(1)) : Optional.empty();
   }

@@ -5,10 +5,7 @@ public record Candidate(String node, LinkSelection links) {
 
   private static final OneOfEach<Candidate> SHARED = new OneOfEach<>();
 
-  /**
-   * The one object that stands for all equal ones: thousands of addresses have the same few
-   * candidates.
-   */
+  /** Returns the canonical instance, since thousands of addresses have the same candidates. */
   Candidate shared() {
     return SHARED.of(this);
   }

@@ -5,14 +5,15 @@ import io.herald.actors.net.IpAddress;
 /**
  * A node's message that it announces an address.
  *
- * @param provisional whether a standby has taken the address over and the plan does not say so yet
+ * @param provisional whether a standby has taken the address over and the plan does not reflect
+ *     that yet
  * @param doubtful whether the node may have been cut off at the takeover, so that the owner may
  *     never have stopped. Such a claim prevails only over another doubtful one
  */
 public record Claim(
     IpAddress address, String node, long epoch, boolean provisional, boolean doubtful) {
 
-  /** No cluster ever counts this far. */
+  /** This limit is never reached in practice; it prevents an overflow. */
   static final long MAX_EPOCH = Long.MAX_VALUE / 2;
 
   public Claim {
@@ -26,8 +27,8 @@ public record Claim(
   }
 
   /**
-   * The epoch that prevails over this one. The greatest is followed by itself: between equal epochs
-   * the nodes' names decide, so that somebody always keeps the address.
+   * Returns the next epoch, which saturates at the maximum. Between equal epochs the node names
+   * decide, so the address always has an owner.
    */
   public static long epochAfter(long epoch) {
     return Math.min(epoch, MAX_EPOCH - 1) + 1;

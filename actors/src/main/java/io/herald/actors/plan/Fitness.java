@@ -10,19 +10,20 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * What a node lacks to carry the traffic of an address, besides an interface that can answer for
- * it. A node that answers but cannot carry traffic is worse than a dead one: nobody takes over.
+ * The things that a node lacks to carry the traffic of an address, other than an interface to
+ * answer on. A node that answers but cannot carry traffic is worse than a dead one, since no
+ * standby takes over from it.
  *
- * <p>Nothing of this is required in itself. Nodes may have their addresses outside the pool's
- * subnet, a pool may lie in no node's subnet, a LAN may have no router: what all nodes lack is not
- * needed. So nodes are compared, and a node gives way only to one that {@linkplain #isBetterThan
- * has all that it has itself, and more}. Of two nodes at most one is better, so an address never
- * goes back and forth. Where all lack the same, the owner goes on announcing.
+ * <p>None of these is strictly required. Nodes may have their addresses outside the pool's subnet,
+ * a pool may be in no node's subnet, and a LAN may have no router: what all nodes lack is not
+ * needed. So nodes are compared, and a node yields only to one that {@linkplain #isBetterThan has
+ * everything that it has, and more}. Of two nodes at most one is better, so an address never flaps.
+ * If all nodes lack the same things, the owner keeps announcing.
  */
 public record Fitness(Set<Need> missing) {
 
   public enum Need {
-    /** An address of its own, on that interface, in the subnet of the announced address. */
+    /** An address on that interface in the subnet of the announced address. */
     ADDRESS,
     /** A route to the hosts of that subnet. */
     NEIGHBOURS,
@@ -32,8 +33,8 @@ public record Fitness(Set<Need> missing) {
 
   /**
    * How long a node may lack something before its addresses move. A DHCP client or a network
-   * manager that sets an interface up again takes it away for tens of milliseconds; a standby
-   * should answer within half a second.
+   * manager that reconfigures an interface removes addresses and routes for tens of milliseconds; a
+   * standby should answer within half a second.
    */
   public static final Duration TOLERATED = Duration.ofMillis(200);
 
@@ -78,7 +79,7 @@ public record Fitness(Set<Need> missing) {
     return missing.isEmpty() ? COMPLETE : new Fitness(missing);
   }
 
-  /** Whether a node lacks less than another one, and nothing that the other one has. */
+  /** Whether this node lacks a strict subset of what the other one lacks. */
   public boolean isBetterThan(Fitness other) {
     return other.missing.size() > missing.size() && other.missing.containsAll(missing);
   }

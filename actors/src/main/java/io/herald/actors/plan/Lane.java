@@ -21,7 +21,6 @@ public record Lane(String id) implements Comparable<Lane> {
             + member.longUid());
   }
 
-  /** {@code host:port} of the cluster member. */
   public String hostPort() {
     return id.substring(0, id.lastIndexOf('#'));
   }
@@ -32,7 +31,6 @@ public record Lane(String id) implements Comparable<Lane> {
     return host.startsWith("[") ? host.substring(1, host.length() - 1) : host;
   }
 
-  /** The TCP port of the cluster member. */
   public int port() {
     return Integer.parseInt(id.substring(id.lastIndexOf(':') + 1, id.lastIndexOf('#')));
   }

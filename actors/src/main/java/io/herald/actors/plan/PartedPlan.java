@@ -10,16 +10,16 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 
 /**
- * A plan as it travels: in parts, by address. Each part fits into one message, however many
- * addresses there are, and a change costs only the parts that it touches.
+ * A plan that is split by address for replication. Each part fits into one message, however many
+ * addresses there are, and a change rewrites only the parts that it affects.
  */
 public record PartedPlan(Head head, List<Part> parts) {
 
   /**
-   * The table of contents. Whoever has it, and each part in the version that it names or a newer
-   * one, has the plan.
+   * The table of contents. A plan is complete with its head and each part in the listed version or
+   * a newer one.
    *
-   * @param only the part, if there is just one, as in most plans: they need one message
+   * @param only the part, if there is just one, so that most plans need a single message
    */
   public record Head(
       PlanVersion version,
@@ -40,7 +40,7 @@ public record PartedPlan(Head head, List<Part> parts) {
    *
    * @param version the version of the plan that last changed them
    * @param count the number of parts of that plan
-   * @param assignments by address
+   * @param assignments sorted by address
    */
   public record Part(PlanVersion version, int count, List<Assignment> assignments) {
 
@@ -48,18 +48,18 @@ public record PartedPlan(Head head, List<Part> parts) {
       assignments = List.copyOf(assignments);
     }
 
-    /** The same, with {@linkplain Assignment#shared shared} assignments. */
+    /** Returns a copy with {@linkplain Assignment#shared canonical} assignments. */
     Part shared() {
       return new Part(version, count, assignments.stream().map(Assignment::shared).toList());
     }
   }
 
-  /** The size of an average part: about 10 KB, a tenth of what a message may have. */
+  /** Limits the average part to about 10 KB, a tenth of the maximum message size. */
   static final int MAX_ASSIGNMENTS = 256;
 
   /**
-   * How many characters the names of a part's Services may have. Thousands may share one address,
-   * and a message that is too large would keep every later plan from all speakers.
+   * The maximum total length of the Service names in a part. Thousands of Services may share one
+   * address, and an oversized message would block every later plan.
    */
   static final int LONGEST_NAMES = 120_000;
 
@@ -70,8 +70,8 @@ public record PartedPlan(Head head, List<Part> parts) {
   /**
    * Splits a plan.
    *
-   * @param before what the same term has published last; equal parts stay as they are. Without it
-   *     every part is new, and replaces whatever an earlier term may still write
+   * @param before the last plan that this term published; unchanged parts keep their versions.
+   *     Without it every part is new, and overrides late writes of an earlier term
    */
   public static PartedPlan of(Plan plan, Optional<PartedPlan> before) {
     int count = count(plan.assignments().size(), before.map(last -> last.parts.size()).orElse(1));
@@ -101,7 +101,7 @@ public record PartedPlan(Head head, List<Part> parts) {
     return new PartedPlan(head, parts);
   }
 
-  /** Drops names of Services where there are too many: speakers only display them. */
+  /** Drops Service names if they are too long in total. Speakers only display them. */
   private static List<Assignment> withFewNames(List<Assignment> part) {
     int all = part.stream().mapToInt(each -> lengthOf(each.services())).sum();
     int most = LONGEST_NAMES / Math.max(1, part.size());
@@ -118,7 +118,7 @@ public record PartedPlan(Head head, List<Part> parts) {
     return service.namespace().length() + service.name().length();
   }
 
-  /** A power of two, which seldom changes: when it does, every part is new. */
+  /** Returns the number of parts: a power of two that rarely changes, as that rewrites them all. */
   private static int count(int assignments, int before) {
     int count = before;
     while (assignments > count * MAX_ASSIGNMENTS) {

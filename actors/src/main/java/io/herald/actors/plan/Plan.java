@@ -23,7 +23,6 @@ public record Plan(
     List<IpRange> pools,
     List<ProbeTarget> probeTargets) {
 
-  /** The plan before the first one. */
   public static final Plan EMPTY = new Plan(PlanVersion.NONE, new TreeMap<>(), List.of());
 
   public Plan {
@@ -50,8 +49,8 @@ public record Plan(
   }
 
   /**
-   * The same plan with the assignments of an earlier one where they are equal, as most are. Whoever
-   * compares thousands of them then sees at once that nothing has changed.
+   * Returns a copy that reuses the equal assignments of an earlier plan. Most are equal, and
+   * comparing thousands of them is then a fast identity check.
    */
   public Plan sharing(Plan earlier) {
     TreeMap<IpAddress, Assignment> shared = new TreeMap<>(assignments);

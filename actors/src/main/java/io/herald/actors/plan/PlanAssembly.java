@@ -12,8 +12,8 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Puts plans together again. Head and parts arrive in any order, and some never: a plan whose parts
- * are replaced before all have arrived is skipped. Not thread-safe.
+ * Reassembles plans. The head and the parts arrive in any order, and some never do: a plan whose
+ * parts are replaced before all have arrived is skipped. Not thread-safe.
  */
 public final class PlanAssembly {
   private final Map<Integer, Part> parts = new HashMap<>();
@@ -53,8 +53,8 @@ public final class PlanAssembly {
   }
 
   /**
-   * The newest plan even if it is incomplete; for the addresses of a missing part the last known
-   * assignments stand. An allocator needs it when its predecessor died while writing a plan.
+   * Returns the newest plan even if it is incomplete, with the last known assignments for missing
+   * parts. An allocator needs this if its predecessor died while writing a plan.
    */
   public Optional<Plan> remainsAfter(PlanVersion known) {
     return Optional.ofNullable(head)

@@ -16,7 +16,7 @@ public record PlanVersion(long term, long sequence) implements Comparable<PlanVe
   private static final Comparator<PlanVersion> ORDER =
       Comparator.comparingLong(PlanVersion::term).thenComparingLong(PlanVersion::sequence);
 
-  /** Replicas keep both numbers in 64 bits. */
+  /** Both numbers have to fit into the 64-bit timestamp of a register. */
   private static final long MAX_NUMBER = 1L << 30;
 
   public static final long LAST_TERM = MAX_NUMBER;
@@ -27,7 +27,7 @@ public record PlanVersion(long term, long sequence) implements Comparable<PlanVe
     }
   }
 
-  /** The version of the next plan, in the same term while that has numbers left. */
+  /** Returns the next version, which is in the same term unless the sequence overflows. */
   public PlanVersion next() {
     return sequence < MAX_NUMBER
         ? new PlanVersion(term, sequence + 1)

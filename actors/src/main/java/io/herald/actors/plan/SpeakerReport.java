@@ -7,8 +7,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What a speaker tells the allocator about its node; the allocator decides from it which nodes are
- * eligible.
+ * A speaker's report about its node, from which the allocator decides which nodes are eligible.
  *
  * @param links the node's usable interfaces, without excluded ones
  * @param leaving whether the speaker is about to stop and hands its addresses over
@@ -31,7 +30,7 @@ public record SpeakerReport(
     List<FailedPath> failedPaths,
     Optional<DataPathStatus> dataPath) {
 
-  /** A speaker's own report while all checks pass. */
+  /** Creates a speaker's own report while all checks pass. */
   public SpeakerReport(String node, Lane lane, List<Link> links, boolean leaving, long process) {
     this(node, lane, links, leaving, process, false, Optional.empty(), List.of(), Optional.empty());
   }
@@ -51,7 +50,7 @@ public record SpeakerReport(
         node, lane, links, leaving, process, true, failure, failedPaths, dataPath);
   }
 
-  /** The same report with the results of the forwarding check. */
+  /** Returns a copy with the results of the forwarding check. */
   public SpeakerReport withChecks(Optional<NodeFailure> own, List<FailedPath> others) {
     return new SpeakerReport(
         node, lane, links, leaving, process, unreachable, own, others, dataPath);

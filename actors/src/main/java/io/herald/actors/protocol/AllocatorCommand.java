@@ -24,7 +24,7 @@ public interface AllocatorCommand {
   }
 
   /**
-   * A host that is no speaker of this cluster has an address.
+   * A host that is not a speaker of this cluster uses an address.
    *
    * @param announced whether the address was announced already, here or by the previous owner, and
    *     is defended. Otherwise it was found before the first announcement, which is then cancelled,

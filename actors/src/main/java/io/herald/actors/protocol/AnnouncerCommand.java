@@ -8,15 +8,15 @@ import io.herald.actors.plan.Claim;
 public interface AnnouncerCommand {
 
   /**
-   * From the announcer of the previous owner: announce the address, and confirm it. Starts the new
-   * owner's announcer if the plan has not reached its node yet. The old announcer goes on answering
-   * until it has the reply.
+   * Sent by the previous owner's announcer to hand the address over. It starts the new owner's
+   * announcer if the plan has not reached that node yet. The old announcer keeps answering until it
+   * has the reply.
    *
-   * @param replyTo gets {@link HandOk} once the receiver announces the address
+   * @param replyTo receives {@link HandOk} once the new owner announces the address
    */
   record Hand(Assignment assignment, ActorRef<AnnouncerCommand> replyTo)
       implements AnnouncerCommand {}
 
-  /** The new owner announces the address: the old one may stop. */
+  /** Confirms that the new owner announces the address, so the old one may stop. */
   record HandOk(Claim claim) implements AnnouncerCommand {}
 }

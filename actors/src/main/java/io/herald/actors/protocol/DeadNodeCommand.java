@@ -16,14 +16,14 @@ public interface DeadNodeCommand {
       implements DeadNodeCommand {}
 
   /**
-   * What a speaker found.
+   * A speaker's vote.
    *
    * @param alive whether the node answered
    */
   record Examined(String node, String witness, boolean alive) implements DeadNodeCommand {}
 
   /**
-   * A speaker has dealt with the pods of a dead node, so nobody else needs to.
+   * A speaker has marked the pods of a dead node as not ready, so no other one needs to.
    *
    * @param by the node whose speaker did it
    * @param pods how many pods were marked as not ready
@@ -32,9 +32,9 @@ public interface DeadNodeCommand {
   record Withdrawn(String node, Instant at, String by, int pods, int kept, String problem)
       implements DeadNodeCommand {}
 
-  /** To the speaker of a node that is alive after all. */
+  /** Sent to the speaker of a node that was wrongly considered dead. */
   enum TakeBack implements DeadNodeCommand {
-    /** Its pods may still be marked as not ready. */
+    /** The node's pods may still be marked as not ready, which its speaker has to undo. */
     MARKS
   }
 }

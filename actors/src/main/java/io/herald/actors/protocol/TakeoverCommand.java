@@ -3,10 +3,10 @@ package io.herald.actors.protocol;
 import io.herald.actors.plan.Claim;
 import java.util.List;
 
-/** Messages between the takeovers of the speakers. */
+/** Messages between the takeover actors of the speakers. */
 public interface TakeoverCommand {
 
-  /** What a node announces although the plan does not say so, or an older plan says otherwise. */
+  /** The addresses that a node announces although the plan does not assign them to it. */
   record Claims(List<Claim> claims) implements TakeoverCommand {
 
     public Claims {

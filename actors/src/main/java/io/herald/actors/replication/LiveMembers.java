@@ -13,10 +13,10 @@ import java.time.Duration;
 import java.util.Set;
 
 /**
- * The members that can answer. A dead or cut-off speaker stays a member, and waiting for it would
- * delay every write; gossip brings it what it missed. The hello notices a silent speaker seconds
- * before the cluster calls it unreachable, and in just these seconds the next allocator reads the
- * plan. Thread-safe.
+ * Chooses consistency levels that count only responsive members. A dead or cut-off speaker stays a
+ * member, and waiting for it would delay every write; gossip delivers what it missed. The hello
+ * detects a silent speaker seconds before the cluster marks it unreachable, and the next allocator
+ * reads the plan in exactly these seconds. Thread-safe.
  */
 public final class LiveMembers implements Extension {
 
@@ -40,12 +40,12 @@ public final class LiveMembers implements Extension {
     return ID.apply(system);
   }
 
-  /** Whether a member's process is no longer heard: its host is silent, or runs a new process. */
+  /** Whether a member's process is gone: its host is silent, or runs a new process. */
   public boolean isDead(Member member) {
     return nodes.current().lostHosts().contains(Members.host(member));
   }
 
-  /** Writes to all members in reach. */
+  /** Returns the consistency for writing to all reachable members. */
   public Replicator.WriteConsistency write(Duration timeout) {
     int members = count();
     return members == 0
@@ -53,7 +53,7 @@ public final class LiveMembers implements Extension {
         : members == 1 ? Replicator.writeLocal() : new Replicator.WriteTo(members, timeout);
   }
 
-  /** Reads from all members in reach. */
+  /** Returns the consistency for reading from all reachable members. */
   public Replicator.ReadConsistency read(Duration timeout) {
     int members = count();
     return members == 0
@@ -61,7 +61,7 @@ public final class LiveMembers implements Extension {
         : members == 1 ? Replicator.readLocal() : new Replicator.ReadFrom(members, timeout);
   }
 
-  /** Reads from most members in reach. */
+  /** Returns the consistency for reading from a majority of the reachable members. */
   public Replicator.ReadConsistency readMost(Duration timeout) {
     int members = count();
     return members == 0
@@ -69,11 +69,11 @@ public final class LiveMembers implements Extension {
         : members == 1 ? Replicator.readLocal() : new Replicator.ReadFrom(members / 2 + 1, timeout);
   }
 
-  /** How many members are in reach; 0 if all are. */
+  /** Returns the number of reachable members, or 0 if all are reachable. */
   private int count() {
     CurrentClusterState state = cluster.state();
     Set<Member> unreachable = state.getUnreachable();
-    // A restarted speaker is waited for: it may be a member by now, with the newest plan on disk.
+    // A restarted speaker still counts: it may have rejoined, with the newest plan on disk.
     Set<String> silent = nodes.current().silentHosts();
     boolean all = true;
     int members = 0;

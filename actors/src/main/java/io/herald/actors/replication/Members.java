@@ -15,7 +15,7 @@ public final class Members {
 
   private Members() {}
 
-  /** All of them, the oldest first. */
+  /** Returns all members, the oldest first. */
   public static List<Member> byAge(CurrentClusterState state) {
     List<Member> members = new ArrayList<>();
     state.getMembers().forEach(members::add);

@@ -6,8 +6,8 @@ import akka.cluster.ddata.LWWRegisterKey;
 import akka.cluster.ddata.SelfUniqueAddress;
 
 /**
- * The secret that signs the hello where the speakers have no keys. Each member proposes one, and
- * the first proposal stands.
+ * The secret that signs the hello if no keys are configured. Each member proposes one, and the
+ * first proposal stands.
  */
 public final class MeshSecret {
 
@@ -20,7 +20,7 @@ public final class MeshSecret {
     return LWWRegister.create(self, secret, LWWRegister.reverseClock());
   }
 
-  /** The register with another secret, which replaces the one in it. */
+  /** Returns the register with its secret replaced. */
   public static LWWRegister<String> replacement(
       LWWRegister<String> register, SelfUniqueAddress self, String secret) {
     return register.withValue(self, secret, (before, value) -> before + 1);

@@ -38,7 +38,7 @@ public final class NodeListReplica {
                 system.ignoreRef()));
   }
 
-  /** Passes on the current list and every later one. */
+  /** Returns an actor that passes the current list and every later one to the listener. */
   public static Behavior<?> follow(Consumer<NodeList> listener) {
     return TABLE.follow((name, bytes) -> listener.accept(ReplicatedBytes.NODE_LIST.read(bytes)));
   }

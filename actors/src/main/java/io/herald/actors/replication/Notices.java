@@ -8,16 +8,14 @@ import akka.actor.typed.receptionist.Receptionist;
 import io.herald.actors.protocol.PlanPublished;
 import java.util.Set;
 
-/**
- * Tells every speaker that its replica has something new, up to 250 ms before the replica would.
- */
+/** Tells every speaker to flush its replica's changes, which saves up to 250 ms of delay. */
 public final class Notices {
 
   public sealed interface Command {}
 
-  /** What all speakers should hear. */
+  /** Triggers a broadcast. */
   public enum Tell implements Command {
-    /** Every speaker has all that was written. */
+    /** A write has been sent to every speaker. */
     WRITTEN
   }
 

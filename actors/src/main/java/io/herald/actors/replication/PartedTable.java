@@ -11,7 +11,7 @@ import io.herald.actors.serialization.Codec;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
-/** One large value in the replicas: a head, and parts that each fit into a message. */
+/** A large replicated value, split into a head and parts that each fit into a message. */
 public record PartedTable<H, P>(ReplicatedTable table, Codec<H> heads, Codec<P> parts) {
 
   private static final String HEAD = "head";
@@ -24,10 +24,10 @@ public record PartedTable<H, P>(ReplicatedTable table, Codec<H> heads, Codec<P> 
     }
 
     /**
-     * Writes it.
+     * Returns the update that writes this piece.
      *
-     * @param version the version of the whole value; the newest one stays
-     * @param consistency how many replicas must have it before {@code replyTo} is told
+     * @param version the version of the whole value; the newest version wins
+     * @param consistency how many replicas must have it before {@code replyTo} is notified
      */
     public Replicator.Update<LWWRegister<byte[]>> update(
         SelfUniqueAddress self,
@@ -54,17 +54,17 @@ public record PartedTable<H, P>(ReplicatedTable table, Codec<H> heads, Codec<P> 
     return new Piece(table, String.valueOf(number), parts.write(part));
   }
 
-  /** Passes on each head and each part that is written, those present first. */
+  /** Returns an actor that passes the current and all later heads and parts to the listeners. */
   public Behavior<?> follow(Consumer<H> head, BiConsumer<Integer, P> part) {
     return table.follow(listener(head, part));
   }
 
-  /** The same, and runs {@code after} once for all that came together. */
+  /** Like the other overload, but also runs {@code after} once for each batch. */
   Behavior<?> follow(Consumer<H> head, BiConsumer<Integer, P> part, Runnable after) {
     return table.follow(listener(head, part), after);
   }
 
-  /** Passes on a head or a part that was read. */
+  /** Decodes a head or a part, and passes it to its listener. */
   void pass(
       Key<LWWRegister<byte[]>> key,
       LWWRegister<byte[]> register,

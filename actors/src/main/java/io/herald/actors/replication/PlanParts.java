@@ -15,29 +15,22 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 
-/**
- * The plan in the replicas. It is valid once its head is there, which is written after the parts.
- */
+/** The replicated plan. A plan is valid once its head, which is written last, has arrived. */
 public final class PlanParts {
 
-  /** The prefix of the keys. */
   public static final String PREFIX = "plan-";
 
   public static final PartedTable<PartedPlan.Head, PartedPlan.Part> TABLE =
       new PartedTable<>(
           new ReplicatedTable(PREFIX), ReplicatedBytes.PLAN_HEAD, ReplicatedBytes.PLAN_PART);
 
-  /** On each speaker, whoever is told of a new plan sooner than the replica would tell. */
+  /** The actors, one on each speaker, that flush the replica when a new plan is published. */
   public static final ServiceKey<PlanPublished> FOLLOWERS =
       ServiceKey.create(PlanPublished.class, "plan-followers");
 
   private PlanParts() {}
 
-  /**
-   * Writes a whole plan, as if no member had any of it.
-   *
-   * @param consistency how many replicas should have it; nobody waits for them
-   */
+  /** Writes a whole plan, including unchanged parts, and does not wait for confirmation. */
   public static void bring(
       ActorSystem<?> system, Plan plan, Replicator.WriteConsistency consistency) {
     DistributedData data = DistributedData.get(system);
@@ -54,7 +47,7 @@ public final class PlanParts {
     write.accept(TABLE.head(parted.head()));
   }
 
-  /** Passes on each plan that is newer than the last one, the present one first. */
+  /** Returns an actor that passes the current plan and every newer one to the listener. */
   public static Behavior<?> follow(Consumer<Plan> listener) {
     PlanAssembly assembly = new PlanAssembly();
     AtomicReference<PlanVersion> told = new AtomicReference<>(PlanVersion.NONE);

@@ -29,8 +29,8 @@ public final class PlanReader {
   }
 
   /**
-   * Reads from all members in reach at the first attempt, from most of them at the second, and
-   * after that only from this node.
+   * Reads from all reachable members at the first attempt, from a majority of them at the second,
+   * and after that only from this node.
    */
   public CompletionStage<Plan> read(int attempt) {
     return attempt == 0
@@ -43,10 +43,10 @@ public final class PlanReader {
   }
 
   /**
-   * Reads once; this node's replica then has what was read.
+   * Reads the plan once, which also updates the local replica.
    *
-   * @return the newest plan, {@link Plan#EMPTY} when there is none; fails when too few have
-   *     answered, or have not all of it yet. Of this node's own replica it is what is there
+   * @return the newest plan, or {@link Plan#EMPTY} if there is none. It fails if too few members
+   *     respond or parts are missing, except that a local read returns an incomplete plan
    */
   public CompletionStage<Plan> read(Replicator.ReadConsistency consistency) {
     PlanAssembly assembly = new PlanAssembly();
@@ -64,7 +64,7 @@ public final class PlanReader {
             });
   }
 
-  /** Reads a few parts at a time, so that each is answered in time. */
+  /** Reads the parts in small batches, so that no read times out. */
   private CompletionStage<Void> parts(
       PlanAssembly assembly, Replicator.ReadConsistency consistency) {
     return parts(assembly, assembly.missing(), consistency);

@@ -38,11 +38,11 @@ public record ReplicatedReports<R>(ReplicatedTable table, Codec<R> reports) {
   public static final ReplicatedReports<SpeakerReport> SPEAKERS =
       new ReplicatedReports<>(new ReplicatedTable(SPEAKER_PREFIX), ReplicatedBytes.SPEAKER);
 
-  /** What the speakers report about their nodes' routers. */
+  /** The speakers' reports about their nodes' routers. */
   public static final ReplicatedReports<RouterReport> ROUTERS =
       new ReplicatedReports<>(new ReplicatedTable("router-"), ReplicatedBytes.ROUTER);
 
-  /** The replicator passes on all present values at once, one after the other. */
+  /** The time to collect the initial reports, which the replicator sends in quick succession. */
   private static final Duration TOGETHER = Duration.ofMillis(50);
 
   public Replicator.Update<LWWRegister<byte[]>> update(
@@ -55,8 +55,8 @@ public record ReplicatedReports<R>(ReplicatedTable table, Codec<R> reports) {
   }
 
   /**
-   * Forgets a node's speaker. A speaker that is alive behind a cut has repeated its report since,
-   * and that one stands.
+   * Removes a node's report. A live speaker behind a partition has rewritten its report more often
+   * in the meantime, so its report wins when the partition heals.
    */
   public Replicator.Update<LWWRegister<byte[]>> forget(
       SelfUniqueAddress self,
@@ -66,7 +66,7 @@ public record ReplicatedReports<R>(ReplicatedTable table, Codec<R> reports) {
     return table.write(self, node, ReplicatedTable.NOTHING, consistency, replyTo);
   }
 
-  /** Whether this is what {@link #forget} leaves under one of this table's keys. */
+  /** Whether this is the tombstone that {@link #forget} leaves under one of this table's keys. */
   public boolean isForgotten(String key, ReplicatedData data) {
     return key.startsWith(table.prefix())
         && data instanceof LWWRegister<?> register
@@ -75,8 +75,8 @@ public record ReplicatedReports<R>(ReplicatedTable table, Codec<R> reports) {
   }
 
   /**
-   * Asks one other member for the reports of these nodes, which gossip takes seconds to bring to a
-   * new member. The stage never fails: what is not answered in time is left to gossip.
+   * Reads the reports of these nodes from one other member, since gossip takes seconds to reach a
+   * new member. The stage never fails: reads that time out are left to gossip.
    */
   public CompletionStage<Void> fetch(ActorSystem<?> system, Set<String> nodes) {
     Replicator.ReadConsistency oneOther = new Replicator.ReadFrom(2, ReplicatedTable.TIMEOUT);
@@ -90,8 +90,8 @@ public record ReplicatedReports<R>(ReplicatedTable table, Codec<R> reports) {
   }
 
   /**
-   * Passes on the reports of all nodes, by node, whenever some change. The first ones come
-   * together, as a missing one would make its speaker look dead.
+   * Returns an actor that passes all reports, by node, to the listener whenever one changes. The
+   * initial reports are batched, since a missing one would make its speaker look dead.
    */
   public Behavior<?> follow(Consumer<Map<String, R>> listener) {
     return Behaviors.<Message<R>>setup(
@@ -117,7 +117,7 @@ public record ReplicatedReports<R>(ReplicatedTable table, Codec<R> reports) {
   /** A node has a new report, or was forgotten. */
   private record Written<R>(String node, Optional<R> report) implements Message<R> {}
 
-  /** The reports that the replicator passed on together have all arrived. */
+  /** All reports of one batch from the replicator have arrived. */
   private record BatchEnded<R>() implements Message<R> {}
 
   private record FirstAreHere<R>() implements Message<R> {}

@@ -22,16 +22,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Values by name, with a copy on every speaker: a register of bytes for each.
+ * Named values with a copy on every speaker, each in its own register of bytes.
  *
- * <p>This is not one of Akka's maps: after a cut each side removes the entries of the other side's
- * members for good, so a node that returned would remove them for everybody.
+ * <p>Akka's maps are not used because after a partition each side permanently prunes the entries of
+ * the other side's members, so a returning node would remove them everywhere.
  *
  * @param prefix the prefix of the registers' keys
  */
 public record ReplicatedTable(String prefix) {
 
-  /** How long to wait for the members when they are asked for a value. */
+  /** The timeout for requests to other members. */
   public static final Duration TIMEOUT = Duration.ofSeconds(1);
 
   private static final Logger log = LoggerFactory.getLogger(ReplicatedTable.class);
@@ -45,10 +45,10 @@ public record ReplicatedTable(String prefix) {
   @FunctionalInterface
   interface Listener {
     /**
-     * Takes a value that was written.
+     * Receives a value that was written.
      *
-     * @param bytes {@link #NOTHING} when it was removed
-     * @throws IOException when the bytes are not understood
+     * @param bytes {@link #NOTHING} if it was removed
+     * @throws IOException if the bytes cannot be decoded
      */
     void take(String name, byte[] bytes) throws IOException;
   }
@@ -58,9 +58,9 @@ public record ReplicatedTable(String prefix) {
   }
 
   /**
-   * Writes a value whose newest version stays, whoever writes last and whatever the time is.
+   * Writes a value. The highest version wins, regardless of clocks and the order of writes.
    *
-   * @param consistency how many replicas must have it before {@code replyTo} is told
+   * @param consistency how many replicas must have it before {@code replyTo} is notified
    */
   public Replicator.Update<LWWRegister<byte[]>> write(
       SelfUniqueAddress self,
@@ -73,7 +73,7 @@ public record ReplicatedTable(String prefix) {
     return write(self, name, (before, value) -> timestamp, bytes, consistency, replyTo);
   }
 
-  /** Writes a value that only one speaker writes: the one that was written most often stays. */
+  /** Writes a value that has a single writer. The highest count of writes wins. */
   Replicator.Update<LWWRegister<byte[]>> write(
       SelfUniqueAddress self,
       String name,
@@ -98,12 +98,12 @@ public record ReplicatedTable(String prefix) {
         register -> register.withValue(self, bytes, clock));
   }
 
-  /** Passes on what is written, the present values first. */
+  /** Returns an actor that passes the current and all later values to the listener. */
   Behavior<?> follow(Listener listener) {
     return follow(listener, () -> {});
   }
 
-  /** The same, and runs {@code after} once for all values that came together. */
+  /** Like the other overload, but also runs {@code after} once for each batch. */
   Behavior<?> follow(Listener listener, Runnable after) {
     return Behaviors.<Object>setup(
         context -> {
@@ -128,7 +128,7 @@ public record ReplicatedTable(String prefix) {
   }
 
   private enum Mailbox {
-    /** Comes behind the values that were waiting. */
+    /** Marks the end of a batch, since it is queued after the values in the mailbox. */
     READ
   }
 
@@ -137,7 +137,7 @@ public record ReplicatedTable(String prefix) {
     return (LWWRegister<byte[]>) changed.dataValue();
   }
 
-  /** Passes on one value, unless another release wrote it in a form that this one does not know. */
+  /** Passes a value to the listener, unless another release wrote it in an unknown format. */
   void pass(Key<?> key, LWWRegister<byte[]> register, Listener listener) {
     try {
       listener.take(key.id().substring(prefix.length()), register.getValue());
@@ -150,9 +150,9 @@ public record ReplicatedTable(String prefix) {
   }
 
   /**
-   * Asks members for a value; this node's replica then has it too.
+   * Reads a value from the members, which also updates the local replica.
    *
-   * @return empty when there is none; fails when too few have answered
+   * @return empty if there is none; fails if too few members respond
    */
   public static <T extends ReplicatedData> CompletionStage<Optional<T>> read(
       ActorSystem<?> system, Key<T> key, Replicator.ReadConsistency consistency) {

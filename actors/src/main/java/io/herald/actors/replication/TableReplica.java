@@ -39,7 +39,6 @@ public record TableReplica<S, E extends AddressEntry>(
     return new TableReplica<>(new PartedTable<>(new ReplicatedTable(prefix), heads, parts));
   }
 
-  /** The prefix of the table's keys. */
   public String prefix() {
     return pieces.table().prefix();
   }

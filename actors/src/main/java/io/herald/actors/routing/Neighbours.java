@@ -10,7 +10,7 @@ import java.util.TreeSet;
 /**
  * The BGP neighbours of all nodes.
  *
- * @param extraConfiguration FRR's own lines for every node; may be empty
+ * @param extraConfiguration raw FRR configuration for every node; may be empty
  */
 public record Neighbours(
     List<PeerOfNodes> peers, List<BfdProfile> bfdProfiles, String extraConfiguration) {

@@ -17,7 +17,7 @@ import java.util.TreeSet;
 
 /**
  * Collects the routes of a node. BGP has one route for each prefix and neighbour. If several offers
- * meet there, the route has the communities of all of them and the highest LOCAL_PREF. Not
+ * apply to it, the route has the communities of all of them and the highest LOCAL_PREF. Not
  * thread-safe.
  */
 final class NodeRoutes {

@@ -5,11 +5,11 @@ import io.herald.actors.config.BgpPeer;
 import java.util.List;
 
 /**
- * Everything that one node does over BGP.
+ * The complete BGP configuration of one node.
  *
  * @param peers the node's neighbours, with their passwords instead of names of Secrets
  * @param routes one for each prefix and set of attributes, sorted by prefix
- * @param extraConfiguration FRR's own lines, added to Herald's; may be empty
+ * @param extraConfiguration raw FRR configuration that is added to Herald's; may be empty
  */
 public record NodeRouting(
     List<BgpPeer> peers,

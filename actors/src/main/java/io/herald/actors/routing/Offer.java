@@ -7,10 +7,9 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * How some nodes announce an address. Many addresses share the same offer.
+ * The attributes with which some nodes announce an address. Many addresses share one offer.
  *
- * @param prefixLength the length of the announced prefix
- * @param localPref LOCAL_PREF, for internal neighbours; 0 leaves it to them
+ * @param localPref LOCAL_PREF, for internal neighbours; 0 if unset
  * @param peers names of the peers to announce to; empty for every peer of the node
  */
 public record Offer(

@@ -27,7 +27,7 @@ public record Routing(Neighbours neighbours, List<RoutedAddress> addresses) {
     return new Table<>(neighbours, addresses);
   }
 
-  /** The part of one node. */
+  /** Returns the configuration of one node. */
   public NodeRouting of(String node) {
     List<BgpPeer> peers = neighbours.of(node);
     Set<String> profiles =

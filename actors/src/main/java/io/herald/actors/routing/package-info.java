@@ -1,6 +1,6 @@
 /**
- * What the nodes announce over BGP. The allocator decides it, and each node carries out its own
- * part.
+ * The routes that nodes announce over BGP. The allocator computes them, and each node applies its
+ * own.
  */
 @NullMarked
 package io.herald.actors.routing;

@@ -10,11 +10,10 @@ public record Codec<T>(Function<T, byte[]> writer, Reader<T> reader) {
 
   @FunctionalInterface
   public interface Reader<T> {
-    /** Fails if the bytes are no such value. */
     T read(byte[] bytes) throws IOException;
   }
 
-  /** Writes and reads a value as a Protocol Buffers message. */
+  /** Returns a codec that encodes values as Protocol Buffers messages. */
   static <T, M extends MessageLite> Codec<T> of(
       Function<T, M> toProto, Parser<M> parser, Function<M, T> fromProto) {
     return new Codec<>(
@@ -22,7 +21,7 @@ public record Codec<T>(Function<T, byte[]> writer, Reader<T> reader) {
         bytes -> fromProto.apply(parser.parseFrom(bytes)));
   }
 
-  /** The same, compressed. */
+  /** Like {@link #of}, but compresses the bytes. */
   static <T, M extends MessageLite> Codec<T> packed(
       Function<T, M> toProto, Parser<M> parser, Function<M, T> fromProto) {
     Codec<T> plain = of(toProto, parser, fromProto);

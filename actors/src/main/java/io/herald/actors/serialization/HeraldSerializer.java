@@ -26,10 +26,10 @@ import java.time.Instant;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Serializes every message of ours that crosses the network. Thread-safe. */
+/** Serializes all Herald messages that cross the network. Thread-safe. */
 public final class HeraldSerializer extends SerializerWithStringManifest {
 
-  /** Never changes, as it stands in the frames of older releases. */
+  /** This must never change, since older releases write it into their frames. */
   private static final int IDENTIFIER = 7946;
 
   private static final byte[] NOTHING = {};
@@ -50,8 +50,8 @@ public final class HeraldSerializer extends SerializerWithStringManifest {
   private final ExtendedActorSystem system;
   private final List<Kind<?>> kinds =
       List.of(
-          // Nobody sends these two any more. But they stand in the replicas of a cluster that came
-          // from the first release, and one unreadable value costs all that is in its message.
+          // These two are no longer sent. But the replicas of a cluster that was updated from the
+          // first release still contain them, and one unreadable value fails its whole message.
           new Kind<>("P1", Plan.class, ReplicatedBytes.PLAN),
           new Kind<>("S1", SpeakerReport.class, ReplicatedBytes.SPEAKER),
           new Kind<>("H1", AnnouncerCommand.Hand.class, hand()),
@@ -65,7 +65,6 @@ public final class HeraldSerializer extends SerializerWithStringManifest {
           new Kind<>("W1", DeadNodeCommand.Withdrawn.class, withdrawn()),
           new Kind<>("T1", DeadNodeCommand.TakeBack.class, only(DeadNodeCommand.TakeBack.MARKS)));
 
-  /** Called by Akka. */
   public HeraldSerializer(ExtendedActorSystem system) {
     this.system = system;
   }
@@ -240,7 +239,7 @@ public final class HeraldSerializer extends SerializerWithStringManifest {
                 withdrawn.getProblem()));
   }
 
-  /** Looked up late, as Akka makes the serializer while the actor system still starts. */
+  /** Returns the resolver lazily, since Akka creates the serializer during startup. */
   private ActorRefResolver resolver() {
     return ActorRefResolver.get(Adapter.toTyped(system));
   }

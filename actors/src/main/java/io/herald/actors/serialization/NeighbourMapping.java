@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
 
-/** BGP neighbours to Protocol Buffers and back. */
+/** Maps BGP neighbours to Protocol Buffers and back. */
 final class NeighbourMapping {
   private NeighbourMapping() {}
 

@@ -26,7 +26,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
 
-/** Domain records to Protocol Buffers messages and back. */
+/** Maps domain records to Protocol Buffers and back. */
 final class ProtoMapping {
 
   private ProtoMapping() {}

@@ -19,8 +19,8 @@ import io.herald.actors.spread.SpreadAddress;
 import io.herald.actors.table.Table;
 
 /**
- * Replicated values as bytes. Every release can pass on bytes that it does not understand. A value
- * of an unknown type would cost a speaker everything else in the same message.
+ * The codecs of replicated values. These are replicated as bytes, which every release can forward.
+ * A value of an unknown type would make a speaker drop the whole message.
  */
 public final class ReplicatedBytes {
 

@@ -16,8 +16,8 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * What is announced over BGP, to Protocol Buffers and back. Nodes and offers are written once for
- * all addresses that share them.
+ * Maps BGP routes to Protocol Buffers and back. Nodes and offers are written once for all addresses
+ * that share them.
  */
 final class RoutingMapping {
   private RoutingMapping() {}

@@ -8,15 +8,15 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Everything that the allocator decides from, read at one moment. The first snapshot comes after
+ * The cluster state on which the allocator bases its decisions. The first snapshot comes after
  * every watched kind has been listed, so an object that is absent does not exist.
  *
- * @param endpoints those of each Service that has any slices
- * @param configuration the configuration in force, which has the last valid state of each part;
- *     empty if none was ever valid
+ * @param endpoints the endpoints of each Service that has any slices
+ * @param configuration the active configuration, which has the last valid state of each part; empty
+ *     if none was ever valid
  * @param problems the problems of the configuration that was read last; it is valid unless one of
  *     them is an error
- * @param coming the part of it that is not in force yet
+ * @param coming the part of that configuration that is not active yet
  */
 public record ClusterSnapshot(
     Map<ServiceKey, Service> services,

@@ -6,8 +6,8 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * Where a Service's pods can serve, from all of its EndpointSlices. An endpoint is ready if its
- * {@code ready} condition is absent or true. It serves if it is ready or its {@code serving}
+ * The nodes on which a Service has endpoints, from all of its EndpointSlices. An endpoint is ready
+ * if its {@code ready} condition is absent or true. It serves if it is ready or its {@code serving}
  * condition is true; in the second case its pod is terminating.
  *
  * @param servingNodes the nodes with a serving endpoint; all nodes if no serving endpoint names one
@@ -25,7 +25,7 @@ public record Endpoints(
   public Endpoints {
     podCounts = Map.copyOf(podCounts);
     servingNodes = Collections.unmodifiableSortedSet(new TreeSet<>(servingNodes));
-    // Nearly always the same, and there are thousands of Services.
+    // The two sets are nearly always equal, and sharing them saves memory.
     readyNodes =
         readyNodes.equals(servingNodes)
             ? servingNodes

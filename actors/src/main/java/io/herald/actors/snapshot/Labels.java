@@ -3,23 +3,22 @@ package io.herald.actors.snapshot;
 import java.util.Map;
 
 /**
- * Limits the labels that are kept of an object: anybody who may write a Service or a Namespace can
- * give it as many as fit into an object.
+ * Limits the labels that are kept for an object, since any user who may write a Service or a
+ * Namespace can add labels up to the size limit of an object.
  */
 public final class Labels {
 
-  /** The most labels that are kept of one object. */
   public static final int MAX_LABELS = 100;
 
-  /** The most characters that they may have together. */
+  /** The maximum total length of the keys and values. */
   public static final int MAX_CHARACTERS = 4096;
 
-  /** Stands for labels that were not kept. No label has a blank in its name. */
+  /** The placeholder for labels that were dropped. No real label has a space in its name. */
   private static final String UNREAD = "too many";
 
   private Labels() {}
 
-  /** These labels, or a stand-in if there are too many. */
+  /** Returns the labels, or a placeholder if there are too many. */
   public static Map<String, String> kept(Map<String, String> labels) {
     return kept(labels, MAX_LABELS, MAX_CHARACTERS);
   }

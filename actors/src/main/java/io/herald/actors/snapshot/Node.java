@@ -12,7 +12,7 @@ import java.util.Set;
  *
  * @param networkUnavailable whether its condition {@code NetworkUnavailable} is true
  * @param leaving whether it has the out-of-service taint or a shutdown taint
- * @param addresses those at which other nodes reach it
+ * @param addresses the addresses at which other nodes reach it
  * @param readyUnknown whether its condition {@code Ready} is {@code Unknown}: its kubelet has
  *     stopped reporting
  * @param failure the check that it fails; from the speakers, not from the API
@@ -31,9 +31,7 @@ public record Node(
   public static final String EXCLUDE_LABEL =
       "node.kubernetes.io/exclude-from-external-load-balancers";
 
-  /**
-   * Presence of this label, with any value, has a node keep the clients that it has, and no others.
-   */
+  /** A node with this label, whatever its value, keeps its clients but gets no new ones. */
   public static final String RETIRING_LABEL = "herald.io/retiring";
 
   public Node {
@@ -42,7 +40,7 @@ public record Node(
     links = List.copyOf(links);
   }
 
-  /** A Node with a working kubelet, about which the speakers have said nothing. */
+  /** Creates a Node with a working kubelet and without any data from the speakers. */
   public Node(
       String name,
       Map<String, String> labels,
@@ -60,7 +58,7 @@ public record Node(
     return new Node(name, labels, false, leaving, addresses, readyUnknown, failure, links);
   }
 
-  /** The same with what the speakers know about it. */
+  /** Returns a copy with the data from the speakers. */
   public Node observed(Optional<NodeFailure> newFailure, List<Link> newLinks) {
     return new Node(
         name, labels, networkUnavailable, leaving, addresses, readyUnknown, newFailure, newLinks);
@@ -70,7 +68,6 @@ public record Node(
     return labels.containsKey(EXCLUDE_LABEL);
   }
 
-  /** Whether the label is present that has it retire. */
   public boolean isRetiring() {
     return labels.containsKey(RETIRING_LABEL);
   }

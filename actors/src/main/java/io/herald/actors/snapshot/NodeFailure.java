@@ -44,7 +44,7 @@ public record NodeFailure(Check check, Set<IpFamily> families) {
     return families.contains(address.family());
   }
 
-  /** A predicate for the node's name, such as "fails the kubelet check: neither ...". */
+  /** Describes the failure, to follow a node's name: "fails the kubelet check: ...". */
   public String describe() {
     String family = families.size() == 1 ? " for " + families.iterator().next() : "";
     return "fails the " + check.label() + " check" + family + ": " + check.meaning;

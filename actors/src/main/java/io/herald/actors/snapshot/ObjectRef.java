@@ -9,7 +9,6 @@ package io.herald.actors.snapshot;
  */
 public record ObjectRef(String apiVersion, String kind, String namespace, String name, String uid) {
 
-  /** {@code Kind namespace/name}. */
   @Override
   public String toString() {
     return kind + " " + (namespace.isEmpty() ? "" : namespace + "/") + name;

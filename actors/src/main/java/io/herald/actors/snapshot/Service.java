@@ -8,9 +8,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The part of a Service that allocation and placement use. A Service of another type than {@code
- * LoadBalancer} has nothing but what its status still says from before, unless it wants its {@code
- * externalIPs} announced.
+ * The part of a Service that allocation and placement use. For a type other than {@code
+ * LoadBalancer} only the remaining status is kept, unless the Service wants its {@code externalIPs}
+ * announced.
  *
  * @param resourceVersion the version this was read at: the optimistic lock of a status write
  * @param labels its labels, as {@link Labels#kept} leaves them
@@ -23,7 +23,7 @@ import java.util.Optional;
  * @param selector compared between Services that share an address under policy Local; empty for
  *     others
  * @param ingress the addresses in {@code status.loadBalancer.ingress}
- * @param foreignIngress whether the status also has entries that are no addresses, such as host
+ * @param foreignIngress whether the status also has entries that are not addresses, such as host
  *     names; the next write removes them
  * @param conditions Herald's conditions in the status, by type
  * @param prefersSameNode whether {@code spec.trafficDistribution} is {@code PreferSameNode}
@@ -57,7 +57,7 @@ public record Service(
     int probePort,
     boolean clientAffinity) {
 
-  /** The most {@code externalIPs} of a Service that are announced. */
+  /** The maximum number of a Service's {@code externalIPs} that are announced. */
   public static final int MAX_EXTERNAL_IPS = 16;
 
   public Service {

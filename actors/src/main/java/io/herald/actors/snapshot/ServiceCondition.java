@@ -1,7 +1,7 @@
 package io.herald.actors.snapshot;
 
 /**
- * A condition in a Service's status that Herald keeps. The writer adds the time of its last
+ * A condition in a Service's status that Herald maintains. The writer adds the time of its last
  * transition.
  *
  * @param type {@link #ALLOCATED}, {@link #ANNOUNCED} or {@link #SPREAD}
@@ -16,7 +16,7 @@ public record ServiceCondition(String type, boolean holds, String reason, String
   /** Whether a node announces the Service's addresses. */
   public static final String ANNOUNCED = "Announced";
 
-  /** Whether connections are spread over the nodes. Only a Service that asks for it has it. */
+  /** Whether connections are spread over the nodes. It is set only if that was requested. */
   public static final String SPREAD = "Spread";
 
   /** Whether a condition of this type is Herald's. Herald leaves others in a status alone. */

@@ -33,7 +33,6 @@ public record ServiceKey(String namespace, String name) implements Comparable<Se
     return byNamespace != 0 ? byNamespace : name.compareTo(other.name);
   }
 
-  /** {@code namespace/name}. */
   @Override
   public String toString() {
     return namespace + "/" + name;

@@ -9,18 +9,16 @@ import java.util.List;
  */
 public record ServicePort(String protocol, int port) {
 
-  /** The most ports of a Service that are kept. */
   public static final int MAX_PORTS = 1000;
 
-  /** Stands for the ports of a Service with too many. */
+  /** The placeholder for the ports of a Service that has too many. */
   public static final ServicePort UNREAD = new ServicePort("", 0);
 
-  /** These ports, or a stand-in if there are too many. */
+  /** Returns the ports, or a placeholder if there are too many. */
   public static List<ServicePort> kept(List<ServicePort> ports) {
     return ports.size() <= MAX_PORTS ? ports : List.of(UNREAD);
   }
 
-  /** {@code TCP/80}. */
   @Override
   public String toString() {
     return protocol + "/" + port;

@@ -16,13 +16,13 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
- * The additional addresses of Services that ask for several with {@code herald.io/addresses}. They
- * come from the pool of the first ones. Without the annotation, only the first address of each
- * family in a status stays. Used in one pass.
+ * Allocates the additional addresses of Services that request several with {@code
+ * herald.io/addresses}. They come from the pool of the primary addresses. Without the annotation,
+ * only the first address of each family in a status is kept. Used for one pass.
  */
 final class AdditionalAddresses {
 
-  /** Each is to be on another node, so nobody needs more. */
+  /** Each address is meant for a different node, so more would not be useful. */
   static final int MAX_ADDRESSES = 16;
 
   private static final String UPDATE =
@@ -31,8 +31,10 @@ final class AdditionalAddresses {
   /** Finds addresses that a Service lacks. */
   interface Search {
     /**
-     * @param held its addresses, of {@code pool}
-     * @param take has to note each address at once, so that the next search finds another one
+     * Searches for the missing addresses.
+     *
+     * @param held the Service's addresses, which are from {@code pool}
+     * @param take must record each address at once, so that the next search finds another one
      */
     void add(Subject subject, List<IpAddress> held, String pool, Consumer<IpAddress> take);
   }
@@ -48,8 +50,8 @@ final class AdditionalAddresses {
   }
 
   /**
-   * The Service with at most one address of each family, which all other rules look at: those that
-   * it asks for, else the first that it may keep.
+   * Returns the Service with only its primary addresses, to which all other rules apply: for each
+   * family the requested address, or else the first one that it may keep.
    */
   Subject first(Subject subject) {
     List<IpAddress> current = subject.current();
@@ -73,10 +75,10 @@ final class AdditionalAddresses {
   }
 
   /**
-   * The addresses that the Service keeps, in the order of its status.
+   * Returns the addresses that the Service keeps, in the order of its status.
    *
    * @param subject the Service with all its addresses
-   * @param held the addresses that it keeps in any case, of {@code pool}
+   * @param held its primary addresses, which are from {@code pool}
    */
   List<IpAddress> kept(Subject subject, List<IpAddress> held, String pool) {
     int most = most(subject.service());
@@ -101,16 +103,16 @@ final class AdditionalAddresses {
     return ordered;
   }
 
-  /** How many of each family the Service may keep. */
+  /** Returns how many addresses of each family the Service may keep. */
   private int most(Service service) {
     if (several == MultiAddressGate.TAKEN_BACK) {
       return 1;
     }
-    // Who asks for nonsense loses nothing.
+    // An invalid annotation must not remove any address.
     return Annotations.addresses(service).isEmpty() ? 1 : wanted(service).orElse(MAX_ADDRESSES);
   }
 
-  /** The number requested; empty if it cannot be read. */
+  /** Returns the requested number of addresses; empty if the annotation is missing or invalid. */
   static Optional<Integer> wanted(Service service) {
     return Annotations.addresses(service)
         .filter(text -> text.matches("[0-9]{1,3}"))
@@ -118,7 +120,7 @@ final class AdditionalAddresses {
         .filter(number -> number >= 1 && number <= MAX_ADDRESSES);
   }
 
-  /** The {@link Search} for the additional addresses that the Service names. */
+  /** The {@link Search} for additional addresses that the Service requests explicitly. */
   void addRequested(Subject subject, List<IpAddress> held, String pool, Consumer<IpAddress> take) {
     Service service = subject.service();
     for (IpAddress address : lacking(subject, held)) {
@@ -147,14 +149,14 @@ final class AdditionalAddresses {
     }
   }
 
-  /** The additional addresses that the Service names and does not have. No others replace them. */
+  /** Returns the requested additional addresses that are missing. No others replace them. */
   private static List<IpAddress> lacking(Subject subject, List<IpAddress> held) {
     return subject.request().additional().stream()
         .filter(address -> !held.contains(address))
         .toList();
   }
 
-  /** The {@link Search} for the additional addresses that the Service leaves to Herald. */
+  /** The {@link Search} for additional addresses that Herald may choose. */
   void add(Subject subject, List<IpAddress> held, String pool, Consumer<IpAddress> take) {
     Service service = subject.service();
     Optional<Integer> wanted = wanted(service);

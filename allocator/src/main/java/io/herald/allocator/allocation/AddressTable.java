@@ -18,9 +18,9 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * Who uses which address, as far as the current pass has come. Addresses are only added, so the
- * search for a free one resumes where the last one ended, and a pass costs no more than the number
- * of addresses in use, however large the pools are. Not thread-safe.
+ * The addresses that are in use so far in the current pass. Addresses are only added, so the search
+ * for a free one resumes where the last one ended, and the cost of a pass depends on the number of
+ * addresses in use, not on the size of the pools. Not thread-safe.
  */
 final class AddressTable {
 
@@ -42,7 +42,7 @@ final class AddressTable {
     }
   }
 
-  /** Where to resume the search in one range. */
+  /** The position at which the search resumes in one range. */
   private static final class Cursor {
     final IpRange range;
     boolean exhausted;
@@ -67,7 +67,7 @@ final class AddressTable {
   private final Map<IpRange, Cursor> cursors = new HashMap<>();
   private final Map<IpAddress, Occupant> quarantined;
 
-  /** Remembered, since thousands of Services may wait for an address of one pool. */
+  /** A cache, since thousands of Services may be waiting for an address of one pool. */
   private final Map<AddressPool, Optional<String>> occupied = new IdentityHashMap<>();
 
   AddressTable(Map<IpAddress, Occupant> quarantined) {
@@ -78,17 +78,17 @@ final class AddressTable {
     return uses.containsKey(address);
   }
 
-  /** The host on the network that has {@code address}, so that no Service gets it. */
+  /** Returns the host on the network that uses {@code address}, so that no Service gets it. */
   Optional<Occupant> occupant(IpAddress address) {
     return Optional.ofNullable(quarantined.get(address));
   }
 
-  /** The same as a sentence. */
+  /** Describes the host that uses {@code address}, if there is one. */
   Optional<String> occupied(IpAddress address) {
     return occupant(address).map(occupant -> Texts.quoted(address) + " is in use by " + occupant);
   }
 
-  /** The same for the pool's first such address. */
+  /** Describes the first address of the pool that a host uses, if there is one. */
   Optional<String> occupied(AddressPool pool) {
     return occupied.computeIfAbsent(
         pool,
@@ -99,7 +99,7 @@ final class AddressTable {
                 .flatMap(this::occupied));
   }
 
-  /** Why other Services keep {@code service} from using {@code address}. */
+  /** Returns the conflict with other Services that prevents the use of {@code address}. */
   Optional<Choice.None> conflict(
       IpAddress address, ServiceKey service, SharingKey key, Collection<ServicePort> ports) {
     Use use = uses.get(address);
@@ -131,7 +131,7 @@ final class AddressTable {
                     "use another port or ask for another address"));
   }
 
-  /** Why it is unknown whether {@code address} has these ports free for one more Service. */
+  /** Refuses to share {@code address} if a Service has too many ports to compare them. */
   Optional<Choice.None> unknownPorts(IpAddress address, Collection<ServicePort> ports) {
     Use use = uses.get(address);
     if (use == null
@@ -151,7 +151,7 @@ final class AddressTable {
             "use fewer ports or ask for another address"));
   }
 
-  /** Notes the use, whether it is allowed or not. */
+  /** Records the use without checking whether it is allowed. */
   void take(IpAddress address, ServiceKey service, SharingKey key, Collection<ServicePort> ports) {
     Use use = uses.computeIfAbsent(address, unused -> new Use());
     use.services.put(service, key);

@@ -16,11 +16,11 @@ public final class Allocation {
   private Allocation() {}
 
   /**
-   * Decides for every Service from one snapshot. Called again with the returned ledger and the same
-   * snapshot, or one that shows what was written, it decides nothing new. Without a configuration
-   * it changes nothing.
+   * Allocates addresses for all Services of one snapshot. It is idempotent: with the returned
+   * ledger and the same snapshot, or one that shows the writes, it changes nothing. Without a
+   * configuration it changes nothing either.
    *
-   * @param ledger what the last pass returned; {@link Ledger#EMPTY} at first
+   * @param ledger the ledger from the previous pass; {@link Ledger#EMPTY} at first
    */
   public static AllocationResult reconcile(
       ClusterSnapshot snapshot, Ledger ledger, AllocationSettings settings) {
@@ -30,12 +30,12 @@ public final class Allocation {
         .orElseGet(() -> untouched(snapshot, ledger, settings));
   }
 
-  /** Whether Herald gives this Service its address. */
+  /** Whether Herald is responsible for allocating this Service's address. */
   public static boolean isOurs(Service service, Optional<String> loadBalancerClass) {
     return service.loadBalancer() && service.loadBalancerClass().equals(loadBalancerClass);
   }
 
-  /** Says of each pool, by name, whether it could give {@code service} an address. */
+  /** Returns for each pool, sorted by name, whether it could give {@code service} an address. */
   public static List<PoolVerdict> judgePools(
       Service service,
       ClusterSnapshot snapshot,

@@ -83,7 +83,7 @@ final class AllocationPass {
         foreign.refused());
   }
 
-  /** Services keep what they have before new ones get anything, and several addresses come last. */
+  /** Keeps existing addresses first, then allocates new ones, and additional ones last. */
   private void decide(List<Subject> ours, List<Service> others) {
     List<Subject> kept = new ArrayList<>();
     List<Subject> waiting = new ArrayList<>();
@@ -95,7 +95,7 @@ final class AllocationPass {
         (adopt(additional.first(subject)) ? kept : waiting).add(subject);
       }
     }
-    // Not sooner: nobody loses the only one for them.
+    // This comes after adoption, so that no Service loses its only address to an additional one.
     kept.forEach(this::keepAdditional);
     kept.forEach(this::tellOfLost);
     others.stream()
@@ -107,7 +107,7 @@ final class AllocationPass {
     waiting.sort(Subject.WAITING_ORDER);
     waiting.stream().filter(Subject::isParticular).forEach(this::allocate);
     kept.addAll(waiting);
-    // Before anybody gets just any address, since no other will do for these.
+    // Explicit requests come before automatic allocation, since no other address satisfies them.
     kept.stream()
         .filter(subject -> !subject.request().additional().isEmpty())
         .sorted(Subject.WAITING_ORDER)
@@ -121,7 +121,7 @@ final class AllocationPass {
 
   private void keepAdditional(Subject subject) {
     Holding holding = holdings.get(subject.key());
-    // So it is with nearly every Service.
+    // This shortcut applies to nearly every Service.
     if (holding == null || holding.addresses().containsAll(subject.current())) {
       return;
     }
@@ -186,7 +186,7 @@ final class AllocationPass {
     }
   }
 
-  /** Warns of fields that are too long to be read. The Service keeps what it has. */
+  /** Warns about fields that are too large to be read. The Service keeps its addresses. */
   private void warnOfUnread(Subject subject) {
     Service service = subject.service();
     if (Labels.areUnread(service.labels())) {
@@ -216,7 +216,7 @@ final class AllocationPass {
     decision.pool().ifPresent(pool -> hold(subject, new Choice.Found(decision.ingress(), pool)));
   }
 
-  /** The families that the Service needs; empty when it cannot have an address at all. */
+  /** Returns the families that the Service needs; empty if it cannot have an address at all. */
   private Optional<Stack> stack(Subject subject) {
     Service service = subject.service();
     List<IpAddress> clusterIps = service.clusterIps();
@@ -258,7 +258,7 @@ final class AllocationPass {
     return stack;
   }
 
-  /** The event is MetalLB's bare error, which alerts look for. */
+  /** Records a refusal. The event has exactly MetalLB's error text, which alerts match on. */
   private void refuse(Subject subject, String reason, Unassigned why) {
     warn(subject, reason, why.error());
     unassigned.put(subject.key(), why);
@@ -321,7 +321,7 @@ final class AllocationPass {
             || new HashSet<>(request.addresses()).equals(new HashSet<>(found.addresses())));
   }
 
-  /** Warns of several addresses of one family that nobody asked for. Only the first one stays. */
+  /** Warns if the status has several addresses of one family without a request for them. */
   private void warnOfStatus(Subject subject) {
     List<IpAddress> current = subject.current();
     if (subject.priority() == Subject.Priority.STATUS
@@ -345,8 +345,8 @@ final class AllocationPass {
   }
 
   /**
-   * Reserves what another controller's Service shows in its status, whoever gave it, since an
-   * address with two users works for neither.
+   * Reserves the addresses in the status of another controller's Service, since an address that is
+   * used twice works for neither Service.
    */
   private void reserveForeign(Service service) {
     for (IpAddress address : service.ingress()) {
@@ -385,7 +385,7 @@ final class AllocationPass {
     }
   }
 
-  /** Reports a request that cannot be met. A Service that has an address keeps it. */
+  /** Reports an invalid request. A Service that has an address keeps it. */
   private Unassigned complain(Subject subject, Choice.None flaw) {
     Unassigned why = Unassigned.of(subject.service(), flaw);
     warn(subject, "LoadBalancerFailed", why.toString());
@@ -412,7 +412,7 @@ final class AllocationPass {
       warn(subject, "AllocationFailed", message);
       unassigned.put(subject.key(), why);
     } else {
-      // Whatever was said of it may hold still: that is found out in a moment.
+      // Earlier warnings may still apply, so they are kept until the decision is made.
       events.untouched(service);
     }
   }
@@ -456,7 +456,7 @@ final class AllocationPass {
     return true;
   }
 
-  /** Warns of deprecated annotations with the first change that we write, as MetalLB does. */
+  /** Warns about deprecated annotations when the status is first written, as MetalLB does. */
   private void mentionDeprecated(Service service, boolean written) {
     for (String key : service.annotations().keySet()) {
       if (Annotations.isDeprecated(key)) {

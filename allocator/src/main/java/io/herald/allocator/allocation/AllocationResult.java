@@ -12,15 +12,15 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * What one pass decided.
+ * The result of one pass.
  *
- * @param ledger for the next pass
+ * @param ledger the ledger for the next pass
  * @param events the events to publish now
- * @param held every Service that has addresses, whether its status shows them yet or not
+ * @param held the addresses of each Service, whether its status shows them yet or not
  * @param adopted the held addresses that were in a status before this allocator knew them
- * @param unassigned why Services of ours have no address
+ * @param unassigned the reason for each managed Service that has no address
  * @param foreign addresses from other controllers and {@code externalIPs} that Herald announces
- * @param foreignRefused why it does not announce others of these
+ * @param foreignRefused the reasons why other foreign addresses are not announced
  */
 public record AllocationResult(
     Ledger ledger,
@@ -32,12 +32,12 @@ public record AllocationResult(
     Map<ServiceKey, List<IpAddress>> foreign,
     Map<ServiceKey, String> foreignRefused) {
 
-  /** What is to be announced: held and foreign addresses. */
+  /** Returns the addresses to announce: the held and the foreign ones. */
   public Map<ServiceKey, List<IpAddress>> announced() {
     return withForeign(held);
   }
 
-  /** {@code some} of what is held, and the foreign addresses. */
+  /** Returns the given addresses together with the foreign ones. */
   public Map<ServiceKey, List<IpAddress>> withForeign(Map<ServiceKey, List<IpAddress>> some) {
     if (foreign.isEmpty()) {
       return some;

@@ -5,12 +5,12 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * What allocation depends on besides the cluster.
+ * The inputs of allocation other than the cluster snapshot.
  *
- * @param loadBalancerClass the class of the Services that are ours; empty for those without a class
+ * @param loadBalancerClass the class of the Services that Herald manages; empty for no class
  * @param node the node that events name as their source
- * @param quarantined addresses that hosts on the network have. They are never given out, and are
- *     taken from Services that have them, unless the host is a node
+ * @param quarantined addresses that hosts on the network use. They are never allocated, and are
+ *     removed from Services that have them, unless the host is a node
  */
 public record AllocationSettings(
     Optional<String> loadBalancerClass,
@@ -18,7 +18,7 @@ public record AllocationSettings(
     Map<IpAddress, Occupant> quarantined,
     MultiAddressGate several) {
 
-  /** For clusters in which every speaker knows Services with several addresses. */
+  /** Creates settings for a cluster whose speakers all support several addresses per Service. */
   public AllocationSettings(
       Optional<String> loadBalancerClass, String node, Map<IpAddress, Occupant> quarantined) {
     this(loadBalancerClass, node, quarantined, MultiAddressGate.GIVEN);

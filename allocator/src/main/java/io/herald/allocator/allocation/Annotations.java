@@ -15,10 +15,10 @@ public final class Annotations {
 
   public static final String DEPRECATED_PREFIX = "metallb.universe.tf/";
 
-  /** Written by the allocator: the pool an address comes from. */
+  /** The pool that an address comes from. The allocator writes this annotation. */
   public static final String ALLOCATED_FROM = PREFIX + "ip-allocated-from-pool";
 
-  /** The node that is to announce the Service's addresses, unless others can do it better. */
+  /** The node that should announce the Service's addresses, unless others are better suited. */
   public static final String PREFERRED_NODE = "herald.io/preferred-node";
 
   /**
@@ -27,10 +27,10 @@ public final class Annotations {
    */
   public static final String ANNOUNCE_FOREIGN = "herald.io/announce-foreign";
 
-  /** How many addresses of each family the Service wants, each on another node. */
+  /** The requested number of addresses of each family, each on a different node. */
   public static final String ADDRESSES = "herald.io/addresses";
 
-  /** Whether connections are to be spread over all nodes that can serve them. */
+  /** Whether connections should be spread over all nodes that can serve them. */
   public static final String SPREAD = "herald.io/spread";
 
   static final String LOAD_BALANCER_IPS = "loadBalancerIPs";
@@ -86,7 +86,7 @@ public final class Annotations {
     return key.startsWith(DEPRECATED_MARK);
   }
 
-  /** Gives the annotations that a message names the prefix that the Service's user writes. */
+  /** Rewrites the annotation names in a message to the prefix that the Service uses. */
   public static String asSpelled(Service service, String message) {
     Set<String> present = service.annotations().keySet();
     if (present.stream().noneMatch(key -> key.startsWith(DEPRECATED_PREFIX))) {
@@ -105,7 +105,7 @@ public final class Annotations {
     return spelled;
   }
 
-  /** The path of an annotation, with the prefix that the Service has. */
+  /** Returns the field path of an annotation, with the prefix that the Service uses. */
   static String path(Service service, String suffix) {
     boolean current = service.annotations().containsKey(PREFIX + suffix);
     return "metadata.annotations." + (current ? PREFIX : DEPRECATED_PREFIX) + suffix;

@@ -8,7 +8,7 @@ sealed interface Choice {
 
   record Found(List<IpAddress> addresses, String pool) implements Choice {}
 
-  /** No address; {@link Unassigned} explains the fields. */
+  /** No address was found; {@link Unassigned} explains the fields. */
   record None(Unassigned.Cause cause, String error, String detail, String fix) implements Choice {
 
     None(Unassigned.Cause cause, String error, String fix) {
@@ -16,9 +16,6 @@ sealed interface Choice {
     }
   }
 
-  /**
-   * No address yet. Another configuration is about to come into force, and would take away an
-   * address that it does not allow.
-   */
+  /** The decision is deferred, because a pending configuration might remove the address. */
   record Later() implements Choice {}
 }

@@ -12,8 +12,8 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Finds addresses for one Service, and checks those that it has, against the pools and what others
- * use. Takes no address.
+ * Finds addresses for one Service, and validates its current ones against the pools and other
+ * Services. It does not reserve any address.
  */
 final class Chooser {
 
@@ -32,7 +32,7 @@ final class Chooser {
     this.table = table;
   }
 
-  /** Finds addresses for a Service that has none; {@code stack} is that of its cluster IPs. */
+  /** Finds addresses for a Service without any; {@code stack} is that of its cluster IPs. */
   Choice choose(Service service, Request request, Stack stack) {
     Choice choice = chooseNow(service, request, stack);
     if (!(choice instanceof Choice.None none)) {
@@ -85,7 +85,7 @@ final class Chooser {
     };
   }
 
-  /** Whether {@code service}, which has exactly these addresses, may keep them. */
+  /** Checks whether {@code service}, which has exactly these addresses, may keep them. */
   Choice judge(Service service, List<IpAddress> addresses) {
     return judge(service, addresses, true);
   }
@@ -109,7 +109,7 @@ final class Chooser {
         .orElseGet(() -> new Choice.Found(addresses, pool.get().name()));
   }
 
-  /** Finds one more address in the pool that the Service's others are from. */
+  /** Finds one more address in the pool of the Service's other addresses. */
   Choice chooseAdditional(Service service, Request request, IpFamily family, String pool) {
     return pools
         .named(pool)
@@ -198,7 +198,7 @@ final class Chooser {
         .findFirst();
   }
 
-  /** Addresses of {@code pool}, whether it serves this Service or not. */
+  /** Finds addresses in {@code pool}, without checking that the pool allows this Service. */
   Optional<Choice.Found> find(Service service, AddressPool pool, Stack stack) {
     return switch (stack) {
       case IPV4 -> find(service, pool, IpFamily.IPV4).map(address -> found(pool, address));
@@ -235,7 +235,7 @@ final class Chooser {
         "add addresses to the pool, or ask for another one" + occupied(pools.named(pool).stream()));
   }
 
-  /** Explains a pool that seems to have an address left, which another host uses. */
+  /** Explains why a pool that seems to have a free address has none: another host uses it. */
   private String occupied(Stream<AddressPool> searched) {
     return searched
         .flatMap(pool -> table.occupied(pool).stream())

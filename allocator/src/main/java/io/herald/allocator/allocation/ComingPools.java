@@ -11,8 +11,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The newest configuration, if it is not in force yet or was refused. An address that is given out
- * has to be allowed by it too, and a missing pool may be in it.
+ * The pools of the newest configuration, if it is not active yet or was rejected. A newly allocated
+ * address must be allowed by them too, and they may include a pool that seems missing.
  */
 final class ComingPools {
 
@@ -36,19 +36,19 @@ final class ComingPools {
             .toList();
   }
 
-  /** Whether another configuration is about to come into force. */
+  /** Whether another configuration is about to become active. */
   boolean isSoon() {
     return soon;
   }
 
-  /** The parts of {@code pool} whose addresses the Service could keep. */
+  /** Returns the parts of {@code pool} that remain valid for the Service after the change. */
   List<AddressPool> lasting(AddressPool pool, Service service, Optional<String> requested) {
     return successor
         .map(next -> next.common(pool, service, requested))
         .orElseGet(() -> List.of(pool));
   }
 
-  /** Whether the Service could keep the addresses that it asks for. */
+  /** Whether the requested addresses remain valid for the Service after the change. */
   boolean allows(Service service, List<IpAddress> addresses, Optional<String> requested) {
     return successor.isEmpty()
         || successor
@@ -59,7 +59,7 @@ final class ComingPools {
             .isPresent();
   }
 
-  /** Adds to the reason what is wrong with a refused configuration. */
+  /** Adds the errors of a rejected configuration to the reason. */
   Choice.None explain(Choice.None none, Request request) {
     if (problems.isEmpty()) {
       return none;

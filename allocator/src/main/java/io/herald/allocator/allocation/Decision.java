@@ -7,17 +7,16 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A status on its way to the API server. While the watch shows the version that it was made from,
- * the Service is left alone: a second write from that version could only conflict with the first,
- * or overtake it. The decision ends when the watch shows it, when the Service is deleted, or when
- * somebody else changes the addresses in the status. After another change or a failed write, the
- * same decision is written again, from the newer version.
+ * A pending status write. While the watch still shows the version that it is based on, the Service
+ * is skipped, since a second write from that version could only conflict with the first or overtake
+ * it. The decision ends when the watch shows it, when the Service is deleted, or when the addresses
+ * in the status are changed externally. After any other change or a failed write, the same decision
+ * is written again, based on the newer version.
  *
- * @param resourceVersion the version it was made from
+ * @param resourceVersion the version that it is based on
  * @param before the addresses in the status of that version
- * @param ingress the addresses decided
- * @param pool the pool decided; empty when cleared
- * @param write what is known of the write
+ * @param ingress the new addresses
+ * @param pool the new pool; empty if the status is cleared
  */
 public record Decision(
     String uid,
@@ -27,7 +26,6 @@ public record Decision(
     Optional<String> pool,
     Write write) {
 
-  /** The state of a write. */
   public enum Write {
     UNDER_WAY,
     DONE,
@@ -59,7 +57,7 @@ public record Decision(
         && !service.foreignIngress();
   }
 
-  /** Whether the watch is about to show the decision, so that there is nothing to do but wait. */
+  /** Whether the write is pending, or has succeeded and the watch does not show it yet. */
   boolean isInFlight(Service service) {
     return write != Write.FAILED
         && uid.equals(service.uid())
@@ -67,7 +65,7 @@ public record Decision(
         && !isShownBy(service);
   }
 
-  /** Whether it still holds although the status does not show it yet. */
+  /** Whether the decision still applies although the status does not show it yet. */
   boolean stands(Service service) {
     return uid.equals(service.uid()) && !isShownBy(service) && service.ingress().equals(before);
   }

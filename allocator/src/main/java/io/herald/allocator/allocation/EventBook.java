@@ -12,8 +12,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The events of one pass. Some are published each time; lasting problems once for each message, and
- * again only if they come back. Not thread-safe.
+ * Collects the events of one pass. One-time events are always published. A persistent problem is
+ * published once for each message, and again only if it recurs. Not thread-safe.
  */
 final class EventBook {
 
@@ -43,7 +43,7 @@ final class EventBook {
     return before.getOrDefault(service.ref(), Set.of()).contains(said);
   }
 
-  /** Remembers the problems of a Service for which this pass decides nothing. */
+  /** Carries over the problems of a Service that this pass skips. */
   void untouched(Service service) {
     Set<Said> said = before.get(service.ref());
     if (said != null) {
@@ -55,7 +55,7 @@ final class EventBook {
     return events;
   }
 
-  /** All that was published for problems that still last, for the next pass. */
+  /** Returns the published events of problems that persist, for the next pass. */
   Map<ObjectRef, Set<Said>> said() {
     lasting.forEach(
         (object, now) -> {

@@ -16,9 +16,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Announces addresses that Services have from elsewhere, on request. Herald neither gives nor takes
- * them, and announces only what its pools contain and no other Service or host uses. An address on
- * a node is announced by that node. Used in one pass.
+ * Selects the foreign addresses that Services ask Herald to announce. Herald neither allocates nor
+ * removes them, and announces only those that are in a pool and that no other Service or host uses.
+ * An address on a node's interface is announced by that node. Used for one pass.
  */
 final class ForeignAddresses {
 
@@ -40,8 +40,8 @@ final class ForeignAddresses {
   }
 
   /**
-   * Takes those that may be announced. A Service keeps what it had {@code before}; of the others
-   * the oldest comes first.
+   * Reserves the addresses that may be announced. A Service keeps those that it had {@code before};
+   * otherwise the oldest Service wins.
    */
   void take(
       Collection<Service> services,
@@ -113,7 +113,7 @@ final class ForeignAddresses {
     announced.computeIfAbsent(service.key(), unused -> new ArrayList<>()).add(address);
   }
 
-  /** The other fixes are for Services that ask Herald for an address. */
+  /** Replaces the fixes that only suit Services whose address Herald allocates. */
   private static String fix(Unassigned why) {
     return switch (why.cause()) {
       case OUTSIDE_POOLS -> "add it to an IPAddressPool";

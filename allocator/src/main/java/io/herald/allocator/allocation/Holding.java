@@ -9,7 +9,7 @@ import java.util.Set;
 /**
  * The addresses of one Service and how it uses them.
  *
- * @param uid the Service's uid, since a new Service of the same name has nothing
+ * @param uid the Service's uid, since a new Service of the same name inherits nothing
  * @param addresses in the order of the status
  * @param pool the pool that they come from
  * @param ports the ports in use on them

@@ -14,13 +14,13 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * What the allocator remembers from one pass to the next. It may be lost: a new allocator starts
- * with {@link #EMPTY} and learns the rest from the Services' statuses.
+ * The state that the allocator carries from one pass to the next. It may be lost: a new allocator
+ * starts with {@link #EMPTY} and recovers the rest from the Services' statuses.
  *
- * @param holdings who has what, including decisions that are being written
+ * @param holdings the addresses of each Service, including those that are being written
  * @param decisions statuses that the watch does not show yet
- * @param said the lasting problems already published, by Service
- * @param foreign the addresses from elsewhere that are announced for each Service
+ * @param said the persistent problems that were already published, by Service
+ * @param foreign the foreign addresses that are announced for each Service
  */
 public record Ledger(
     Map<ServiceKey, Holding> holdings,
@@ -30,7 +30,7 @@ public record Ledger(
 
   public static final Ledger EMPTY = new Ledger(Map.of(), Map.of(), Map.of(), Map.of());
 
-  /** The first ledger of a term. No status says who has a foreign address, but the plan does. */
+  /** Creates a term's first ledger. Only the plan records which Service has a foreign address. */
   public static Ledger after(Plan plan) {
     Map<ServiceKey, List<IpAddress>> planned = new HashMap<>();
     plan.assignments()
@@ -47,7 +47,7 @@ public record Ledger(
   }
 
   /**
-   * Notes the result of a write. Conflicts and deleted Services need no note, since the watch is
+   * Records the result of a write. Conflicts and deleted Services are ignored, since the watch is
    * about to show them.
    */
   public Ledger ended(StatusUpdate update, StatusResult result) {
@@ -70,8 +70,8 @@ public record Ledger(
   }
 
   /**
-   * The held addresses that the Services' statuses name. Only these may be announced, since a write
-   * may still be refused or lose to another.
+   * Returns the held addresses that are in the Services' statuses. Only these may be announced,
+   * since a pending write may still be rejected or conflict with another one.
    */
   public Map<ServiceKey, List<IpAddress>> named(ClusterSnapshot snapshot) {
     Map<ServiceKey, List<IpAddress>> named = held();
@@ -86,6 +86,6 @@ public record Ledger(
     return named;
   }
 
-  /** The reason and message of an event about a lasting problem. */
+  /** The reason and message of an event about a persistent problem. */
   public record Said(String reason, String message) {}
 }

@@ -1,25 +1,24 @@
 package io.herald.allocator.allocation;
 
 /**
- * What happens to a Service that wants several addresses of one family. An allocator of version
- * 0.0.2 would take all of them away and give the Service a new one, so it must not find any when it
- * takes over.
+ * Controls whether a Service may have several addresses of one family. An allocator of version
+ * 0.0.2 would replace all of them with a new one, so there must be none when it takes over.
  */
 public enum MultiAddressGate {
   GIVEN,
-  /** It keeps what it has. */
+  /** Services keep their additional addresses, but get no new ones. */
   KEPT,
-  /** It keeps the first of each family. */
+  /** Services keep only the first address of each family. */
   TAKEN_BACK;
 
-  /** The role of speakers whose allocators know such Services. */
+  /** The cluster role of speakers whose allocators support such Services. */
   public static final String ROLE = "several-addresses";
 
   /**
-   * What is safe in a cluster. The newest speakers are the last to run the allocator, so while few
-   * have the role none of them is next.
+   * Returns the mode that is safe for a cluster. The newest speakers are the last to run the
+   * allocator, so while few have the role, none of them is next.
    *
-   * @param knowing how many of the speakers have the {@link #ROLE}
+   * @param knowing the number of speakers that have the {@link #ROLE}
    */
   public static MultiAddressGate with(long speakers, long knowing) {
     if (knowing >= speakers) {

@@ -14,7 +14,7 @@ import java.util.Optional;
  */
 public record Occupant(Optional<MacAddress> mac, Optional<String> node, boolean additional) {
 
-  /** Another host, or a node whose main address this is. */
+  /** Creates an occupant that is another host, or a node whose main address this is. */
   public Occupant(Optional<MacAddress> mac, Optional<String> node) {
     this(mac, node, false);
   }

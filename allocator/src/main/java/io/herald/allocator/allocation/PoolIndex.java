@@ -18,7 +18,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** The pools of one configuration, found by address, by name and by Service. */
+/** The pools of one configuration, indexed by address and by name. */
 public final class PoolIndex {
 
   private record Part(IpRange range, AddressPool pool) {}
@@ -28,7 +28,7 @@ public final class PoolIndex {
   private final List<AddressPool> automatic;
   private final Map<String, Map<String, String>> namespaceLabels;
 
-  /** An index of pools with disjoint ranges; the labels are by the Namespace's name. */
+  /** Indexes pools with disjoint ranges; {@code namespaceLabels} is keyed by namespace. */
   public PoolIndex(List<AddressPool> pools, Map<String, Map<String, String>> namespaceLabels) {
     this.namespaceLabels = namespaceLabels;
     for (AddressPool pool : pools) {
@@ -45,7 +45,7 @@ public final class PoolIndex {
             .toList();
   }
 
-  /** Lower goes first; 0 means "no priority" and goes last. */
+  /** Returns the sort key: lower priorities come first, and 0 (no priority) comes last. */
   private static long rank(AddressPool pool) {
     long priority = pool.serviceAllocation().map(ServiceAllocation::priority).orElse(0L);
     return priority == 0 ? Long.MAX_VALUE : priority;
@@ -63,7 +63,7 @@ public final class PoolIndex {
     return Optional.ofNullable(byName.get(name));
   }
 
-  /** The pool whose ranges contain {@code address}, even if it never gives that address out. */
+  /** Returns the pool whose ranges contain {@code address}, even if it never allocates it. */
   public Optional<AddressPool> covering(IpAddress address) {
     return Optional.ofNullable(byFirstAddress.floorEntry(address))
         .map(Map.Entry::getValue)
@@ -71,7 +71,7 @@ public final class PoolIndex {
         .map(Part::pool);
   }
 
-  /** The one pool that gives out all of these addresses. */
+  /** Returns the pool that may allocate all of these addresses. */
   Optional<AddressPool> owning(List<IpAddress> addresses) {
     return covering(addresses.get(0))
         .filter(
@@ -84,8 +84,8 @@ public final class PoolIndex {
   }
 
   /**
-   * The addresses that both {@code pool}, which is of another configuration, and the pools of this
-   * one would give to {@code service}: a part for each pool here.
+   * Returns the addresses that {@code service} could get both from {@code pool}, which belongs to
+   * another configuration, and from this configuration. There is one part for each pool here.
    *
    * @param requested the pool that the Service asks for
    */
@@ -119,7 +119,7 @@ public final class PoolIndex {
     return isFor(pool, service) && requested.map(pool.name()::equals).orElse(pool.autoAssign());
   }
 
-  /** The pools that may serve {@code service} unasked, in the order in which to try them. */
+  /** Returns the auto-assign pools that allow {@code service}, in the order to try them. */
   Stream<AddressPool> automaticFor(Service service) {
     return automatic.stream().filter(pool -> isFor(pool, service));
   }
@@ -133,7 +133,7 @@ public final class PoolIndex {
         && (rule.serviceSelectors().isEmpty() || service.isSelectedBy(rule.serviceSelectors()));
   }
 
-  /** A selector that matches no namespace closes the pool; it does not open it to all. */
+  /** Checks the namespace. A selector that matches no namespace allows none, rather than all. */
   private boolean matchesNamespace(ServiceAllocation rule, Service service) {
     String namespace = service.key().namespace();
     if (rule.namespaces().isEmpty() && rule.namespaceSelectors().isEmpty()) {
@@ -143,7 +143,7 @@ public final class PoolIndex {
     if (rule.namespaces().contains(namespace) || labels == null) {
       return rule.namespaces().contains(namespace);
     }
-    // Of labels that are too many to be read nothing is known, and who has an address keeps it.
+    // If there are too many labels to read, a Service that has an address keeps it.
     return Labels.areUnread(labels)
         ? !rule.namespaceSelectors().isEmpty() && !service.ingress().isEmpty()
         : LabelSelector.anyMatches(rule.namespaceSelectors(), labels);

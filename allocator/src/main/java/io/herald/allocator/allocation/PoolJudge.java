@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Says of each pool whether it could serve one Service, by the rules of {@link Chooser}. */
+/** Explains for each pool whether it could serve one Service, by the rules of {@link Chooser}. */
 final class PoolJudge {
 
   private final PoolIndex pools;

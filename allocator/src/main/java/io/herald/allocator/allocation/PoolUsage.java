@@ -15,8 +15,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * How much of a pool is in use. A shared address counts once. One that a host on the network has
- * does not count as available. Numbers that exceed a {@code long} are {@link Long#MAX_VALUE}.
+ * The usage of a pool. A shared address counts once, and one that a host on the network uses is not
+ * available. Numbers that exceed a {@code long} are {@link Long#MAX_VALUE}.
  */
 public record PoolUsage(
     String pool, long assignedIpv4, long assignedIpv6, long availableIpv4, long availableIpv6) {
@@ -24,10 +24,10 @@ public record PoolUsage(
   private static final BigInteger MAX = BigInteger.valueOf(Long.MAX_VALUE);
 
   /**
-   * Counts for one pool.
+   * Computes the usage of one pool.
    *
    * @param inUse addresses in use, of this and other pools
-   * @param occupied addresses that hosts on the network have; a Service may have one all the same
+   * @param occupied addresses that hosts on the network use; a Service may have one as well
    */
   static PoolUsage of(AddressPool pool, Set<IpAddress> inUse, Set<IpAddress> occupied) {
     Set<IpAddress> taken = new HashSet<>(inUse);
@@ -44,7 +44,7 @@ public record PoolUsage(
     return saturated(size(pool, family).subtract(BigInteger.valueOf(count(pool, taken, family))));
   }
 
-  /** Counts for every pool in force, in the configuration's order. */
+  /** Computes the usage of every active pool, in the configuration's order. */
   public static List<PoolUsage> of(
       Optional<Configuration> configuration, Ledger ledger, Set<IpAddress> occupied) {
     Map<String, Set<IpAddress>> inUse = new HashMap<>();
@@ -70,7 +70,6 @@ public record PoolUsage(
     return sum(assignedIpv6, availableIpv6);
   }
 
-  /** All of the pool's addresses, used or not. */
   public long total() {
     return sum(totalIpv4(), totalIpv6());
   }

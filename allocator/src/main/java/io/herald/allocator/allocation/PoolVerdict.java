@@ -2,5 +2,5 @@ package io.herald.allocator.allocation;
 
 import java.util.Optional;
 
-/** Why a pool could not serve a Service, as the rest of a sentence; empty if it could. */
+/** The reason why a pool cannot serve a Service, as a clause; empty if it can. */
 public record PoolVerdict(String pool, Optional<String> objection) {}

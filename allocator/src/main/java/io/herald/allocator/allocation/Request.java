@@ -13,12 +13,11 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * What a Service's user asks for.
+ * The addresses and the pool that a Service requests.
  *
- * @param addresses particular addresses, at most one of each family; empty for any
- * @param additional the other particular addresses of a Service that asks for several
- * @param pool a particular pool
- * @param flaw why the request cannot be met
+ * @param addresses specific addresses, at most one of each family; empty for any
+ * @param additional the other specific addresses of a Service that requests several
+ * @param flaw the reason why the request is invalid
  */
 record Request(
     List<IpAddress> addresses,
@@ -104,7 +103,7 @@ record Request(
     return possible(addresses, "the annotation " + ANNOTATION, pool);
   }
 
-  /** An address that no host can have is treated like one that cannot be read. */
+  /** Validates the addresses. One that no host can have makes the request invalid. */
   private static Request possible(List<IpAddress> addresses, String where, Optional<String> pool) {
     for (IpAddress address : addresses) {
       Optional<SpecialAddresses> special =

@@ -15,7 +15,7 @@ import java.util.function.Predicate;
 
 /**
  * The addresses that Services share with one key. Ports are only ever added to an address, so a
- * search can resume behind the addresses that did not fit before. Not thread-safe.
+ * search can resume after the addresses that did not fit before. Not thread-safe.
  */
 final class SharedAddresses {
 
@@ -37,7 +37,7 @@ final class SharedAddresses {
     }
   }
 
-  /** The lowest address up to {@code end} that {@code fits}, which depends on the ports. */
+  /** Returns the lowest address up to {@code end} that {@code fits} these ports. */
   Optional<IpAddress> first(
       IpRange range, IpAddress end, Set<ServicePort> ports, Predicate<IpAddress> fits) {
     Search search = new Search(range, ports);

@@ -6,16 +6,16 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * What two Services must have in common to share an address: the user's key and, with {@code
- * externalTrafficPolicy: Local}, the pods.
+ * The properties that two Services must have in common to share an address: the user's key and,
+ * with {@code externalTrafficPolicy: Local}, the pods.
  *
- * @param key the value of the sharing annotation; empty to share with nobody
+ * @param key the value of the sharing annotation; empty if the address is not shared
  * @param backend empty for policy Cluster, where every node serves every Service; else the selector
- *     as sorted text, or the Service itself if it has no selector, since its pods are unknown
+ *     as a sorted string, or the Service's name if it has no selector, since its pods are unknown
  */
 public record SharingKey(String key, String backend) {
 
-  /** No selector starts like this, as labels contain no blanks. */
+  /** No selector has this prefix, since labels contain no spaces. */
   private static final String UNKNOWN_PODS = "service ";
 
   public static final SharingKey NONE = new SharingKey("", "");
@@ -39,7 +39,7 @@ public record SharingKey(String key, String backend) {
     return !key.isEmpty();
   }
 
-  /** Why a Service with this key cannot share the address of {@code holder}. */
+  /** Explains why a Service with this key cannot share the address of {@code holder}. */
   Choice.None obstacle(ServiceKey holder, SharingKey terms) {
     String annotation = Annotations.PREFIX + Annotations.ALLOW_SHARED_IP;
     if (!isShareable() || !terms.isShareable()) {

@@ -16,7 +16,7 @@ enum Stack {
     return family == IpFamily.IPV4 ? IPV4 : IPV6;
   }
 
-  /** Empty when there are no addresses, several of one family, or more than two. */
+  /** Returns empty if there are no addresses, or several of one family. */
   static Optional<Stack> of(List<IpAddress> addresses) {
     return switch (addresses.size()) {
       case 1 -> Optional.of(of(addresses.get(0).family()));
@@ -35,7 +35,7 @@ enum Stack {
             .formatted(addresses.size(), Texts.quoted(addresses));
   }
 
-  /** As in MetalLB's messages. */
+  /** Returns the name that MetalLB uses in its messages. */
   @Override
   public String toString() {
     return name().toLowerCase(Locale.ROOT);

@@ -8,38 +8,38 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A Service of ours in one pass.
+ * A managed Service during one pass.
  *
- * @param current its addresses: those decided, else those in its status, else those in the ledger
- *     if somebody has cleared the status
- * @param priority how strong its right to them is
+ * @param current its addresses: those of a pending decision, else those in its status, else those
+ *     in the ledger if the status was cleared externally
+ * @param priority the strength of its claim to them
  */
 record Subject(Service service, Request request, List<IpAddress> current, Priority priority) {
 
-  /** How strong a Service's right to its addresses is, the strongest first. */
+  /** The strength of a Service's claim to its addresses, the strongest first. */
   enum Priority {
     /** A write is under way. */
     IN_FLIGHT,
-    /** Held since an earlier pass, and used in the same way. */
+    /** The addresses are held since an earlier pass, and are used in the same way. */
     UNCHANGED,
-    /** Held since an earlier pass, but the sharing key or the ports have changed. */
+    /** They are held since an earlier pass, but the sharing key or the ports have changed. */
     CHANGED,
-    /** The status names the addresses. */
+    /** The addresses are known only from the status. */
     STATUS,
-    /** It has no address. */
+    /** The Service has no address. */
     NONE
   }
 
   /**
-   * The order in which new addresses are given: requests for a particular address first, since no
-   * other will do; then the oldest Service; then by name.
+   * The order of allocation: requests for a specific address first, since no other address
+   * satisfies them; then the oldest Service; then by name.
    */
   static final Comparator<Subject> WAITING_ORDER =
       Comparator.comparing((Subject subject) -> !subject.isParticular())
           .thenComparing(subject -> subject.service.created())
           .thenComparing(Subject::key);
 
-  /** By priority; then two addresses before one; then the oldest; then by name. */
+  /** The order of adoption: by priority, then more addresses first, then by age and name. */
   static final Comparator<Subject> ORDER =
       Comparator.comparing((Subject subject) -> subject.priority)
           .thenComparing(subject -> subject.current.size(), Comparator.reverseOrder())
@@ -78,12 +78,11 @@ record Subject(Service service, Request request, List<IpAddress> current, Priori
         : Priority.CHANGED;
   }
 
-  /** The same Service with only {@code some} of its addresses. */
+  /** Returns a copy with only the given addresses. */
   Subject having(List<IpAddress> some) {
     return new Subject(service, request, some, priority);
   }
 
-  /** Whether it asks for particular addresses. */
   boolean isParticular() {
     return !request.addresses().isEmpty();
   }

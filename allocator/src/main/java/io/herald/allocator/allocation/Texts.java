@@ -8,10 +8,10 @@ final class Texts {
 
   private Texts() {}
 
-  /** The length of the longest name. An annotation may have 256 KiB, which nobody reads. */
+  /** The length of the longest valid name. Longer values, up to 256 KiB, are truncated. */
   private static final int LONGEST = 253;
 
-  /** {@code "value"}. */
+  /** Formats a value as {@code "value"}. */
   static String quoted(Object value) {
     String text = value.toString();
     return "\""
@@ -21,12 +21,12 @@ final class Texts {
         + "\"";
   }
 
-  /** {@code ["a" "b"]}. */
+  /** Formats values as {@code ["a" "b"]}. */
   static String quoted(Collection<?> values) {
     return values.stream().map(Texts::quoted).collect(Collectors.joining(" ", "[", "]"));
   }
 
-  /** {@code [a b]}. */
+  /** Formats values as {@code [a b]}. */
   static String plain(Collection<?> values) {
     return values.stream().map(Object::toString).collect(Collectors.joining(" ", "[", "]"));
   }

@@ -5,11 +5,11 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Why a Service of ours has no address.
+ * The reason why a managed Service has no address.
  *
  * @param field the path of the field that cannot be satisfied, such as {@code spec.loadBalancerIP}
- * @param error why, in MetalLB's words, which alerts look for
- * @param detail what these words leave open; may be empty
+ * @param error MetalLB's error text, which alerts match on
+ * @param detail further explanation; may be empty
  * @param fix what the user can do about it
  */
 public record Unassigned(Cause cause, String field, String error, String detail, String fix) {

@@ -7,19 +7,16 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Finds the reports of speakers that left the cluster long ago. Not at once: a node on the other
- * side of a split network is found again by its report. Not thread-safe.
+ * Finds the speakers that left the cluster long ago. Their reports are kept for a while, since a
+ * node on the other side of a network partition is rediscovered by its report. Not thread-safe.
  */
 final class DepartedSpeakers {
-  /**
-   * How long a node whose speaker is no member is waited for. Then it loses what the plan still
-   * gives it.
-   */
+  /** How long a node keeps its planned addresses after its speaker has left the cluster. */
   static final Duration FORGOTTEN_AFTER = Duration.ofMinutes(10);
 
   private final Map<String, Long> since = new HashMap<>();
 
-  /** The nodes whose speakers departed too long ago. */
+  /** Returns the nodes whose speakers departed longer ago than the timeout. */
   List<String> forgotten(Set<String> departed, long nanoTime) {
     since.keySet().retainAll(departed);
     departed.forEach(node -> since.putIfAbsent(node, nanoTime));

@@ -16,16 +16,16 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * Which nodes get the traffic of Services with {@code externalTrafficPolicy: Local}. Until a node's
- * kube-proxy knows about a new pod, which can take a second or more, the node drops that traffic.
- * So a node counts only once its kube-proxy is ready. Not thread-safe.
+ * Tracks which nodes can receive the traffic of Services with {@code externalTrafficPolicy: Local}.
+ * Until a node's kube-proxy knows about a new pod, which can take a second or more, the node drops
+ * that traffic. So a node counts only once its kube-proxy is ready. Not thread-safe.
  */
 public final class LocalTraffic {
 
-  /** A node whose kube-proxy has not answered by then has none, or a firewall in front of it. */
+  /** If a kube-proxy has not answered by then, the node has none or a firewall blocks it. */
   static final Duration PROXY_TIMEOUT = Duration.ofSeconds(3);
 
-  /** A question to a node's kube-proxy, at the Service's {@code healthCheckNodePort}. */
+  /** A health check of a node's kube-proxy, at the Service's {@code healthCheckNodePort}. */
   public record Question(ServiceKey service, String node, String host, int port) {}
 
   private final Map<ServiceKey, Set<String>> served = new HashMap<>();
@@ -33,8 +33,8 @@ public final class LocalTraffic {
   private boolean begun;
 
   /**
-   * Looks at the cluster and returns new questions. Pods that were ready in the first snapshot have
-   * been so for long.
+   * Updates the state from a snapshot and returns the new checks to run. Pods that are ready in the
+   * first snapshot are assumed to be known to their kube-proxy.
    */
   public List<Question> see(ClusterSnapshot now, Map<String, SpeakerReport> speakers, long nanos) {
     Set<ServiceKey> local = new HashSet<>();
@@ -59,13 +59,13 @@ public final class LocalTraffic {
     }
     begun = true;
     served.keySet().retainAll(local);
-    // Who has served goes on with the next pod while the last one ends.
+    // A node stays verified while it has any serving pod, for example during a rollout.
     served.forEach((service, nodes) -> nodes.retainAll(now.endpointsOf(service).servingNodes()));
     open.keySet().retainAll(questions);
     return questions.stream().filter(each -> open.putIfAbsent(each, nanos) == null).toList();
   }
 
-  /** Handles an answer; returns false if the question has to be asked again. */
+  /** Handles the result of a check; returns false if the check has to be repeated. */
   public boolean answered(Question question, boolean serves, long nanos) {
     Long since = open.get(question);
     if (since == null) {
@@ -76,8 +76,8 @@ public final class LocalTraffic {
     }
     settle(question);
     if (!serves) {
-      // What was asked no later has waited as long, though its next answer comes in a moment: an
-      // address would leave a node for that moment.
+      // The Service's other checks that began no later have timed out too. Waiting for their next
+      // results would briefly move the address away from their nodes.
       List.copyOf(open.entrySet()).stream()
           .filter(other -> other.getKey().service().equals(question.service()))
           .filter(other -> other.getValue() - since <= 0)
@@ -91,7 +91,7 @@ public final class LocalTraffic {
     served.computeIfAbsent(question.service(), key -> new HashSet<>()).add(question.node());
   }
 
-  /** The cluster without the nodes that do not serve a Service yet, as long as others do. */
+  /** Removes the endpoints on nodes that are not verified yet, unless no others would remain. */
   public ClusterSnapshot arriving(ClusterSnapshot now) {
     if (open.isEmpty()) {
       return now;

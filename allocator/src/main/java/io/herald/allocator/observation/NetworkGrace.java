@@ -16,12 +16,12 @@ final class NetworkGrace {
   /** Long enough to pull and start the network plug-in's next pod. */
   static final Duration GRACE = Duration.ofMinutes(2);
 
-  /** A new node gets no grace: its network has never worked. */
+  /** The nodes whose network has worked before. A new node gets no grace period. */
   private final Set<String> wasAvailable = new HashSet<>();
 
   private final Map<String, Long> unavailableSince = new HashMap<>();
 
-  /** The node without the condition, if it got it only recently. */
+  /** Returns the node without the condition, if the condition was set only recently. */
   Node apply(Node node, long nanos) {
     if (!node.networkUnavailable()) {
       wasAvailable.add(node.name());

@@ -13,8 +13,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The addresses of nodes. A node needs its main address: if another node announced it, the node
- * would be cut off. Others may come and go, since programs like keepalived put addresses on
+ * Tracks the addresses of nodes. A node would be cut off if another node announced its main
+ * address. Its other addresses may change, since programs like keepalived put addresses on
  * interfaces, even those of Services. Not thread-safe.
  */
 final class NodeAddresses {
@@ -24,17 +24,12 @@ final class NodeAddresses {
 
   private record Seen(SpeakerReport report, long at) {}
 
-  /**
-   * Knows no node yet.
-   *
-   * @param memory how long a report counts after its speaker is gone, since a speaker that restarts
-   *     comes back
-   */
+  /** Keeps a report for {@code memory} after its speaker is gone, since it may be restarting. */
   NodeAddresses(Duration memory) {
     this.memory = memory;
   }
 
-  /** All of the nodes' addresses, with the node that has each. */
+  /** Returns all addresses of nodes, with the node that has each. */
   Map<IpAddress, Occupant> update(
       Map<String, Node> nodes, Collection<SpeakerReport> speakers, long now) {
     speakers.forEach(report -> reports.put(report.node(), new Seen(report, now)));
@@ -61,14 +56,14 @@ final class NodeAddresses {
     return new Occupant(Optional.of(link.mac()), Optional.of(report.node()), additional);
   }
 
-  /** The address at which other speakers reach this one: the node's main address. */
+  /** Returns the node's main address, at which other speakers reach it. */
   private static Optional<IpAddress> host(SpeakerReport report) {
     return IpAddress.tryParse(report.lane().host());
   }
 
   /**
-   * Adds the addresses in the Node object, for nodes that are down. A kubelet that started while a
-   * program's address was on the interface may report that one; the speaker knows better.
+   * Adds the addresses in the Node object, which covers nodes that are down. A kubelet may report a
+   * floating address that was present when it started, so the speaker's report takes precedence.
    */
   private void addNamed(Node node, Map<IpAddress, Occupant> addresses) {
     Seen seen = reports.get(node.name());

@@ -2,12 +2,12 @@ package io.herald.allocator.observation;
 
 import java.util.concurrent.CompletionStage;
 
-/** Asks nodes' kube-proxies about Services with {@code externalTrafficPolicy: Local}. */
+/** Checks the kube-proxies for Services with {@code externalTrafficPolicy: Local}. */
 @FunctionalInterface
 public interface ProxyHealth {
   /**
    * Whether the kube-proxy that answers at this {@code healthCheckNodePort} sends the Service's
-   * traffic to a ready pod on its node. Fails if nobody answers.
+   * traffic to a ready pod on its node. Fails if there is no response.
    */
   CompletionStage<Boolean> serves(String host, int port);
 }

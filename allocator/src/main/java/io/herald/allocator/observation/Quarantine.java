@@ -17,9 +17,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Addresses that hosts on the network have. That of a node stays in quarantine as long as the node
- * has it. Nobody reports when another host leaves, so its address stays for a fixed time. Not
- * thread-safe.
+ * Addresses that hosts on the network use. A node's address stays in quarantine as long as the node
+ * has it. Another host's address stays for a fixed time, since nothing reports when that host
+ * leaves. Not thread-safe.
  */
 public final class Quarantine {
 
@@ -33,14 +33,14 @@ public final class Quarantine {
 
   private record Stay(Occupant occupant, long since) {}
 
-  /** Keeps another host's address for {@code term}. */
+  /** Creates a quarantine that keeps another host's address for {@code term}. */
   public Quarantine(LongSupplier nanoTime, Duration term) {
     this.nanoTime = nanoTime;
     this.term = term;
     nodes = new NodeAddresses(term);
   }
 
-  /** Another host was seen to have the address. */
+  /** Records that another host was seen using the address. */
   public void add(IpAddress address, Occupant holder) {
     if (held.put(address, new Stay(holder, nanoTime.getAsLong())) == null) {
       log.atWarn().addKeyValue("address", address).addKeyValue("holder", holder).log("quarantined");
@@ -48,8 +48,8 @@ public final class Quarantine {
   }
 
   /**
-   * Updates the nodes' addresses that are in a pool. Not in a cluster of one node, which often has
-   * no other address to give (metallb#2700).
+   * Updates the nodes' addresses that are in a pool. A single-node cluster is exempt, since it
+   * often has no other address to allocate (metallb#2700).
    */
   public void see(ClusterSnapshot now, Collection<SpeakerReport> speakers) {
     Map<IpAddress, Occupant> present =
@@ -70,7 +70,7 @@ public final class Quarantine {
     ofNodes = next;
   }
 
-  /** A renamed machine leaves its old Node behind, with the same addresses. */
+  /** Whether all Nodes are one machine. A renamed machine leaves its old Node behind. */
   private static boolean isOneMachine(Collection<Node> nodes) {
     return nodes.size() < 2
         || (nodes.stream().noneMatch(node -> node.addresses().isEmpty())

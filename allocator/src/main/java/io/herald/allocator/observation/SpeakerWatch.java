@@ -35,27 +35,25 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Which speakers there are to plan with: those that reported, whose process is a member of the
- * cluster. That somebody cannot reach a member is no reason to take its addresses away: it may be
- * the one who looks that stood still or is cut off, ownership is sticky, and a speaker that is
- * really dead has been replaced by its standby long before anybody plans anew. See {@link
- * io.herald.allocator.placement.UnreachableOwners}. Tells its owner at start and on each change,
- * and removes the reports of those who are gone for good.
+ * Tracks the speakers to plan with: those that have reported and are members of the cluster. An
+ * unreachable member does not lose its addresses, because the observer itself may be stalled or cut
+ * off, and a standby replaces a dead speaker long before the next plan. See {@link
+ * io.herald.allocator.placement.UnreachableOwners}. The actor notifies its owner at the start and
+ * on each change, and removes the reports of speakers that are gone permanently.
  */
 public final class SpeakerWatch {
 
   private static final Logger log = LoggerFactory.getLogger(SpeakerWatch.class);
 
   /**
-   * To the owner.
+   * The state that is sent to the owner.
    *
-   * @param reports by node name
-   * @param outOfSight the last reports of the speakers that have been out of reach for a while, or
-   *     were removed from the cluster, without a word from them
-   * @param departed those of their nodes whose speakers leave the cluster, or are no members any
-   *     more
-   * @param links the interfaces in every report, also of speakers that have left
-   * @param complete whether every speaker that could report, being reachable, has done so
+   * @param reports the reports of the live speakers, by node name
+   * @param outOfSight the last reports of the speakers that have been unreachable for a while, or
+   *     were removed from the cluster, without having announced their shutdown
+   * @param departed the nodes among those whose speakers are leaving or have left the cluster
+   * @param links the interfaces in every report, including those of speakers that have left
+   * @param complete whether every reachable speaker has reported
    */
   public record Live(
       Map<String, SpeakerReport> reports,
@@ -64,13 +62,12 @@ public final class SpeakerWatch {
       Map<String, List<Link>> links,
       boolean complete) {
 
-    /** Before anybody has reported. */
     public static final Live NONE = new Live(Map.of(), Map.of(), Set.of(), Map.of(), false);
 
     /**
-     * Those out of sight whose nodes live: this speaker stands in for them, or they have left the
-     * cluster and are not missed. In a large cluster it watches only some, and a rollout has each
-     * one leave.
+     * Returns the missing speakers whose nodes are alive: this speaker stands in for them, or they
+     * have left the cluster and their hosts are not silent. The second case covers rollouts in
+     * large clusters, where a speaker watches only some nodes.
      */
     public List<SpeakerReport> away(NodeView nodes) {
       Set<String> silent = nodes.silentHosts();
@@ -84,14 +81,9 @@ public final class SpeakerWatch {
     }
   }
 
-  /** Messages to this actor. */
   public interface Command {}
 
-  /**
-   * What Kubernetes says; to be repeated every few seconds.
-   *
-   * @param names of all Nodes that there are
-   */
+  /** The names of all Nodes in Kubernetes. The owner sends this every few seconds. */
   public record Nodes(Set<String> names) implements Command {}
 
   private record Reports(Map<String, SpeakerReport> reports) implements Command {}
@@ -102,11 +94,11 @@ public final class SpeakerWatch {
 
   private enum Timer implements Command {
     SWEEP,
-    /** Somebody may have been out of reach for long enough. */
+    /** A member may have been unreachable for longer than the timeout. */
     SIGHT
   }
 
-  /** What is out of reach for longer is planned for as {@code outOfSight}. */
+  /** A speaker that is unreachable for longer is reported in {@code outOfSight}. */
   private static final Duration SIGHT = Duration.ofSeconds(5);
 
   private static final Duration SWEEP = Duration.ofMinutes(1);
@@ -133,7 +125,7 @@ public final class SpeakerWatch {
     system = context.getSystem();
     cluster = Cluster.get(system);
     ActorRef<Command> me = context.getSelf();
-    // It may not fail alone: its end, which nobody expects, is the end of this one.
+    // The child's termination is not handled, so it stops this actor too.
     context.watch(
         context.spawn(
             ReplicatedReports.SPEAKERS.follow(all -> me.tell(new Reports(all))), "reports"));
@@ -196,10 +188,7 @@ public final class SpeakerWatch {
     return members;
   }
 
-  /**
-   * A node that was deleted does not come back as the same member. Should its speaker live all the
-   * same, it joins anew.
-   */
+  /** Downs the unreachable members whose Nodes were deleted. A live speaker would rejoin. */
   private Behavior<Command> onNodes(Nodes nodes) {
     Set<Lane> lost = lost(unreachable());
     Set<Lane> deleted =
@@ -245,7 +234,7 @@ public final class SpeakerWatch {
         .collect(Collectors.toSet());
   }
 
-  /** Those that have been out of reach for longer than a busy machine or a short cut takes. */
+  /** Returns the members that are unreachable for longer than a load spike or a brief outage. */
   private Set<Lane> lost(Set<Lane> unreachable) {
     long now = System.nanoTime();
     unreachableSince.keySet().retainAll(unreachable);
@@ -278,7 +267,7 @@ public final class SpeakerWatch {
             live.put(
                 node, unreachable.contains(report.lane()) ? report.thatIsUnreachable() : report);
           } else if (!report.leaving()) {
-            // Also one that leaves the cluster without having said that it hands over.
+            // This includes a speaker that leaves the cluster without announcing a handover.
             outOfSight.put(node, report);
             left.add(node);
           } else if (LEAVING.contains(status)) {

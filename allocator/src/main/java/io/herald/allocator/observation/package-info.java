@@ -1,4 +1,4 @@
-/** What the allocator knows besides the Kubernetes API: speakers, other hosts, kube-proxies. */
+/** The allocator's inputs besides the Kubernetes API: speakers, other hosts and kube-proxies. */
 @NullMarked
 package io.herald.allocator.observation;
 

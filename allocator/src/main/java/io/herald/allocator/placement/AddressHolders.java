@@ -13,7 +13,7 @@ import java.util.TreeSet;
 /**
  * The nodes that have an address on an interface. Their kernels answer for it anyway, so no other
  * node may announce it: clients would get two answers, and a node whose main address it is would be
- * cut off. Made for one snapshot.
+ * cut off. Valid for one snapshot.
  */
 public final class AddressHolders {
   private final Map<IpAddress, Set<String>> holders = new HashMap<>();

@@ -16,20 +16,22 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Corrects what {@link UnreachableOwners} decided for owners whose speakers are only away. Others
- * answer in their name, so their addresses count as announced. And no standby takes over from them,
- * so the plan has to move an address that they may no longer have, for example because its last pod
- * there is gone, or its Node is not Ready. Pure.
+ * Corrects the result of {@link UnreachableOwners} for nodes that are alive while their speakers
+ * are down. Other speakers answer for them, so their addresses count as announced. No standby takes
+ * over from them, so the plan has to move an address for which they are no longer eligible, for
+ * example because its last pod there is gone or the Node is not Ready. Pure.
  *
- * @param result the plan that counts, and what is not announced
- * @param inSight who announces, as far as the allocator can see
+ * @param result the final plan, and the reasons for unannounced addresses
+ * @param inSight the plan with the nodes that announce, as far as the allocator can observe
  */
 public record AwayOwners(PlacementResult result, Plan inSight) {
 
   /**
-   * @param made what {@link Placement} made of {@code input}, as if those out of sight were dead
-   * @param kept what {@link UnreachableOwners} made of that
-   * @param away the last reports of the speakers out of sight whose nodes live
+   * Applies the correction.
+   *
+   * @param made the result of {@link Placement}, which treats missing speakers as dead
+   * @param kept the result of applying {@link UnreachableOwners} to it
+   * @param away the last reports of the missing speakers whose nodes are alive
    */
   public static AwayOwners judge(
       PlacementResult made,

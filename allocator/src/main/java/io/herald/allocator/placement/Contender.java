@@ -11,7 +11,7 @@ import io.herald.actors.plan.LinkSelection;
  * @param failing whether it fails a check; then every other contender does as well
  * @param notReady see {@link NodeHealth#isNotReady}
  * @param served how many of the Services that share the address it can serve
- * @param ending for how many of these it has only terminating pods
+ * @param ending for how many of those Services it has only terminating pods
  * @param lacking for how many of these it has no ready pod although they prefer one on the same
  *     node
  * @param score the sum of the matching {@code preferredNodeSelectors}
@@ -28,14 +28,14 @@ record Contender(
     int lacking,
     int score) {
 
-  /** Whether the node is leaving or excluded, the best first. */
+  /** Whether the node is retiring, excluded or leaving, the best state first. */
   enum Standing {
     GOOD,
-    /** It has the label by which it keeps the clients that it has, and gets no others. */
+    /** The node has the retiring label: it keeps its existing clients and gets no new ones. */
     RETIRING,
-    /** It has the exclude label. */
+    /** The node has the exclude label. */
     EXCLUDED,
-    /** It is about to go. */
+    /** The node or its speaker is shutting down. */
     LEAVING,
     LEAVING_AND_EXCLUDED;
 
@@ -58,12 +58,11 @@ record Contender(
     }
   }
 
-  /** Whether the two have the same rank. */
   boolean equalsInRank(Contender other) {
     return Contenders.RANK.compare(this, other) == 0;
   }
 
-  /** Whether the two differ only in preferences: the Services' for pods, and the operator's. */
+  /** Whether the two differ only in pod locality and in the operator's node preferences. */
   boolean isAsFitAs(Contender other) {
     return outdone == other.outdone
         && notReady == other.notReady

@@ -7,14 +7,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** The nodes that may announce an address. Addresses on the same terms share one object. */
+/** The nodes that may announce an address. Addresses with equal requirements share one object. */
 final class Contenders {
 
   /** Ranks nodes by everything but the present owner and the load. */
   static final Comparator<Contender> RANK =
       Comparator.comparing(Contender::outdone)
 
-          // A leaving node would only have to hand the address on.
+          // A leaving node would soon have to hand the address over again.
           .thenComparing(contender -> contender.standing().isLeaving())
           .thenComparing(Contender::notReady)
           .thenComparing(Contender::standing)
@@ -40,22 +40,22 @@ final class Contenders {
     }
   }
 
-  /** All of them, the highest rank first. */
+  /** Returns all contenders, the highest rank first. */
   List<Contender> all() {
     return all;
   }
 
-  /** Those of the highest rank. One of them becomes the owner. */
+  /** Returns the contenders of the highest rank. One of them becomes the owner. */
   List<Contender> best() {
     return best;
   }
 
-  /** The node, if it has the highest rank. */
+  /** Returns the node if it has the highest rank. */
   Optional<Contender> best(String node) {
     return Optional.ofNullable(bestByNode.get(node));
   }
 
-  /** The node, if only preferences put others before it. */
+  /** Returns the node if others rank higher only because of preferences. */
   Optional<Contender> asFitAsTheBest(String node) {
     return all.stream()
         .filter(contender -> contender.node().equals(node))
@@ -63,17 +63,17 @@ final class Contenders {
         .findFirst();
   }
 
-  /** The node, if it lacks the highest rank only for want of pods that others have. */
+  /** Returns the node if others rank higher only because they have pods that it lacks. */
   Optional<Contender> lackingPods(String node) {
-    // Nearly every owner is among the best, and this is asked for each address.
+    // This is a fast path: it runs for each address, and nearly every owner ranks highest.
     return bestByNode.containsKey(node)
         ? Optional.empty()
         : asFitAsTheBest(node).filter(contender -> contender.lacking() > all.get(0).lacking());
   }
 
   /**
-   * The node, if it is retiring and others can take its new clients. Pods that end there go on
-   * serving those that it has.
+   * Returns the node if it is retiring and others can take its new clients. Its terminating pods
+   * keep serving its existing clients.
    */
   Optional<Contender> retiring(String node) {
     return bestByNode.containsKey(node)
@@ -86,7 +86,7 @@ final class Contenders {
             .findFirst();
   }
 
-  /** Why a node lacks the highest rank, as the rest of a sentence. */
+  /** Explains why a node does not have the highest rank, as a relative clause. */
   String drawback(String node, boolean speaks) {
     Optional<Contender> found =
         all.stream().filter(contender -> contender.node().equals(node)).findFirst();

@@ -16,7 +16,7 @@ import java.util.TreeMap;
 public final class CrowdedAddresses {
   private CrowdedAddresses() {}
 
-  /** One warning for each such node and family; {@code source} is the node that publishes them. */
+  /** Returns one warning for each such node and family; {@code source} is the publishing node. */
   public static List<Event> warnings(PlacementInput input, Plan plan, String source) {
     List<Event> warnings = new ArrayList<>();
     input

@@ -6,8 +6,8 @@ import java.util.Optional;
 /**
  * One of the Services that use an address.
  *
- * @param terms what it requires of a node
- * @param obstacle why it is not announced at all; empty when it is
+ * @param terms its requirements for a node
+ * @param obstacle the reason why no node can announce it; empty if there is none
  */
 record Demand(Service service, Terms terms, Optional<Unannounced> obstacle) {
 
@@ -15,7 +15,7 @@ record Demand(Service service, Terms terms, Optional<Unannounced> obstacle) {
     return obstacle.isEmpty();
   }
 
-  /** Why it is not announced although {@code owner} announces its address; empty when it is. */
+  /** Explains why the Service is not announced although {@code owner} announces its address. */
   Optional<Unannounced> objection(String owner) {
     if (obstacle.isPresent() || terms.isMetBy(owner)) {
       return obstacle;

@@ -28,7 +28,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** Decides which nodes may announce an address. Made for one snapshot; not thread-safe. */
+/** Decides which nodes may announce an address. Valid for one snapshot; not thread-safe. */
 final class Eligibility {
 
   private final ClusterSnapshot snapshot;
@@ -98,7 +98,7 @@ final class Eligibility {
     return new Verdict(address, demands, contenders, Cause.NO_ELIGIBLE_NODE, remark, warnings);
   }
 
-  /** Why an address is not served although {@code owner} announces it; empty if it is. */
+  /** Explains why an address is not served although {@code owner} announces it, if so. */
   Optional<Unannounced> unserved(Verdict verdict, String owner) {
     List<Terms> terms =
         verdict.demands().stream().filter(Demand::isAnnounced).map(Demand::terms).toList();
@@ -116,7 +116,7 @@ final class Eligibility {
         : Cause.NO_ELIGIBLE_NODE;
   }
 
-  /** Of several causes, one that does not pass by itself comes first. */
+  /** Picks one cause, preferring those that are not transient. */
   private static Cause cause(List<Demand> demands) {
     return demands.stream()
         .flatMap(demand -> demand.obstacle().stream())
@@ -125,7 +125,7 @@ final class Eligibility {
         .orElse(Cause.NO_ELIGIBLE_NODE);
   }
 
-  /** Why nodes may not announce {@code address}. */
+  /** Returns the reason for each node that may not announce {@code address}. */
   SortedMap<String, Refusal> refusals(IpAddress address, SortedSet<ServiceKey> services) {
     List<Terms> terms =
         demands(address, services).stream().filter(Demand::isAnnounced).map(Demand::terms).toList();
@@ -156,7 +156,7 @@ final class Eligibility {
     return new Demand(service, terms, obstacle(service, pool, endpoints, matching));
   }
 
-  /** Why no node could announce the address for the Service. */
+  /** Returns the reason why no node can announce the address for the Service, if there is one. */
   private static Optional<Unannounced> obstacle(
       Service service,
       Optional<AddressPool> pool,

@@ -26,7 +26,7 @@ final class LinkChoice {
   }
 
   /**
-   * The interfaces to announce on.
+   * Selects the interfaces to announce on.
    *
    * @param usable the node's allowed and usable interfaces, at least one
    * @param allowed the interfaces that the advertisements allow

@@ -20,9 +20,9 @@ import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 
 /**
- * The nodes with a live speaker, and which of them can announce an address on given terms. Apart
- * from the terms, only the address's family, subnets and holders matter, so the answer is shared by
- * all addresses with the same ones. Not thread-safe.
+ * The nodes with a live speaker, and which of them meet the requirements of an address. Apart from
+ * the requirements, only the address's family, subnets and holders matter, so the result is cached
+ * for all addresses that agree in these. Not thread-safe.
  */
 final class LiveNodes {
 
@@ -57,7 +57,7 @@ final class LiveNodes {
     return speakers.values();
   }
 
-  /** The nodes that can announce {@code address} for Services with these terms. */
+  /** Returns the nodes that can announce {@code address} for Services with these requirements. */
   Contenders contenders(IpAddress address, List<Terms> terms) {
     List<Cidr> around = subnets.stream().filter(subnet -> subnet.contains(address)).toList();
     return answers.computeIfAbsent(
@@ -65,7 +65,7 @@ final class LiveNodes {
         unused -> new Contenders(elect(address, terms, (node, refusal) -> {})));
   }
 
-  /** Why the others cannot. */
+  /** Returns the reason for each node that cannot announce {@code address}. */
   SortedMap<String, Refusal> refusals(IpAddress address, List<Terms> terms) {
     SortedMap<String, Refusal> refusals = new TreeMap<>();
     elect(address, terms, refusals::put);
@@ -97,7 +97,7 @@ final class LiveNodes {
     return servingMost(compared(passing(contenders, refused), address), refused);
   }
 
-  /** Nodes that fail a check remain only as a last resort. */
+  /** Removes the nodes that fail a check, unless all of them do. */
   private static List<Contender> passing(
       List<Contender> contenders, BiConsumer<String, Refusal> refused) {
     if (contenders.stream().allMatch(Contender::failing)) {

@@ -14,7 +14,7 @@ import java.util.Set;
 /**
  * The subnets of Nodes that have lost their speakers. A node needs no address in a pool's subnet if
  * no node has one. But if those that had one are gone, the remaining nodes are probably behind a
- * router, where no client hears them.
+ * router, where their announcements reach no client.
  */
 final class LostSubnets {
 
@@ -30,7 +30,7 @@ final class LostSubnets {
             .toList();
   }
 
-  /** Why {@code announcer} is not expected to reach the clients of {@code address}, if so. */
+  /** Explains why {@code announcer} probably cannot reach the clients of {@code address}. */
   Optional<Unannounced> objection(String announcer, IpAddress address, List<Terms> terms) {
     Node own = nodes.get(announcer);
     if (lost.isEmpty() || own == null || isOnLink(own, address, terms)) {

@@ -10,7 +10,7 @@ import java.util.stream.Collectors;
 /**
  * Decides when an address follows the pods of Services that prefer to be served on the same node.
  * Every node reaches the pods anyway, and a move breaks connections. So the address moves only to
- * pods that stay: not while pods restart or terminate, and not to a node that has just died, whose
+ * stable pods: not while pods restart or terminate, and not to a node that has just died, whose
  * pods Kubernetes still calls ready. Not thread-safe.
  */
 final class NearPods {
@@ -19,13 +19,12 @@ final class NearPods {
   private final Set<String> unreachable;
   private final Map<IpAddress, Set<String>> nearer = new HashMap<>();
 
-  /** Starts with {@link PlacementInput#steady}. */
   NearPods(Map<IpAddress, Set<String>> steady, Set<String> unreachable) {
     this.steady = steady;
     this.unreachable = unreachable;
   }
 
-  /** The node, if it keeps the address for now although others have pods that it lacks. */
+  /** Returns the node if it keeps the address for now although others have pods that it lacks. */
   Optional<Contender> patient(Verdict verdict, String node) {
     Optional<Contender> lacking = verdict.contenders().lackingPods(node);
     if (lacking.isEmpty() || verdict.isDrainingOn(node)) {

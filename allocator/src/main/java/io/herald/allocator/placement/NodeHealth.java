@@ -6,7 +6,7 @@ import io.herald.actors.snapshot.NodeFailure;
 import java.util.Map;
 import java.util.Optional;
 
-/** Which Nodes fail a check or are not Ready, for layer 2 and BGP alike. Made for one snapshot. */
+/** Finds the Nodes of one snapshot that fail a check or are not Ready, for layer 2 and BGP. */
 public final class NodeHealth {
 
   private final Map<String, Node> nodes;
@@ -35,7 +35,7 @@ public final class NodeHealth {
     return trustsReady && known != null && known.readyUnknown();
   }
 
-  /** Why an address is not served although it is left on this node, if the node fails a check. */
+  /** Explains why an address that stays on this node is not served, if the node fails a check. */
   public Optional<Unannounced> lastResort(String node, IpFamily family) {
     return failure(node, family)
         .map(

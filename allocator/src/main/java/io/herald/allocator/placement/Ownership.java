@@ -50,7 +50,7 @@ final class Ownership {
     }
   }
 
-  /** Addresses that have an owner come first, so that new ones go to the emptiest nodes. */
+  /** Places addresses with an owner first, so that new ones go to the least loaded nodes. */
   List<Placed> place(List<Verdict> verdicts) {
     Map<IpAddress, Choice> choices = new HashMap<>();
     for (Verdict verdict : verdicts) {
@@ -122,10 +122,7 @@ final class Ownership {
     return Optional.empty();
   }
 
-  /**
-   * The node that one of the Services names in its annotation. An unreachable one is given nothing
-   * new.
-   */
+  /** Chooses the node that a Service prefers. An unreachable node gets no new address. */
   private Optional<Choice> preferred(Verdict verdict, Optional<Assignment> before) {
     return verdict.demands().stream()
         .filter(demand -> siblings.isFirst(verdict.address(), demand.service().key()))
@@ -146,7 +143,7 @@ final class Ownership {
     return before.filter(assignment -> assignment.isOwnedBy(node)).isPresent();
   }
 
-  /** The reason for following a claim. */
+  /** Describes the reason for accepting a claim. */
   private String claimed(String node, Optional<Assignment> before, Verdict verdict) {
     return before
         .flatMap(Assignment::owner)
@@ -229,9 +226,9 @@ final class Ownership {
   }
 
   /**
-   * The reachable nodes, if there are any. A node that has just died seems to announce least, since
-   * others have taken over its addresses, and its standby would not know that an address is new and
-   * may belong to another host.
+   * Returns the reachable nodes, if there are any. A node that has just died looks least loaded,
+   * since others have taken over its addresses. If it got a new address, its standby would not know
+   * that the address is new and may belong to another host.
    */
   private List<Contender> reached(List<Contender> nodes) {
     List<Contender> reached =

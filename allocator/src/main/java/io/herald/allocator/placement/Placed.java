@@ -15,9 +15,9 @@ import java.util.stream.Collectors;
 /**
  * An address whose owner is decided.
  *
- * @param owner empty if nobody may announce it
- * @param reason why this owner, or why nobody
- * @param previous the assignment in the plan before
+ * @param owner empty if no node may announce it
+ * @param reason explains the choice of the owner, or why there is none
+ * @param previous the assignment in the previous plan
  */
 record Placed(
     Verdict verdict,
@@ -38,7 +38,7 @@ record Placed(
         .collect(Collectors.toCollection(TreeSet::new));
   }
 
-  /** Why Services that use the address are not announced. */
+  /** Returns the reason for each Service of the address that is not announced. */
   Map<ServiceKey, Unannounced> unannounced() {
     Map<ServiceKey, Unannounced> unannounced = new HashMap<>();
     for (Demand demand : verdict.demands()) {
@@ -57,7 +57,6 @@ record Placed(
     return unannounced;
   }
 
-  /** The candidates in the plan before. */
   List<String> formerCandidates() {
     return previous
         .map(assignment -> assignment.candidates().stream().map(Candidate::node).toList())

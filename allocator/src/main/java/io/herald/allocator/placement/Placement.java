@@ -27,8 +27,8 @@ public final class Placement {
   private Placement() {}
 
   /**
-   * Makes a plan. With the returned plan as the previous one, it makes the same plan again. Without
-   * a configuration the previous plan stays.
+   * Computes a plan. With the returned plan as the previous one, the result is the same. Without a
+   * configuration the previous plan is kept.
    */
   public static PlacementResult place(
       PlacementInput input, PlacementSettings settings, PlanVersion version) {
@@ -44,7 +44,7 @@ public final class Placement {
         plan, new TreeMap<>(), new TreeMap<>(), Map.of(), Map.of(), List.of());
   }
 
-  /** Why nodes may not announce {@code address}; empty for an unknown address. */
+  /** Returns the reason for each node that may not announce {@code address}, if it is in use. */
   public static SortedMap<String, Refusal> refusals(
       PlacementInput input, PlacementSettings settings, IpAddress address) {
     SortedSet<ServiceKey> services = byAddress(input).get(address);

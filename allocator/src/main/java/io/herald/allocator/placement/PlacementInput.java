@@ -11,16 +11,16 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * What is known when a plan is made.
+ * The inputs for computing a plan.
  *
  * @param held the addresses of each Service
  * @param speakers the reports of the live speakers. A node without one counts as dead, so the first
  *     plan of a term has to wait for the reports of all members
- * @param previous the plan in force
+ * @param previous the current plan
  * @param inUse held addresses that are not in a plan yet but were announced before, by MetalLB or
- *     by a Herald whose plan is lost
- * @param steady for each address the nodes that have had the pods its owner lacks for long enough;
- *     see {@link PlacementResult#nearer}
+ *     by a Herald whose plan was lost
+ * @param steady for each address, the nodes that have had the pods that its owner lacks for long
+ *     enough; see {@link PlacementResult#nearer}
  */
 public record PlacementInput(
     ClusterSnapshot snapshot,
@@ -31,7 +31,7 @@ public record PlacementInput(
     Set<IpAddress> inUse,
     Map<IpAddress, Set<String>> steady) {
 
-  /** Without addresses that were announced before the plan, and without steady pods. */
+  /** Creates an input without previously announced addresses and without stable pods. */
   public PlacementInput(
       ClusterSnapshot snapshot,
       Map<ServiceKey, List<IpAddress>> held,

@@ -18,7 +18,7 @@ import java.util.SortedMap;
  * @param unannouncedServices why Services are not announced at one of their addresses
  * @param nearer for each address the nodes with ready pods that its owner lacks, if a Service
  *     prefers to be served on the same node. When that has lasted, the address moves to one of them
- * @param warnings every warning that holds now, published before or not
+ * @param warnings all current warnings, including those that were already published
  */
 public record PlacementResult(
     Plan plan,

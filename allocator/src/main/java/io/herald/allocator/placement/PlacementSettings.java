@@ -1,11 +1,10 @@
 package io.herald.allocator.placement;
 
 /**
- * What placement depends on besides the cluster.
+ * The inputs of placement other than the cluster state.
  *
  * @param ignoreExcludeLabel whether the label that excludes nodes from load balancers has no effect
- * @param honourExcludeStrictly whether nobody announces an address if every node that could has
- *     that label
+ * @param honourExcludeStrictly whether an address stays unannounced if all its nodes are excluded
  * @param node the node that events name as their source
  */
 public record PlacementSettings(

@@ -1,6 +1,6 @@
 package io.herald.allocator.placement;
 
-/** Why a node may not announce an address. */
+/** The reason why a node may not announce an address. */
 public enum Refusal {
   NOT_SELECTED("no matching L2Advertisement selects it"),
   ON_ANOTHER_NODE("another node has the address on an interface"),

@@ -10,8 +10,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The addresses of one family that a Service has. It has several so that they can be on several
- * nodes. Not thread-safe.
+ * Relates the addresses of one family that belong to the same Service, so that they can be placed
+ * on different nodes. Not thread-safe.
  */
 final class Siblings {
 
@@ -22,7 +22,7 @@ final class Siblings {
   Siblings(Map<ServiceKey, List<IpAddress>> held) {
     held.forEach(
         (service, addresses) -> {
-          // Nearly every Service has one.
+          // Nearly every Service has only one address.
           if (addresses.size() > 1) {
             add(service, addresses);
           }
@@ -48,7 +48,7 @@ final class Siblings {
     return !later.getOrDefault(service, Set.of()).contains(address);
   }
 
-  /** Notes an owner. */
+  /** Records the owner of an address. */
   void placed(IpAddress address, String node) {
     if (siblings.containsKey(address)) {
       owners.put(address, node);

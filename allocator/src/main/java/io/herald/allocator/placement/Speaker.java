@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** A node with a live speaker; unless it is {@code reached}, its report may be outdated. */
+/** A node with a live speaker. Its report may be outdated unless it is {@code reached}. */
 record Speaker(
     String node,
     Map<String, String> labels,
@@ -16,7 +16,7 @@ record Speaker(
     Contender.Standing standing,
     boolean reached) {
 
-  /** Without a Node, the speaker is about to go as well. */
+  /** Creates the entry. A speaker whose Node was deleted counts as leaving. */
   static Speaker of(SpeakerReport report, @Nullable Node node, boolean ignoreExcludeLabel) {
     boolean leaving = report.leaving() || node == null || node.leaving();
     boolean excluded = node != null && node.isExcluded() && !ignoreExcludeLabel;

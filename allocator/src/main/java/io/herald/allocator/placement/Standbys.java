@@ -15,19 +15,19 @@ import java.util.stream.Collectors;
  * Orders the standbys of every address. The first standbys of one owner's addresses are spread
  * evenly over a group of nodes, which share its load if it dies. Up to {@value #FEW_NODES} other
  * nodes are all in the group. With more, the group is the {@value #GROUP} that follow the owner on
- * a circle of hashes, since a standby watches the nodes that it stands by for, and these should be
- * few. A first standby changes only if that makes the spread more even, so planning again from a
- * plan gives the same plan. Addresses that follow pods are spread separately, so that the other
- * standbys stay when a pod moves. Not thread-safe.
+ * a hash ring, since a standby watches the nodes that it stands by for, and these should be few. A
+ * first standby changes only if that makes the spread more even, so planning again from a plan
+ * gives the same plan. Addresses that follow pods are spread separately, so that the other standbys
+ * stay when a pod moves. Not thread-safe.
  */
 final class Standbys {
 
-  /** Among so few, every speaker watches every other one anyway. */
+  /** In a cluster this small, every speaker watches every other one anyway. */
   private static final int FEW_NODES = 11;
 
   private static final int GROUP = 4;
 
-  /** A node and what orders it among those of the same rank. */
+  /** A node with the keys that order it among nodes of the same rank. */
   private record Hashed(Contender contender, long hash, boolean inGroup) {
     static final Comparator<Hashed> ORDER =
         Comparator.comparing(Hashed::contender, Contenders.RANK)
@@ -36,7 +36,7 @@ final class Standbys {
             .thenComparing(hashed -> hashed.contender().node());
   }
 
-  /** What the members of a group depend on. */
+  /** The inputs that determine the members of a group. */
   private record Group(String owner, Contenders contenders) {}
 
   /** Addresses whose first standbys are spread together. */
@@ -133,7 +133,7 @@ final class Standbys {
         .collect(Collectors.toSet());
   }
 
-  /** The node's place on the circle. */
+  /** Returns the node's position on the hash ring. */
   private static long place(String node) {
     return StableHash.of(node, "");
   }
@@ -164,7 +164,7 @@ final class Standbys {
     }
   }
 
-  /** The first of the former candidates that may still stand by first. */
+  /** Returns the first previous candidate that may still be the first standby. */
   private static Optional<Contender> former(Row row) {
     return row.placed.formerCandidates().stream()
         .flatMap(node -> row.options.stream().filter(contender -> contender.node().equals(node)))
@@ -181,7 +181,7 @@ final class Standbys {
         .orElseThrow();
   }
 
-  /** Each change makes the counts more even, so this ends. */
+  /** Picks a less used first standby. Each change evens out the counts, so the loop ends. */
   private boolean improve(Row row, Tally counts) {
     String present = row.first.orElseThrow().node();
     Contender least = leastUsed(row, counts);

@@ -3,7 +3,7 @@ package io.herald.allocator.placement;
 import java.util.HashMap;
 import java.util.Map;
 
-/** How many addresses each node has. */
+/** Counts addresses by node. */
 final class Tally {
 
   private final Map<String, Integer> counts = new HashMap<>();

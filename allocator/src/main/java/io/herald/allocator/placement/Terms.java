@@ -5,9 +5,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What a Service requires of the node that announces its address.
+ * A Service's requirements for the node that announces its address.
  *
- * @param advertisements those that cover the address and the Service
+ * @param advertisements the advertisements that cover the address and the Service
  * @param local the Service's endpoints, if traffic has to stay on the node
  * @param near the Service's endpoints, if traffic should stay on the node
  */
@@ -27,17 +27,17 @@ record Terms(
     return covers(node) && local.map(all -> all.servingNodes().contains(node)).orElse(true);
   }
 
-  /** Whether the node meets them only until its pods have terminated. */
+  /** Whether the node meets the requirements only until its pods have terminated. */
   boolean areEndingOn(String node) {
     return isMetBy(node) && local.map(all -> !all.readyNodes().contains(node)).orElse(false);
   }
 
-  /** Whether the node meets them, but would send the traffic on to others. */
+  /** Whether the node meets the requirements, but would forward the traffic to other nodes. */
   boolean lackAPodOn(String node) {
     return isMetBy(node) && near.map(all -> !all.readyNodes().contains(node)).orElse(false);
   }
 
-  /** Whether it lacks a ready pod only because its pods are terminating. */
+  /** Whether the node lacks a ready pod only because its pods are terminating. */
   boolean areDrainingOn(String node) {
     return lackAPodOn(node) && near.map(all -> all.servingNodes().contains(node)).orElse(false);
   }

@@ -9,15 +9,15 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** Why nobody announces or serves an address, or why one of its Services is not announced. */
+/** The reason why an address or one of its Services is not announced or not served. */
 public record Unannounced(Cause cause, String message) {
 
-  /** Why nobody announces a Service without serving pods. */
+  /** Returns the reason for a Service without serving pods. */
   public static Unannounced withoutEndpoints(Service service) {
     return new Unannounced(Cause.NO_ENDPOINTS, "no endpoint of " + service.key() + " serves");
   }
 
-  /** The reasons, each after the nodes that it is for. */
+  /** Formats the reasons as a list, each preceded by the nodes that it applies to. */
   public static <R extends Comparable<R>> String listed(Map<String, R> reasons) {
     SortedMap<R, List<String>> nodes = new TreeMap<>();
     reasons.forEach(
@@ -31,18 +31,18 @@ public record Unannounced(Cause cause, String message) {
     return new Unannounced(cause, what.formatted(address) + ": " + message);
   }
 
-  /** The same for a Service, whose address a node announces in vain. */
+  /** Rewords the reason for a Service whose address is announced but not served. */
   public Unannounced unservedAt(IpAddress address) {
     return saying("IP \"%s\" is not served", address);
   }
 
-  /** The message and the fix. */
+  /** Returns the message followed by the fix. */
   @Override
   public String toString() {
     return message + "; " + cause.fix();
   }
 
-  /** The cause as one word, which is MetalLB's where it has one. */
+  /** The cause as a single word, which is the same as MetalLB's where MetalLB has one. */
   public enum Cause {
     IP_NOT_ALLOWED("IPNotAllowed", "spec.type", "add the address to a pool"),
     NO_ENDPOINTS(
@@ -94,7 +94,7 @@ public record Unannounced(Cause cause, String message) {
       this.fix = fix;
     }
 
-    /** The path of the Service's field that asks for what it does not get. */
+    /** Returns the path of the Service's field that cannot be satisfied. */
     public String field() {
       return field;
     }

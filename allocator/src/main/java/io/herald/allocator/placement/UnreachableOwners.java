@@ -20,23 +20,25 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * What speakers out of sight keep: those that nobody has reached for a while, without a word from
- * them. They are dead, or cut off and answering as ever; nobody here can tell.
+ * Keeps the assignments of missing speakers: those that have been unreachable for a while without
+ * having announced their shutdown. The allocator cannot tell whether they are dead, or cut off and
+ * still answering.
  *
- * <p>Nobody has to. A standby takes over without the plan and says so, and one that may itself be
- * cut off doubts its claim, which the plan then does not follow. So the plan takes nothing from a
- * speaker because it is out of sight, but only because another has taken it over:
+ * <p>It does not need to. A standby takes over without the plan and reports its claim. A standby
+ * that may itself be cut off marks its claim as doubtful, and the plan does not follow that. So a
+ * speaker loses an address only when another one has taken it over. A missing speaker:
  *
  * <ul>
- *   <li>It keeps its addresses, with their epochs. Who would own them if it were dead stands by
- *       first, so that there is always somebody in sight to take over.
- *   <li>It goes on standing by for the others, after everybody in sight.
- *   <li>It is given nothing new.
- *   <li>If it fails a check, it is no standby, and gives up its addresses to a node that passes.
+ *   <li>keeps its addresses and their epochs. The node that would own them if it were dead is the
+ *       first standby, so that a reachable node can always take over.
+ *   <li>remains a standby for other addresses, after all reachable nodes.
+ *   <li>gets no new addresses.
+ *   <li>is not a standby if it fails a check, and then loses its addresses to a node that passes.
  * </ul>
  *
- * <p>A plan without it would be the newest one when a cut heals. Made on the smaller side, it would
- * draw every address there by its epochs, and have nobody announce what that side may not.
+ * <p>A plan without these speakers would be the newest one when a partition heals. If it came from
+ * the smaller side, its epochs would move every address there, and addresses that this side may not
+ * announce would be unannounced.
  */
 public final class UnreachableOwners {
 
@@ -59,11 +61,11 @@ public final class UnreachableOwners {
   }
 
   /**
-   * The plan that counts. What nobody in sight may announce is reported as announced by nobody.
+   * Returns the corrected plan. An address without a reachable eligible node counts as unannounced.
    *
-   * @param made what {@link Placement} made of {@code input}, as if those out of sight were dead
-   * @param outOfSight nodes whose speakers are out of reach without a word from them; one that
-   *     Kubernetes does not know any more, or knows to be shut down, is dead
+   * @param made the result of {@link Placement}, which treats missing speakers as dead
+   * @param outOfSight the nodes of the missing speakers; one whose Node was deleted or is shut down
+   *     counts as dead
    */
   public static PlacementResult keep(
       PlacementResult made,
@@ -129,7 +131,7 @@ public final class UnreachableOwners {
       return new Assignment(
           old.address(), services, withAbsent(standbys, old), old.epoch(), old.retiring());
     }
-    // With nobody before it, an absent standby would be the owner.
+    // Without another candidate before it, a missing standby would become the owner.
     return next.candidates().isEmpty()
         ? next
         : new Assignment(
@@ -148,7 +150,7 @@ public final class UnreachableOwners {
     return old.owner().map(Candidate::node).filter(absent::contains).isPresent();
   }
 
-  /** Of the Services that had the address, those that have it still. New ones are given nothing. */
+  /** Returns the Services that had the address and still have it. New ones are not added. */
   private SortedSet<ServiceKey> remaining(Assignment old) {
     SortedSet<ServiceKey> services = new TreeSet<>(old.services());
     services.removeIf(

@@ -6,11 +6,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Who may announce one address.
+ * The nodes that may announce one address.
  *
- * @param demands the Services that use it, by name
- * @param cause why nobody may; without meaning if {@code contenders} has nodes
- * @param remark why nobody may, or what else is wrong; may be empty
+ * @param demands the Services that use it, sorted by name
+ * @param cause the reason why no node may; meaningless unless {@code contenders} is empty
+ * @param remark the text for that reason, or for another problem; may be empty
  */
 record Verdict(
     IpAddress address,
@@ -25,7 +25,7 @@ record Verdict(
     return !demands.isEmpty() && demands.stream().allMatch(demand -> demand.service().isSpread());
   }
 
-  /** The node, if it is to keep the address for the clients that it has. */
+  /** Returns the node if it is retiring and keeps the address for its existing clients. */
   Optional<Contender> retiring(String node) {
     return contenders.retiring(node).filter(contender -> !isSpread());
   }
@@ -35,7 +35,7 @@ record Verdict(
     return demands.stream().anyMatch(demand -> demand.terms().near().isPresent());
   }
 
-  /** Whether pods that it follows are terminating on the node. */
+  /** Whether pods that the address follows are terminating on the node. */
   boolean isDrainingOn(String node) {
     return demands.stream().anyMatch(demand -> demand.terms().areDrainingOn(node));
   }

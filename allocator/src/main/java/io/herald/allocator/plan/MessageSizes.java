@@ -14,10 +14,10 @@ public final class MessageSizes {
 
   private static final Logger log = LoggerFactory.getLogger(MessageSizes.class);
 
-  /** The share of the limit that is worth a warning. */
+  /** The fraction of the limit at which a warning is logged. */
   static final double LARGE = 0.5;
 
-  /** Room for what surrounds the content: addresses, keys, who has seen it. */
+  /** Space for Akka's envelope: addresses, keys and gossip metadata. */
   private static final int ENVELOPE = 4096;
 
   private final long limit;
@@ -32,7 +32,7 @@ public final class MessageSizes {
     return new MessageSizes(config.getBytes("akka.remote.artery.advanced.maximum-frame-size"));
   }
 
-  /** Notes a message's size; returns that of the largest one as a share of the limit. */
+  /** Records a message's size, and returns the largest size as a fraction of the limit. */
   public double sent(String key, int bytes) {
     lengths.put(key, bytes);
     int largest = lengths.values().stream().mapToInt(Integer::intValue).max().orElse(0);

@@ -24,7 +24,7 @@ public final class PlacementStart {
     return started;
   }
 
-  /** Whether a plan may be made; {@code complete} if every expected speaker has reported. */
+  /** Whether a plan may be made; {@code complete} is true once all expected speakers reported. */
   public boolean mayPlace(int speakers, boolean complete) {
     if (speakers == 0) {
       return false;

@@ -26,9 +26,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads the plan of earlier terms from as many speakers as answer. After that it writes the changes
- * of each new plan to all of them: first the parts, then the head that makes them valid, then a
- * notice. It also reports a newer plan that a speaker brings from another cluster.
+ * Reads the plan of earlier terms from as many speakers as respond. It then writes the changes of
+ * each new plan to all speakers: first the parts, then the head that makes them valid, and then it
+ * requests a flush. It also reports a newer plan that a speaker brings from another cluster.
  */
 public final class PlanPublisher {
 
@@ -36,7 +36,7 @@ public final class PlanPublisher {
 
   private static final Duration WRITE_TIMEOUT = Duration.ofSeconds(1);
 
-  /** A speaker that has just died does not confirm, and the others must not wait for it. */
+  /** The head is written after this at the latest, since a dead speaker never confirms a part. */
   private static final Duration HEAD_AFTER = Duration.ofMillis(200);
 
   public interface Command {}
@@ -47,7 +47,7 @@ public final class PlanPublisher {
 
   private record Changed(Plan plan) implements Command {}
 
-  /** A replica has confirmed a part or the head, or has failed to. */
+  /** The replicator's response to the write of a part or the head. */
   private record Written(Replicator.UpdateResponse<?> response) implements Command {}
 
   private enum Event implements Command {
@@ -91,17 +91,17 @@ public final class PlanPublisher {
     notices = context.spawn(Notices.create(), "notices");
     context.watch(notices);
     ActorRef<Command> me = context.getSelf();
-    // Watched by nobody who expects its end: that ends this actor as well.
+    // The child's termination is not handled, so it stops this actor too.
     context.watch(context.spawn(PlanParts.follow(plan -> me.tell(new Changed(plan))), "replica"));
     read(0);
   }
 
   /**
-   * The publisher of one term.
+   * Creates the publisher of one term.
    *
-   * @param found is given each plan that is newer than the owner's, at first {@link Plan#EMPTY} if
-   *     there is none
-   * @param filled is given the size of the plan's largest message as a share of the limit
+   * @param found receives each plan that is newer than the owner's; the first one is {@link
+   *     Plan#EMPTY} if there is no plan
+   * @param filled receives the size of the plan's largest message as a fraction of the limit
    */
   public static Behavior<Command> create(Consumer<Plan> found, DoubleConsumer filled) {
     return Behaviors.setup(
@@ -123,8 +123,8 @@ public final class PlanPublisher {
   // ---- the plan of earlier terms
 
   /**
-   * Some speakers may not answer, as their node may just have died. Most have the newest plan, and
-   * if most are dead, this node's plan is the best there is.
+   * Reads the plan. Speakers that have just died do not respond. A majority has the newest plan,
+   * and if the majority is dead, this node's plan is the best one available.
    */
   private void read(int attempt) {
     context.pipeToSelf(
@@ -162,7 +162,7 @@ public final class PlanPublisher {
     return Behaviors.same();
   }
 
-  // ---- new ones
+  // ---- new plans
 
   private Behavior<Command> onPublish(Publish publish) {
     newest = publish.plan();
@@ -198,7 +198,7 @@ public final class PlanPublisher {
     String key = answer.response().key().id();
     boolean confirmed = answer.response() instanceof Replicator.UpdateSuccess<?>;
     if (!confirmed) {
-      // It is written here, and gossip carries it to whoever missed it.
+      // The local replica has the write, and gossip delivers it to the others.
       log.atDebug()
           .addKeyValue("response", answer.response())
           .log("plan not confirmed by every speaker yet");

@@ -29,7 +29,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes the plan of one term anew in each pass, and publishes it if it changed. Not thread-safe.
+ * Recomputes the plan of one term in each pass, and publishes it if it changed. Not thread-safe.
  */
 public final class Planner {
 
@@ -66,15 +66,11 @@ public final class Planner {
     inSight = previous;
   }
 
-  /** The plan in force. */
   public Plan plan() {
     return plan;
   }
 
-  /**
-   * The plan with standbys in place of owners that may be dead: who announces, as far as we can
-   * see.
-   */
+  /** Returns the plan with standbys in place of owners that may be dead. */
   public Plan inSight() {
     return inSight;
   }
@@ -96,7 +92,7 @@ public final class Planner {
   /**
    * Makes the next plan; {@code input} has this planner's plan as the previous one.
    *
-   * @param routed what is announced over BGP, which may be probed as well
+   * @param routed the addresses announced over BGP, which may be probed as well
    */
   public PlacementResult place(PlacementInput input, List<RoutedAddress> routed, long nanos) {
     PlacementResult made = Placement.place(input, settings, nextVersion());
@@ -124,14 +120,14 @@ public final class Planner {
     return placement;
   }
 
-  /** Why Services would not be announced at addresses that are not planned yet. Changes nothing. */
+  /** Predicts which Services would not be announced at unplanned addresses. Changes nothing. */
   public Map<ServiceKey, Unannounced> preview(PlacementInput input) {
     return Placement.place(input, settings, nextVersion()).unannouncedServices();
   }
 
   /**
-   * The next version, in this term if possible. If the plan is of a later term, counting continues
-   * there, since everybody ignores a lower version.
+   * Returns the next version, in this term if possible. If the plan is from a later term, counting
+   * continues there, since speakers ignore a lower version.
    */
   private PlanVersion nextVersion() {
     return plan.version().term() >= term ? plan.version().next() : new PlanVersion(term, 1);

@@ -34,7 +34,7 @@ final class ProbeTargets {
 
   private record Option(Service service, IpAddress address) {}
 
-  /** What needs targets: one node under policy Local, or all nodes under policy Cluster. */
+  /** A scope that needs targets: one node with policy Local, or all nodes with policy Cluster. */
   private record Slot(IpFamily family, Optional<String> node) {}
 
   /** Policy Cluster comes first, since such a target covers every node. */

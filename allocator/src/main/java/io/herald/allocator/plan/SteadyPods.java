@@ -13,12 +13,12 @@ import java.util.stream.Collectors;
  */
 final class SteadyPods {
 
-  /** Longer than most pods need to restart, and than it takes to notice a dead node. */
+  /** Longer than most pods take to restart, and longer than detecting a dead node takes. */
   static final Duration STABILIZATION_TIMEOUT = Duration.ofSeconds(10);
 
   private Map<IpAddress, Map<String, Long>> since = Map.of();
 
-  /** Notes where pods are that the addresses' owners lack. */
+  /** Records which nodes have pods that the addresses' owners lack. */
   void see(Map<IpAddress, Set<String>> nearer, long nanos) {
     Map<IpAddress, Map<String, Long>> now = new HashMap<>();
     nearer.forEach(
@@ -33,7 +33,7 @@ final class SteadyPods {
     since = now;
   }
 
-  /** The nodes that have had these pods for long enough. */
+  /** Returns the nodes that have had these pods for long enough. */
   Map<IpAddress, Set<String>> steady(long nanos) {
     Map<IpAddress, Set<String>> steady = new HashMap<>();
     since.forEach(

@@ -26,7 +26,6 @@ import org.jspecify.annotations.Nullable;
  * another cluster.
  */
 public final class TablePublisher<S, E extends AddressEntry> {
-  /** Messages to this actor. */
   public sealed interface Command<S, E extends AddressEntry> {}
 
   /** Replaces the table. */
@@ -118,7 +117,7 @@ public final class TablePublisher<S, E extends AddressEntry> {
           published != null && seen.part().entries().equals(parts.get(seen.number())));
     } else if (command instanceof Written<S, E> written
         && (!written.acknowledged() || --pendingWrites == 0)) {
-      // The first notice may overtake the writes, so a second follows the last acknowledgment.
+      // The first flush may overtake the writes, so a second follows the last acknowledgment.
       notices.tell(Notices.Tell.WRITTEN);
     }
     return Behaviors.same();

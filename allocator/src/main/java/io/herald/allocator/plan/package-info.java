@@ -1,4 +1,4 @@
-/** Makes the plan of a term from that of earlier terms, and writes it to every speaker. */
+/** Computes a term's plan from that of earlier terms, and writes it to every speaker. */
 @NullMarked
 package io.herald.allocator.plan;
 

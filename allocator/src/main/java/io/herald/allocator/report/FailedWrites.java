@@ -7,15 +7,14 @@ import java.util.Map;
 import java.util.OptionalInt;
 
 /**
- * Logs why statuses are not written: once for each reason, however many Services and attempts it
- * affects, and again if it still holds after a while. Not thread-safe.
+ * Limits the logging of failed status writes: once for each reason, however many Services and
+ * attempts it affects, and again if it persists for a while. Not thread-safe.
  */
 public final class FailedWrites {
 
-  /** How long a reason is not logged again. */
+  /** The minimum time between two log lines with the same reason. */
   static final Duration KNOWN = Duration.ofMinutes(10);
 
-  /** Nobody reads more different reasons than this. */
   private static final int MAX_REASONS = 100;
 
   private final Map<String, Said> reasons = new HashMap<>();
@@ -30,10 +29,10 @@ public final class FailedWrites {
   }
 
   /**
-   * Notes a failure.
+   * Records a failure.
    *
-   * @return whether to log it, with the number of times that its reason was not logged since the
-   *     last time
+   * @return empty if it should not be logged; else the number of suppressed failures with this
+   *     reason
    */
   public OptionalInt add(ServiceKey service, String reason, long nanos) {
     String essence = withoutNames(service, reason);
@@ -49,7 +48,7 @@ public final class FailedWrites {
     return OptionalInt.of(before == null ? 0 : before.silent);
   }
 
-  /** The server's answer names the Service. Without the name, the reason is the same for all. */
+  /** Removes the Service's name from the reason, so that it is the same for all Services. */
   private static String withoutNames(ServiceKey service, String reason) {
     return reason
         .replace(service.toString(), "")

@@ -72,7 +72,7 @@ public final class NodeReports {
               }
             });
     for (String node : List.copyOf(failing.keySet())) {
-      // A failure also disappears when the node dies, which is no recovery.
+      // A failure also disappears when the node dies, which is not a recovery.
       NodeStatus status = view.status(node);
       boolean alive =
           status == NodeStatus.UNKNOWN ? speakers.contains(node) : status != NodeStatus.NODE_DOWN;
@@ -95,9 +95,7 @@ public final class NodeReports {
     };
   }
 
-  /**
-   * The event has the node's name as its uid, as the kubelet's events do, so that kubectl finds it.
-   */
+  /** Publishes an event. As in the kubelet's events, the uid is the node's name, for kubectl. */
   private void report(String node, Event.Type type, String reason, String message) {
     (type == Event.Type.WARNING ? log.atWarn() : log.atInfo())
         .addKeyValue("node", node)

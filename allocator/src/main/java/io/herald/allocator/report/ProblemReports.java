@@ -9,10 +9,7 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Reports what is wrong with the configuration: each problem once, and again only if it comes back.
- * Not thread-safe.
- */
+/** Reports each configuration problem once, and again only if it recurs. Not thread-safe. */
 public final class ProblemReports {
 
   private static final Logger log = LoggerFactory.getLogger(ProblemReports.class);
@@ -26,7 +23,7 @@ public final class ProblemReports {
     this.node = node;
   }
 
-  /** Reports new problems; {@code configured} if a valid configuration is in force. */
+  /** Reports new problems; {@code configured} is true if a valid configuration is active. */
   public void report(List<ConfigurationProblem> problems, boolean configured) {
     for (ConfigurationProblem problem : problems) {
       if (!reported.contains(problem)) {

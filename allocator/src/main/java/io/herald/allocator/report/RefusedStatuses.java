@@ -13,7 +13,7 @@ import java.util.function.Consumer;
  */
 public final class RefusedStatuses {
 
-  /** A single refusal is not worth an event. */
+  /** The number of rejections that causes an event. A single one may be transient. */
   private static final int LASTING = 2;
 
   private final Consumer<Event> publish;
@@ -25,7 +25,7 @@ public final class RefusedStatuses {
     this.node = node;
   }
 
-  /** The server refused the status; the write is repeated. */
+  /** Records that the server rejected the status. The caller retries the write. */
   public void refused(StatusUpdate update, String reason) {
     if (refusals.merge(update.service().key(), 1, Integer::sum) == LASTING) {
       publish.accept(
@@ -42,7 +42,7 @@ public final class RefusedStatuses {
     }
   }
 
-  /** The server accepted a status, or the Service has changed. */
+  /** Resets the count after the server accepted a status or the Service has changed. */
   public void ended(ServiceKey service) {
     refusals.remove(service);
   }

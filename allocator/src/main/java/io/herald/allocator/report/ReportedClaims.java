@@ -34,7 +34,7 @@ public final class ReportedClaims {
     this.publish = publish;
   }
 
-  /** The claims that are newer than the plan: takeovers. */
+  /** Returns the claims that are newer than the plan, which result from takeovers. */
   public Set<Claim> ahead(Plan plan) {
     claims
         .values()

@@ -32,12 +32,12 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The conditions {@code Allocated}, {@code Announced} and {@code Spread}; allocator/DESIGN.md says
- * when they are written. Not thread-safe.
+ * Maintains the conditions {@code Allocated}, {@code Announced} and {@code Spread};
+ * allocator/DESIGN.md says when they are written. Not thread-safe.
  */
 public final class ServiceConditions {
 
-  /** Replaced pods and restarted speakers are back by then. */
+  /** The delay before a problem is reported. Replaced pods and speakers are back by then. */
   static final Duration GRACE = Duration.ofSeconds(5);
 
   /** How long pods may take to start and pull their images before a lack of them is reported. */
@@ -52,13 +52,13 @@ public final class ServiceConditions {
   /** How long a term waits before it adds conditions to adopted Services. */
   static final Duration ADOPTION_DELAY = Duration.ofMinutes(1);
 
-  /** How often some of them get theirs. */
+  /** The interval between batches of adopted Services that get their conditions. */
   static final Duration ADOPTION_INTERVAL = Duration.ofSeconds(5);
 
-  /** Two each second, so ten thousand Services take an hour and a half. */
+  /** This is two per second, so ten thousand Services take an hour and a half. */
   static final int ADOPTION_BATCH = 10;
 
-  /** How many incomplete Services are completed in one pass, since new addresses come first. */
+  /** Limits the incomplete Services that one pass completes, since new addresses come first. */
   static final int COMPLETION_BATCH = 50;
 
   private static final int LONGEST_MESSAGE = 1000;
@@ -89,8 +89,8 @@ public final class ServiceConditions {
   }
 
   /**
-   * The cluster with endpoints for new Services. A Service gets its address before Kubernetes has
-   * made its EndpointSlice, and only a slice without serving pods means that there are none.
+   * Adds assumed endpoints for new Services to the snapshot. A Service gets its address before
+   * Kubernetes has created its EndpointSlice, so a missing slice does not mean missing pods.
    */
   public static ClusterSnapshot expectingEndpoints(ClusterSnapshot now, List<StatusUpdate> writes) {
     Map<ServiceKey, Endpoints> expected = new HashMap<>();
@@ -107,7 +107,7 @@ public final class ServiceConditions {
     return now.withEndpoints(expected);
   }
 
-  /** Adds the conditions to the writes of allocation; {@code unannounced} may be unknown. */
+  /** Adds the conditions to the allocation's writes; {@code unannounced} is empty if unknown. */
   public List<StatusUpdate> complete(
       AllocationResult allocation, Optional<Map<ServiceKey, Unannounced>> unannounced) {
     List<StatusUpdate> completed = new ArrayList<>();
@@ -125,7 +125,7 @@ public final class ServiceConditions {
     return completed;
   }
 
-  /** The writes that are needed only for conditions; {@code unannounced} may be unknown. */
+  /** Returns the writes that only change conditions; {@code unannounced} is empty if unknown. */
   public List<StatusUpdate> due(
       ClusterSnapshot snapshot,
       Predicate<Service> ours,
@@ -168,7 +168,7 @@ public final class ServiceConditions {
     return due;
   }
 
-  /** Takes the conditions {@code Spread}, and returns whether they have changed. */
+  /** Updates the {@code Spread} conditions, and returns whether they have changed. */
   public boolean spread(Map<ServiceKey, ServiceCondition> next) {
     boolean changed = !spread.equals(Optional.of(next));
     spread = Optional.of(next);
@@ -268,7 +268,7 @@ public final class ServiceConditions {
     put(conditions, ServiceCondition.ALLOCATED, allocated);
     put(conditions, ServiceCondition.ANNOUNCED, announced);
     if (!conditions.equals(service.conditions())) {
-      // Good news is worth no write, and rides along with one.
+      // A true condition does not justify a write of its own, but is added to this one.
       Stream.of(allocated, announced)
           .flatMap(Optional::stream)
           .forEach(each -> conditions.putIfAbsent(each.type(), each));
@@ -280,7 +280,7 @@ public final class ServiceConditions {
     return new StatusUpdate(service, service.ingress(), Annotations.allocatedFrom(service));
   }
 
-  /** Replaces a condition only by one that says something else. */
+  /** Updates a condition, unless it is true now and was true or missing before. */
   private static void put(
       Map<String, ServiceCondition> conditions, String type, Optional<ServiceCondition> now) {
     ServiceCondition shown = conditions.get(type);
@@ -291,7 +291,7 @@ public final class ServiceConditions {
     }
   }
 
-  /** Reports a problem only once it has lasted. Until then the condition stays as it is. */
+  /** Reports a problem only after its grace period. Until then the condition stays as it is. */
   private Optional<ServiceCondition> lasting(
       Service service, Optional<ServiceCondition> now, long nanos) {
     if (now.isEmpty() || now.get().holds()) {
@@ -309,7 +309,7 @@ public final class ServiceConditions {
         : Optional.ofNullable(shown);
   }
 
-  /** The long wait is only for Services that had no problem before. */
+  /** Returns the grace period. The long one applies only to Services that were healthy. */
   private static Duration grace(ServiceCondition trouble, @Nullable ServiceCondition shown) {
     if (trouble.reason().equals(Cause.NODE_CHECK_FAILED.toString())) {
       // The speakers have confirmed the failure already.
@@ -334,7 +334,7 @@ public final class ServiceConditions {
               "IPAllocated",
               update.pool().map(pool -> "from pool \"" + pool + "\"").orElse("")));
     }
-    // Without a reason it is about to be decided, and what was refused is still so.
+    // Without a reason the decision is still pending, so an earlier failure is kept.
     return unassigned == null
         ? Optional.ofNullable(update.service().conditions().get(ServiceCondition.ALLOCATED))
             .filter(shown -> !shown.holds())
@@ -374,9 +374,9 @@ public final class ServiceConditions {
   }
 
   /**
-   * Publishes an event that explains why nobody announces the Service, once. Some causes need none:
-   * pods that do not serve are the user's own, missing interfaces have their own event, and a lack
-   * of usable interfaces is one problem, not one for each Service.
+   * Publishes one event that explains why the Service is not announced. Some causes get none: pods
+   * that do not serve are the user's concern, missing interfaces have their own event, and a lack
+   * of usable interfaces is reported for the node rather than for each Service.
    */
   private void mention(StatusUpdate update) {
     Service service = update.service();

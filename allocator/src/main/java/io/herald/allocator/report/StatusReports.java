@@ -21,10 +21,7 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Passes on what the status objects are to show, at most once a second however many changes there
- * are. Not thread-safe.
- */
+/** Reports the desired state of the status objects, at most once a second. Not thread-safe. */
 public final class StatusReports {
 
   public static final Duration INTERVAL = Duration.ofSeconds(1);
@@ -64,7 +61,7 @@ public final class StatusReports {
     return false;
   }
 
-  /** The plan's owners announce, as announcers follow the plan and the plan follows takeovers. */
+  /** Lists the plan's owners, since announcers follow the plan and the plan follows takeovers. */
   static Set<L2Announcement> announcements(Plan plan) {
     Map<ServiceKey, Map<String, LinkSelection>> links = new HashMap<>();
     for (Assignment assignment : plan.assignments().values()) {

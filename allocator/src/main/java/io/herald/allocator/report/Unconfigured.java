@@ -11,8 +11,8 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * Tells users in an event on each waiting Service that there is no configuration, since that is
- * where they look. Not thread-safe.
+ * Publishes an event on each pending Service while there is no configuration, since that is where
+ * users look. Not thread-safe.
  */
 public final class Unconfigured {
   private final Consumer<Event> publish;
@@ -24,7 +24,6 @@ public final class Unconfigured {
     this.node = node;
   }
 
-  /** Publishes the events that are due. */
   public void see(ClusterSnapshot now, Predicate<Service> ours) {
     if (now.configuration().isPresent()) {
       told.clear();

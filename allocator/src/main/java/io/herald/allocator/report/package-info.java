@@ -1,4 +1,4 @@
-/** Tells users about the decisions, with conditions, events and status objects. */
+/** Reports the decisions to users with conditions, events and status objects. */
 @NullMarked
 package io.herald.allocator.report;
 

@@ -29,12 +29,12 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * Finds the nodes that announce what given advertisements cover. Thousands of Services share one
- * answer, which is worked out once. Made for one snapshot; not thread-safe.
+ * Finds the nodes that announce an address for given advertisements. The result is cached, since
+ * thousands of Services share it. Valid for one snapshot; not thread-safe.
  */
 final class AnnouncingNodes {
 
-  /** A node without a pod of the Service is not told of these. */
+  /** For a node without a pod of the Service, the missing pod is reported instead of these. */
   private static final Set<Obstacle> ASKED_AFTER_PODS =
       EnumSet.of(Obstacle.EXCLUDED, Obstacle.NO_PEER);
 
@@ -47,7 +47,7 @@ final class AnnouncingNodes {
   private final Map<Question, Candidates> candidates = new HashMap<>();
   private final Map<Question, Result> results = new HashMap<>();
 
-  /** Advertisements are compared by name, which is quicker. */
+  /** A cache key. Advertisements are compared by name, which is faster. */
   private record Question(
       List<String> advertisements, IpFamily family, Set<String> holders, Optional<Pods> local) {}
 
@@ -55,10 +55,10 @@ final class AnnouncingNodes {
   private record Pods(SortedSet<String> serving, SortedSet<String> ready) {}
 
   /**
-   * The nodes that may announce, wherever a Service has its pods.
+   * The nodes that may announce, regardless of where a Service has its pods.
    *
-   * @param able what each of them announces
-   * @param refusals why others do not
+   * @param able the advertisements that select each of them
+   * @param refusals the reason for each other node
    * @param conflict advertisements that contradict each other on some node
    */
   private record Candidates(
@@ -67,11 +67,11 @@ final class AnnouncingNodes {
       Optional<String> conflict) {}
 
   /**
-   * What is announced.
+   * The announcements for one address.
    *
-   * @param offers empty if no node may
-   * @param refusal why nobody announces; empty if somebody does
-   * @param unserved why the offers are of no use: all their nodes fail a check
+   * @param offers empty if no node may announce it
+   * @param refusal the reason why there are no offers
+   * @param unserved present if the offers are useless because all their nodes fail a check
    * @param conflict advertisements that contradict each other on some node
    * @param excludedOnly whether all nodes that announce have the exclude label
    */
@@ -90,7 +90,7 @@ final class AnnouncingNodes {
     this.nodes.putAll(nodes);
     this.routers = routers;
     health = new NodeHealth(nodes);
-    // Only main addresses matter: routers do not ask the LAN who has any other.
+    // Only main addresses matter, since routers do not resolve routed addresses on the LAN.
     holders = new AddressHolders(nodes, List.of());
     this.peers = peers;
     this.settings = settings;
@@ -133,7 +133,7 @@ final class AnnouncingNodes {
     return new Candidates(able, refusals, Optional.ofNullable(conflict));
   }
 
-  /** A Service has few pods: this looks at their nodes only, unless it has to give a reason. */
+  /** Chooses the nodes. For speed it visits only those with pods, unless it needs a reason. */
   private Result choose(
       List<BgpAdvertisement> matching, IpFamily family, Candidates all, Optional<Pods> local) {
     SortedMap<String, List<BgpAdvertisement>> able =
@@ -165,7 +165,7 @@ final class AnnouncingNodes {
       return new Unannounced(Cause.CONFLICTING_ADVERTISEMENTS, all.conflict().get());
     }
     SortedMap<String, Obstacle> refusals = new TreeMap<>(all.refusals());
-    // They would announce otherwise.
+    // An able node that does not announce must be excluded, or lack a pod (see below).
     all.able().keySet().forEach(node -> refusals.put(node, Obstacle.EXCLUDED));
     local.ifPresent(
         pods ->
@@ -212,7 +212,7 @@ final class AnnouncingNodes {
         : Optional.empty();
   }
 
-  /** Nodes that fail a check, or are not Ready, announce only if no other node can. */
+  /** Removes the nodes that fail a check or are not Ready, unless no other node can announce. */
   private Set<String> healthiest(Set<String> able, IpFamily family) {
     Set<String> passing = without(able, node -> health.fails(node, family));
     return without(passing, health::isNotReady);

@@ -9,7 +9,7 @@ import java.util.Set;
 
 /**
  * Finds advertisements that give a neighbour different attributes for one prefix. If they select
- * Services by label, that shows only for a given Service; the rest is refused with the
+ * Services by label, the conflict depends on the Service; all other conflicts are rejected with the
  * configuration.
  */
 final class Conflicts {

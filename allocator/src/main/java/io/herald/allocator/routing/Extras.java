@@ -11,8 +11,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * FRR's own configuration lines from MetalLB's ConfigMap {@code bgpextras}. While the ConfigMap
- * cannot be read, the last lines stay, since sessions may depend on them. Not thread-safe.
+ * The raw FRR configuration from MetalLB's ConfigMap {@code bgpextras}. While the ConfigMap cannot
+ * be read, the last lines are kept, since sessions may depend on them. Not thread-safe.
  */
 final class Extras {
 
@@ -26,7 +26,7 @@ final class Extras {
     }
   }
 
-  /** Handles the API server's answer, and returns whether it is new. */
+  /** Handles the API server's response, and returns whether it has changed. */
   boolean take(ExtrasAnswer answer) {
     boolean news = !answer.equals(last);
     last = answer;
@@ -34,7 +34,7 @@ final class Extras {
     return news;
   }
 
-  /** Whether the ConfigMap was asked for, with whatever result. */
+  /** Whether a read of the ConfigMap has completed, successfully or not. */
   boolean isAsked() {
     return last != null;
   }
@@ -43,7 +43,7 @@ final class Extras {
     return text;
   }
 
-  /** Problems of the whole ConfigMap, and of single lines that any router refuses. */
+  /** Returns the problems of the whole ConfigMap, and of lines that any router rejects. */
   List<ConfigurationProblem> problems(Collection<RouterReport> reports) {
     ExtrasAnswer answer = last;
     if (answer == null) {

@@ -17,8 +17,8 @@ final class NeighbourTable {
   private NeighbourTable() {}
 
   /**
-   * All neighbours, except those whose password is unknown or unusable: without it a session would
-   * only be refused.
+   * Returns all neighbours, except those whose password is unknown or unusable, since their
+   * sessions would be rejected.
    */
   static Neighbours of(ClusterSnapshot snapshot, Passwords passwords, String extras) {
     BgpConfiguration bgp =

@@ -1,6 +1,6 @@
 package io.herald.allocator.routing;
 
-/** Why a node does not announce an address over BGP. */
+/** The reason why a node does not announce an address over BGP. */
 enum Obstacle {
   NOT_SELECTED("no matching BGPAdvertisement selects it"),
   CONFLICT("its BGPAdvertisements contradict each other"),

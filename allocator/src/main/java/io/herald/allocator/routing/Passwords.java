@@ -12,17 +12,17 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The passwords of BGP sessions. A neighbour goes on as before while its BGPPeer or the Secret has
- * no usable password, since a session that is up would end. Not thread-safe.
+ * The passwords of BGP sessions. A neighbour keeps its previous password while its BGPPeer or the
+ * Secret has no usable one, so that an established session stays up. Not thread-safe.
  */
 final class Passwords {
 
-  /** By the name of the Secret. */
+  /** The passwords that were read, by the name of the Secret. */
   private final Map<String, String> read = new HashMap<>();
 
   private final Map<String, String> problems = new HashMap<>();
 
-  /** What the speakers were told last, by the name of the BGPPeer. */
+  /** The authentication that was last sent to the speakers, by the name of the BGPPeer. */
   private final Map<String, Optional<Authentication>> told = new HashMap<>();
 
   /** The names of the Secrets that these neighbours need. */
@@ -38,7 +38,7 @@ final class Passwords {
         : Optional.empty();
   }
 
-  /** Remembers what the speakers have, from this term or an earlier one. */
+  /** Records the passwords that the speakers have, from this term or an earlier one. */
   void remember(Neighbours neighbours) {
     told.clear();
     neighbours.peers().stream()
@@ -53,7 +53,7 @@ final class Passwords {
         && !password.isUsable();
   }
 
-  /** Handles the API server's answer, and returns whether it is new. */
+  /** Handles the API server's response, and returns whether it has changed. */
   boolean take(String secret, PasswordAnswer answer) {
     if (answer.password().isPresent()) {
       String password = answer.password().get();
@@ -63,17 +63,17 @@ final class Passwords {
         && !answer.problem().equals(problems.put(secret, answer.problem()));
   }
 
-  /** Whether each of these Secrets was asked for, with whatever result. */
+  /** Whether a read of each of these Secrets has completed, successfully or not. */
   boolean know(Collection<String> secrets) {
     return secrets.stream().allMatch(name -> read.containsKey(name) || problems.containsKey(name));
   }
 
-  /** Why the neighbour's Secret cannot be used; empty if it can, or if there is none. */
+  /** Returns the problem with the neighbour's Secret, if it has one. */
   Optional<String> problem(BgpPeer peer) {
     return secret(peer).map(problems::get);
   }
 
-  /** The neighbour with its password; empty if there is none that it has or had. */
+  /** Returns the neighbour with its current or last password; empty if neither is usable. */
   Optional<BgpPeer> complete(BgpPeer peer) {
     Optional<String> secret = secret(peer);
     if (secret.isEmpty() && !hasUnusable(peer)) {

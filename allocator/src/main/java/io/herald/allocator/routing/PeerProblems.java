@@ -17,7 +17,7 @@ import java.util.Set;
 final class PeerProblems {
   private PeerProblems() {}
 
-  /** All of these problems; {@code routers} may be unknown. */
+  /** Returns the problems; {@code routers} is empty if unknown. */
   static List<ConfigurationProblem> of(
       BgpConfiguration bgp,
       ClusterSnapshot snapshot,

@@ -17,10 +17,10 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
-/** What one term announces over BGP, with its events. Not thread-safe. */
+/** Decides what one term announces over BGP, and publishes the events. Not thread-safe. */
 public final class Routes {
 
-  /** An event names so many nodes and counts the others. */
+  /** An event lists at most this many nodes, and counts the others. */
   private static final int MOST_NODES = 5;
 
   private final PlacementSettings settings;
@@ -39,7 +39,7 @@ public final class Routes {
     this.publish = publish;
   }
 
-  /** Decides what is announced, and publishes the events; {@code routers} may be unknown. */
+  /** Computes the routes and publishes the events; {@code routers} is empty if unknown. */
   public RoutingResult route(
       ClusterSnapshot now, Map<ServiceKey, List<IpAddress>> held, Optional<Set<String>> routers) {
     RoutingResult result = RoutingDecision.decide(now, held, routers, settings);
@@ -49,7 +49,7 @@ public final class Routes {
     return result;
   }
 
-  /** What would happen with addresses that no status names yet. Changes nothing. */
+  /** Predicts the result for addresses that are not in a status yet. Changes nothing. */
   public RoutingResult preview(
       ClusterSnapshot soon, Map<ServiceKey, List<IpAddress>> held, Optional<Set<String>> routers) {
     return RoutingDecision.decide(soon, held, routers, settings);

@@ -53,7 +53,7 @@ public final class RoutingDecision {
         new AnnouncingNodes(snapshot.nodes(), configuration.bgp().peers(), routers, settings);
   }
 
-  /** Decides for the whole cluster; {@code routers} may be unknown. */
+  /** Decides for the whole cluster; {@code routers} is empty if unknown. */
   public static RoutingResult decide(
       ClusterSnapshot snapshot,
       Map<ServiceKey, List<IpAddress>> held,

@@ -10,16 +10,16 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * What is announced over BGP, and why the rest is not.
+ * The addresses that are announced over BGP, and the reasons for the others.
  *
- * @param unannounced why Services that a BGPAdvertisement covers are not announced at one of their
- *     addresses
- * @param warnings every warning that holds now, published before or not
+ * @param unannounced the reason for each Service that a BGPAdvertisement covers but that is not
+ *     announced at one of its addresses
+ * @param warnings all current warnings, including those that were already published
  */
 public record RoutingResult(
     List<RoutedAddress> addresses, Map<ServiceKey, Unannounced> unannounced, List<Event> warnings) {
 
-  /** The Services that are announced at all addresses that BGP is for. */
+  /** Returns the Services that are announced at all addresses that a BGPAdvertisement covers. */
   public Set<ServiceKey> services() {
     Set<ServiceKey> services = new HashSet<>();
     addresses.forEach(address -> services.add(address.service()));

@@ -28,8 +28,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The BGP side of one term: adds the neighbours and their passwords to what is announced, has it
- * published, and reports what happens to the sessions. Does nothing if nobody uses BGP.
+ * The BGP side of one term. It adds the neighbours and their passwords to the routes, publishes
+ * them, and reports changes of the sessions. It does nothing if BGP is not used.
  */
 public final class RoutingTerm {
 
@@ -41,7 +41,7 @@ public final class RoutingTerm {
 
   public sealed interface Command {}
 
-  /** What a pass has decided. */
+  /** The routes that a pass has computed. */
   public record Decided(ClusterSnapshot snapshot, List<RoutedAddress> addresses)
       implements Command {}
 
@@ -106,7 +106,7 @@ public final class RoutingTerm {
     timers.startSingleTimer(Time.REPORTS_ARE_IN, REPORTS);
   }
 
-  /** The behaviour; {@code api} holds the Lease. */
+  /** Creates the actor; {@code api} must hold the Lease. */
   public static Behavior<Command> create(long term, KubernetesApi api, ActorRef<News> owner) {
     return Behaviors.setup(
         context ->
@@ -184,7 +184,7 @@ public final class RoutingTerm {
     return !bgp().peers().isEmpty();
   }
 
-  /** Without a router on any node, Herald has no right to read the ConfigMap. */
+  /** Without a router on any node, Herald has no permission to read the ConfigMap. */
   private boolean mayHaveExtras() {
     return hasPeers() && !reports.isEmpty();
   }
@@ -209,7 +209,7 @@ public final class RoutingTerm {
         .orElse(BgpConfiguration.NONE);
   }
 
-  /** Until everything was asked for that has to be read, the nodes keep what they have. */
+  /** Publishes once all reads have completed. Until then the nodes keep their routes. */
   private Behavior<Command> publish() {
     if (decided == null || !passwords.know(secrets()) || (mayHaveExtras() && !extras.isAsked())) {
       return Behaviors.same();
