@@ -31,7 +31,7 @@ final class Allocator {
 
   private static final Duration MIN_BACKOFF = Duration.ofSeconds(1);
   private static final Duration MAX_BACKOFF = Duration.ofSeconds(15);
-  private static final Duration SIGN_OF_LIFE = Duration.ofSeconds(5);
+  private static final Duration HEARTBEAT_INTERVAL = Duration.ofSeconds(5);
 
   private record Acquired(KubernetesApi api, long term) implements AllocatorCommand {}
 
@@ -42,7 +42,7 @@ final class Allocator {
       implements AllocatorCommand {}
 
   /** Requests a heartbeat from the allocator and, while it has one, from its term. */
-  enum SignOfLife implements AllocatorCommand {
+  enum Heartbeat implements AllocatorCommand {
     REQUESTED
   }
 
@@ -62,9 +62,9 @@ final class Allocator {
     this.context = context;
     this.settings = settings;
     this.ports = ports;
-    ports.health().signOfLife();
+    ports.health().heartbeat();
     api = contend();
-    timers.startTimerWithFixedDelay(SignOfLife.REQUESTED, SIGN_OF_LIFE);
+    timers.startTimerWithFixedDelay(Heartbeat.REQUESTED, HEARTBEAT_INTERVAL);
   }
 
   /** Opens a new connection for each attempt, since a watch can be started only once. */
@@ -94,10 +94,10 @@ final class Allocator {
             context ->
                 Behaviors.withTimers(
                     timers -> new Allocator(context, timers, settings, ports).waiting(0)));
-    Behavior<AllocatorCommand> witnessed =
+    Behavior<AllocatorCommand> monitored =
         Behaviors.intercept(
             () -> new FailureWitness<>(AllocatorCommand.class, ports.health()::failed), behavior);
-    return Behaviors.supervise(witnessed)
+    return Behaviors.supervise(monitored)
         .onFailure(SupervisorStrategy.restartWithBackoff(MIN_BACKOFF, MAX_BACKOFF, 0.2));
   }
 
@@ -106,7 +106,7 @@ final class Allocator {
     log.atInfo().addKeyValue("lastTerm", lastTerm).log("allocator waits for the Lease");
     return Behaviors.receive(AllocatorCommand.class)
         .onMessage(Acquired.class, this::onAcquired)
-        .onMessageEquals(SignOfLife.REQUESTED, this::onSignOfLifeWhileWaiting)
+        .onMessageEquals(Heartbeat.REQUESTED, this::onHeartbeatWhileWaiting)
         .onAnyMessage(early -> Behaviors.same())
         .onSignal(PostStop.class, stopped -> onStop())
         .onSignal(PreRestart.class, restarting -> onStop())
@@ -141,7 +141,7 @@ final class Allocator {
     return Behaviors.receive(AllocatorCommand.class)
         .onMessage(Lost.class, lost -> onLost(term, actor, lost))
         .onMessage(TermStatus.class, this::onTermStatus)
-        .onMessageEquals(SignOfLife.REQUESTED, () -> onSignOfLife(actor))
+        .onMessageEquals(Heartbeat.REQUESTED, () -> onHeartbeat(actor))
         .onMessage(AllocatorCommand.class, message -> forward(actor, message))
         .onSignal(ChildFailed.class, failed -> onTermEnded(failed.getCause()))
         .onSignal(Terminated.class, ended -> onTermEnded(null))
@@ -180,15 +180,15 @@ final class Allocator {
     throw new IllegalStateException("the term ended: " + cause, cause);
   }
 
-  private Behavior<AllocatorCommand> onSignOfLifeWhileWaiting() {
+  private Behavior<AllocatorCommand> onHeartbeatWhileWaiting() {
     checkConnection();
-    ports.health().signOfLife();
+    ports.health().heartbeat();
     return Behaviors.same();
   }
 
-  private Behavior<AllocatorCommand> onSignOfLife(ActorRef<AllocatorCommand> actor) {
+  private Behavior<AllocatorCommand> onHeartbeat(ActorRef<AllocatorCommand> actor) {
     checkConnection();
-    return forward(actor, SignOfLife.REQUESTED);
+    return forward(actor, Heartbeat.REQUESTED);
   }
 
   /** Fails if the connection is broken, since it would not even report the loss of the Lease. */

@@ -12,24 +12,24 @@ import org.jspecify.annotations.Nullable;
  */
 public final class AllocatorHealth {
 
-  static final int MANY = 3;
+  static final int MAX_FAILURES = 3;
 
-  static final Duration WITHIN = Duration.ofMinutes(5);
+  static final Duration FAILURE_WINDOW = Duration.ofMinutes(5);
 
   /** The allocator sends a heartbeat every few seconds, and no single step takes this long. */
-  static final Duration SILENCE = Duration.ofMinutes(1);
+  static final Duration HEARTBEAT_TIMEOUT = Duration.ofMinutes(1);
 
   private final LongSupplier nanoTime;
 
   /** The times of the most recent failures, the newest last. */
-  private final Deque<Long> recent = new ArrayDeque<>();
+  private final Deque<Long> recentFailures = new ArrayDeque<>();
 
-  private String last = "";
+  private String lastFailure = "";
   private long failures;
-  private long sign;
+  private long lastHeartbeat;
 
   /** The time at which the allocator started; null while it is not running. */
-  private @Nullable Long here;
+  private @Nullable Long runningSince;
 
   private long failuresBefore;
 
@@ -39,32 +39,32 @@ public final class AllocatorHealth {
 
   AllocatorHealth(LongSupplier nanoTime) {
     this.nanoTime = nanoTime;
-    sign = nanoTime.getAsLong();
+    lastHeartbeat = nanoTime.getAsLong();
   }
 
   /** Records that this speaker's allocator has started to contend for the Lease. */
   synchronized void begins() {
-    here = nanoTime.getAsLong();
+    runningSince = nanoTime.getAsLong();
     failuresBefore = failures;
   }
 
   synchronized void ends() {
-    here = null;
+    runningSince = null;
   }
 
   synchronized void failed(Throwable cause) {
     failures++;
-    last = cause.getMessage() == null ? cause.toString() : cause.getMessage();
-    recent.addLast(nanoTime.getAsLong());
-    if (recent.size() > MANY) {
-      recent.removeFirst();
+    lastFailure = cause.getMessage() == null ? cause.toString() : cause.getMessage();
+    recentFailures.addLast(nanoTime.getAsLong());
+    if (recentFailures.size() > MAX_FAILURES) {
+      recentFailures.removeFirst();
     }
-    sign = nanoTime.getAsLong();
+    lastHeartbeat = nanoTime.getAsLong();
   }
 
   /** Records a heartbeat. Waiting for the Lease or for CPU time also counts as being alive. */
-  public synchronized void signOfLife() {
-    sign = nanoTime.getAsLong();
+  public synchronized void heartbeat() {
+    lastHeartbeat = nanoTime.getAsLong();
   }
 
   /** The number of failures since the process started. */
@@ -74,20 +74,23 @@ public final class AllocatorHealth {
 
   /** Describes a lasting failure of the allocator; empty if it works. */
   public synchronized String problem() {
-    if (recent.size() >= MANY && nanoTime.getAsLong() - recent.getFirst() <= WITHIN.toNanos()) {
-      return "the allocator fails again and again: " + last;
+    if (recentFailures.size() >= MAX_FAILURES
+        && nanoTime.getAsLong() - recentFailures.getFirst() <= FAILURE_WINDOW.toNanos()) {
+      return "the allocator fails again and again: " + lastFailure;
     }
-    return silent() > SILENCE.toNanos()
-        ? "the allocator has been at one thing for " + silent() / 1_000_000_000 + " s"
+    return nanosSinceHeartbeat() > HEARTBEAT_TIMEOUT.toNanos()
+        ? "the allocator has been at one thing for " + nanosSinceHeartbeat() / 1_000_000_000 + " s"
         : "";
   }
 
   /** Whether the allocator keeps failing or is stuck, so that another one should take over. */
-  synchronized boolean isHopeless() {
-    return here != null && (failures - failuresBefore >= MANY || silent() > SILENCE.toNanos());
+  synchronized boolean shouldStepDown() {
+    return runningSince != null
+        && (failures - failuresBefore >= MAX_FAILURES
+            || nanosSinceHeartbeat() > HEARTBEAT_TIMEOUT.toNanos());
   }
 
-  private long silent() {
-    return here == null ? 0 : nanoTime.getAsLong() - Math.max(sign, here);
+  private long nanosSinceHeartbeat() {
+    return runningSince == null ? 0 : nanoTime.getAsLong() - Math.max(lastHeartbeat, runningSince);
   }
 }

@@ -18,7 +18,7 @@ import io.herald.actors.config.ConfigurationProblem;
 import io.herald.actors.nodes.NodeFeed;
 import io.herald.actors.nodes.NodeList;
 import io.herald.actors.nodes.NodeView;
-import io.herald.actors.pace.Pace;
+import io.herald.actors.pace.CpuThrottle;
 import io.herald.actors.plan.Claim;
 import io.herald.actors.plan.Plan;
 import io.herald.actors.plan.PlanVersion;
@@ -73,13 +73,13 @@ final class AllocatorTerm {
    * The delay before the plan is updated after a takeover. The update is not urgent, and thousands
    * of takeovers are then handled in one pass that does not slow them down.
    */
-  private static final Duration FOLLOW = Duration.ofSeconds(1);
+  private static final Duration TAKEOVER_DELAY = Duration.ofSeconds(1);
 
   /** The interval of periodic passes, which end quarantines and retry failed writes. */
-  private static final Duration PERIOD = Duration.ofSeconds(5);
+  private static final Duration RESYNC_INTERVAL = Duration.ofSeconds(5);
 
   /** The interval for polling a kube-proxy that does not send traffic to a new pod yet. */
-  private static final Duration ASK_AGAIN = Duration.ofMillis(100);
+  private static final Duration PROXY_POLL_INTERVAL = Duration.ofMillis(100);
 
   private enum SnapshotChanged implements AllocatorCommand {
     INSTANCE
@@ -93,18 +93,19 @@ final class AllocatorTerm {
 
   private record Previous(Plan plan) implements AllocatorCommand {}
 
-  private record Ask(LocalTraffic.Question question) implements AllocatorCommand {}
+  private record CheckProxy(LocalTraffic.ProxyCheck check) implements AllocatorCommand {}
 
-  private record ProxyChecked(LocalTraffic.Question question, boolean serves)
+  private record ProxyChecked(LocalTraffic.ProxyCheck check, boolean serves)
       implements AllocatorCommand {}
 
-  private record Routed(RoutingTerm.News news) implements AllocatorCommand {}
+  private record Routed(RoutingTerm.State state) implements AllocatorCommand {}
 
   private record PlanSizeMeasured(double share) implements AllocatorCommand {}
 
   private record Spread(Map<ServiceKey, ServiceCondition> conditions) implements AllocatorCommand {}
 
-  private record Wrote(StatusUpdate update, StatusResult result) implements AllocatorCommand {}
+  private record StatusWritten(StatusUpdate update, StatusResult result)
+      implements AllocatorCommand {}
 
   private enum Pass implements AllocatorCommand {
     NOW,
@@ -113,9 +114,9 @@ final class AllocatorTerm {
     /** A node has started or stopped failing a check. */
     AFTER_CHECK,
     /** A standby has taken over. */
-    TO_FOLLOW,
+    DELAYED,
     /** A status report was delayed by the rate limit. */
-    TO_REPORT
+    REPORT
   }
 
   private final ActorContext<AllocatorCommand> context;
@@ -129,7 +130,7 @@ final class AllocatorTerm {
   private final ActorRef<RoutingTerm.Command> routing;
   private final ActorRef<SpreadTerm.Command> spreading;
   private final Quarantine quarantine;
-  private final ReportedClaims announcements;
+  private final ReportedClaims reportedClaims;
   private final LocalTraffic localTraffic = new LocalTraffic();
   private final ObservedNodes observed = new ObservedNodes();
   private final Decisions decisions;
@@ -146,13 +147,13 @@ final class AllocatorTerm {
   private @Nullable ClusterSnapshot snapshot;
   private @Nullable Planner planner;
   private Map<String, SpeakerReport> speakers = Map.of();
-  private SpeakerWatch.Live sight = SpeakerWatch.Live.NONE;
+  private SpeakerWatch.Live speakerState = SpeakerWatch.Live.NONE;
   private NodeView view;
   private boolean reachable;
   private boolean passDue;
-  private RoutingTerm.News routed = RoutingTerm.News.NONE;
+  private RoutingTerm.State routed = RoutingTerm.State.NONE;
   private double planMessageShare;
-  private final Pace pace = new Pace(System.nanoTime());
+  private final CpuThrottle throttle = new CpuThrottle(System.nanoTime());
   private final WriteBacklog backlog = new WriteBacklog();
   private Decisions.Outcome outcome = Decisions.Outcome.NOTHING;
   private AllocatorStatus status;
@@ -172,7 +173,7 @@ final class AllocatorTerm {
     this.term = term;
     quarantine = new Quarantine(System::nanoTime, settings.quarantine());
     status = AllocatorStatus.waiting(term);
-    announcements = new ReportedClaims(api::publish);
+    reportedClaims = new ReportedClaims(api::publish);
     reports = new StatusReports(api::report, System.nanoTime());
     nodes = new NodeReports(api::publish);
     problems = new ProblemReports(api::publish, settings.node());
@@ -200,7 +201,7 @@ final class AllocatorTerm {
     routing =
         spawn(
             RoutingTerm.create(
-                term, api, context.messageAdapter(RoutingTerm.News.class, Routed::new)),
+                term, api, context.messageAdapter(RoutingTerm.State.class, Routed::new)),
             "routing");
     spreading =
         spawn(
@@ -219,8 +220,8 @@ final class AllocatorTerm {
             this::write,
             api::publish,
             routing::tell,
-            () -> several(cluster),
-            announcements);
+            () -> multiAddressGate(cluster),
+            reportedClaims);
     publisher =
         spawn(
             PlanPublisher.create(
@@ -228,7 +229,7 @@ final class AllocatorTerm {
                 share -> self.tell(new PlanSizeMeasured(share))),
             "plan");
     context.getSystem().receptionist().tell(Receptionist.register(AllocatorRelay.ACTING, self));
-    timers.startTimerWithFixedDelay(Pass.PERIODIC, PERIOD);
+    timers.startTimerWithFixedDelay(Pass.PERIODIC, RESYNC_INTERVAL);
     publishStatus(Decisions.Outcome.NOTHING);
   }
 
@@ -240,7 +241,7 @@ final class AllocatorTerm {
   }
 
   /** Determines whether the members' releases support Services with several addresses. */
-  private static MultiAddressGate several(Cluster cluster) {
+  private static MultiAddressGate multiAddressGate(Cluster cluster) {
     List<Member> members =
         Members.byAge(cluster.state()).stream()
             .filter(member -> member.status().equals(MemberStatus.up()))
@@ -269,21 +270,21 @@ final class AllocatorTerm {
         .onMessage(Previous.class, this::onPrevious)
         .onMessage(PlanSizeMeasured.class, this::onPlanSizeMeasured)
         .onMessage(Routed.class, this::onRouted)
-        .onMessage(Ask.class, asked -> ask(asked.question()))
+        .onMessage(CheckProxy.class, due -> checkProxy(due.check()))
         .onMessage(ProxyChecked.class, this::onProxyChecked)
         .onMessage(
             Spread.class,
-            spread -> decisions.spread(spread.conditions()) ? soon() : Behaviors.same())
-        .onMessage(Wrote.class, this::onWrote)
+            spread -> decisions.spread(spread.conditions()) ? schedulePass() : Behaviors.same())
+        .onMessage(StatusWritten.class, this::onStatusWritten)
         .onMessage(Announced.class, this::onAnnounced)
         .onMessage(Conflict.class, this::onConflict)
         .onMessage(Pass.class, this::onPass)
-        .onMessageEquals(Allocator.SignOfLife.REQUESTED, this::onSignOfLife)
+        .onMessageEquals(Allocator.Heartbeat.REQUESTED, this::onHeartbeat)
         .build();
   }
 
-  private Behavior<AllocatorCommand> onSignOfLife() {
-    ports.health().signOfLife();
+  private Behavior<AllocatorCommand> onHeartbeat() {
+    ports.health().heartbeat();
     return Behaviors.same();
   }
 
@@ -293,36 +294,36 @@ final class AllocatorTerm {
     snapshot = Objects.requireNonNull(newest.getAndSet(null));
     nodeList.publish(NodeList.of(term, snapshot.nodes().values()));
     problems.report(problems(snapshot), snapshot.configuration().isPresent());
-    localTraffic.see(snapshot, speakers, System.nanoTime()).forEach(this::ask);
-    return soon();
+    localTraffic.see(snapshot, speakers, System.nanoTime()).forEach(this::checkProxy);
+    return schedulePass();
   }
 
   private Behavior<AllocatorCommand> onRouted(Routed changed) {
-    boolean decides = !changed.news().routers().equals(routed.routers());
-    routed = changed.news();
+    boolean decides = !changed.state().routers().equals(routed.routers());
+    routed = changed.state();
     if (snapshot != null) {
       problems.report(problems(snapshot), snapshot.configuration().isPresent());
     }
     report();
-    return decides ? soon() : Behaviors.same();
+    return decides ? schedulePass() : Behaviors.same();
   }
 
   private List<ConfigurationProblem> problems(ClusterSnapshot now) {
     return Stream.concat(now.problems().stream(), routed.problems().stream()).toList();
   }
 
-  private Behavior<AllocatorCommand> ask(LocalTraffic.Question question) {
+  private Behavior<AllocatorCommand> checkProxy(LocalTraffic.ProxyCheck check) {
     context.pipeToSelf(
-        ports.proxies().serves(question.host(), question.port()),
-        (serves, failure) -> new ProxyChecked(question, Boolean.TRUE.equals(serves)));
+        ports.proxies().serves(check.host(), check.port()),
+        (serves, failure) -> new ProxyChecked(check, Boolean.TRUE.equals(serves)));
     return Behaviors.same();
   }
 
   private Behavior<AllocatorCommand> onProxyChecked(ProxyChecked answer) {
-    if (localTraffic.answered(answer.question(), answer.serves(), System.nanoTime())) {
-      return soon();
+    if (localTraffic.answered(answer.check(), answer.serves(), System.nanoTime())) {
+      return schedulePass();
     }
-    timers.startSingleTimer(answer.question(), new Ask(answer.question()), ASK_AGAIN);
+    timers.startSingleTimer(answer.check(), new CheckProxy(answer.check()), PROXY_POLL_INTERVAL);
     return Behaviors.same();
   }
 
@@ -338,15 +339,15 @@ final class AllocatorTerm {
   private Behavior<AllocatorCommand> onSpeakers(Speakers changed) {
     SpeakerWatch.Live live = changed.live();
     speakers = Map.copyOf(live.reports());
-    if (!live.outOfSight().keySet().equals(sight.outOfSight().keySet())) {
+    if (!live.missingSpeakers().keySet().equals(speakerState.missingSpeakers().keySet())) {
       log.atInfo()
-          .addKeyValue("nodes", live.outOfSight().keySet())
+          .addKeyValue("nodes", live.missingSpeakers().keySet())
           .log("speakers out of sight keep what nobody takes over");
     }
-    sight = live;
-    announcements.retainNodes(speakers.keySet());
+    speakerState = live;
+    reportedClaims.retainNodes(speakers.keySet());
     nodes.report(speakers.values());
-    return soon();
+    return schedulePass();
   }
 
   private Behavior<AllocatorCommand> onNodes(Nodes changed) {
@@ -356,9 +357,10 @@ final class AllocatorTerm {
       // This pass is not throttled, because clients lose requests until the plan changes.
       return onPass(Pass.AFTER_CHECK);
     }
-    return sight.away(view).equals(sight.away(before)) && view.down().equals(before.down())
+    return speakerState.away(view).equals(speakerState.away(before))
+            && view.down().equals(before.down())
         ? Behaviors.same()
-        : soon();
+        : schedulePass();
   }
 
   /** Called at the start, and when a speaker from another cluster has brought a newer plan. */
@@ -385,33 +387,33 @@ final class AllocatorTerm {
             term,
             plan,
             settings.placement(),
-            () -> sight.outOfSight().keySet(),
-            () -> sight.away(view),
+            () -> speakerState.missingSpeakers().keySet(),
+            () -> speakerState.away(view),
             next -> publisher.tell(new PlanPublisher.Publish(next)),
             api::publish);
-    return soon();
+    return schedulePass();
   }
 
-  private Behavior<AllocatorCommand> onPlanSizeMeasured(PlanSizeMeasured filled) {
-    planMessageShare = filled.share();
+  private Behavior<AllocatorCommand> onPlanSizeMeasured(PlanSizeMeasured measured) {
+    planMessageShare = measured.share();
     return Behaviors.same();
   }
 
-  private Behavior<AllocatorCommand> onWrote(Wrote wrote) {
+  private Behavior<AllocatorCommand> onStatusWritten(StatusWritten written) {
     backlog.ended();
-    return decisions.ended(wrote.update(), wrote.result(), System.nanoTime())
-        ? soon()
+    return decisions.ended(written.update(), written.result(), System.nanoTime())
+        ? schedulePass()
         : Behaviors.same();
   }
 
   private Behavior<AllocatorCommand> onAnnounced(Announced announced) {
     if (snapshot != null && planner != null) {
       for (Claim claim : announced.claims()) {
-        announcements.onAnnounced(claim, planner.plan(), snapshot);
+        reportedClaims.onAnnounced(claim, planner.plan(), snapshot);
       }
       if (announced.claims().stream().anyMatch(Claim::provisional)
-          && !timers.isTimerActive(Pass.TO_FOLLOW)) {
-        timers.startSingleTimer(Pass.TO_FOLLOW, FOLLOW);
+          && !timers.isTimerActive(Pass.DELAYED)) {
+        timers.startSingleTimer(Pass.DELAYED, TAKEOVER_DELAY);
       }
     }
     return Behaviors.same();
@@ -419,11 +421,11 @@ final class AllocatorTerm {
 
   private Behavior<AllocatorCommand> onConflict(Conflict conflict) {
     if (snapshot != null && planner != null) {
-      announcements.onConflict(conflict, planner.plan(), snapshot);
+      reportedClaims.onConflict(conflict, planner.plan(), snapshot);
     }
     if (!conflict.announced()) {
       quarantine.add(conflict.address(), new Occupant(conflict.mac(), Optional.empty()));
-      return soon();
+      return schedulePass();
     }
     return Behaviors.same();
   }
@@ -432,10 +434,10 @@ final class AllocatorTerm {
    * Schedules a pass behind the messages that are in the mailbox already, so that a burst of
    * changes leads to one pass.
    */
-  private Behavior<AllocatorCommand> soon() {
+  private Behavior<AllocatorCommand> schedulePass() {
     if (!passDue) {
       passDue = true;
-      Duration rest = backlog.lengthen(pace.rest(System.nanoTime()));
+      Duration rest = backlog.delay(throttle.rest(System.nanoTime()));
       if (rest.isZero()) {
         context.getSelf().tell(Pass.NOW);
       } else {
@@ -448,12 +450,12 @@ final class AllocatorTerm {
   // ---- decisions
 
   private Behavior<AllocatorCommand> onPass(Pass pass) {
-    if (pass == Pass.TO_REPORT) {
+    if (pass == Pass.REPORT) {
       report();
       return Behaviors.same();
     }
-    if (pass == Pass.TO_FOLLOW) {
-      return soon();
+    if (pass == Pass.DELAYED) {
+      return schedulePass();
     }
     if (pass == Pass.AFTER_WAIT) {
       start.waitIsOver();
@@ -463,17 +465,19 @@ final class AllocatorTerm {
     }
     passDue &= pass != Pass.NOW;
     long begun = System.nanoTime();
-    long cpu = Pace.cpuTime();
+    long cpu = CpuThrottle.cpuTime();
     boolean held = api.lease().isHeld();
     if (snapshot == null || planner == null || snapshot.configuration().isEmpty()) {
       publishStatus(Decisions.Outcome.NOTHING);
     } else if (held) {
       decide(
-          observed.addTo(localTraffic.arriving(snapshot), sight.links(), view.failures()), planner);
+          observed.addTo(
+              localTraffic.withoutUnverified(snapshot), speakerState.links(), view.failures()),
+          planner);
     } else {
       // The Lease is either renewed late, or its loss is reported soon.
       publishStatus(outcome);
-      timers.startSingleTimer(Pass.TO_FOLLOW, FOLLOW);
+      timers.startSingleTimer(Pass.DELAYED, TAKEOVER_DELAY);
     }
     if (snapshot != null && held) {
       nodes.reportChecks(view, snapshot.nodes().keySet(), speakers.keySet());
@@ -489,7 +493,7 @@ final class AllocatorTerm {
     // Periodic passes are not counted. Otherwise, where a pass takes a second, they would leave no
     // CPU budget for any other pass.
     if (pass == Pass.NOW) {
-      pace.worked(begun, Pace.cpuTime() - cpu, System.nanoTime());
+      throttle.worked(begun, CpuThrottle.cpuTime() - cpu, System.nanoTime());
     }
     return Behaviors.same();
   }
@@ -507,11 +511,11 @@ final class AllocatorTerm {
             System.nanoTime());
     publishStatus(next);
     if (start.hasStarted()) {
-      Map<String, SpeakerReport> all = new HashMap<>(sight.outOfSight());
+      Map<String, SpeakerReport> all = new HashMap<>(speakerState.missingSpeakers());
       all.putAll(speakers);
       spreading.tell(
           new SpreadTerm.Update(
-              new SpreadInput(now, all, view.down(), plans.inSight(), next.routed())));
+              new SpreadInput(now, all, view.down(), plans.observedPlan(), next.routed())));
     }
     report();
   }
@@ -520,16 +524,16 @@ final class AllocatorTerm {
   private void report() {
     if (planner != null
         && start.hasStarted()
-        && reports.update(planner.inSight(), routed, status.pools(), System.nanoTime())
-        && !timers.isTimerActive(Pass.TO_REPORT)) {
-      timers.startSingleTimer(Pass.TO_REPORT, StatusReports.INTERVAL);
+        && reports.update(planner.observedPlan(), routed, status.pools(), System.nanoTime())
+        && !timers.isTimerActive(Pass.REPORT)) {
+      timers.startSingleTimer(Pass.REPORT, StatusReports.INTERVAL);
     }
   }
 
   /** Whether a plan may be made. If not yet, starts the timer that ends the wait. */
   private boolean mayPlace(ClusterSnapshot now, Planner plans) {
     boolean expected =
-        sight.complete() && (!plans.isFirst() || speakers.size() >= now.nodes().size());
+        speakerState.complete() && (!plans.isFirst() || speakers.size() >= now.nodes().size());
     boolean places = start.mayPlace(speakers.size(), expected);
     if (!places && !speakers.isEmpty() && !timers.isTimerActive(Pass.AFTER_WAIT)) {
       timers.startSingleTimer(Pass.AFTER_WAIT, PlacementStart.WAIT);
@@ -542,7 +546,7 @@ final class AllocatorTerm {
     context.pipeToSelf(
         api.writeStatus(update),
         (result, failure) ->
-            new Wrote(
+            new StatusWritten(
                 update,
                 result == null ? new StatusResult.Failed(String.valueOf(failure)) : result));
   }

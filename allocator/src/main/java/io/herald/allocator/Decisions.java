@@ -52,8 +52,8 @@ final class Decisions {
   private final Consumer<StatusUpdate> write;
   private final Consumer<Event> publish;
   private final Consumer<RoutingTerm.Decided> announce;
-  private final Supplier<MultiAddressGate> several;
-  private final ReportedClaims announcements;
+  private final Supplier<MultiAddressGate> multiAddressGate;
+  private final ReportedClaims reportedClaims;
   private final ServiceConditions conditions;
   private final Routes routes;
 
@@ -84,14 +84,14 @@ final class Decisions {
       Consumer<StatusUpdate> write,
       Consumer<Event> publish,
       Consumer<RoutingTerm.Decided> announce,
-      Supplier<MultiAddressGate> several,
-      ReportedClaims announcements) {
+      Supplier<MultiAddressGate> multiAddressGate,
+      ReportedClaims reportedClaims) {
     this.settings = settings;
     this.write = write;
     this.publish = publish;
     this.announce = announce;
-    this.several = several;
-    this.announcements = announcements;
+    this.multiAddressGate = multiAddressGate;
+    this.reportedClaims = reportedClaims;
     routes = new Routes(settings.placement(), publish);
     conditions = new ServiceConditions(publish, settings.node());
     refused = new RefusedStatuses(publish, settings.node());
@@ -101,20 +101,20 @@ final class Decisions {
    * Makes one pass over the whole cluster.
    *
    * @param now the cluster, with a configuration
-   * @param places whether a plan may be made already
+   * @param mayPlace whether a plan may be made already
    * @param routers the nodes that have a BGP router; empty while that is not known
    */
   Outcome decide(
       ClusterSnapshot now,
       Planner plans,
       Collection<SpeakerReport> speakers,
-      boolean places,
+      boolean mayPlace,
       Optional<Set<String>> routers,
       Map<IpAddress, Occupant> quarantined,
       long nanos) {
     AllocationSettings allocating =
         new AllocationSettings(
-            settings.loadBalancerClass(), settings.node(), quarantined, several.get());
+            settings.loadBalancerClass(), settings.node(), quarantined, multiAddressGate.get());
     Ledger known = ledger.equals(Ledger.EMPTY) ? Ledger.after(plans.plan()) : ledger;
     AllocationResult allocation = Allocation.reconcile(now, known, allocating);
     ledger = allocation.ledger();
@@ -124,14 +124,16 @@ final class Decisions {
     conditions
         .complete(
             allocation,
-            places ? preview(now, allocation, plans, speakers, routers, nanos) : Optional.empty())
+            mayPlace ? preview(now, allocation, plans, speakers, routers, nanos) : Optional.empty())
         .forEach(write);
     Map<ServiceKey, List<IpAddress>> named = allocation.withForeign(ledger.named(now));
     RoutingResult routing = routes.route(now, named, routers);
     // BGP does not need the plan either.
     announce.accept(new RoutingTerm.Decided(now, routing.addresses()));
     Optional<PlacementResult> placement =
-        places ? Optional.of(place(now, named, routing, plans, speakers, nanos)) : Optional.empty();
+        mayPlace
+            ? Optional.of(place(now, named, routing, plans, speakers, nanos))
+            : Optional.empty();
     conditions
         .due(
             now,
@@ -159,12 +161,12 @@ final class Decisions {
     if (allocation.writes().isEmpty()) {
       return Optional.empty();
     }
-    ClusterSnapshot soon = ServiceConditions.expectingEndpoints(now, allocation.writes());
+    ClusterSnapshot expected = ServiceConditions.expectingEndpoints(now, allocation.writes());
     Map<ServiceKey, List<IpAddress>> held = allocation.heldBeingWritten();
     return Optional.of(
         Reasons.ofServices(
-            plans.preview(input(soon, plans, speakers, held, nanos)),
-            routes.preview(soon, held, routers)));
+            plans.preview(input(expected, plans, speakers, held, nanos)),
+            routes.preview(expected, held, routers)));
   }
 
   private PlacementResult place(
@@ -174,7 +176,7 @@ final class Decisions {
       Planner plans,
       Collection<SpeakerReport> speakers,
       long nanos) {
-    announcements.retainServices(now.services().keySet());
+    reportedClaims.retainServices(now.services().keySet());
     PlacementResult placed =
         plans.place(input(now, plans, speakers, named, nanos), routing.addresses(), nanos);
     // These addresses are now in the plan.
@@ -193,7 +195,7 @@ final class Decisions {
         held,
         List.copyOf(speakers),
         plans.plan(),
-        announcements.ahead(plans.plan()),
+        reportedClaims.ahead(plans.plan()),
         inUse,
         plans.steady(nanos));
   }

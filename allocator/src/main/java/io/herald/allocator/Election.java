@@ -12,7 +12,7 @@ import java.util.Set;
 final class Election {
 
   /** How long each speaker contends before the next one joins in. */
-  static final Duration TURN = Duration.ofSeconds(10);
+  static final Duration ESCALATION_DELAY = Duration.ofSeconds(10);
 
   /** More candidates would add load to an API server that is already struggling. */
   static final int MAX_CANDIDATES = 3;
@@ -36,6 +36,8 @@ final class Election {
     }
     boolean anotherActs = alive.stream().anyMatch(acting::contains);
     int place = alive.indexOf(self);
-    return !anotherActs && place < MAX_CANDIDATES && idle.compareTo(TURN.multipliedBy(place)) >= 0;
+    return !anotherActs
+        && place < MAX_CANDIDATES
+        && idle.compareTo(ESCALATION_DELAY.multipliedBy(place)) >= 0;
   }
 }

@@ -32,10 +32,10 @@ public final class Elector {
 
   private static final Logger log = LoggerFactory.getLogger(Elector.class);
 
-  private static final Duration LOOK = Duration.ofSeconds(1);
+  private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
   /** How long a failing allocator leaves the Lease to others. */
-  private static final Duration SETBACK = Duration.ofMinutes(1);
+  private static final Duration STEP_DOWN_TIME = Duration.ofMinutes(1);
 
   public sealed interface Command {}
 
@@ -44,7 +44,7 @@ public final class Elector {
   private record Acting(Set<Address> speakers) implements Command {}
 
   private enum Event implements Command {
-    LOOK,
+    RECONCILE,
     /** The allocator has stopped, and its connection is closed. */
     STOPPED
   }
@@ -57,7 +57,7 @@ public final class Elector {
   private Set<String> lostHosts = Set.of();
   private Set<Address> acting = Set.of();
   private long idleSince = System.nanoTime();
-  private long setbackUntil = System.nanoTime();
+  private long steppedDownUntil = System.nanoTime();
   private @Nullable ActorRef<AllocatorCommand> allocator;
   private boolean stopping;
   private int started;
@@ -76,7 +76,8 @@ public final class Elector {
         .subscriptions()
         .tell(
             Subscribe.create(
-                context.messageAdapter(ClusterEvent.ClusterDomainEvent.class, event -> Event.LOOK),
+                context.messageAdapter(
+                    ClusterEvent.ClusterDomainEvent.class, event -> Event.RECONCILE),
                 ClusterEvent.ClusterDomainEvent.class));
     NodeFeed.of(context.getSystem()).subscribe(context.messageAdapter(NodeView.class, Nodes::new));
     Address here = cluster.selfMember().address();
@@ -106,44 +107,44 @@ public final class Elector {
   }
 
   private Behavior<Command> receive(TimerScheduler<Command> timers) {
-    timers.startTimerWithFixedDelay(Event.LOOK, LOOK);
+    timers.startTimerWithFixedDelay(Event.RECONCILE, POLL_INTERVAL);
     return Behaviors.receive(Command.class)
         .onMessage(Nodes.class, this::onNodes)
         .onMessage(Acting.class, this::onActing)
-        .onMessageEquals(Event.LOOK, this::look)
+        .onMessageEquals(Event.RECONCILE, this::reconcile)
         .onMessageEquals(Event.STOPPED, this::onStopped)
-        .onSignal(PostStop.class, signal -> onEnd())
+        .onSignal(PostStop.class, signal -> onPostStop())
         .build();
   }
 
   private Behavior<Command> onNodes(Nodes nodes) {
     lostHosts = nodes.view().lostHosts();
-    return look();
+    return reconcile();
   }
 
   private Behavior<Command> onActing(Acting now) {
     acting = now.speakers();
     listener.accept(acting);
-    return look();
+    return reconcile();
   }
 
-  private Behavior<Command> look() {
+  private Behavior<Command> reconcile() {
     long now = System.nanoTime();
     List<Election.Voter<Address>> byAge = voters();
     if (byAge.stream().anyMatch(member -> !member.lost() && acting.contains(member.id()))) {
       idleSince = now;
     }
     boolean others = byAge.stream().filter(member -> !member.lost()).count() > 1;
-    if (allocator != null && !stopping && ports.health().isHopeless() && others) {
+    if (allocator != null && !stopping && ports.health().shouldStepDown() && others) {
       log.warn("this speaker's allocator cannot work: leaving the Lease to the others for a while");
-      setbackUntil = now + SETBACK.toNanos();
+      steppedDownUntil = now + STEP_DOWN_TIME.toNanos();
     }
     boolean contends =
-        now - setbackUntil >= 0
+        now - steppedDownUntil >= 0
             && Election.contends(
                 cluster.selfMember().address(), byAge, acting, Duration.ofNanos(now - idleSince));
     if (contends && allocator == null) {
-      begin();
+      startAllocator();
     } else if (!contends && allocator != null && !stopping) {
       log.info("another speaker's allocator contends for the Lease");
       stopping = true;
@@ -164,7 +165,7 @@ public final class Elector {
         .toList();
   }
 
-  private void begin() {
+  private void startAllocator() {
     ports.health().begins();
     ActorRef<AllocatorCommand> next =
         context.spawn(
@@ -176,7 +177,7 @@ public final class Elector {
   }
 
   /** Resets the health, which outlives this actor system: the next one may run no allocator. */
-  private Behavior<Command> onEnd() {
+  private Behavior<Command> onPostStop() {
     ports.health().ends();
     return Behaviors.same();
   }
@@ -185,6 +186,6 @@ public final class Elector {
     ports.health().ends();
     allocator = null;
     stopping = false;
-    return look();
+    return reconcile();
   }
 }

@@ -10,13 +10,13 @@ import java.time.Duration;
 final class WriteBacklog {
 
   /** Up to this many pending writes cause no delay, since a user may be waiting for each. */
-  private static final int FEW = 16;
+  private static final int THRESHOLD = 16;
 
   /** Shorter than a write takes, so that the pass runs before the backlog is empty. */
-  private static final Duration EACH = Duration.ofMillis(3);
+  private static final Duration DELAY_PER_WRITE = Duration.ofMillis(3);
 
   /** The delay is limited because a pass also reacts to changes of nodes and pods. */
-  private static final Duration LONGEST = Duration.ofSeconds(1);
+  private static final Duration MAX_DELAY = Duration.ofSeconds(1);
 
   private int writes;
 
@@ -28,9 +28,9 @@ final class WriteBacklog {
     writes--;
   }
 
-  /** Returns the delay before the next pass, which is at least {@code rest}. */
-  Duration lengthen(Duration rest) {
-    long nanos = Math.min(LONGEST.toNanos(), (writes - FEW) * EACH.toNanos());
-    return Duration.ofNanos(Math.max(rest.toNanos(), nanos));
+  /** Returns the delay before the next pass, which is at least {@code minimum}. */
+  Duration delay(Duration minimum) {
+    long nanos = Math.min(MAX_DELAY.toNanos(), (writes - THRESHOLD) * DELAY_PER_WRITE.toNanos());
+    return Duration.ofNanos(Math.max(minimum.toNanos(), nanos));
   }
 }

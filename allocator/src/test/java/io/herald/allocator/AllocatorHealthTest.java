@@ -48,7 +48,7 @@ class AllocatorHealthTest {
       health.begins();
       pass(here - silent);
     }
-    health.signOfLife();
+    health.heartbeat();
     pass(silent - Math.max(0, Math.min(here, silent)));
     if (here >= 0 && here <= silent) {
       health.begins();
@@ -56,22 +56,22 @@ class AllocatorHealthTest {
     pass(Math.max(0, Math.min(here, silent)));
     assertThat(health.problem())
         .isEqualTo(said == 0 ? "" : "the allocator has been at one thing for " + said + " s");
-    assertThat(health.isHopeless()).isEqualTo(said != 0);
+    assertThat(health.shouldStepDown()).isEqualTo(said != 0);
   }
 
   /** What failed in an earlier turn here is no reason to give up this one. */
   @Test
   void hopeless_onlyByWhatFailedSinceItBegan() {
     health.begins();
-    for (int i = 0; i < AllocatorHealth.MANY; i++) {
-      assertThat(health.isHopeless()).isFalse();
+    for (int i = 0; i < AllocatorHealth.MAX_FAILURES; i++) {
+      assertThat(health.shouldStepDown()).isFalse();
       health.failed(new IllegalStateException("why"));
     }
-    assertThat(health.isHopeless()).isTrue();
+    assertThat(health.shouldStepDown()).isTrue();
     health.ends();
-    assertThat(health.isHopeless()).isFalse();
+    assertThat(health.shouldStepDown()).isFalse();
     health.begins();
-    assertThat(health.isHopeless()).isFalse();
+    assertThat(health.shouldStepDown()).isFalse();
     assertThat(health.problem()).isNotEmpty();
   }
 }

@@ -91,7 +91,7 @@ class AllocatorTest {
     await().atMost(Duration.ofSeconds(20)).until(() -> !statuses.isEmpty());
 
     speaker.kit.stop(elector, Duration.ofSeconds(20));
-    now.set(AllocatorHealth.SILENCE.multipliedBy(2).toNanos());
+    now.set(AllocatorHealth.HEARTBEAT_TIMEOUT.multipliedBy(2).toNanos());
 
     assertThat(lasting.problem()).isEmpty();
   }
@@ -145,7 +145,7 @@ class AllocatorTest {
             () ->
                 assertThat(health.problem())
                     .isEqualTo("the allocator fails again and again: no such module"));
-    assertThat(health.failures()).isGreaterThanOrEqualTo(AllocatorHealth.MANY);
+    assertThat(health.failures()).isGreaterThanOrEqualTo(AllocatorHealth.MAX_FAILURES);
   }
 
   /** Akka would end the process for it, and with it every announcement. */

@@ -3,9 +3,9 @@ package io.herald.allocator;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.herald.actors.config.BgpConfiguration;
-import io.herald.actors.config.ComingConfiguration;
 import io.herald.actors.config.Configuration;
 import io.herald.actors.config.L2Advertisement;
+import io.herald.actors.config.PendingConfiguration;
 import io.herald.actors.net.Cidr;
 import io.herald.actors.net.IpAddress;
 import io.herald.actors.net.Link;
@@ -52,7 +52,7 @@ class DecisionsTest {
           update -> {},
           event -> {},
           routes -> {},
-          () -> MultiAddressGate.GIVEN,
+          () -> MultiAddressGate.ALLOW,
           new ReportedClaims(event -> {}));
 
   @Test
@@ -94,7 +94,7 @@ class DecisionsTest {
                             "all", Set.of(), List.of(), List.of(), Set.of(), List.of(), List.of())),
                     BgpConfiguration.NONE)),
             List.of(),
-            ComingConfiguration.NONE);
+            PendingConfiguration.NONE);
     decisions.decide(
         now,
         planner,

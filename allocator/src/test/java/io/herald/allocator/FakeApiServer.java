@@ -11,10 +11,10 @@ import io.herald.actors.api.StatusReport;
 import io.herald.actors.api.StatusResult;
 import io.herald.actors.api.StatusUpdate;
 import io.herald.actors.config.BgpConfiguration;
-import io.herald.actors.config.ComingConfiguration;
 import io.herald.actors.config.Configuration;
 import io.herald.actors.config.ConfigurationProblem;
 import io.herald.actors.config.L2Advertisement;
+import io.herald.actors.config.PendingConfiguration;
 import io.herald.actors.net.IpAddress;
 import io.herald.actors.snapshot.ClusterSnapshot;
 import io.herald.actors.snapshot.Endpoints;
@@ -202,7 +202,7 @@ final class FakeApiServer {
         Map.of("default", Map.of()),
         configuration,
         problems,
-        ComingConfiguration.NONE);
+        PendingConfiguration.NONE);
   }
 
   private synchronized StatusResult write(Connection by, StatusUpdate update) {

@@ -160,7 +160,7 @@ public final class TestSpeaker {
 
   /** Brings a plan from another cluster. */
   public void bring(Plan other) {
-    PlanParts.bring(kit.system(), other, Replicator.writeLocal());
+    PlanParts.writeAll(kit.system(), other, Replicator.writeLocal());
   }
 
   /** The plan that this speaker knows. */

@@ -23,6 +23,6 @@ class WriteBacklogTest {
     var backlog = new WriteBacklog();
     IntStream.range(0, begun).forEach(i -> backlog.begun());
     IntStream.range(0, ended).forEach(i -> backlog.ended());
-    assertThat(backlog.lengthen(Duration.ofMillis(rest))).hasMillis(waits);
+    assertThat(backlog.delay(Duration.ofMillis(rest))).hasMillis(waits);
   }
 }

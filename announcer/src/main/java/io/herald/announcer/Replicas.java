@@ -16,8 +16,8 @@ import akka.cluster.typed.Cluster;
 import io.herald.actors.plan.Lane;
 import io.herald.actors.plan.SpeakerReport;
 import io.herald.actors.protocol.PlanPublished;
+import io.herald.actors.replication.FlushBroadcast;
 import io.herald.actors.replication.LiveMembers;
-import io.herald.actors.replication.Notices;
 import io.herald.actors.replication.PlanParts;
 import io.herald.actors.replication.ReplicatedReports;
 import java.time.Duration;
@@ -106,7 +106,7 @@ public final class Replicas {
     private final ActorRef<Replicator.Command> replicator;
     private final ActorSystem<?> system;
     private final ActorRef<Replicator.UpdateResponse<LWWRegister<byte[]>>> written;
-    private final ActorRef<Notices.Command> notices;
+    private final ActorRef<FlushBroadcast.Command> notices;
     private Optional<SpeakerReport> last = Optional.empty();
     private Map<String, SpeakerReport> stored = Map.of();
 
@@ -121,7 +121,7 @@ public final class Replicas {
               (Class<Replicator.UpdateResponse<LWWRegister<byte[]>>>)
                   (Class<?>) Replicator.UpdateResponse.class,
               answer -> Event.WRITTEN);
-      notices = context.spawn(Notices.create(), "notices");
+      notices = context.spawn(FlushBroadcast.create(), "notices");
       context.watch(notices);
     }
 
@@ -184,7 +184,7 @@ public final class Replicas {
     }
 
     private Behavior<ReporterCommand> onWritten() {
-      notices.tell(Notices.Tell.WRITTEN);
+      notices.tell(FlushBroadcast.Trigger.WRITTEN);
       return Behaviors.same();
     }
   }

@@ -2,7 +2,7 @@ package io.herald.bgp;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.herald.actors.pace.Pace;
+import io.herald.actors.pace.CpuThrottle;
 import io.herald.actors.routing.NodeRouting;
 import io.herald.actors.routing.Route;
 import java.util.List;
@@ -44,10 +44,10 @@ class RenderingScaleTest {
         Rendering.of(routing(count - 1, alike), Map.of(), Optional.empty()).parts();
     long best = Long.MAX_VALUE;
     for (int run = 0; run < 5; run++) {
-      long begun = Pace.cpuTime();
+      long begun = CpuThrottle.cpuTime();
       List<Part> wanted = Rendering.of(more, Map.of(), Optional.empty()).parts();
       assertThat(ConfigDiff.between(present, wanted)).hasSize(alike ? 1 : 4);
-      best = Math.min(best, (Pace.cpuTime() - begun) / 1_000_000);
+      best = Math.min(best, (CpuThrottle.cpuTime() - begun) / 1_000_000);
     }
     return best;
   }

@@ -251,7 +251,7 @@ public final class SpeakerGuardian {
   /** With the reports of its nodes: this speaker cannot watch a node until it has its report. */
   private static CompletionStage<Plan> readFirstPlan(ActorSystem<?> system) {
     return new PlanReader(system)
-        .readMost()
+        .readMajority()
         .thenCompose(
             plan -> ReplicatedReports.SPEAKERS.fetch(system, plan.nodes()).thenApply(done -> plan));
   }
@@ -267,7 +267,7 @@ public final class SpeakerGuardian {
   private CompletionStage<LWWRegister<String>> readSecret() {
     ActorSystem<?> system = context.getSystem();
     return ReplicatedTable.read(
-            system, MeshSecret.KEY, LiveMembers.of(system).readMost(ReplicatedTable.TIMEOUT))
+            system, MeshSecret.KEY, LiveMembers.of(system).readMajority(ReplicatedTable.TIMEOUT))
         .thenApply(Optional::orElseThrow);
   }
 
@@ -301,7 +301,7 @@ public final class SpeakerGuardian {
     Plan known = parts.clusterState().plan();
     if (!known.version().equals(PlanVersion.NONE)) {
       ActorSystem<?> system = context.getSystem();
-      PlanParts.bring(system, known, LiveMembers.of(system).write(PLAN_TIMEOUT));
+      PlanParts.writeAll(system, known, LiveMembers.of(system).write(PLAN_TIMEOUT));
     }
   }
 

@@ -106,7 +106,7 @@ class StandbyReadinessTest {
               List.of(new Candidate("node-1", LinkSelection.ALL)),
               2);
       var plan = Plan.of(new PlanVersion(1, 17), List.of(owned), List.of());
-      PlanParts.bring(one.system().orElseThrow(), plan, Replicator.writeLocal());
+      PlanParts.writeAll(one.system().orElseThrow(), plan, Replicator.writeLocal());
 
       try (var two = new SpeakerThread(network.settings(noGossip, 2, 1, 2))) {
         await().atMost(LONG).until(() -> get(2, "ready").startsWith("200"));
@@ -133,7 +133,7 @@ class StandbyReadinessTest {
   }
 
   private static void publish(ActorSystem<?> system, PlanVersion version) {
-    PlanParts.bring(system, plan(version), Replicator.writeLocal());
+    PlanParts.writeAll(system, plan(version), Replicator.writeLocal());
   }
 
   /** Status and body. */

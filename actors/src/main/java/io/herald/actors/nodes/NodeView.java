@@ -25,7 +25,7 @@ public record NodeView(
   public static final NodeView EMPTY = new NodeView(Map.of(), Set.of(), Map.of());
 
   /** A node that is cut off loses all others within this time. */
-  private static final Duration TOGETHER = Duration.ofSeconds(10);
+  private static final Duration ISOLATION_WINDOW = Duration.ofSeconds(10);
 
   /**
    * One node.
@@ -112,7 +112,8 @@ public record NodeView(
             .map(Entry::since)
             .sorted(Comparator.reverseOrder())
             .toList();
-    long together = deaths.stream().filter(at -> deaths.get(0) - at < TOGETHER.toNanos()).count();
+    long together =
+        deaths.stream().filter(at -> deaths.get(0) - at < ISOLATION_WINDOW.toNanos()).count();
     int alive = watched.size() - deaths.size();
     return together > 1 && together > alive ? Optional.of(deaths.get(0)) : Optional.empty();
   }

@@ -31,7 +31,7 @@ public record Assignment(
    */
   public static final long FIRST_EPOCH = 1;
 
-  private static final OneOfEach<Assignment> SHARED = new OneOfEach<>();
+  private static final Interner<Assignment> SHARED = new Interner<>();
 
   /** Copies the collections, and clamps the epoch to the valid range. */
   public Assignment {

@@ -3,7 +3,7 @@ package io.herald.actors.plan;
 /** A node that may announce an address. */
 public record Candidate(String node, LinkSelection links) {
 
-  private static final OneOfEach<Candidate> SHARED = new OneOfEach<>();
+  private static final Interner<Candidate> SHARED = new Interner<>();
 
   /** Returns the canonical instance, since thousands of addresses have the same candidates. */
   Candidate shared() {

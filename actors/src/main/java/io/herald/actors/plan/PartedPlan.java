@@ -61,7 +61,7 @@ public record PartedPlan(Head head, List<Part> parts) {
    * The maximum total length of the Service names in a part. Thousands of Services may share one
    * address, and an oversized message would block every later plan.
    */
-  static final int LONGEST_NAMES = 120_000;
+  static final int MAX_NAME_CHARACTERS = 120_000;
 
   public PartedPlan {
     parts = List.copyOf(parts);
@@ -82,7 +82,7 @@ public record PartedPlan(Head head, List<Part> parts) {
     }
     List<Part> parts = new ArrayList<>(count);
     for (int i = 0; i < count; i++) {
-      Part next = new Part(plan.version(), count, withFewNames(split.get(i)));
+      Part next = new Part(plan.version(), count, withTruncatedNames(split.get(i)));
       int index = i;
       parts.add(
           before
@@ -102,12 +102,12 @@ public record PartedPlan(Head head, List<Part> parts) {
   }
 
   /** Drops Service names if they are too long in total. Speakers only display them. */
-  private static List<Assignment> withFewNames(List<Assignment> part) {
+  private static List<Assignment> withTruncatedNames(List<Assignment> part) {
     int all = part.stream().mapToInt(each -> lengthOf(each.services())).sum();
-    int most = LONGEST_NAMES / Math.max(1, part.size());
-    return all <= LONGEST_NAMES
+    int max = MAX_NAME_CHARACTERS / Math.max(1, part.size());
+    return all <= MAX_NAME_CHARACTERS
         ? part
-        : part.stream().map(each -> each.withFirstServices(most)).toList();
+        : part.stream().map(each -> each.withFirstServices(max)).toList();
   }
 
   private static int lengthOf(Collection<ServiceKey> services) {

@@ -56,7 +56,7 @@ public final class PlanAssembly {
    * Returns the newest plan even if it is incomplete, with the last known assignments for missing
    * parts. An allocator needs this if its predecessor died while writing a plan.
    */
-  public Optional<Plan> remainsAfter(PlanVersion known) {
+  public Optional<Plan> partialAfter(PlanVersion known) {
     return Optional.ofNullable(head)
         .filter(newest -> newest.version().isAfter(known))
         .map(this::all);

@@ -62,7 +62,7 @@ public final class LiveMembers implements Extension {
   }
 
   /** Returns the consistency for reading from a majority of the reachable members. */
-  public Replicator.ReadConsistency readMost(Duration timeout) {
+  public Replicator.ReadConsistency readMajority(Duration timeout) {
     int members = count();
     return members == 0
         ? new Replicator.ReadMajority(timeout)

@@ -31,7 +31,7 @@ public final class PlanParts {
   private PlanParts() {}
 
   /** Writes a whole plan, including unchanged parts, and does not wait for confirmation. */
-  public static void bring(
+  public static void writeAll(
       ActorSystem<?> system, Plan plan, Replicator.WriteConsistency consistency) {
     DistributedData data = DistributedData.get(system);
     Consumer<PartedTable.Piece> write =
@@ -50,14 +50,14 @@ public final class PlanParts {
   /** Returns an actor that passes the current plan and every newer one to the listener. */
   public static Behavior<?> follow(Consumer<Plan> listener) {
     PlanAssembly assembly = new PlanAssembly();
-    AtomicReference<PlanVersion> told = new AtomicReference<>(PlanVersion.NONE);
+    AtomicReference<PlanVersion> lastVersion = new AtomicReference<>(PlanVersion.NONE);
     Runnable tell =
         () ->
             assembly
-                .planAfter(told.get())
+                .planAfter(lastVersion.get())
                 .ifPresent(
                     plan -> {
-                      told.set(plan.version());
+                      lastVersion.set(plan.version());
                       listener.accept(plan);
                     });
     return TABLE.follow(assembly::take, assembly::take, tell);

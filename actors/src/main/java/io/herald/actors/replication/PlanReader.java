@@ -18,9 +18,9 @@ import java.util.concurrent.CompletionStage;
  */
 public final class PlanReader {
 
-  private static final int AT_A_TIME = 16;
+  private static final int BATCH_SIZE = 16;
   private static final PartedTable<PartedPlan.Head, PartedPlan.Part> TABLE = PlanParts.TABLE;
-  private static final Replicator.ReadConsistency HERE = Replicator.readLocal();
+  private static final Replicator.ReadConsistency LOCAL = Replicator.readLocal();
 
   private final ActorSystem<?> system;
 
@@ -35,11 +35,11 @@ public final class PlanReader {
   public CompletionStage<Plan> read(int attempt) {
     return attempt == 0
         ? read(LiveMembers.of(system).read(ReplicatedTable.TIMEOUT))
-        : attempt == 1 ? readMost() : read(HERE);
+        : attempt == 1 ? readMajority() : read(LOCAL);
   }
 
-  public CompletionStage<Plan> readMost() {
-    return read(LiveMembers.of(system).readMost(ReplicatedTable.TIMEOUT));
+  public CompletionStage<Plan> readMajority() {
+    return read(LiveMembers.of(system).readMajority(ReplicatedTable.TIMEOUT));
   }
 
   /**
@@ -51,16 +51,16 @@ public final class PlanReader {
   public CompletionStage<Plan> read(Replicator.ReadConsistency consistency) {
     PlanAssembly assembly = new PlanAssembly();
     return take(assembly, TABLE.headKey(), consistency)
-        .thenCompose(unused -> parts(assembly, HERE))
+        .thenCompose(unused -> parts(assembly, LOCAL))
         .thenCompose(unused -> parts(assembly, consistency))
         .thenApply(
             unused -> {
               Optional<Plan> whole = assembly.planAfter(PlanVersion.NONE);
-              Optional<Plan> remains = assembly.remainsAfter(PlanVersion.NONE);
-              if (whole.isEmpty() && remains.isPresent() && !consistency.equals(HERE)) {
+              Optional<Plan> partial = assembly.partialAfter(PlanVersion.NONE);
+              if (whole.isEmpty() && partial.isPresent() && !consistency.equals(LOCAL)) {
                 throw new IllegalStateException("parts are missing: " + assembly.missing());
               }
-              return whole.or(() -> remains).orElse(Plan.EMPTY);
+              return whole.or(() -> partial).orElse(Plan.EMPTY);
             });
   }
 
@@ -75,7 +75,7 @@ public final class PlanReader {
     if (numbers.isEmpty()) {
       return CompletableFuture.completedFuture(null);
     }
-    int some = Math.min(AT_A_TIME, numbers.size());
+    int some = Math.min(BATCH_SIZE, numbers.size());
     return CompletableFuture.allOf(
             numbers.subList(0, some).stream()
                 .map(number -> take(assembly, TABLE.partKey(number), consistency))

@@ -43,7 +43,7 @@ public record ReplicatedReports<R>(ReplicatedTable table, Codec<R> reports) {
       new ReplicatedReports<>(new ReplicatedTable("router-"), ReplicatedBytes.ROUTER);
 
   /** The time to collect the initial reports, which the replicator sends in quick succession. */
-  private static final Duration TOGETHER = Duration.ofMillis(50);
+  private static final Duration INITIAL_BATCH_DELAY = Duration.ofMillis(50);
 
   public Replicator.Update<LWWRegister<byte[]>> update(
       SelfUniqueAddress self,
@@ -120,13 +120,13 @@ public record ReplicatedReports<R>(ReplicatedTable table, Codec<R> reports) {
   /** All reports of one batch from the replicator have arrived. */
   private record BatchEnded<R>() implements Message<R> {}
 
-  private record FirstAreHere<R>() implements Message<R> {}
+  private record InitialBatchEnded<R>() implements Message<R> {}
 
   private static final class Follower<R> {
     private final TimerScheduler<Message<R>> timers;
     private final Consumer<Map<String, R>> listener;
     private final Map<String, R> reports = new HashMap<>();
-    private Map<String, R> told = Map.of();
+    private Map<String, R> lastSent = Map.of();
 
     Follower(TimerScheduler<Message<R>> timers, Consumer<Map<String, R>> listener) {
       this.timers = timers;
@@ -140,19 +140,19 @@ public record ReplicatedReports<R>(ReplicatedTable table, Codec<R> reports) {
             .ifPresentOrElse(
                 report -> reports.put(written.node(), report),
                 () -> reports.remove(written.node()));
-      } else if (message instanceof BatchEnded && told.isEmpty()) {
+      } else if (message instanceof BatchEnded && lastSent.isEmpty()) {
         waitForOthers();
-      } else if (!reports.equals(told)) {
-        told = Map.copyOf(reports);
-        listener.accept(told);
+      } else if (!reports.equals(lastSent)) {
+        lastSent = Map.copyOf(reports);
+        listener.accept(lastSent);
       }
       return Behaviors.same();
     }
 
     private void waitForOthers() {
-      Message<R> first = new FirstAreHere<>();
+      Message<R> first = new InitialBatchEnded<>();
       if (!timers.isTimerActive(first)) {
-        timers.startSingleTimer(first, TOGETHER);
+        timers.startSingleTimer(first, INITIAL_BATCH_DELAY);
       }
     }
   }

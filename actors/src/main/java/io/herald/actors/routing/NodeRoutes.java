@@ -63,11 +63,13 @@ final class NodeRoutes {
     List<Route> routes = new ArrayList<>();
     prefixes.forEach(
         (prefix, byPeer) -> {
-          Map<Attributes, Set<String>> told = new HashMap<>();
+          Map<Attributes, Set<String>> peersByAttributes = new HashMap<>();
           byPeer.forEach(
               (peer, attributes) ->
-                  told.computeIfAbsent(attributes, unused -> new TreeSet<>()).add(peer));
-          told.entrySet().stream()
+                  peersByAttributes
+                      .computeIfAbsent(attributes, unused -> new TreeSet<>())
+                      .add(peer));
+          peersByAttributes.entrySet().stream()
               .sorted(Comparator.comparing(entry -> entry.getValue().iterator().next()))
               .forEach(
                   entry ->

@@ -1,8 +1,8 @@
 package io.herald.actors.snapshot;
 
-import io.herald.actors.config.ComingConfiguration;
 import io.herald.actors.config.Configuration;
 import io.herald.actors.config.ConfigurationProblem;
+import io.herald.actors.config.PendingConfiguration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -16,7 +16,7 @@ import java.util.Optional;
  *     if none was ever valid
  * @param problems the problems of the configuration that was read last; it is valid unless one of
  *     them is an error
- * @param coming the part of that configuration that is not active yet
+ * @param pending the part of that configuration that is not active yet
  */
 public record ClusterSnapshot(
     Map<ServiceKey, Service> services,
@@ -25,7 +25,7 @@ public record ClusterSnapshot(
     Map<String, Map<String, String>> namespaceLabels,
     Optional<Configuration> configuration,
     List<ConfigurationProblem> problems,
-    ComingConfiguration coming) {
+    PendingConfiguration pending) {
 
   public ClusterSnapshot {
     services = Map.copyOf(services);
@@ -37,17 +37,17 @@ public record ClusterSnapshot(
 
   public ClusterSnapshot withServices(Map<ServiceKey, Service> others) {
     return new ClusterSnapshot(
-        others, endpoints, nodes, namespaceLabels, configuration, problems, coming);
+        others, endpoints, nodes, namespaceLabels, configuration, problems, pending);
   }
 
   public ClusterSnapshot withEndpoints(Map<ServiceKey, Endpoints> others) {
     return new ClusterSnapshot(
-        services, others, nodes, namespaceLabels, configuration, problems, coming);
+        services, others, nodes, namespaceLabels, configuration, problems, pending);
   }
 
   public ClusterSnapshot withNodes(Map<String, Node> others) {
     return new ClusterSnapshot(
-        services, endpoints, others, namespaceLabels, configuration, problems, coming);
+        services, endpoints, others, namespaceLabels, configuration, problems, pending);
   }
 
   public Endpoints endpointsOf(ServiceKey service) {

@@ -23,12 +23,13 @@ public final class Labels {
     return kept(labels, MAX_LABELS, MAX_CHARACTERS);
   }
 
-  public static Map<String, String> kept(Map<String, String> labels, int most, int longest) {
-    return labels.size() <= most
+  public static Map<String, String> kept(
+      Map<String, String> labels, int maxLabels, int maxCharacters) {
+    return labels.size() <= maxLabels
             && labels.entrySet().stream()
                     .mapToInt(label -> label.getKey().length() + label.getValue().length())
                     .sum()
-                <= longest
+                <= maxCharacters
         ? labels
         : Map.of(UNREAD, "");
   }

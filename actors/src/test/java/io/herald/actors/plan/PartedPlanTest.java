@@ -167,7 +167,7 @@ class PartedPlanTest {
 
     assertThat(assembly.missing()).isEqualTo(second.changed());
     assertThat(assembly.planAfter(PlanVersion.NONE)).isEmpty();
-    Plan remains = assembly.remainsAfter(PlanVersion.NONE).orElseThrow();
+    Plan remains = assembly.partialAfter(PlanVersion.NONE).orElseThrow();
     assertThat(remains.version()).isEqualTo(new PlanVersion(1, 2));
     assertThat(remains.assignments()).isEqualTo(plan(1, 1000, 3, 1).assignments());
   }

@@ -25,7 +25,7 @@ final class AdditionalAddresses {
   /** Each address is meant for a different node, so more would not be useful. */
   static final int MAX_ADDRESSES = 16;
 
-  private static final String UPDATE =
+  private static final String UPDATE_ADVICE =
       "update the speakers of an earlier release, then it gets the others";
 
   /** Finds addresses that a Service lacks. */
@@ -39,12 +39,12 @@ final class AdditionalAddresses {
     void add(Subject subject, List<IpAddress> held, String pool, Consumer<IpAddress> take);
   }
 
-  private final MultiAddressGate several;
-  private final Chooser chooser;
-  private final EventBook events;
+  private final MultiAddressGate gate;
+  private final AddressChooser chooser;
+  private final EventRecorder events;
 
-  AdditionalAddresses(MultiAddressGate several, Chooser chooser, EventBook events) {
-    this.several = several;
+  AdditionalAddresses(MultiAddressGate gate, AddressChooser chooser, EventRecorder events) {
+    this.gate = gate;
     this.chooser = chooser;
     this.events = events;
   }
@@ -81,14 +81,14 @@ final class AdditionalAddresses {
    * @param held its primary addresses, which are from {@code pool}
    */
   List<IpAddress> kept(Subject subject, List<IpAddress> held, String pool) {
-    int most = most(subject.service());
-    if (most == 1) {
+    int max = max(subject.service());
+    if (max == 1) {
       return held;
     }
     List<IpAddress> kept = new ArrayList<>(held);
     for (IpAddress address : subject.current()) {
       if (!kept.contains(address)
-          && isRoom(subject, kept, address, most)
+          && hasRoom(subject, kept, address, max)
           && pool(subject.service(), address).filter(pool::equals).isPresent()) {
         kept.add(address);
       }
@@ -104,8 +104,8 @@ final class AdditionalAddresses {
   }
 
   /** Returns how many addresses of each family the Service may keep. */
-  private int most(Service service) {
-    if (several == MultiAddressGate.TAKEN_BACK) {
+  private int max(Service service) {
+    if (gate == MultiAddressGate.REMOVE) {
       return 1;
     }
     // An invalid annotation must not remove any address.
@@ -124,8 +124,8 @@ final class AdditionalAddresses {
   void addRequested(Subject subject, List<IpAddress> held, String pool, Consumer<IpAddress> take) {
     Service service = subject.service();
     for (IpAddress address : lacking(subject, held)) {
-      if (several != MultiAddressGate.GIVEN) {
-        warn(service, "Herald does not assign %s yet; %s".formatted(address, UPDATE));
+      if (gate != MultiAddressGate.ALLOW) {
+        warn(service, "Herald does not assign %s yet; %s".formatted(address, UPDATE_ADVICE));
         continue;
       }
       Choice choice =
@@ -144,7 +144,7 @@ final class AdditionalAddresses {
                   .formatted(address, Texts.quoted(pool)));
         }
       } else {
-        events.untouched(service);
+        events.unchanged(service);
       }
     }
   }
@@ -161,7 +161,7 @@ final class AdditionalAddresses {
     Service service = subject.service();
     Optional<Integer> wanted = wanted(service);
     if (wanted.isEmpty()) {
-      Annotations.addresses(service).ifPresent(text -> warnOfNonsense(service, text));
+      Annotations.addresses(service).ifPresent(text -> warnOfInvalidCount(service, text));
       return;
     }
     for (IpFamily family : families(held)) {
@@ -180,14 +180,14 @@ final class AdditionalAddresses {
   }
 
   private Optional<IpAddress> next(Subject subject, IpFamily family, String pool) {
-    return several == MultiAddressGate.GIVEN
+    return gate == MultiAddressGate.ALLOW
             && chooser.chooseAdditional(subject.service(), subject.request(), family, pool)
                 instanceof Choice.Found found
         ? Optional.of(found.addresses().get(0))
         : Optional.empty();
   }
 
-  private void warnOfNonsense(Service service, String text) {
+  private void warnOfInvalidCount(Service service, String text) {
     warn(
         service,
         "metadata.annotations.%s is %s; write how many addresses the Service is to have, 1 to %d"
@@ -204,13 +204,13 @@ final class AdditionalAddresses {
                 wanted,
                 present,
                 family,
-                several == MultiAddressGate.GIVEN
+                gate == MultiAddressGate.ALLOW
                     ? "add addresses to pool " + Texts.quoted(pool) + ", or ask for fewer"
-                    : UPDATE));
+                    : UPDATE_ADVICE));
   }
 
   private void warn(Service service, String message) {
-    events.lasts(service, Event.Type.WARNING, "AdditionalAssignFailed", message);
+    events.persistent(service, Event.Type.WARNING, "AdditionalAssignFailed", message);
   }
 
   private Optional<String> pool(Service service, IpAddress address) {
@@ -219,12 +219,12 @@ final class AdditionalAddresses {
         : Optional.empty();
   }
 
-  private static boolean isRoom(
-      Subject subject, List<IpAddress> held, IpAddress address, int most) {
+  private static boolean hasRoom(
+      Subject subject, List<IpAddress> held, IpAddress address, int max) {
     List<IpAddress> lacking = lacking(subject, held);
     long present = count(held, address.family());
     long reserved = lacking.contains(address) ? 0 : count(lacking, address.family());
-    return present > 0 && present + reserved < most;
+    return present > 0 && present + reserved < max;
   }
 
   static long count(List<IpAddress> addresses, IpFamily family) {

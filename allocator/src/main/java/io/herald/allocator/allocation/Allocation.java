@@ -27,7 +27,7 @@ public final class Allocation {
     return snapshot
         .configuration()
         .map(configuration -> new AllocationPass(snapshot, configuration, ledger, settings).run())
-        .orElseGet(() -> untouched(snapshot, ledger, settings));
+        .orElseGet(() -> unchanged(snapshot, ledger, settings));
   }
 
   /** Whether Herald is responsible for allocating this Service's address. */
@@ -42,12 +42,14 @@ public final class Allocation {
       Map<ServiceKey, List<IpAddress>> held,
       AllocationSettings settings) {
     return snapshot.configuration().stream()
-        .map(valid -> new PoolJudge(valid.pools(), snapshot, held, settings.quarantined(), service))
+        .map(
+            valid ->
+                new PoolChecker(valid.pools(), snapshot, held, settings.quarantined(), service))
         .flatMap(judge -> judge.verdicts().stream())
         .toList();
   }
 
-  private static AllocationResult untouched(
+  private static AllocationResult unchanged(
       ClusterSnapshot snapshot, Ledger ledger, AllocationSettings settings) {
     Map<ServiceKey, List<IpAddress>> held = new HashMap<>();
     for (Service service : snapshot.services().values()) {

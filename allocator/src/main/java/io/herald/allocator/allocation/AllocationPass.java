@@ -11,7 +11,7 @@ import io.herald.actors.snapshot.Labels;
 import io.herald.actors.snapshot.Service;
 import io.herald.actors.snapshot.ServiceKey;
 import io.herald.actors.snapshot.ServicePort;
-import io.herald.allocator.allocation.Ledger.Said;
+import io.herald.allocator.allocation.Ledger.PublishedEvent;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -28,8 +28,8 @@ final class AllocationPass {
   private final AllocationSettings settings;
   private final PoolIndex pools;
   private final AddressTable table;
-  private final Chooser chooser;
-  private final EventBook events;
+  private final AddressChooser chooser;
+  private final EventRecorder events;
   private final ForeignAddresses foreign;
   private final AdditionalAddresses additional;
 
@@ -49,10 +49,10 @@ final class AllocationPass {
     this.settings = settings;
     pools = new PoolIndex(configuration.pools(), snapshot.namespaceLabels());
     table = new AddressTable(settings.quarantined());
-    chooser = new Chooser(pools, new ComingPools(snapshot), table);
-    events = new EventBook(ledger.said(), settings.node());
+    chooser = new AddressChooser(pools, new PendingPools(snapshot), table);
+    events = new EventRecorder(ledger.published(), settings.node());
     foreign = new ForeignAddresses(settings, chooser, table, events);
-    additional = new AdditionalAddresses(settings.several(), chooser, events);
+    additional = new AdditionalAddresses(settings.gate(), chooser, events);
   }
 
   AllocationResult run() {
@@ -71,7 +71,7 @@ final class AllocationPass {
     decide(ours, others);
     ours.forEach(this::warnOfUnread);
     ours.forEach(this::finish);
-    Ledger next = new Ledger(holdings, decisions, events.said(), foreign.announced());
+    Ledger next = new Ledger(holdings, decisions, events.published(), foreign.announced());
     return new AllocationResult(
         next,
         writes,
@@ -97,7 +97,7 @@ final class AllocationPass {
     }
     // This comes after adoption, so that no Service loses its only address to an additional one.
     kept.forEach(this::keepAdditional);
-    kept.forEach(this::tellOfLost);
+    kept.forEach(this::reportLost);
     others.stream()
         .filter(service -> !Annotations.announcesForeign(service))
         .forEach(this::reserveForeign);
@@ -105,14 +105,14 @@ final class AllocationPass {
     others.forEach(this::reserveForeign);
     kept.forEach(this::addMissingFamily);
     waiting.sort(Subject.WAITING_ORDER);
-    waiting.stream().filter(Subject::isParticular).forEach(this::allocate);
+    waiting.stream().filter(Subject::isSpecific).forEach(this::allocate);
     kept.addAll(waiting);
     // Explicit requests come before automatic allocation, since no other address satisfies them.
     kept.stream()
         .filter(subject -> !subject.request().additional().isEmpty())
         .sorted(Subject.WAITING_ORDER)
         .forEach(subject -> addAdditional(subject, additional::addRequested));
-    waiting.stream().filter(subject -> !subject.isParticular()).forEach(this::allocate);
+    waiting.stream().filter(subject -> !subject.isSpecific()).forEach(this::allocate);
     kept.stream()
         .filter(subject -> Annotations.addresses(subject.service()).isPresent())
         .sorted(Subject.WAITING_ORDER)
@@ -138,19 +138,19 @@ final class AllocationPass {
   }
 
   /** Reports the addresses that a Service with several of them has to give up. */
-  private void tellOfLost(Subject subject) {
+  private void reportLost(Subject subject) {
     Holding holding = holdings.get(subject.key());
     for (IpAddress address : subject.current()) {
       if (holding != null
           && !holding.addresses().contains(address)
           && chooser.judge(subject.service(), List.of(address)) instanceof Choice.None none) {
-        tellOfLoss(subject, none);
+        reportLoss(subject, none);
       }
     }
   }
 
-  private void tellOfLoss(Subject subject, Choice.None none) {
-    events.happened(
+  private void reportLoss(Subject subject, Choice.None none) {
+    events.oneTime(
         subject.service(),
         "ClearAssignment",
         "current IP for %s not allowed by config, will attempt for new IP assignment: %s"
@@ -172,7 +172,7 @@ final class AllocationPass {
         address -> {
           all.add(address);
           hold(subject, new Choice.Found(all, holding.pool()));
-          events.happened(
+          events.oneTime(
               subject.service(), "IPAllocated", "Assigned additional IP " + Texts.quoted(address));
         });
   }
@@ -212,7 +212,7 @@ final class AllocationPass {
     Service service = subject.service();
     Decision decision = ledger.decisions().get(subject.key());
     decisions.put(subject.key(), decision);
-    events.untouched(service);
+    events.unchanged(service);
     decision.pool().ifPresent(pool -> hold(subject, new Choice.Found(decision.ingress(), pool)));
   }
 
@@ -272,13 +272,13 @@ final class AllocationPass {
     }
     Choice choice = chooser.judge(service, current);
     if (choice instanceof Choice.None none) {
-      tellOfLoss(subject, none);
+      reportLoss(subject, none);
       return false;
     }
     Choice.Found found = (Choice.Found) choice;
     Request request = subject.request();
-    if (request.flaw().isPresent()) {
-      complain(subject, request.flaw().get());
+    if (request.problem().isPresent()) {
+      reportInvalid(subject, request.problem().get());
     } else if (!meets(request, found)) {
       return false;
     }
@@ -365,7 +365,7 @@ final class AllocationPass {
         || service.ipFamilyPolicy() != IpFamilyPolicy.PREFER_DUAL_STACK
         || !Stack.of(service.clusterIps()).equals(Optional.of(Stack.DUAL))
         || !subject.request().addresses().isEmpty()
-        || subject.request().flaw().isPresent()) {
+        || subject.request().problem().isPresent()) {
       return;
     }
     IpFamily missing = holding.addresses().get(0).family().other();
@@ -375,9 +375,9 @@ final class AllocationPass {
       List<IpAddress> all = new ArrayList<>(holding.addresses());
       all.add(added);
       hold(subject, new Choice.Found(all, found.pool()));
-      events.happened(service, "IPAllocated", "Assigned additional IP " + Texts.quoted(added));
+      events.oneTime(service, "IPAllocated", "Assigned additional IP " + Texts.quoted(added));
     } else if (choice instanceof Choice.None none) {
-      events.lasts(
+      events.persistent(
           service,
           Event.Type.NORMAL,
           "AdditionalAssignFailed",
@@ -386,24 +386,24 @@ final class AllocationPass {
   }
 
   /** Reports an invalid request. A Service that has an address keeps it. */
-  private Unassigned complain(Subject subject, Choice.None flaw) {
-    Unassigned why = Unassigned.of(subject.service(), flaw);
+  private Unassigned reportInvalid(Subject subject, Choice.None problem) {
+    Unassigned why = Unassigned.of(subject.service(), problem);
     warn(subject, "LoadBalancerFailed", why.toString());
     return why;
   }
 
   private void allocate(Subject subject) {
     Service service = subject.service();
-    Optional<Choice.None> flaw = subject.request().flaw();
-    if (flaw.isPresent()) {
-      unassigned.put(subject.key(), complain(subject, flaw.get()));
+    Optional<Choice.None> problem = subject.request().problem();
+    if (problem.isPresent()) {
+      unassigned.put(subject.key(), reportInvalid(subject, problem.get()));
       return;
     }
     Stack stack = Stack.of(service.clusterIps()).orElseThrow();
     Choice choice = chooser.choose(service, subject.request(), stack);
     if (choice instanceof Choice.Found found) {
       hold(subject, found);
-      events.happened(service, "IPAllocated", "Assigned IP " + Texts.quoted(found.addresses()));
+      events.oneTime(service, "IPAllocated", "Assigned IP " + Texts.quoted(found.addresses()));
       addMissingFamily(subject);
     } else if (choice instanceof Choice.None none) {
       Unassigned why = Unassigned.of(service, none);
@@ -413,7 +413,7 @@ final class AllocationPass {
       unassigned.put(subject.key(), why);
     } else {
       // Earlier warnings may still apply, so they are kept until the decision is made.
-      events.untouched(service);
+      events.unchanged(service);
     }
   }
 
@@ -437,7 +437,7 @@ final class AllocationPass {
         holding == null
             ? write(service, List.of(), Optional.empty())
             : write(service, holding.addresses(), Optional.of(holding.pool()));
-    mentionDeprecated(service, written);
+    warnOfDeprecated(service, written);
   }
 
   private boolean write(Service service, List<IpAddress> ingress, Optional<String> pool) {
@@ -446,9 +446,9 @@ final class AllocationPass {
     if (decision.isShownBy(service)) {
       return false;
     }
-    Decision underWay = ledger.decisions().get(service.key());
-    if (underWay != null && underWay.isInFlight(service)) {
-      decisions.put(service.key(), underWay);
+    Decision pending = ledger.decisions().get(service.key());
+    if (pending != null && pending.isInFlight(service)) {
+      decisions.put(service.key(), pending);
       return false;
     }
     decisions.put(service.key(), decision);
@@ -457,18 +457,19 @@ final class AllocationPass {
   }
 
   /** Warns about deprecated annotations when the status is first written, as MetalLB does. */
-  private void mentionDeprecated(Service service, boolean written) {
+  private void warnOfDeprecated(Service service, boolean written) {
     for (String key : service.annotations().keySet()) {
       if (Annotations.isDeprecated(key)) {
         String message = "Service uses deprecated annotation " + key;
-        if (written || events.wasSaid(service, new Said("deprecatedAnnotation", message))) {
-          events.lasts(service, Event.Type.WARNING, "deprecatedAnnotation", message);
+        if (written
+            || events.wasPublished(service, new PublishedEvent("deprecatedAnnotation", message))) {
+          events.persistent(service, Event.Type.WARNING, "deprecatedAnnotation", message);
         }
       }
     }
   }
 
   private void warn(Subject subject, String reason, String message) {
-    events.lasts(subject.service(), Event.Type.WARNING, reason, message);
+    events.persistent(subject.service(), Event.Type.WARNING, reason, message);
   }
 }

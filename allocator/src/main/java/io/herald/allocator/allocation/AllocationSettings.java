@@ -16,11 +16,11 @@ public record AllocationSettings(
     Optional<String> loadBalancerClass,
     String node,
     Map<IpAddress, Occupant> quarantined,
-    MultiAddressGate several) {
+    MultiAddressGate gate) {
 
   /** Creates settings for a cluster whose speakers all support several addresses per Service. */
   public AllocationSettings(
       Optional<String> loadBalancerClass, String node, Map<IpAddress, Occupant> quarantined) {
-    this(loadBalancerClass, node, quarantined, MultiAddressGate.GIVEN);
+    this(loadBalancerClass, node, quarantined, MultiAddressGate.ALLOW);
   }
 }

@@ -36,10 +36,10 @@ public final class Annotations {
   static final String LOAD_BALANCER_IPS = "loadBalancerIPs";
   static final String ADDRESS_POOL = "address-pool";
   static final String ALLOW_SHARED_IP = "allow-shared-ip";
-  private static final String DEPRECATED_MARK = "metallb.universe.tf";
+  private static final String DEPRECATED_DOMAIN = "metallb.universe.tf";
 
   /** MetalLB's annotations that users write. */
-  private static final List<String> WISHES =
+  private static final List<String> USER_ANNOTATIONS =
       List.of(LOAD_BALANCER_IPS, ADDRESS_POOL, ALLOW_SHARED_IP);
 
   private Annotations() {}
@@ -83,7 +83,7 @@ public final class Annotations {
   }
 
   public static boolean isDeprecated(String key) {
-    return key.startsWith(DEPRECATED_MARK);
+    return key.startsWith(DEPRECATED_DOMAIN);
   }
 
   /** Rewrites the annotation names in a message to the prefix that the Service uses. */
@@ -92,14 +92,15 @@ public final class Annotations {
     if (present.stream().noneMatch(key -> key.startsWith(DEPRECATED_PREFIX))) {
       return message;
     }
-    boolean usesBoth = WISHES.stream().anyMatch(wish -> present.contains(PREFIX + wish));
+    boolean usesBoth =
+        USER_ANNOTATIONS.stream().anyMatch(suffix -> present.contains(PREFIX + suffix));
     String spelled = message;
-    for (String wish : WISHES) {
+    for (String suffix : USER_ANNOTATIONS) {
       boolean deprecated =
-          !present.contains(PREFIX + wish)
-              && (!usesBoth || present.contains(DEPRECATED_PREFIX + wish));
+          !present.contains(PREFIX + suffix)
+              && (!usesBoth || present.contains(DEPRECATED_PREFIX + suffix));
       if (deprecated) {
-        spelled = spelled.replace(PREFIX + wish, DEPRECATED_PREFIX + wish);
+        spelled = spelled.replace(PREFIX + suffix, DEPRECATED_PREFIX + suffix);
       }
     }
     return spelled;

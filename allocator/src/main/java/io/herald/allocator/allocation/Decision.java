@@ -27,7 +27,7 @@ public record Decision(
     Write write) {
 
   public enum Write {
-    UNDER_WAY,
+    PENDING,
     DONE,
     FAILED
   }
@@ -44,7 +44,7 @@ public record Decision(
         update.service().ingress(),
         update.ingress(),
         update.pool(),
-        Write.UNDER_WAY);
+        Write.PENDING);
   }
 
   Decision as(Write now) {
@@ -66,7 +66,7 @@ public record Decision(
   }
 
   /** Whether the decision still applies although the status does not show it yet. */
-  boolean stands(Service service) {
+  boolean stillApplies(Service service) {
     return uid.equals(service.uid()) && !isShownBy(service) && service.ingress().equals(before);
   }
 }

@@ -22,17 +22,20 @@ import org.jspecify.annotations.Nullable;
  */
 final class ForeignAddresses {
 
-  private record Wish(Service service, IpAddress address) {}
+  private record Requested(Service service, IpAddress address) {}
 
   private final AllocationSettings settings;
-  private final Chooser chooser;
+  private final AddressChooser chooser;
   private final AddressTable table;
-  private final EventBook events;
+  private final EventRecorder events;
   private final Map<ServiceKey, List<IpAddress>> announced = new HashMap<>();
   private final Map<ServiceKey, String> refused = new HashMap<>();
 
   ForeignAddresses(
-      AllocationSettings settings, Chooser chooser, AddressTable table, EventBook events) {
+      AllocationSettings settings,
+      AddressChooser chooser,
+      AddressTable table,
+      EventRecorder events) {
     this.settings = settings;
     this.chooser = chooser;
     this.table = table;
@@ -47,24 +50,27 @@ final class ForeignAddresses {
       Collection<Service> services,
       Map<ServiceKey, Holding> holdings,
       Map<ServiceKey, List<IpAddress>> before) {
-    List<Wish> wishes =
+    List<Requested> requests =
         services.stream()
             .filter(service -> service.annotations().containsKey(Annotations.ANNOUNCE_FOREIGN))
             .sorted(Comparator.comparing(Service::created).thenComparing(Service::key))
-            .flatMap(service -> of(service).stream().map(address -> new Wish(service, address)))
+            .flatMap(
+                service -> of(service).stream().map(address -> new Requested(service, address)))
             .toList();
-    Set<Wish> granted = new HashSet<>();
+    Set<Requested> granted = new HashSet<>();
     for (boolean had : List.of(true, false)) {
-      for (Wish wish : wishes) {
-        ServiceKey key = wish.service().key();
-        if (before.getOrDefault(key, List.of()).contains(wish.address()) == had
-            && (isHeld(holdings.get(key), wish.address())
-                || take(wish.service(), wish.address()))) {
-          granted.add(wish);
+      for (Requested requested : requests) {
+        ServiceKey key = requested.service().key();
+        if (before.getOrDefault(key, List.of()).contains(requested.address()) == had
+            && (isHeld(holdings.get(key), requested.address())
+                || take(requested.service(), requested.address()))) {
+          granted.add(requested);
         }
       }
     }
-    wishes.stream().filter(granted::contains).forEach(wish -> add(wish.service(), wish.address()));
+    requests.stream()
+        .filter(granted::contains)
+        .forEach(requested -> add(requested.service(), requested.address()));
   }
 
   private static boolean isHeld(@Nullable Holding holding, IpAddress address) {
@@ -124,7 +130,7 @@ final class ForeignAddresses {
   }
 
   private void refuse(Service service, String why) {
-    events.lasts(service, Event.Type.WARNING, "ForeignAddressRefused", why);
+    events.persistent(service, Event.Type.WARNING, "ForeignAddressRefused", why);
     refused.merge(service.key(), why, (one, other) -> one + "; " + other);
   }
 

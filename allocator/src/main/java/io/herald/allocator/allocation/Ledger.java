@@ -19,13 +19,13 @@ import java.util.Set;
  *
  * @param holdings the addresses of each Service, including those that are being written
  * @param decisions statuses that the watch does not show yet
- * @param said the persistent problems that were already published, by Service
+ * @param published the persistent problems that were already published, by Service
  * @param foreign the foreign addresses that are announced for each Service
  */
 public record Ledger(
     Map<ServiceKey, Holding> holdings,
     Map<ServiceKey, Decision> decisions,
-    Map<ObjectRef, Set<Said>> said,
+    Map<ObjectRef, Set<PublishedEvent>> published,
     Map<ServiceKey, List<IpAddress>> foreign) {
 
   public static final Ledger EMPTY = new Ledger(Map.of(), Map.of(), Map.of(), Map.of());
@@ -60,7 +60,7 @@ public record Ledger(
     }
     Map<ServiceKey, Decision> changed = new HashMap<>(decisions);
     changed.put(key, decision.as(written ? Decision.Write.DONE : Decision.Write.FAILED));
-    return new Ledger(holdings, changed, said, foreign);
+    return new Ledger(holdings, changed, published, foreign);
   }
 
   public Map<ServiceKey, List<IpAddress>> held() {
@@ -87,5 +87,5 @@ public record Ledger(
   }
 
   /** The reason and message of an event about a persistent problem. */
-  public record Said(String reason, String message) {}
+  public record PublishedEvent(String reason, String message) {}
 }

@@ -5,11 +5,11 @@ package io.herald.allocator.allocation;
  * 0.0.2 would replace all of them with a new one, so there must be none when it takes over.
  */
 public enum MultiAddressGate {
-  GIVEN,
+  ALLOW,
   /** Services keep their additional addresses, but get no new ones. */
-  KEPT,
+  KEEP_EXISTING,
   /** Services keep only the first address of each family. */
-  TAKEN_BACK;
+  REMOVE;
 
   /** The cluster role of speakers whose allocators support such Services. */
   public static final String ROLE = "several-addresses";
@@ -18,12 +18,12 @@ public enum MultiAddressGate {
    * Returns the mode that is safe for a cluster. The newest speakers are the last to run the
    * allocator, so while few have the role, none of them is next.
    *
-   * @param knowing the number of speakers that have the {@link #ROLE}
+   * @param supporting the number of speakers that have the {@link #ROLE}
    */
-  public static MultiAddressGate with(long speakers, long knowing) {
-    if (knowing >= speakers) {
-      return GIVEN;
+  public static MultiAddressGate with(long speakers, long supporting) {
+    if (supporting >= speakers) {
+      return ALLOW;
     }
-    return 2 * knowing > speakers ? KEPT : TAKEN_BACK;
+    return 2 * supporting > speakers ? KEEP_EXISTING : REMOVE;
   }
 }

@@ -17,18 +17,18 @@ import java.util.Set;
  *
  * @param addresses specific addresses, at most one of each family; empty for any
  * @param additional the other specific addresses of a Service that requests several
- * @param flaw the reason why the request is invalid
+ * @param problem the reason why the request is invalid
  */
 record Request(
     List<IpAddress> addresses,
     List<IpAddress> additional,
     Optional<String> pool,
-    Optional<Choice.None> flaw) {
+    Optional<Choice.None> problem) {
 
   private static final String ANNOTATION = Annotations.PREFIX + Annotations.LOAD_BALANCER_IPS;
 
   private static final String ONE_OF_EACH =
-      "give one address, or one IPv4 and one IPv6 address, in " + Chooser.WHERE_REQUESTED;
+      "give one address, or one IPv4 and one IPv6 address, in " + AddressChooser.WHERE_REQUESTED;
 
   Request {
     addresses = List.copyOf(addresses);
@@ -37,7 +37,7 @@ record Request(
 
   /** The request for one of the additional addresses. */
   Request only(IpAddress address) {
-    return new Request(List.of(address), List.of(), pool, flaw);
+    return new Request(List.of(address), List.of(), pool, problem);
   }
 
   static Request of(Service service) {

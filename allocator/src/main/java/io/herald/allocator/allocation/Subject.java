@@ -35,7 +35,7 @@ record Subject(Service service, Request request, List<IpAddress> current, Priori
    * satisfies them; then the oldest Service; then by name.
    */
   static final Comparator<Subject> WAITING_ORDER =
-      Comparator.comparing((Subject subject) -> !subject.isParticular())
+      Comparator.comparing((Subject subject) -> !subject.isSpecific())
           .thenComparing(subject -> subject.service.created())
           .thenComparing(Subject::key);
 
@@ -57,7 +57,7 @@ record Subject(Service service, Request request, List<IpAddress> current, Priori
       holding = null;
     }
     List<IpAddress> current = service.ingress();
-    if (decision != null && decision.stands(service)) {
+    if (decision != null && decision.stillApplies(service)) {
       current = decision.ingress();
     } else if (current.isEmpty() && holding != null) {
       current = holding.addresses();
@@ -83,7 +83,7 @@ record Subject(Service service, Request request, List<IpAddress> current, Priori
     return new Subject(service, request, some, priority);
   }
 
-  boolean isParticular() {
+  boolean isSpecific() {
     return !request.addresses().isEmpty();
   }
 

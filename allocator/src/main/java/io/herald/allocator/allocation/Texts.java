@@ -9,15 +9,15 @@ final class Texts {
   private Texts() {}
 
   /** The length of the longest valid name. Longer values, up to 256 KiB, are truncated. */
-  private static final int LONGEST = 253;
+  private static final int MAX_LENGTH = 253;
 
   /** Formats a value as {@code "value"}. */
   static String quoted(Object value) {
     String text = value.toString();
     return "\""
-        + (text.codePointCount(0, text.length()) <= LONGEST
+        + (text.codePointCount(0, text.length()) <= MAX_LENGTH
             ? text
-            : text.substring(0, text.offsetByCodePoints(0, LONGEST)) + "…")
+            : text.substring(0, text.offsetByCodePoints(0, MAX_LENGTH)) + "…")
         + "\"";
   }
 

@@ -12,7 +12,7 @@ import java.util.Set;
  */
 final class DepartedSpeakers {
   /** How long a node keeps its planned addresses after its speaker has left the cluster. */
-  static final Duration FORGOTTEN_AFTER = Duration.ofMinutes(10);
+  static final Duration TIMEOUT = Duration.ofMinutes(10);
 
   private final Map<String, Long> since = new HashMap<>();
 
@@ -21,7 +21,7 @@ final class DepartedSpeakers {
     since.keySet().retainAll(departed);
     departed.forEach(node -> since.putIfAbsent(node, nanoTime));
     return since.entrySet().stream()
-        .filter(entry -> nanoTime - entry.getValue() > FORGOTTEN_AFTER.toNanos())
+        .filter(entry -> nanoTime - entry.getValue() > TIMEOUT.toNanos())
         .map(Map.Entry::getKey)
         .sorted()
         .toList();

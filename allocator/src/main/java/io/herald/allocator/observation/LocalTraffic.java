@@ -26,80 +26,80 @@ public final class LocalTraffic {
   static final Duration PROXY_TIMEOUT = Duration.ofSeconds(3);
 
   /** A health check of a node's kube-proxy, at the Service's {@code healthCheckNodePort}. */
-  public record Question(ServiceKey service, String node, String host, int port) {}
+  public record ProxyCheck(ServiceKey service, String node, String host, int port) {}
 
-  private final Map<ServiceKey, Set<String>> served = new HashMap<>();
-  private final Map<Question, Long> open = new HashMap<>();
-  private boolean begun;
+  private final Map<ServiceKey, Set<String>> verified = new HashMap<>();
+  private final Map<ProxyCheck, Long> open = new HashMap<>();
+  private boolean initialized;
 
   /**
    * Updates the state from a snapshot and returns the new checks to run. Pods that are ready in the
    * first snapshot are assumed to be known to their kube-proxy.
    */
-  public List<Question> see(ClusterSnapshot now, Map<String, SpeakerReport> speakers, long nanos) {
+  public List<ProxyCheck> see(
+      ClusterSnapshot now, Map<String, SpeakerReport> speakers, long nanos) {
     Set<ServiceKey> local = new HashSet<>();
-    List<Question> questions = new ArrayList<>();
+    List<ProxyCheck> checks = new ArrayList<>();
     for (Service service : now.services().values()) {
       if (service.localTrafficOnly() && service.healthCheckNodePort() != 0) {
         Set<String> nodes = now.endpointsOf(service.key()).readyNodes();
         local.add(service.key());
-        Set<String> known = served.computeIfAbsent(service.key(), key -> new HashSet<>());
-        if (!begun) {
+        Set<String> known = verified.computeIfAbsent(service.key(), key -> new HashSet<>());
+        if (!initialized) {
           known.addAll(nodes);
         }
         for (String node : nodes) {
           SpeakerReport speaker = speakers.get(node);
           if (speaker != null && !known.contains(node)) {
-            questions.add(
-                new Question(
+            checks.add(
+                new ProxyCheck(
                     service.key(), node, speaker.lane().host(), service.healthCheckNodePort()));
           }
         }
       }
     }
-    begun = true;
-    served.keySet().retainAll(local);
+    initialized = true;
+    verified.keySet().retainAll(local);
     // A node stays verified while it has any serving pod, for example during a rollout.
-    served.forEach((service, nodes) -> nodes.retainAll(now.endpointsOf(service).servingNodes()));
-    open.keySet().retainAll(questions);
-    return questions.stream().filter(each -> open.putIfAbsent(each, nanos) == null).toList();
+    verified.forEach((service, nodes) -> nodes.retainAll(now.endpointsOf(service).servingNodes()));
+    open.keySet().retainAll(checks);
+    return checks.stream().filter(each -> open.putIfAbsent(each, nanos) == null).toList();
   }
 
   /** Handles the result of a check; returns false if the check has to be repeated. */
-  public boolean answered(Question question, boolean serves, long nanos) {
-    Long since = open.get(question);
+  public boolean answered(ProxyCheck check, boolean serves, long nanos) {
+    Long since = open.get(check);
     if (since == null) {
       return true;
     }
     if (!serves && nanos - since < PROXY_TIMEOUT.toNanos()) {
       return false;
     }
-    settle(question);
+    markVerified(check);
     if (!serves) {
       // The Service's other checks that began no later have timed out too. Waiting for their next
       // results would briefly move the address away from their nodes.
       List.copyOf(open.entrySet()).stream()
-          .filter(other -> other.getKey().service().equals(question.service()))
+          .filter(other -> other.getKey().service().equals(check.service()))
           .filter(other -> other.getValue() - since <= 0)
-          .forEach(other -> settle(other.getKey()));
+          .forEach(other -> markVerified(other.getKey()));
     }
     return true;
   }
 
-  private void settle(Question question) {
-    open.remove(question);
-    served.computeIfAbsent(question.service(), key -> new HashSet<>()).add(question.node());
+  private void markVerified(ProxyCheck check) {
+    open.remove(check);
+    verified.computeIfAbsent(check.service(), key -> new HashSet<>()).add(check.node());
   }
 
   /** Removes the endpoints on nodes that are not verified yet, unless no others would remain. */
-  public ClusterSnapshot arriving(ClusterSnapshot now) {
+  public ClusterSnapshot withoutUnverified(ClusterSnapshot now) {
     if (open.isEmpty()) {
       return now;
     }
     Map<ServiceKey, Endpoints> endpoints = new HashMap<>(now.endpoints());
-    for (Question question : open.keySet()) {
-      endpoints.computeIfPresent(
-          question.service(), (service, all) -> without(question.node(), all));
+    for (ProxyCheck check : open.keySet()) {
+      endpoints.computeIfPresent(check.service(), (service, all) -> without(check.node(), all));
     }
     endpoints.replaceAll(
         (service, left) -> left.servingNodes().isEmpty() ? now.endpointsOf(service) : left);

@@ -19,14 +19,14 @@ import java.util.Optional;
  */
 final class NodeAddresses {
 
-  private final Duration memory;
+  private final Duration retention;
   private final Map<String, Seen> reports = new HashMap<>();
 
   private record Seen(SpeakerReport report, long at) {}
 
-  /** Keeps a report for {@code memory} after its speaker is gone, since it may be restarting. */
-  NodeAddresses(Duration memory) {
-    this.memory = memory;
+  /** Keeps a report for {@code retention} after its speaker is gone, since it may be restarting. */
+  NodeAddresses(Duration retention) {
+    this.retention = retention;
   }
 
   /** Returns all addresses of nodes, with the node that has each. */
@@ -37,7 +37,7 @@ final class NodeAddresses {
         .entrySet()
         .removeIf(
             entry ->
-                now - entry.getValue().at() >= memory.toNanos()
+                now - entry.getValue().at() >= retention.toNanos()
                     || (entry.getValue().at() != now && !nodes.containsKey(entry.getKey())));
     Map<IpAddress, Occupant> addresses = new HashMap<>();
     for (Seen seen : reports.values()) {

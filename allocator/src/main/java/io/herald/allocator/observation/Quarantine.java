@@ -26,23 +26,23 @@ public final class Quarantine {
   private static final Logger log = LoggerFactory.getLogger(Quarantine.class);
 
   private final LongSupplier nanoTime;
-  private final Duration term;
-  private final Map<IpAddress, Stay> held = new HashMap<>();
+  private final Duration duration;
+  private final Map<IpAddress, Entry> held = new HashMap<>();
   private final NodeAddresses nodes;
   private Map<IpAddress, Occupant> ofNodes = Map.of();
 
-  private record Stay(Occupant occupant, long since) {}
+  private record Entry(Occupant occupant, long since) {}
 
-  /** Creates a quarantine that keeps another host's address for {@code term}. */
-  public Quarantine(LongSupplier nanoTime, Duration term) {
+  /** Creates a quarantine that keeps another host's address for {@code duration}. */
+  public Quarantine(LongSupplier nanoTime, Duration duration) {
     this.nanoTime = nanoTime;
-    this.term = term;
-    nodes = new NodeAddresses(term);
+    this.duration = duration;
+    nodes = new NodeAddresses(duration);
   }
 
   /** Records that another host was seen using the address. */
   public void add(IpAddress address, Occupant holder) {
-    if (held.put(address, new Stay(holder, nanoTime.getAsLong())) == null) {
+    if (held.put(address, new Entry(holder, nanoTime.getAsLong())) == null) {
       log.atWarn().addKeyValue("address", address).addKeyValue("holder", holder).log("quarantined");
     }
   }
@@ -79,9 +79,9 @@ public final class Quarantine {
 
   public Map<IpAddress, Occupant> addresses() {
     long now = nanoTime.getAsLong();
-    held.values().removeIf(stay -> now - stay.since() >= term.toNanos());
+    held.values().removeIf(entry -> now - entry.since() >= duration.toNanos());
     Map<IpAddress, Occupant> all = new HashMap<>(ofNodes);
-    held.forEach((address, stay) -> all.put(address, stay.occupant()));
+    held.forEach((address, entry) -> all.put(address, entry.occupant()));
     return Map.copyOf(all);
   }
 }

@@ -49,15 +49,15 @@ public final class SpeakerWatch {
    * The state that is sent to the owner.
    *
    * @param reports the reports of the live speakers, by node name
-   * @param outOfSight the last reports of the speakers that have been unreachable for a while, or
-   *     were removed from the cluster, without having announced their shutdown
+   * @param missingSpeakers the last reports of the speakers that have been unreachable for a while,
+   *     or were removed from the cluster, without having announced their shutdown
    * @param departed the nodes among those whose speakers are leaving or have left the cluster
    * @param links the interfaces in every report, including those of speakers that have left
    * @param complete whether every reachable speaker has reported
    */
   public record Live(
       Map<String, SpeakerReport> reports,
-      Map<String, SpeakerReport> outOfSight,
+      Map<String, SpeakerReport> missingSpeakers,
       Set<String> departed,
       Map<String, List<Link>> links,
       boolean complete) {
@@ -71,7 +71,7 @@ public final class SpeakerWatch {
      */
     public List<SpeakerReport> away(NodeView nodes) {
       Set<String> silent = nodes.silentHosts();
-      return outOfSight.values().stream()
+      return missingSpeakers.values().stream()
           .filter(
               report ->
                   nodes.entry(report.node()).standIn()
@@ -95,11 +95,11 @@ public final class SpeakerWatch {
   private enum Timer implements Command {
     SWEEP,
     /** A member may have been unreachable for longer than the timeout. */
-    SIGHT
+    RECHECK
   }
 
-  /** A speaker that is unreachable for longer is reported in {@code outOfSight}. */
-  private static final Duration SIGHT = Duration.ofSeconds(5);
+  /** A speaker that is unreachable for longer is reported in {@code missingSpeakers}. */
+  private static final Duration UNREACHABLE_TIMEOUT = Duration.ofSeconds(5);
 
   private static final Duration SWEEP = Duration.ofMinutes(1);
   private static final Duration WRITE_TIMEOUT = Duration.ofSeconds(1);
@@ -116,7 +116,7 @@ public final class SpeakerWatch {
   private final DepartedSpeakers departed = new DepartedSpeakers();
   private Map<String, SpeakerReport> reports = Map.of();
   private final Map<Lane, Long> unreachableSince = new HashMap<>();
-  private @Nullable Live told;
+  private @Nullable Live lastSent;
 
   private SpeakerWatch(
       ActorContext<Command> context, TimerScheduler<Command> timers, ActorRef<Live> owner) {
@@ -154,7 +154,7 @@ public final class SpeakerWatch {
         .onMessage(Nodes.class, this::onNodes)
         .onMessageEquals(Members.CHANGED, this::onMembers)
         .onMessageEquals(Timer.SWEEP, this::sweep)
-        .onMessageEquals(Timer.SIGHT, this::tell)
+        .onMessageEquals(Timer.RECHECK, this::tell)
         .build();
   }
 
@@ -167,14 +167,14 @@ public final class SpeakerWatch {
    * Akka may update {@code cluster.state()} after this event arrives, so it is read again later.
    */
   private Behavior<Command> onMembers() {
-    timers.startSingleTimer(Members.CHANGED, Timer.SIGHT, Duration.ofSeconds(1));
+    timers.startSingleTimer(Members.CHANGED, Timer.RECHECK, Duration.ofSeconds(1));
     return tell();
   }
 
   private Behavior<Command> tell() {
     Live live = live();
-    if (!live.equals(told)) {
-      told = live;
+    if (!live.equals(lastSent)) {
+      lastSent = live;
       owner.tell(live);
     }
     return Behaviors.same();
@@ -240,9 +240,9 @@ public final class SpeakerWatch {
     unreachableSince.keySet().retainAll(unreachable);
     unreachable.forEach(lane -> unreachableSince.putIfAbsent(lane, now));
     Set<Lane> lost = new HashSet<>(unreachable);
-    lost.removeIf(lane -> now - unreachableSince.get(lane) < SIGHT.toNanos());
-    if (lost.size() < unreachable.size() && !timers.isTimerActive(Timer.SIGHT)) {
-      timers.startSingleTimer(Timer.SIGHT, SIGHT);
+    lost.removeIf(lane -> now - unreachableSince.get(lane) < UNREACHABLE_TIMEOUT.toNanos());
+    if (lost.size() < unreachable.size() && !timers.isTimerActive(Timer.RECHECK)) {
+      timers.startSingleTimer(Timer.RECHECK, UNREACHABLE_TIMEOUT);
     }
     return lost;
   }
@@ -252,7 +252,7 @@ public final class SpeakerWatch {
     Set<Lane> unreachable = unreachable();
     Set<Lane> lost = lost(unreachable);
     Map<String, SpeakerReport> live = new TreeMap<>();
-    Map<String, SpeakerReport> outOfSight = new TreeMap<>();
+    Map<String, SpeakerReport> missingSpeakers = new TreeMap<>();
     Set<String> left = new TreeSet<>();
     Map<String, List<Link>> links = new TreeMap<>();
     Set<Lane> reported = new HashSet<>();
@@ -262,13 +262,13 @@ public final class SpeakerWatch {
           links.put(node, report.links());
           MemberStatus status = members.getOrDefault(report.lane(), MemberStatus.removed());
           if (lost.contains(report.lane()) && !report.leaving()) {
-            outOfSight.put(node, report);
+            missingSpeakers.put(node, report);
           } else if (STAYING.contains(status)) {
             live.put(
                 node, unreachable.contains(report.lane()) ? report.thatIsUnreachable() : report);
           } else if (!report.leaving()) {
             // This includes a speaker that leaves the cluster without announcing a handover.
-            outOfSight.put(node, report);
+            missingSpeakers.put(node, report);
             left.add(node);
           } else if (LEAVING.contains(status)) {
             live.put(node, report);
@@ -279,6 +279,6 @@ public final class SpeakerWatch {
         members.entrySet().stream()
             .filter(member -> STAYING.contains(member.getValue()))
             .allMatch(member -> reported.contains(member.getKey()));
-    return new Live(live, outOfSight, left, links, complete);
+    return new Live(live, missingSpeakers, left, links, complete);
   }
 }

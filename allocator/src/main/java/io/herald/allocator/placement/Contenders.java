@@ -56,7 +56,7 @@ final class Contenders {
   }
 
   /** Returns the node if others rank higher only because of preferences. */
-  Optional<Contender> asFitAsTheBest(String node) {
+  Optional<Contender> bestExceptForPreferences(String node) {
     return all.stream()
         .filter(contender -> contender.node().equals(node))
         .filter(contender -> contender.isAsFitAs(all.get(0)))
@@ -68,7 +68,8 @@ final class Contenders {
     // This is a fast path: it runs for each address, and nearly every owner ranks highest.
     return bestByNode.containsKey(node)
         ? Optional.empty()
-        : asFitAsTheBest(node).filter(contender -> contender.lacking() > all.get(0).lacking());
+        : bestExceptForPreferences(node)
+            .filter(contender -> contender.lacking() > all.get(0).lacking());
   }
 
   /**

@@ -6,10 +6,10 @@ import java.util.Optional;
 /**
  * One of the Services that use an address.
  *
- * @param terms its requirements for a node
+ * @param requirements its requirements for a node
  * @param obstacle the reason why no node can announce it; empty if there is none
  */
-record Demand(Service service, Terms terms, Optional<Unannounced> obstacle) {
+record Demand(Service service, Requirements requirements, Optional<Unannounced> obstacle) {
 
   boolean isAnnounced() {
     return obstacle.isEmpty();
@@ -17,10 +17,10 @@ record Demand(Service service, Terms terms, Optional<Unannounced> obstacle) {
 
   /** Explains why the Service is not announced although {@code owner} announces its address. */
   Optional<Unannounced> objection(String owner) {
-    if (obstacle.isPresent() || terms.isMetBy(owner)) {
+    if (obstacle.isPresent() || requirements.isMetBy(owner)) {
       return obstacle;
     }
-    Refusal refusal = terms.covers(owner) ? Refusal.NO_LOCAL_ENDPOINT : Refusal.NOT_SELECTED;
+    Refusal refusal = requirements.covers(owner) ? Refusal.NO_LOCAL_ENDPOINT : Refusal.NOT_SELECTED;
     return Optional.of(
         new Unannounced(Unannounced.Cause.NO_ELIGIBLE_NODE, "only from " + owner + ": " + refusal));
   }

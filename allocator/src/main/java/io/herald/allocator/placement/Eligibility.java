@@ -81,10 +81,10 @@ final class Eligibility {
     if (announced.isEmpty()) {
       return new Verdict(address, demands, Contenders.NONE, cause(demands), obstacles, List.of());
     }
-    List<Terms> terms = announced.stream().map(Demand::terms).toList();
-    Contenders contenders = liveNodes.contenders(address, terms);
+    List<Requirements> requirements = announced.stream().map(Demand::requirements).toList();
+    Contenders contenders = liveNodes.contenders(address, requirements);
     if (contenders.isEmpty()) {
-      return nobody(address, demands, liveNodes.refusals(address, terms));
+      return nobody(address, demands, liveNodes.refusals(address, requirements));
     }
     int served = contenders.best().get(0).served();
     String remark =
@@ -100,11 +100,11 @@ final class Eligibility {
 
   /** Explains why an address is not served although {@code owner} announces it, if so. */
   Optional<Unannounced> unserved(Verdict verdict, String owner) {
-    List<Terms> terms =
-        verdict.demands().stream().filter(Demand::isAnnounced).map(Demand::terms).toList();
+    List<Requirements> requirements =
+        verdict.demands().stream().filter(Demand::isAnnounced).map(Demand::requirements).toList();
     return health
         .lastResort(owner, verdict.address().family())
-        .or(() -> lostSubnets.objection(owner, verdict.address(), terms));
+        .or(() -> lostSubnets.objection(owner, verdict.address(), requirements));
   }
 
   private static Cause cause(Collection<Refusal> refusals) {
@@ -127,9 +127,12 @@ final class Eligibility {
 
   /** Returns the reason for each node that may not announce {@code address}. */
   SortedMap<String, Refusal> refusals(IpAddress address, SortedSet<ServiceKey> services) {
-    List<Terms> terms =
-        demands(address, services).stream().filter(Demand::isAnnounced).map(Demand::terms).toList();
-    return liveNodes.refusals(address, terms);
+    List<Requirements> requirements =
+        demands(address, services).stream()
+            .filter(Demand::isAnnounced)
+            .map(Demand::requirements)
+            .toList();
+    return liveNodes.refusals(address, requirements);
   }
 
   private List<Demand> demands(IpAddress address, SortedSet<ServiceKey> services) {
@@ -148,12 +151,12 @@ final class Eligibility {
             .filter(nodes -> isFor(nodes.advertisement(), service))
             .toList();
     boolean local = service.localTrafficOnly();
-    Terms terms =
-        new Terms(
+    Requirements requirements =
+        new Requirements(
             matching,
             Optional.of(endpoints).filter(all -> local),
             Optional.of(endpoints).filter(all -> !local && service.prefersSameNode()));
-    return new Demand(service, terms, obstacle(service, pool, endpoints, matching));
+    return new Demand(service, requirements, obstacle(service, pool, endpoints, matching));
   }
 
   /** Returns the reason why no node can announce the address for the Service, if there is one. */

@@ -26,15 +26,15 @@ import java.util.stream.Collectors;
  */
 final class LiveNodes {
 
-  private record Question(
-      List<Terms> terms, IpFamily family, List<Cidr> subnets, Set<String> holders) {}
+  private record CacheKey(
+      List<Requirements> requirements, IpFamily family, List<Cidr> subnets, Set<String> holders) {}
 
   private final SortedMap<String, Speaker> speakers;
   private final boolean honourExcludeStrictly;
   private final NodeHealth health;
   private final AddressHolders holders;
   private final Set<Cidr> subnets;
-  private final Map<Question, Contenders> answers = new HashMap<>();
+  private final Map<CacheKey, Contenders> cache = new HashMap<>();
 
   LiveNodes(
       SortedMap<String, Speaker> speakers,
@@ -58,26 +58,26 @@ final class LiveNodes {
   }
 
   /** Returns the nodes that can announce {@code address} for Services with these requirements. */
-  Contenders contenders(IpAddress address, List<Terms> terms) {
+  Contenders contenders(IpAddress address, List<Requirements> requirements) {
     List<Cidr> around = subnets.stream().filter(subnet -> subnet.contains(address)).toList();
-    return answers.computeIfAbsent(
-        new Question(terms, address.family(), around, holders.of(address)),
-        unused -> new Contenders(elect(address, terms, (node, refusal) -> {})));
+    return cache.computeIfAbsent(
+        new CacheKey(requirements, address.family(), around, holders.of(address)),
+        unused -> new Contenders(elect(address, requirements, (node, refusal) -> {})));
   }
 
   /** Returns the reason for each node that cannot announce {@code address}. */
-  SortedMap<String, Refusal> refusals(IpAddress address, List<Terms> terms) {
+  SortedMap<String, Refusal> refusals(IpAddress address, List<Requirements> requirements) {
     SortedMap<String, Refusal> refusals = new TreeMap<>();
-    elect(address, terms, refusals::put);
+    elect(address, requirements, refusals::put);
     return refusals;
   }
 
   private List<Contender> elect(
-      IpAddress address, List<Terms> terms, BiConsumer<String, Refusal> refused) {
+      IpAddress address, List<Requirements> requirements, BiConsumer<String, Refusal> refused) {
     Map<String, LinkSelection> allowed = new HashMap<>();
     for (String node : speakers.keySet()) {
-      if (terms.stream().anyMatch(each -> each.covers(node))) {
-        allowed.put(node, allowedLinks(node, terms));
+      if (requirements.stream().anyMatch(each -> each.covers(node))) {
+        allowed.put(node, allowedLinks(node, requirements));
       }
     }
     boolean mustBeOnLink = isOnLinkAnywhere(address, allowed);
@@ -87,11 +87,11 @@ final class LiveNodes {
       Optional<Refusal> refusal =
           links == null
               ? Optional.of(Refusal.NOT_SELECTED)
-              : refusal(speaker, address, terms, links, mustBeOnLink);
+              : refusal(speaker, address, requirements, links, mustBeOnLink);
       if (refusal.isPresent()) {
         refused.accept(speaker.node(), refusal.get());
       } else if (links != null) {
-        contenders.add(contender(speaker, address, terms, links));
+        contenders.add(contender(speaker, address, requirements, links));
       }
     }
     return servingMost(compared(passing(contenders, refused), address), refused);
@@ -132,9 +132,9 @@ final class LiveNodes {
   }
 
   private Contender contender(
-      Speaker speaker, IpAddress address, List<Terms> terms, LinkSelection allowed) {
+      Speaker speaker, IpAddress address, List<Requirements> requirements, LinkSelection allowed) {
     int score =
-        terms.stream()
+        requirements.stream()
             .flatMap(each -> each.advertisements().stream())
             .distinct()
             .mapToInt(nodes -> nodes.score(speaker.node()))
@@ -146,14 +146,14 @@ final class LiveNodes {
         health.fails(speaker.node(), address.family()),
         health.isNotReady(speaker.node()),
         speaker.standing(),
-        served(speaker, terms),
-        (int) terms.stream().filter(each -> each.areEndingOn(speaker.node())).count(),
-        (int) terms.stream().filter(each -> each.lackAPodOn(speaker.node())).count(),
+        served(speaker, requirements),
+        (int) requirements.stream().filter(each -> each.areEndingOn(speaker.node())).count(),
+        (int) requirements.stream().filter(each -> each.lackAPodOn(speaker.node())).count(),
         score);
   }
 
-  private static int served(Speaker speaker, List<Terms> terms) {
-    return (int) terms.stream().filter(each -> each.isMetBy(speaker.node())).count();
+  private static int served(Speaker speaker, List<Requirements> requirements) {
+    return (int) requirements.stream().filter(each -> each.isMetBy(speaker.node())).count();
   }
 
   private static List<Link> usable(Speaker speaker, IpAddress address, LinkSelection allowed) {
@@ -165,7 +165,7 @@ final class LiveNodes {
   private Optional<Refusal> refusal(
       Speaker speaker,
       IpAddress address,
-      List<Terms> terms,
+      List<Requirements> requirements,
       LinkSelection allowed,
       boolean mustBeOnLink) {
     Set<String> holding = holders.of(address);
@@ -175,7 +175,7 @@ final class LiveNodes {
     if (speaker.networkUnavailable()) {
       return Optional.of(Refusal.NETWORK_UNAVAILABLE);
     }
-    if (served(speaker, terms) == 0) {
+    if (served(speaker, requirements) == 0) {
       return Optional.of(Refusal.NO_LOCAL_ENDPOINT);
     }
     if (speaker.standing().isExcluded() && honourExcludeStrictly) {
@@ -212,9 +212,9 @@ final class LiveNodes {
   }
 
   /** An advertisement without interfaces allows all of them. */
-  private static LinkSelection allowedLinks(String node, List<Terms> terms) {
+  private static LinkSelection allowedLinks(String node, List<Requirements> requirements) {
     TreeSet<String> names = new TreeSet<>();
-    for (Terms each : terms) {
+    for (Requirements each : requirements) {
       for (SelectedNodes nodes : each.advertisements()) {
         if (nodes.includes(node)) {
           if (nodes.advertisement().interfaces().isEmpty()) {

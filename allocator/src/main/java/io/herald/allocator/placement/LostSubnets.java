@@ -31,13 +31,17 @@ final class LostSubnets {
   }
 
   /** Explains why {@code announcer} probably cannot reach the clients of {@code address}. */
-  Optional<Unannounced> objection(String announcer, IpAddress address, List<Terms> terms) {
+  Optional<Unannounced> objection(
+      String announcer, IpAddress address, List<Requirements> requirements) {
     Node own = nodes.get(announcer);
-    if (lost.isEmpty() || own == null || isOnLink(own, address, terms)) {
+    if (lost.isEmpty() || own == null || isOnLink(own, address, requirements)) {
       return Optional.empty();
     }
     List<String> onLink =
-        lost.stream().filter(node -> isOnLink(node, address, terms)).map(Node::name).toList();
+        lost.stream()
+            .filter(node -> isOnLink(node, address, requirements))
+            .map(Node::name)
+            .toList();
     return onLink.isEmpty()
         ? Optional.empty()
         : Optional.of(
@@ -47,12 +51,12 @@ final class LostSubnets {
                     + String.join(", ", onLink)));
   }
 
-  private static boolean isOnLink(Node node, IpAddress address, List<Terms> terms) {
+  private static boolean isOnLink(Node node, IpAddress address, List<Requirements> requirements) {
     return node.links().stream()
         .filter(link -> link.isOnLink(address))
         .anyMatch(
             link ->
-                terms.stream()
+                requirements.stream()
                     .flatMap(each -> each.advertisements().stream())
                     .anyMatch(selected -> allows(selected.advertisement(), node, link)));
   }

@@ -29,7 +29,7 @@ final class Ownership {
   private final Set<String> unreachable;
   private final Map<IpAddress, List<Claim>> claims = new HashMap<>();
   private final NodeHealth health;
-  private final NearPods nearPods;
+  private final PodLocality podLocality;
   private final Tally owned = new Tally();
   private final Siblings siblings;
 
@@ -43,7 +43,7 @@ final class Ownership {
             .filter(SpeakerReport::unreachable)
             .map(SpeakerReport::node)
             .collect(Collectors.toSet());
-    nearPods = new NearPods(input.steady(), unreachable);
+    podLocality = new PodLocality(input.steady(), unreachable);
     siblings = new Siblings(input.held());
     for (Claim claim : input.claims()) {
       this.claims.computeIfAbsent(claim.address(), unused -> new ArrayList<>()).add(claim);
@@ -72,7 +72,7 @@ final class Ownership {
   }
 
   Map<IpAddress, Set<String>> nearer() {
-    return nearPods.nearer();
+    return podLocality.nearer();
   }
 
   private void choose(Map<IpAddress, Choice> choices, Verdict verdict, Choice choice) {
@@ -85,7 +85,10 @@ final class Ownership {
     Optional<Assignment> before = previous.assignment(verdict.address());
     for (Claim claim : claimsAbove(verdict.address(), before)) {
       Optional<Contender> claimant =
-          verdict.contenders().best(claim.node()).or(() -> nearPods.patient(verdict, claim.node()));
+          verdict
+              .contenders()
+              .best(claim.node())
+              .or(() -> podLocality.keptForNow(verdict, claim.node()));
       if (claimant.isPresent()) {
         return claimant.map(node -> new Choice(node, claimed(node.node(), before, verdict)));
       }
@@ -100,9 +103,9 @@ final class Ownership {
       return retiring.map(
           node -> new Choice(node, "stays on " + node.node() + " for the clients that it has"));
     }
-    Optional<Contender> patient = owner.flatMap(node -> nearPods.patient(verdict, node));
-    if (patient.isPresent()) {
-      return patient.map(
+    Optional<Contender> keptForNow = owner.flatMap(node -> podLocality.keptForNow(verdict, node));
+    if (keptForNow.isPresent()) {
+      return keptForNow.map(
           node -> new Choice(node, "stays on " + node.node() + " while pods come and go"));
     }
     for (Candidate candidate : before.map(Assignment::candidates).orElse(List.of())) {
@@ -112,7 +115,7 @@ final class Ownership {
           verdict
               .contenders()
               .best(node)
-              .filter(next -> nearPods.mayFollow(verdict, owner.orElse(node), next));
+              .filter(next -> podLocality.mayFollow(verdict, owner.orElse(node), next));
       if (incumbent.isPresent()) {
         String reason =
             stays ? "stays on " + node : tookOver(node, owner.orElseThrow(), verdict, false);
@@ -127,7 +130,7 @@ final class Ownership {
     return verdict.demands().stream()
         .filter(demand -> siblings.isFirst(verdict.address(), demand.service().key()))
         .flatMap(demand -> Annotations.preferredNode(demand.service()).stream())
-        .flatMap(node -> verdict.contenders().asFitAsTheBest(node).stream())
+        .flatMap(node -> verdict.contenders().bestExceptForPreferences(node).stream())
         .filter(node -> isOwner(node.node(), before) || !unreachable.contains(node.node()))
         .findFirst()
         .map(
@@ -173,7 +176,7 @@ final class Ownership {
     if (claimed
         && (!speaks
             || unreachable.contains(former)
-            || verdict.contenders().asFitAsTheBest(former).isPresent())) {
+            || verdict.contenders().bestExceptForPreferences(former).isPresent())) {
       return "which stopped responding";
     }
     return health.isNotReady(former) && !speaks

@@ -46,12 +46,12 @@ record Placed(
       if (owner.isPresent()) {
         demand
             .objection(owner.get().node())
-            .map(why -> why.saying("IP \"%s\" is not announced for this Service", address()))
+            .map(why -> why.withPrefix("IP \"%s\" is not announced for this Service", address()))
             .ifPresent(why -> unannounced.put(service, why));
       } else {
         Unannounced why =
             demand.obstacle().orElse(new Unannounced(verdict.cause(), verdict.remark()));
-        unannounced.put(service, why.saying("nobody announces IP \"%s\"", address()));
+        unannounced.put(service, why.withPrefix("nobody announces IP \"%s\"", address()));
       }
     }
     return unannounced;

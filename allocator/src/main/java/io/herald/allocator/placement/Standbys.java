@@ -127,14 +127,15 @@ final class Standbys {
         .sorted(
             Comparator.comparing((Contender contender) -> contender, Contenders.RANK)
                 .thenComparing(
-                    contender -> place(contender.node()) - place(of.owner()), Long::compareUnsigned)
+                    contender -> ringPosition(contender.node()) - ringPosition(of.owner()),
+                    Long::compareUnsigned)
                 .thenComparing(Contender::node))
         .limit(others.size() <= FEW_NODES ? FEW_NODES : GROUP)
         .collect(Collectors.toSet());
   }
 
   /** Returns the node's position on the hash ring. */
-  private static long place(String node) {
+  private static long ringPosition(String node) {
     return StableHash.of(node, "");
   }
 

@@ -27,13 +27,13 @@ public record Unannounced(Cause cause, String message) {
         .collect(Collectors.joining("; "));
   }
 
-  Unannounced saying(String what, IpAddress address) {
+  Unannounced withPrefix(String what, IpAddress address) {
     return new Unannounced(cause, what.formatted(address) + ": " + message);
   }
 
   /** Rewords the reason for a Service whose address is announced but not served. */
   public Unannounced unservedAt(IpAddress address) {
-    return saying("IP \"%s\" is not served", address);
+    return withPrefix("IP \"%s\" is not served", address);
   }
 
   /** Returns the message followed by the fix. */

@@ -48,12 +48,12 @@ public final class UnreachableOwners {
   private final NodeHealth health;
   private final Map<IpAddress, Long> claimed = new HashMap<>();
 
-  private UnreachableOwners(PlacementInput input, Set<String> outOfSight, int maxCandidates) {
+  private UnreachableOwners(PlacementInput input, Set<String> missingSpeakers, int maxCandidates) {
     this.input = input;
     this.maxCandidates = maxCandidates;
     Map<String, Node> nodes = input.snapshot().nodes();
     health = new NodeHealth(nodes);
-    absent = new HashSet<>(outOfSight);
+    absent = new HashSet<>(missingSpeakers);
     absent.removeIf(node -> !nodes.containsKey(node) || nodes.get(node).leaving());
     for (Claim claim : input.claims()) {
       claimed.merge(claim.address(), claim.epoch(), Math::max);
@@ -64,17 +64,17 @@ public final class UnreachableOwners {
    * Returns the corrected plan. An address without a reachable eligible node counts as unannounced.
    *
    * @param made the result of {@link Placement}, which treats missing speakers as dead
-   * @param outOfSight the nodes of the missing speakers; one whose Node was deleted or is shut down
-   *     counts as dead
+   * @param missingSpeakers the nodes of the missing speakers; one whose Node was deleted or is shut
+   *     down counts as dead
    */
   public static PlacementResult keep(
       PlacementResult made,
       PlacementInput input,
-      Set<String> outOfSight,
+      Set<String> missingSpeakers,
       PlacementSettings settings) {
-    UnreachableOwners absentees =
-        new UnreachableOwners(input, outOfSight, settings.maxCandidates());
-    return absentees.absent.isEmpty() ? made : absentees.keep(made);
+    UnreachableOwners owners =
+        new UnreachableOwners(input, missingSpeakers, settings.maxCandidates());
+    return owners.absent.isEmpty() ? made : owners.keep(made);
   }
 
   private PlacementResult keep(PlacementResult made) {

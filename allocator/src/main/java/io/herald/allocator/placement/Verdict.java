@@ -32,11 +32,11 @@ record Verdict(
 
   /** Whether one of the Services prefers to be served on the same node. */
   boolean followsPods() {
-    return demands.stream().anyMatch(demand -> demand.terms().near().isPresent());
+    return demands.stream().anyMatch(demand -> demand.requirements().near().isPresent());
   }
 
   /** Whether pods that the address follows are terminating on the node. */
   boolean isDrainingOn(String node) {
-    return demands.stream().anyMatch(demand -> demand.terms().areDrainingOn(node));
+    return demands.stream().anyMatch(demand -> demand.requirements().areDrainingOn(node));
   }
 }

@@ -15,17 +15,17 @@ public final class MessageSizes {
   private static final Logger log = LoggerFactory.getLogger(MessageSizes.class);
 
   /** The fraction of the limit at which a warning is logged. */
-  static final double LARGE = 0.5;
+  static final double WARNING_THRESHOLD = 0.5;
 
   /** Space for Akka's envelope: addresses, keys and gossip metadata. */
-  private static final int ENVELOPE = 4096;
+  private static final int ENVELOPE_BYTES = 4096;
 
   private final long limit;
   private final Map<String, Integer> lengths = new HashMap<>();
   private boolean warned;
 
   MessageSizes(long largestFrame) {
-    limit = largestFrame - ENVELOPE;
+    limit = largestFrame - ENVELOPE_BYTES;
   }
 
   public static MessageSizes of(Config config) {
@@ -37,14 +37,14 @@ public final class MessageSizes {
     lengths.put(key, bytes);
     int largest = lengths.values().stream().mapToInt(Integer::intValue).max().orElse(0);
     double share = (double) largest / limit;
-    if (share >= LARGE && !warned) {
+    if (share >= WARNING_THRESHOLD && !warned) {
       log.atWarn()
           .addKeyValue("key", key)
           .addKeyValue("bytes", bytes)
           .addKeyValue("limit", limit)
           .log("a message of the plan is large: it may not arrive if it grows");
     }
-    warned = share >= LARGE;
+    warned = share >= WARNING_THRESHOLD;
     return share;
   }
 }

@@ -16,7 +16,7 @@ final class Moves {
   private final Map<IpAddress, Move> last = new TreeMap<>();
   private Map<IpAddress, Move> shown = Map.of();
 
-  void note(Plan before, PlacementResult next, Instant now) {
+  void update(Plan before, PlacementResult next, Instant now) {
     Plan plan = next.plan();
     boolean changed = last.keySet().retainAll(plan.assignments().keySet());
     for (Assignment assignment : plan.assignments().values()) {

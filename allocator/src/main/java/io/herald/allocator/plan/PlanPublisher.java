@@ -11,8 +11,8 @@ import akka.cluster.ddata.typed.javadsl.DistributedData;
 import akka.cluster.ddata.typed.javadsl.Replicator;
 import io.herald.actors.plan.PartedPlan;
 import io.herald.actors.plan.Plan;
+import io.herald.actors.replication.FlushBroadcast;
 import io.herald.actors.replication.LiveMembers;
-import io.herald.actors.replication.Notices;
 import io.herald.actors.replication.PartedTable;
 import io.herald.actors.replication.PlanParts;
 import io.herald.actors.replication.PlanReader;
@@ -37,7 +37,7 @@ public final class PlanPublisher {
   private static final Duration WRITE_TIMEOUT = Duration.ofSeconds(1);
 
   /** The head is written after this at the latest, since a dead speaker never confirms a part. */
-  private static final Duration HEAD_AFTER = Duration.ofMillis(200);
+  private static final Duration PARTS_TIMEOUT = Duration.ofMillis(200);
 
   public interface Command {}
 
@@ -61,10 +61,10 @@ public final class PlanPublisher {
   private final ActorRef<Replicator.Command> replicator;
   private final ActorRef<Replicator.UpdateResponse<?>> written;
   private final SelfUniqueAddress self;
-  private final Consumer<Plan> found;
-  private final DoubleConsumer filled;
+  private final Consumer<Plan> onNewerPlan;
+  private final DoubleConsumer onSize;
   private final MessageSizes sizes;
-  private final ActorRef<Notices.Command> notices;
+  private final ActorRef<FlushBroadcast.Command> flushBroadcast;
   private Plan newest = Plan.EMPTY;
   private Optional<PartedPlan> published = Optional.empty();
   private int unconfirmedParts;
@@ -74,12 +74,12 @@ public final class PlanPublisher {
   private PlanPublisher(
       ActorContext<Command> context,
       TimerScheduler<Command> timers,
-      Consumer<Plan> found,
-      DoubleConsumer filled) {
+      Consumer<Plan> onNewerPlan,
+      DoubleConsumer onSize) {
     this.context = context;
     this.timers = timers;
-    this.found = found;
-    this.filled = filled;
+    this.onNewerPlan = onNewerPlan;
+    this.onSize = onSize;
     system = context.getSystem();
     replicator = DistributedData.get(system).replicator();
     self = DistributedData.get(system).selfUniqueAddress();
@@ -88,8 +88,8 @@ public final class PlanPublisher {
         context.messageAdapter(
             (Class<Replicator.UpdateResponse<?>>) (Class<?>) Replicator.UpdateResponse.class,
             Written::new);
-    notices = context.spawn(Notices.create(), "notices");
-    context.watch(notices);
+    flushBroadcast = context.spawn(FlushBroadcast.create(), "notices");
+    context.watch(flushBroadcast);
     ActorRef<Command> me = context.getSelf();
     // The child's termination is not handled, so it stops this actor too.
     context.watch(context.spawn(PlanParts.follow(plan -> me.tell(new Changed(plan))), "replica"));
@@ -99,15 +99,15 @@ public final class PlanPublisher {
   /**
    * Creates the publisher of one term.
    *
-   * @param found receives each plan that is newer than the owner's; the first one is {@link
+   * @param onNewerPlan receives each plan that is newer than the owner's; the first one is {@link
    *     Plan#EMPTY} if there is no plan
-   * @param filled receives the size of the plan's largest message as a fraction of the limit
+   * @param onSize receives the size of the plan's largest message as a fraction of the limit
    */
-  public static Behavior<Command> create(Consumer<Plan> found, DoubleConsumer filled) {
+  public static Behavior<Command> create(Consumer<Plan> onNewerPlan, DoubleConsumer onSize) {
     return Behaviors.setup(
         context ->
             Behaviors.withTimers(
-                timers -> new PlanPublisher(context, timers, found, filled).receive()));
+                timers -> new PlanPublisher(context, timers, onNewerPlan, onSize).receive()));
   }
 
   private Behavior<Command> receive() {
@@ -147,7 +147,7 @@ public final class PlanPublisher {
     }
     hasRead = true;
     newest = read.plan().version().isAfter(newest.version()) ? read.plan() : newest;
-    found.accept(newest);
+    onNewerPlan.accept(newest);
     return Behaviors.same();
   }
 
@@ -156,7 +156,7 @@ public final class PlanPublisher {
       newest = changed.plan();
       published = Optional.empty();
       if (hasRead) {
-        found.accept(newest);
+        onNewerPlan.accept(newest);
       }
     }
     return Behaviors.same();
@@ -176,7 +176,7 @@ public final class PlanPublisher {
     if (parts.isEmpty()) {
       return publishHead();
     }
-    timers.startSingleTimer(Event.HEAD, HEAD_AFTER);
+    timers.startSingleTimer(Event.HEAD, PARTS_TIMEOUT);
     return Behaviors.same();
   }
 
@@ -188,7 +188,7 @@ public final class PlanPublisher {
   }
 
   private void write(PartedTable.Piece piece) {
-    filled.accept(sizes.sent(piece.key(), piece.bytes().length));
+    onSize.accept(sizes.sent(piece.key(), piece.bytes().length));
     replicator.tell(
         piece.update(
             self, newest.version(), LiveMembers.of(system).write(WRITE_TIMEOUT), written.narrow()));
@@ -203,7 +203,7 @@ public final class PlanPublisher {
           .addKeyValue("response", answer.response())
           .log("plan not confirmed by every speaker yet");
     } else if (key.equals(PlanParts.TABLE.headKey().id())) {
-      notices.tell(Notices.Tell.WRITTEN);
+      flushBroadcast.tell(FlushBroadcast.Trigger.WRITTEN);
     } else if (unconfirmedParts > 0 && --unconfirmedParts == 0) {
       return publishHead();
     }

@@ -9,8 +9,8 @@ import io.herald.actors.plan.PlanVersion;
 import io.herald.actors.plan.SpeakerReport;
 import io.herald.actors.routing.RoutedAddress;
 import io.herald.actors.snapshot.ServiceKey;
-import io.herald.allocator.placement.AwayOwners;
 import io.herald.allocator.placement.CrowdedAddresses;
+import io.herald.allocator.placement.OwnersWithoutSpeaker;
 import io.herald.allocator.placement.Placement;
 import io.herald.allocator.placement.PlacementInput;
 import io.herald.allocator.placement.PlacementResult;
@@ -37,14 +37,14 @@ public final class Planner {
 
   private final long term;
   private final PlacementSettings settings;
-  private final Supplier<Set<String>> outOfSight;
+  private final Supplier<Set<String>> missingSpeakers;
   private final Supplier<List<SpeakerReport>> away;
   private final Consumer<Plan> publishPlan;
   private final Consumer<Event> publishEvent;
   private final Moves moves = new Moves();
   private final SteadyPods steadyPods = new SteadyPods();
   private Plan plan;
-  private Plan inSight;
+  private Plan observedPlan;
   private Set<Event> warned = Set.of();
 
   /** Continues from the plan of an earlier term, or from {@link Plan#EMPTY}. */
@@ -52,18 +52,18 @@ public final class Planner {
       long term,
       Plan previous,
       PlacementSettings settings,
-      Supplier<Set<String>> outOfSight,
+      Supplier<Set<String>> missingSpeakers,
       Supplier<List<SpeakerReport>> away,
       Consumer<Plan> publishPlan,
       Consumer<Event> publishEvent) {
     this.term = term;
     this.settings = settings;
-    this.outOfSight = outOfSight;
+    this.missingSpeakers = missingSpeakers;
     this.away = away;
     this.publishPlan = publishPlan;
     this.publishEvent = publishEvent;
     plan = previous;
-    inSight = previous;
+    observedPlan = previous;
   }
 
   public Plan plan() {
@@ -71,8 +71,8 @@ public final class Planner {
   }
 
   /** Returns the plan with standbys in place of owners that may be dead. */
-  public Plan inSight() {
-    return inSight;
+  public Plan observedPlan() {
+    return observedPlan;
   }
 
   /** The last change of owner of each address in this term. */
@@ -96,16 +96,17 @@ public final class Planner {
    */
   public PlacementResult place(PlacementInput input, List<RoutedAddress> routed, long nanos) {
     PlacementResult made = Placement.place(input, settings, nextVersion());
-    PlacementResult kept = UnreachableOwners.keep(made, input, outOfSight.get(), settings);
-    AwayOwners judged = AwayOwners.judge(made, kept, input, away.get(), settings);
+    PlacementResult kept = UnreachableOwners.keep(made, input, missingSpeakers.get(), settings);
+    OwnersWithoutSpeaker judged =
+        OwnersWithoutSpeaker.judge(made, kept, input, away.get(), settings);
     PlacementResult placement = judged.result();
     steadyPods.see(placement.nearer(), nanos);
     List<Event> warnings = new ArrayList<>(placement.warnings());
     warnings.addAll(CrowdedAddresses.warnings(input, placement.plan(), settings.node()));
     warnings.stream().filter(each -> !warned.contains(each)).forEach(publishEvent);
     warned = Set.copyOf(warnings);
-    if (!judged.inSight().sameContent(inSight)) {
-      inSight = judged.inSight();
+    if (!judged.observedPlan().sameContent(observedPlan)) {
+      observedPlan = judged.observedPlan();
     }
     Plan next =
         placement
@@ -113,7 +114,7 @@ public final class Planner {
             .withProbeTargets(ProbeTargets.pick(input.snapshot(), placement.plan(), routed));
     if (!next.sameContent(plan)) {
       logChanges(placement);
-      moves.note(plan, placement, Instant.now());
+      moves.update(plan, placement, Instant.now());
       plan = next;
       publishPlan.accept(plan);
     }

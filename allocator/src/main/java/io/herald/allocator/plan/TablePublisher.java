@@ -9,8 +9,8 @@ import akka.cluster.ddata.SelfUniqueAddress;
 import akka.cluster.ddata.typed.javadsl.DistributedData;
 import akka.cluster.ddata.typed.javadsl.Replicator;
 import io.herald.actors.plan.PlanVersion;
+import io.herald.actors.replication.FlushBroadcast;
 import io.herald.actors.replication.LiveMembers;
-import io.herald.actors.replication.Notices;
 import io.herald.actors.replication.PartedTable;
 import io.herald.actors.replication.TableReplica;
 import io.herald.actors.table.AddressEntry;
@@ -50,7 +50,7 @@ public final class TablePublisher<S, E extends AddressEntry> {
   private final SelfUniqueAddress self;
   private final ActorRef<Replicator.UpdateResponse<LWWRegister<byte[]>>> acknowledged;
   private final ActorRef<Replicator.ReplicaCount> sent;
-  private final ActorRef<Notices.Command> notices;
+  private final ActorRef<FlushBroadcast.Command> flushBroadcast;
   private final LiveMembers liveMembers;
   private PlanVersion newest = PlanVersion.NONE;
 
@@ -81,8 +81,8 @@ public final class TablePublisher<S, E extends AddressEntry> {
                 (Class<?>) Replicator.UpdateResponse.class,
             response -> new Written<>(true));
     sent = context.messageAdapter(Replicator.ReplicaCount.class, count -> new Written<>(false));
-    notices = context.spawn(Notices.create(), "notices");
-    context.watch(notices);
+    flushBroadcast = context.spawn(FlushBroadcast.create(), "notices");
+    context.watch(flushBroadcast);
     ActorRef<Command<S, E>> me = context.getSelf();
     context.watch(
         context.spawn(
@@ -118,7 +118,7 @@ public final class TablePublisher<S, E extends AddressEntry> {
     } else if (command instanceof Written<S, E> written
         && (!written.acknowledged() || --pendingWrites == 0)) {
       // The first flush may overtake the writes, so a second follows the last acknowledgment.
-      notices.tell(Notices.Tell.WRITTEN);
+      flushBroadcast.tell(FlushBroadcast.Trigger.WRITTEN);
     }
     return Behaviors.same();
   }

@@ -13,17 +13,17 @@ import java.util.OptionalInt;
 public final class FailedWrites {
 
   /** The minimum time between two log lines with the same reason. */
-  static final Duration KNOWN = Duration.ofMinutes(10);
+  static final Duration LOG_INTERVAL = Duration.ofMinutes(10);
 
   private static final int MAX_REASONS = 100;
 
-  private final Map<String, Said> reasons = new HashMap<>();
+  private final Map<String, Logged> reasons = new HashMap<>();
 
-  private static final class Said {
+  private static final class Logged {
     private final long nanos;
-    private int silent;
+    private int suppressed;
 
-    Said(long nanos) {
+    Logged(long nanos) {
       this.nanos = nanos;
     }
   }
@@ -35,17 +35,17 @@ public final class FailedWrites {
    *     reason
    */
   public OptionalInt add(ServiceKey service, String reason, long nanos) {
-    String essence = withoutNames(service, reason);
-    Said before = reasons.get(essence);
-    if (before != null && nanos - before.nanos < KNOWN.toNanos()) {
-      before.silent++;
+    String key = withoutNames(service, reason);
+    Logged before = reasons.get(key);
+    if (before != null && nanos - before.nanos < LOG_INTERVAL.toNanos()) {
+      before.suppressed++;
       return OptionalInt.empty();
     }
     if (reasons.size() >= MAX_REASONS) {
       reasons.clear();
     }
-    reasons.put(essence, new Said(nanos));
-    return OptionalInt.of(before == null ? 0 : before.silent);
+    reasons.put(key, new Logged(nanos));
+    return OptionalInt.of(before == null ? 0 : before.suppressed);
   }
 
   /** Removes the Service's name from the reason, so that it is the same for all Services. */

@@ -40,16 +40,16 @@ public final class NodeReports {
   }
 
   public void report(Collection<SpeakerReport> speakers) {
-    Set<String> mute =
+    Set<String> withoutLinks =
         speakers.stream()
             .filter(speaker -> speaker.links().isEmpty() && !speaker.leaving())
             .map(SpeakerReport::node)
             .collect(Collectors.toSet());
-    mute.stream()
+    withoutLinks.stream()
         .filter(node -> !reported.contains(node))
         .sorted()
         .forEach(node -> report(node, Event.Type.WARNING, REASON, MESSAGE));
-    reported = mute;
+    reported = withoutLinks;
   }
 
   /**

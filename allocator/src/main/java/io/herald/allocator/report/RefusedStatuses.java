@@ -14,7 +14,7 @@ import java.util.function.Consumer;
 public final class RefusedStatuses {
 
   /** The number of rejections that causes an event. A single one may be transient. */
-  private static final int LASTING = 2;
+  private static final int EVENT_THRESHOLD = 2;
 
   private final Consumer<Event> publish;
   private final String node;
@@ -27,7 +27,7 @@ public final class RefusedStatuses {
 
   /** Records that the server rejected the status. The caller retries the write. */
   public void refused(StatusUpdate update, String reason) {
-    if (refusals.merge(update.service().key(), 1, Integer::sum) == LASTING) {
+    if (refusals.merge(update.service().key(), 1, Integer::sum) == EVENT_THRESHOLD) {
       publish.accept(
           new Event(
               update.service().ref(),

@@ -20,12 +20,12 @@ public final class ReportedClaims {
 
   private final Consumer<Event> publish;
   private final Map<IpAddress, Claim> claims = new HashMap<>();
-  private final Map<ServiceKey, Set<Said>> said = new HashMap<>();
+  private final Map<ServiceKey, Set<Reported>> reported = new HashMap<>();
 
-  private record Said(String uid, IpAddress address, String node) {
+  private record Reported(String uid, IpAddress address, String node) {
 
     /** Whether the address has moved, or the Service was replaced by one of the same name. */
-    boolean isOverBy(Said now) {
+    boolean isSupersededBy(Reported now) {
       return !uid.equals(now.uid) || (address.equals(now.address) && !node.equals(now.node));
     }
   }
@@ -51,7 +51,7 @@ public final class ReportedClaims {
   }
 
   public void retainServices(Set<ServiceKey> services) {
-    said.keySet().retainAll(services);
+    reported.keySet().retainAll(services);
   }
 
   public void onAnnounced(Claim claim, Plan plan, ClusterSnapshot snapshot) {
@@ -59,18 +59,18 @@ public final class ReportedClaims {
         claim.address(), claim, (before, next) -> before.epoch() > next.epoch() ? before : next);
     plan.assignment(claim.address()).stream()
         .flatMap(assignment -> assignment.services().stream())
-        .forEach(key -> sayOnce(key, claim, snapshot));
+        .forEach(key -> reportOnce(key, claim, snapshot));
   }
 
   /** Publishes one event for each Service and node, whichever of its addresses is announced. */
-  private void sayOnce(ServiceKey key, Claim claim, ClusterSnapshot snapshot) {
+  private void reportOnce(ServiceKey key, Claim claim, ClusterSnapshot snapshot) {
     Service service = snapshot.services().get(key);
     if (service == null) {
       return;
     }
-    Said now = new Said(service.uid(), claim.address(), claim.node());
-    Set<Said> known = said.computeIfAbsent(key, unused -> new HashSet<>());
-    known.removeIf(one -> one.isOverBy(now));
+    Reported now = new Reported(service.uid(), claim.address(), claim.node());
+    Set<Reported> known = reported.computeIfAbsent(key, unused -> new HashSet<>());
+    known.removeIf(one -> one.isSupersededBy(now));
     boolean nodeKnown = known.stream().anyMatch(one -> one.node().equals(claim.node()));
     known.add(now);
     if (!nodeKnown) {

@@ -41,9 +41,9 @@ public final class ServiceConditions {
   static final Duration GRACE = Duration.ofSeconds(5);
 
   /** How long pods may take to start and pull their images before a lack of them is reported. */
-  static final Duration START_OF_PODS = Duration.ofMinutes(1);
+  static final Duration POD_START_GRACE = Duration.ofMinutes(1);
 
-  private static final Set<String> SILENT =
+  private static final Set<String> WITHOUT_EVENT =
       Set.of(
           Cause.NO_ENDPOINTS.toString(),
           Cause.NO_SUCH_INTERFACE.toString(),
@@ -61,13 +61,13 @@ public final class ServiceConditions {
   /** Limits the incomplete Services that one pass completes, since new addresses come first. */
   static final int COMPLETION_BATCH = 50;
 
-  private static final int LONGEST_MESSAGE = 1000;
+  private static final int MAX_MESSAGE_LENGTH = 1000;
 
   private final Consumer<Event> publish;
   private final String node;
-  private final Map<ServiceKey, StatusUpdate> underWay = new HashMap<>();
-  private final Map<ServiceKey, Trouble> troubles = new HashMap<>();
-  private final Map<ServiceKey, ServiceCondition> said = new HashMap<>();
+  private final Map<ServiceKey, StatusUpdate> pendingWrites = new HashMap<>();
+  private final Map<ServiceKey, Problem> problems = new HashMap<>();
+  private final Map<ServiceKey, ServiceCondition> published = new HashMap<>();
 
   /** Services whose address this term wrote before it knew whether it would be announced. */
   private final Set<ServiceKey> incomplete = new HashSet<>();
@@ -81,7 +81,7 @@ public final class ServiceConditions {
   private boolean adopting;
 
   /** A problem that has lasted since {@code nanos}. */
-  private record Trouble(ServiceCondition condition, long nanos) {}
+  private record Problem(ServiceCondition condition, long nanos) {}
 
   public ServiceConditions(Consumer<Event> publish, String node) {
     this.publish = publish;
@@ -119,7 +119,7 @@ public final class ServiceConditions {
       if (unannounced.isEmpty() && !update.ingress().isEmpty()) {
         incomplete.add(update.service().key());
       }
-      mention(complete);
+      publishFailure(complete);
       completed.add(complete);
     }
     return completed;
@@ -132,36 +132,37 @@ public final class ServiceConditions {
       AllocationResult allocation,
       Optional<Map<ServiceKey, Unannounced>> unannounced,
       long nanos) {
-    forgetAllBut(snapshot);
+    retainServices(snapshot);
     int adoptions = unannounced.isPresent() ? adoptionsDue(nanos) : 0;
     int completions = COMPLETION_BATCH;
     List<StatusUpdate> due = new ArrayList<>();
     for (Service service : snapshot.services().values()) {
       ServiceKey key = service.key();
-      if (allocation.ledger().decisions().containsKey(key) || isUnderWay(service)) {
+      if (allocation.ledger().decisions().containsKey(key) || isWritePending(service)) {
         continue;
       }
       Map<String, ServiceCondition> conditions = service.conditions();
       if (!service.loadBalancer()) {
         conditions = Map.of();
       } else if (ours.test(service)) {
-        if (!isWell(service, unannounced)) {
-          conditions = worthWriting(service, allocation.unassigned().get(key), unannounced, nanos);
+        if (!isHealthy(service, unannounced)) {
+          conditions =
+              updatedConditions(service, allocation.unassigned().get(key), unannounced, nanos);
         } else if (isComplete(conditions)) {
           incomplete.remove(key);
         } else if (incomplete.contains(key) && completions > 0) {
           completions--;
-          conditions = conditions(asItIs(service), null, unannounced);
+          conditions = conditions(unchanged(service), null, unannounced);
         } else if (adoptions > 0) {
           adoptions--;
-          conditions = conditions(asItIs(service), null, unannounced);
+          conditions = conditions(unchanged(service), null, unannounced);
         }
         conditions = withSpread(service, conditions);
       }
       if (!conditions.equals(service.conditions())) {
-        StatusUpdate update = asItIs(service).withConditions(conditions);
-        mention(update);
-        underWay.put(key, update);
+        StatusUpdate update = unchanged(service).withConditions(conditions);
+        publishFailure(update);
+        pendingWrites.put(key, update);
         due.add(update);
       }
     }
@@ -217,17 +218,17 @@ public final class ServiceConditions {
         .collect(Collectors.toMap(ServiceCondition::type, Function.identity()));
   }
 
-  private void forgetAllBut(ClusterSnapshot snapshot) {
+  private void retainServices(ClusterSnapshot snapshot) {
     Set<ServiceKey> services = snapshot.services().keySet();
-    underWay.keySet().retainAll(services);
-    troubles.keySet().retainAll(services);
-    said.keySet().retainAll(services);
+    pendingWrites.keySet().retainAll(services);
+    problems.keySet().retainAll(services);
+    published.keySet().retainAll(services);
     incomplete.retainAll(services);
   }
 
   /** Whether a write from this version was sent, so that the watch is about to show the result. */
-  private boolean isUnderWay(Service service) {
-    StatusUpdate update = underWay.get(service.key());
+  private boolean isWritePending(Service service) {
+    StatusUpdate update = pendingWrites.get(service.key());
     return update != null
         && update.service().resourceVersion().equals(service.resourceVersion())
         && update.service().uid().equals(service.uid());
@@ -236,7 +237,7 @@ public final class ServiceConditions {
   /** Handles the result of a write; after a failure, the conditions are due again. */
   public void ended(StatusUpdate update, StatusResult result) {
     if (result instanceof StatusResult.Failed) {
-      underWay.remove(update.service().key(), update);
+      pendingWrites.remove(update.service().key(), update);
     }
   }
 
@@ -244,27 +245,27 @@ public final class ServiceConditions {
    * Whether there is nothing to report. This is a quick check, since it holds for nearly every
    * Service in every pass.
    */
-  private boolean isWell(Service service, Optional<Map<ServiceKey, Unannounced>> unannounced) {
-    boolean well =
+  private boolean isHealthy(Service service, Optional<Map<ServiceKey, Unannounced>> unannounced) {
+    boolean healthy =
         !service.ingress().isEmpty()
             && unannounced.isPresent()
             && !unannounced.get().containsKey(service.key())
             && service.conditions().values().stream().allMatch(ServiceCondition::holds);
-    if (well) {
-      troubles.remove(service.key());
+    if (healthy) {
+      problems.remove(service.key());
     }
-    return well;
+    return healthy;
   }
 
-  private Map<String, ServiceCondition> worthWriting(
+  private Map<String, ServiceCondition> updatedConditions(
       Service service,
       @Nullable Unassigned unassigned,
       Optional<Map<ServiceKey, Unannounced>> unannounced,
       long nanos) {
     Map<String, ServiceCondition> conditions = new HashMap<>(service.conditions());
-    Optional<ServiceCondition> allocated = allocated(asItIs(service), unassigned);
+    Optional<ServiceCondition> allocated = allocated(unchanged(service), unassigned);
     Optional<ServiceCondition> announced =
-        lasting(service, announced(service, service.ingress(), unannounced), nanos);
+        afterGrace(service, announced(service, service.ingress(), unannounced), nanos);
     put(conditions, ServiceCondition.ALLOCATED, allocated);
     put(conditions, ServiceCondition.ANNOUNCED, announced);
     if (!conditions.equals(service.conditions())) {
@@ -276,7 +277,7 @@ public final class ServiceConditions {
     return conditions;
   }
 
-  private static StatusUpdate asItIs(Service service) {
+  private static StatusUpdate unchanged(Service service) {
     return new StatusUpdate(service, service.ingress(), Annotations.allocatedFrom(service));
   }
 
@@ -292,32 +293,32 @@ public final class ServiceConditions {
   }
 
   /** Reports a problem only after its grace period. Until then the condition stays as it is. */
-  private Optional<ServiceCondition> lasting(
+  private Optional<ServiceCondition> afterGrace(
       Service service, Optional<ServiceCondition> now, long nanos) {
     if (now.isEmpty() || now.get().holds()) {
-      troubles.remove(service.key());
+      problems.remove(service.key());
       return now;
     }
-    Trouble trouble = troubles.get(service.key());
-    if (trouble == null || !trouble.condition().equals(now.get())) {
-      trouble = new Trouble(now.get(), nanos);
-      troubles.put(service.key(), trouble);
+    Problem problem = problems.get(service.key());
+    if (problem == null || !problem.condition().equals(now.get())) {
+      problem = new Problem(now.get(), nanos);
+      problems.put(service.key(), problem);
     }
     ServiceCondition shown = service.conditions().get(ServiceCondition.ANNOUNCED);
-    return nanos - trouble.nanos() >= grace(trouble.condition(), shown).toNanos()
+    return nanos - problem.nanos() >= grace(problem.condition(), shown).toNanos()
         ? now
         : Optional.ofNullable(shown);
   }
 
   /** Returns the grace period. The long one applies only to Services that were healthy. */
-  private static Duration grace(ServiceCondition trouble, @Nullable ServiceCondition shown) {
-    if (trouble.reason().equals(Cause.NODE_CHECK_FAILED.toString())) {
+  private static Duration grace(ServiceCondition problem, @Nullable ServiceCondition shown) {
+    if (problem.reason().equals(Cause.NODE_CHECK_FAILED.toString())) {
       // The speakers have confirmed the failure already.
       return Duration.ZERO;
     }
-    boolean wasWell = shown == null || shown.holds();
-    return wasWell && trouble.reason().equals(Cause.NO_ENDPOINTS.toString())
-        ? START_OF_PODS
+    boolean wasHealthy = shown == null || shown.holds();
+    return wasHealthy && problem.reason().equals(Cause.NO_ENDPOINTS.toString())
+        ? POD_START_GRACE
         : GRACE;
   }
 
@@ -352,15 +353,15 @@ public final class ServiceConditions {
     if (unannounced.isEmpty()) {
       return Optional.ofNullable(service.conditions().get(ServiceCondition.ANNOUNCED));
     }
-    Unannounced trouble = unannounced.get().get(service.key());
+    Unannounced problem = unannounced.get().get(service.key());
     return Optional.of(
-        trouble == null
+        problem == null
             ? new ServiceCondition(
                 ServiceCondition.ANNOUNCED,
                 true,
                 "NodeAssigned",
                 "a node announces it while one of its pods is ready")
-            : refused(ServiceCondition.ANNOUNCED, trouble.cause().toString(), trouble.toString()));
+            : refused(ServiceCondition.ANNOUNCED, problem.cause().toString(), problem.toString()));
   }
 
   private static ServiceCondition refused(String type, String reason, String message) {
@@ -368,9 +369,9 @@ public final class ServiceConditions {
         type,
         false,
         reason,
-        message.length() <= LONGEST_MESSAGE
+        message.length() <= MAX_MESSAGE_LENGTH
             ? message
-            : message.substring(0, LONGEST_MESSAGE) + "…");
+            : message.substring(0, MAX_MESSAGE_LENGTH) + "…");
   }
 
   /**
@@ -378,14 +379,14 @@ public final class ServiceConditions {
    * that do not serve are the user's concern, missing interfaces have their own event, and a lack
    * of usable interfaces is reported for the node rather than for each Service.
    */
-  private void mention(StatusUpdate update) {
+  private void publishFailure(StatusUpdate update) {
     Service service = update.service();
     ServiceCondition announced = update.conditions().get(ServiceCondition.ANNOUNCED);
     if (announced == null || announced.holds()) {
-      said.remove(service.key());
+      published.remove(service.key());
     } else if (!announced.equals(service.conditions().get(ServiceCondition.ANNOUNCED))
-        && !announced.equals(said.put(service.key(), announced))
-        && !SILENT.contains(announced.reason())) {
+        && !announced.equals(published.put(service.key(), announced))
+        && !WITHOUT_EVENT.contains(announced.reason())) {
       publish.accept(
           new Event(
               service.ref(),

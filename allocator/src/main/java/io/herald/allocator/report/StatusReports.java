@@ -30,7 +30,7 @@ public final class StatusReports {
   private @Nullable State reported;
   private long last;
 
-  private record State(Plan plan, RoutingTerm.News routing, List<PoolUsage> pools) {}
+  private record State(Plan plan, RoutingTerm.State routing, List<PoolUsage> pools) {}
 
   public StatusReports(Consumer<StatusReport> report, long nanos) {
     this.report = report;
@@ -43,7 +43,7 @@ public final class StatusReports {
    * @param now the term's own plan, since the one before may name speakers that are gone
    * @return whether a change has to wait until {@link #INTERVAL} has passed
    */
-  public boolean update(Plan now, RoutingTerm.News routes, List<PoolUsage> usage, long nanos) {
+  public boolean update(Plan now, RoutingTerm.State routes, List<PoolUsage> usage, long nanos) {
     State state = new State(now, routes, usage);
     if (state.equals(reported)) {
       return false;

@@ -17,7 +17,7 @@ import java.util.function.Predicate;
 public final class Unconfigured {
   private final Consumer<Event> publish;
   private final String node;
-  private final Set<ServiceKey> told = new HashSet<>();
+  private final Set<ServiceKey> notified = new HashSet<>();
 
   public Unconfigured(Consumer<Event> publish, String node) {
     this.publish = publish;
@@ -26,10 +26,10 @@ public final class Unconfigured {
 
   public void see(ClusterSnapshot now, Predicate<Service> ours) {
     if (now.configuration().isPresent()) {
-      told.clear();
+      notified.clear();
       return;
     }
-    told.retainAll(now.services().keySet());
+    notified.retainAll(now.services().keySet());
     String why =
         now.problems().stream()
             .filter(ConfigurationProblem::isInvalidating)
@@ -39,7 +39,7 @@ public final class Unconfigured {
     now.services().values().stream()
         .filter(ours)
         .filter(service -> service.ingress().isEmpty() && !service.foreignIngress())
-        .filter(service -> told.add(service.key()))
+        .filter(service -> notified.add(service.key()))
         .forEach(service -> publish.accept(event(service, why)));
   }
 

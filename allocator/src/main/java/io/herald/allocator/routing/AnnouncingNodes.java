@@ -35,7 +35,7 @@ import java.util.stream.Collectors;
 final class AnnouncingNodes {
 
   /** For a node without a pod of the Service, the missing pod is reported instead of these. */
-  private static final Set<Obstacle> ASKED_AFTER_PODS =
+  private static final Set<Obstacle> CHECKED_AFTER_PODS =
       EnumSet.of(Obstacle.EXCLUDED, Obstacle.NO_PEER);
 
   private final SortedMap<String, Node> nodes = new TreeMap<>();
@@ -44,11 +44,11 @@ final class AnnouncingNodes {
   private final NodeHealth health;
   private final AddressHolders holders;
   private final Optional<Set<String>> routers;
-  private final Map<Question, Candidates> candidates = new HashMap<>();
-  private final Map<Question, Result> results = new HashMap<>();
+  private final Map<CacheKey, Candidates> candidates = new HashMap<>();
+  private final Map<CacheKey, Result> results = new HashMap<>();
 
   /** A cache key. Advertisements are compared by name, which is faster. */
-  private record Question(
+  private record CacheKey(
       List<String> advertisements, IpFamily family, Set<String> holders, Optional<Pods> local) {}
 
   /** The nodes with pods of a Service whose traffic stays on the node. */
@@ -104,10 +104,10 @@ final class AnnouncingNodes {
     Optional<Pods> local = endpoints.map(all -> new Pods(all.servingNodes(), all.readyNodes()));
     Candidates all =
         candidates.computeIfAbsent(
-            new Question(names, family, holding, Optional.empty()),
+            new CacheKey(names, family, holding, Optional.empty()),
             unused -> candidates(matching, family, holding));
     return results.computeIfAbsent(
-        new Question(names, family, holding, local),
+        new CacheKey(names, family, holding, local),
         unused -> choose(matching, family, all, local));
   }
 
@@ -171,7 +171,7 @@ final class AnnouncingNodes {
         pods ->
             refusals.replaceAll(
                 (node, why) ->
-                    pods.serving().contains(node) || !ASKED_AFTER_PODS.contains(why)
+                    pods.serving().contains(node) || !CHECKED_AFTER_PODS.contains(why)
                         ? why
                         : Obstacle.NO_LOCAL_ENDPOINT));
     String message = Unannounced.listed(refusals);
@@ -190,13 +190,13 @@ final class AnnouncingNodes {
       return Optional.of(Obstacle.ON_ANOTHER_NODE);
     } else if (node.networkUnavailable()) {
       return Optional.of(Obstacle.NETWORK_UNAVAILABLE);
-    } else if (!isHeard(node, here, family)) {
+    } else if (!hasPeer(node, here, family)) {
       return Optional.of(Obstacle.NO_PEER);
     }
     return Optional.empty();
   }
 
-  private boolean isHeard(Node node, List<BgpAdvertisement> here, IpFamily family) {
+  private boolean hasPeer(Node node, List<BgpAdvertisement> here, IpFamily family) {
     return peers.stream()
         .filter(peer -> peer.takes(family) && matches(peer.nodeSelectors(), node))
         .anyMatch(

@@ -33,10 +33,10 @@ final class Conflicts {
   private static boolean contradict(BgpAdvertisement a, BgpAdvertisement b, IpFamily family) {
     return a.localPref() != b.localPref()
         && a.aggregationLength(family) == b.aggregationLength(family)
-        && meet(a.peers(), b.peers());
+        && overlap(a.peers(), b.peers());
   }
 
-  private static boolean meet(Set<String> one, Set<String> other) {
+  private static boolean overlap(Set<String> one, Set<String> other) {
     return one.isEmpty() || other.isEmpty() || !Collections.disjoint(one, other);
   }
 }

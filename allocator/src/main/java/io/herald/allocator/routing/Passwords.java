@@ -23,7 +23,7 @@ final class Passwords {
   private final Map<String, String> problems = new HashMap<>();
 
   /** The authentication that was last sent to the speakers, by the name of the BGPPeer. */
-  private final Map<String, Optional<Authentication>> told = new HashMap<>();
+  private final Map<String, Optional<Authentication>> published = new HashMap<>();
 
   /** The names of the Secrets that these neighbours need. */
   static Set<String> secrets(Collection<BgpPeer> peers) {
@@ -40,11 +40,11 @@ final class Passwords {
 
   /** Records the passwords that the speakers have, from this term or an earlier one. */
   void remember(Neighbours neighbours) {
-    told.clear();
+    published.clear();
     neighbours.peers().stream()
         .map(Neighbours.PeerOfNodes::peer)
         .filter(peer -> !hasUnusable(peer))
-        .forEach(peer -> told.put(peer.name(), peer.authentication()));
+        .forEach(peer -> published.put(peer.name(), peer.authentication()));
   }
 
   /** Whether the BGPPeer itself has a password that no session can have. */
@@ -64,7 +64,7 @@ final class Passwords {
   }
 
   /** Whether a read of each of these Secrets has completed, successfully or not. */
-  boolean know(Collection<String> secrets) {
+  boolean wereRead(Collection<String> secrets) {
     return secrets.stream().allMatch(name -> read.containsKey(name) || problems.containsKey(name));
   }
 
@@ -82,6 +82,6 @@ final class Passwords {
     return secret
         .map(read::get)
         .map(peer::withPassword)
-        .or(() -> Optional.ofNullable(told.get(peer.name())).map(peer::with));
+        .or(() -> Optional.ofNullable(published.get(peer.name())).map(peer::with));
   }
 }

@@ -21,7 +21,7 @@ import java.util.stream.Collectors;
 public final class Routes {
 
   /** An event lists at most this many nodes, and counts the others. */
-  private static final int MOST_NODES = 5;
+  private static final int MAX_LISTED_NODES = 5;
 
   private final PlacementSettings settings;
   private final Consumer<Event> publish;
@@ -30,7 +30,7 @@ public final class Routes {
   /** The Services that were announced in the last pass. */
   private Set<Announced> announced = Set.of();
 
-  private boolean begun;
+  private boolean initialized;
 
   private record Announced(ServiceKey service, String uid) {}
 
@@ -45,30 +45,32 @@ public final class Routes {
     RoutingResult result = RoutingDecision.decide(now, held, routers, settings);
     result.warnings().stream().filter(each -> !warned.contains(each)).forEach(publish);
     warned = Set.copyOf(result.warnings());
-    sayWhatIsNew(result, now);
+    reportNew(result, now);
     return result;
   }
 
   /** Predicts the result for addresses that are not in a status yet. Changes nothing. */
   public RoutingResult preview(
-      ClusterSnapshot soon, Map<ServiceKey, List<IpAddress>> held, Optional<Set<String>> routers) {
-    return RoutingDecision.decide(soon, held, routers, settings);
+      ClusterSnapshot expected,
+      Map<ServiceKey, List<IpAddress>> held,
+      Optional<Set<String>> routers) {
+    return RoutingDecision.decide(expected, held, routers, settings);
   }
 
   /** Publishes one event for all nodes, since a hundred may announce a new Service at once. */
-  private void sayWhatIsNew(RoutingResult result, ClusterSnapshot now) {
+  private void reportNew(RoutingResult result, ClusterSnapshot now) {
     Set<Announced> next = new HashSet<>();
     for (RoutedAddress routed : result.addresses()) {
       Service service = now.services().get(routed.service());
       if (service != null && !result.unannounced().containsKey(service.key())) {
         Announced one = new Announced(service.key(), service.uid());
-        if (next.add(one) && begun && !announced.contains(one)) {
+        if (next.add(one) && initialized && !announced.contains(one)) {
           publish.accept(event(service, nodes(routed)));
         }
       }
     }
     announced = next;
-    begun = true;
+    initialized = true;
   }
 
   private static TreeSet<String> nodes(RoutedAddress routed) {
@@ -81,10 +83,10 @@ public final class Routes {
   private static Event event(Service service, TreeSet<String> nodes) {
     String names =
         nodes.stream()
-            .limit(MOST_NODES)
+            .limit(MAX_LISTED_NODES)
             .map(node -> '"' + node + '"')
             .collect(Collectors.joining(", "));
-    int others = nodes.size() - MOST_NODES;
+    int others = nodes.size() - MAX_LISTED_NODES;
     return new Event(
         service.ref(),
         Event.Type.NORMAL,

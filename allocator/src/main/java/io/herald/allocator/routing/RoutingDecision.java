@@ -98,7 +98,9 @@ public final class RoutingDecision {
     result.unserved().ifPresent(why -> refuse(service, why.unservedAt(address)));
     if (!offers.isEmpty()) {
       routed.add(new RoutedAddress(address, service.key(), offers));
-      if (routers.filter(all -> offers.stream().noneMatch(offer -> meet(offer, all))).isPresent()) {
+      if (routers
+          .filter(all -> offers.stream().noneMatch(offer -> includesAny(offer, all)))
+          .isPresent()) {
         refuse(
             service,
             new Unannounced(Cause.NO_ROUTER, "no node that may announce it has an FRR for Herald"));
@@ -110,7 +112,7 @@ public final class RoutingDecision {
     }
   }
 
-  private static boolean meet(Offer offer, Set<String> nodes) {
+  private static boolean includesAny(Offer offer, Set<String> nodes) {
     return !Collections.disjoint(offer.nodes(), nodes);
   }
 

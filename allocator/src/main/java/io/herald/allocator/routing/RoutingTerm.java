@@ -34,10 +34,10 @@ import org.jspecify.annotations.Nullable;
 public final class RoutingTerm {
 
   /** How often Secrets and the extra configuration are read again, as users may change them. */
-  private static final Duration READ_AGAIN = Duration.ofSeconds(10);
+  private static final Duration REFRESH_INTERVAL = Duration.ofSeconds(10);
 
   /** How long speakers have to report that their nodes have a router. */
-  private static final Duration REPORTS = Duration.ofSeconds(3);
+  private static final Duration REPORT_TIMEOUT = Duration.ofSeconds(3);
 
   public sealed interface Command {}
 
@@ -54,7 +54,7 @@ public final class RoutingTerm {
   private record ReadExtras(Optional<ExtrasAnswer> answer) implements Command {}
 
   private enum Time implements Command {
-    TO_READ_AGAIN,
+    REFRESH,
     REPORTS_ARE_IN
   }
 
@@ -64,31 +64,31 @@ public final class RoutingTerm {
    * @param routers the nodes that have a router; empty while that is not known
    * @param problems why neighbours have no sessions
    */
-  public record News(
+  public record State(
       Routing routing, Optional<Set<String>> routers, List<ConfigurationProblem> problems) {
 
-    public static final News NONE = new News(Routing.NONE, Optional.empty(), List.of());
+    public static final State NONE = new State(Routing.NONE, Optional.empty(), List.of());
   }
 
   private final ActorContext<Command> context;
   private final KubernetesApi api;
-  private final ActorRef<News> owner;
+  private final ActorRef<State> owner;
   private final ActorRef<TablePublisher.Command<Neighbours, RoutedAddress>> publisher;
   private final Passwords passwords = new Passwords();
-  private final Extras extras = new Extras();
+  private final ExtraConfiguration extras = new ExtraConfiguration();
   private final SessionEvents events = new SessionEvents();
   private Map<String, RouterReport> reports = Map.of();
   private boolean reportsAreIn;
   private @Nullable Decided decided;
   private @Nullable Routing published;
-  private News told = News.NONE;
+  private State lastSent = State.NONE;
 
   private RoutingTerm(
       ActorContext<Command> context,
       TimerScheduler<Command> timers,
       long term,
       KubernetesApi api,
-      ActorRef<News> owner) {
+      ActorRef<State> owner) {
     this.context = context;
     this.api = api;
     this.owner = owner;
@@ -102,12 +102,12 @@ public final class RoutingTerm {
     context.watch(
         context.spawn(
             ReplicatedReports.ROUTERS.follow(all -> self.tell(new Reports(all))), "reports"));
-    timers.startTimerWithFixedDelay(Time.TO_READ_AGAIN, READ_AGAIN);
-    timers.startSingleTimer(Time.REPORTS_ARE_IN, REPORTS);
+    timers.startTimerWithFixedDelay(Time.REFRESH, REFRESH_INTERVAL);
+    timers.startSingleTimer(Time.REPORTS_ARE_IN, REPORT_TIMEOUT);
   }
 
   /** Creates the actor; {@code api} must hold the Lease. */
-  public static Behavior<Command> create(long term, KubernetesApi api, ActorRef<News> owner) {
+  public static Behavior<Command> create(long term, KubernetesApi api, ActorRef<State> owner) {
     return Behaviors.setup(
         context ->
             Behaviors.withTimers(
@@ -121,7 +121,7 @@ public final class RoutingTerm {
         .onMessage(Reports.class, this::onReports)
         .onMessage(Read.class, this::onRead)
         .onMessage(ReadExtras.class, this::onReadExtras)
-        .onMessageEquals(Time.TO_READ_AGAIN, this::readAgain)
+        .onMessageEquals(Time.REFRESH, this::refresh)
         .onMessageEquals(Time.REPORTS_ARE_IN, this::onReportsAreIn)
         .build();
   }
@@ -164,7 +164,7 @@ public final class RoutingTerm {
     return Passwords.secrets(bgp().peers());
   }
 
-  private Behavior<Command> readAgain() {
+  private Behavior<Command> refresh() {
     secrets().forEach(this::read);
     readExtras();
     return Behaviors.same();
@@ -211,7 +211,9 @@ public final class RoutingTerm {
 
   /** Publishes once all reads have completed. Until then the nodes keep their routes. */
   private Behavior<Command> publish() {
-    if (decided == null || !passwords.know(secrets()) || (mayHaveExtras() && !extras.isAsked())) {
+    if (decided == null
+        || !passwords.wereRead(secrets())
+        || (mayHaveExtras() && !extras.wasRead())) {
       return Behaviors.same();
     }
     ClusterSnapshot snapshot = decided.snapshot();
@@ -224,16 +226,16 @@ public final class RoutingTerm {
     if (mayHaveExtras()) {
       problems.addAll(extras.problems(reports.values()));
     }
-    News news = new News(routing, routers, problems);
+    State state = new State(routing, routers, problems);
     boolean isUsed = !reports.isEmpty() || hasPeers();
     if (isUsed && !routing.equals(published)) {
       published = routing;
       publisher.tell(new TablePublisher.Publish<>(routing.toTable()));
       passwords.remember(routing.neighbours());
     }
-    if (!news.equals(told)) {
-      told = news;
-      owner.tell(news);
+    if (!state.equals(lastSent)) {
+      lastSent = state;
+      owner.tell(state);
     }
     return Behaviors.same();
   }

@@ -31,12 +31,12 @@ class AdditionalAddressesTest {
     return wanting(name, number).annotation("metallb.io/loadBalancerIPs", addresses);
   }
 
-  private void settings(MultiAddressGate several, String... occupied) {
+  private void settings(MultiAddressGate gate, String... occupied) {
     Map<IpAddress, Occupant> quarantined = new HashMap<>();
     for (String address : occupied) {
       quarantined.put(IpAddress.parse(address), new Occupant(new MacAddress(1), Optional.empty()));
     }
-    api.settings = new AllocationSettings(Optional.empty(), "n1", quarantined, several);
+    api.settings = new AllocationSettings(Optional.empty(), "n1", quarantined, gate);
   }
 
   static List<Arguments> wishes() {
@@ -71,10 +71,10 @@ class AdditionalAddressesTest {
     api.apply(service);
     assertThat(api.reconcile()).isEqualTo(1);
     assertThat(String.join(" ", api.status("s"))).isEqualTo(addresses);
-    api.said();
+    api.published();
     assertThat(api.reconcile()).isZero();
     assertThat(api.restart().reconcile()).isZero();
-    assertThat(api.said()).isEmpty();
+    assertThat(api.published()).isEmpty();
     assertThat(api.adopted).hasSize(addresses.split(" ").length);
   }
 
@@ -119,27 +119,27 @@ class AdditionalAddressesTest {
     return List.of(
         Arguments.of(
             wanting("s", 9),
-            MultiAddressGate.GIVEN,
+            MultiAddressGate.ALLOW,
             field
                 + "asks for 9 addresses, and the Service has 6 of IPv4; add addresses to pool"
                 + " \"lan\", or ask for fewer"),
         Arguments.of(
             wanting("s", 2),
-            MultiAddressGate.KEPT,
+            MultiAddressGate.KEEP_EXISTING,
             field
                 + "asks for 2 addresses, and the Service has 1 of IPv4; update the speakers of an"
                 + " earlier release, then it gets the others"),
         Arguments.of(
             wanting("s", "two"),
-            MultiAddressGate.GIVEN,
+            MultiAddressGate.ALLOW,
             field + "is \"two\"; write how many addresses the Service is to have, 1 to 16"));
   }
 
   @ParameterizedTest
   @MethodSource("messages")
   void wishThatIsNotMet_isSaidOnceWithTheFix(
-      ServiceBuilder service, MultiAddressGate several, String why) {
-    settings(several);
+      ServiceBuilder service, MultiAddressGate gate, String why) {
+    settings(gate);
     api.apply(service).reconcile();
     assertThat(api.status("s")).isNotEmpty();
     assertThat(api.events)
@@ -159,11 +159,11 @@ class AdditionalAddressesTest {
   })
   void oneIsLost_theOthersStay(String lost, String addresses) {
     api.apply(wanting("s", 3)).reconcile();
-    api.said();
-    settings(MultiAddressGate.GIVEN, lost);
+    api.published();
+    settings(MultiAddressGate.ALLOW, lost);
     api.reconcile();
     assertThat(String.join(" ", api.status("s"))).isEqualTo(addresses);
-    assertThat(api.said())
+    assertThat(api.published())
         .filteredOn(said -> said.startsWith("ClearAssignment"))
         .hasSize(lost.equals("10.0.0.5") ? 0 : 1)
         .allMatch(said -> said.contains("\"" + lost + "\" is in use by another host"));
@@ -218,10 +218,10 @@ class AdditionalAddressesTest {
     "1, 0, 10.0.0.1"
   })
   void speakersOfAnEarlierRelease_findNoMoreThanTheyKnow(
-      int speakers, int knowing, String addresses) {
+      int speakers, int supporting, String addresses) {
     api.apply(wanting("s", 2)).reconcile();
     api.apply(api.edit("s").annotation("herald.io/addresses", "3"));
-    settings(MultiAddressGate.with(speakers, knowing));
+    settings(MultiAddressGate.with(speakers, supporting));
     api.reconcile();
     assertThat(String.join(" ", api.status("s"))).isEqualTo(addresses);
     assertThat(api.reconcile()).isZero();
@@ -261,7 +261,7 @@ class AdditionalAddressesTest {
     api.reconcile();
 
     assertThat(api.status("s")).containsExactly("10.0.0.1", "10.0.0.3");
-    assertThat(api.said())
+    assertThat(api.published())
         .filteredOn(said -> said.startsWith("AdditionalAssignFailed"))
         .singleElement()
         .asString()
@@ -275,6 +275,6 @@ class AdditionalAddressesTest {
         .reconcile();
 
     assertThat(api.status("s")).containsExactly("10.0.0.1", "10.0.0.2");
-    assertThat(api.said()).anyMatch(said -> said.contains("names 3 addresses of one family"));
+    assertThat(api.published()).anyMatch(said -> said.contains("names 3 addresses of one family"));
   }
 }

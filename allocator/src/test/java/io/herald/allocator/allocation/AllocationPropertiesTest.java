@@ -64,7 +64,7 @@ class AllocationPropertiesTest {
     settle(api);
     api.events.clear();
     assertThat(api.decide()).isEmpty();
-    assertThat(api.said()).as("said before").isEmpty();
+    assertThat(api.published()).as("said before").isEmpty();
     assertEverybodyIsAccountedFor(api);
     Map<ServiceKey, List<IpAddress>> held = api.held;
     assertThat(statuses(api)).isEqualTo(held);
@@ -99,9 +99,9 @@ class AllocationPropertiesTest {
       }
       case 1 -> api.pools(somePools(random));
       case 2 -> {
-        MultiAddressGate several =
+        MultiAddressGate gate =
             MultiAddressGate.values()[random.nextInt(MultiAddressGate.values().length)];
-        api.settings = new AllocationSettings(Optional.empty(), "n1", Map.of(), several);
+        api.settings = new AllocationSettings(Optional.empty(), "n1", Map.of(), gate);
         api.restart();
       }
       case 3 -> {

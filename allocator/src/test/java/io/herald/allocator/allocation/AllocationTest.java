@@ -38,17 +38,17 @@ class AllocationTest {
     assertThat(event.component()).isEqualTo("herald-allocator");
     assertThat(event.node()).isEqualTo("n1");
     assertThat(event.regarding().toString()).isEqualTo("Service default/nginx");
-    assertThat(api.said()).containsExactly("IPAllocated: Assigned IP [\"192.168.1.210\"]");
+    assertThat(api.published()).containsExactly("IPAllocated: Assigned IP [\"192.168.1.210\"]");
   }
 
   @Test
   void assignedService_reconciledAgain_nothingHappens() {
     Apiserver api = Apiserver.with(pool("default", AUTOMATIC)).apply(service("nginx"));
     api.reconcile();
-    api.said();
+    api.published();
     assertThat(api.reconcile()).isZero();
     assertThat(api.restart().reconcile()).isZero();
-    assertThat(api.said()).isEmpty();
+    assertThat(api.published()).isEmpty();
   }
 
   @Test
@@ -71,7 +71,7 @@ class AllocationTest {
             .apply(service("a"), service("b").assigned("gone", "1.2.3.4"))
             .apply(service("c").noLoadBalancer().ingress("1.2.3.5"));
     assertThat(api.reconcile()).isZero();
-    assertThat(api.said()).isEmpty();
+    assertThat(api.published()).isEmpty();
     assertThat(api.held).containsOnlyKeys(api.get("b").key());
   }
 
@@ -96,16 +96,16 @@ class AllocationTest {
     Apiserver api =
         Apiserver.with(pool("p", "10.0.0.1/32")).apply(service("a"), service("b").created(1));
     api.reconcile();
-    assertThat(api.said())
+    assertThat(api.published())
         .containsExactly(
             "IPAllocated: Assigned IP [\"10.0.0.1\"]",
             "AllocationFailed: Failed to allocate IP for \"default/b\": no available IPs");
     api.reconcile();
-    assertThat(api.said()).isEmpty();
+    assertThat(api.published()).isEmpty();
     assertThat(api.unassigned).containsEntry(api.get("b").key(), "no available IPs");
     api.delete("a").reconcile();
     assertThat(api.status("b")).containsExactly("10.0.0.1");
-    assertThat(api.said()).containsExactly("IPAllocated: Assigned IP [\"10.0.0.1\"]");
+    assertThat(api.published()).containsExactly("IPAllocated: Assigned IP [\"10.0.0.1\"]");
     assertThat(api.unassigned).isEmpty();
   }
 
@@ -114,11 +114,11 @@ class AllocationTest {
     Apiserver api = Apiserver.with(pool("p", "10.0.0.1/32")).apply(service("a"), service("b"));
     api.reconcile();
     api.delete("a").reconcile();
-    api.said();
+    api.published();
     api.pools(pool("q", "10.1.0.1/32"));
     api.apply(service("c").assigned("q", "10.1.0.1"));
     api.reconcile();
-    assertThat(api.said())
+    assertThat(api.published())
         .containsExactly(
             "ClearAssignment: current IP for \"default/b\" not allowed by config, will attempt for"
                 + " new IP assignment: [\"10.0.0.1\"] is not allowed in config",
@@ -186,7 +186,7 @@ class AllocationTest {
     assertThat(api.status("asks")).isEmpty();
     assertThat(api.status("had")).isEmpty();
     assertThat(api.status("v6")).containsExactly("1000::");
-    assertThat(api.said())
+    assertThat(api.published())
         .contains(
             "AllocationFailed: Failed to allocate IP for \"default/asks\": [\"10.0.1.0\"] is not"
                 + " allowed in config");
@@ -282,7 +282,7 @@ class AllocationTest {
     api.reconcile();
     assertThat(api.status("first")).containsExactly("10.0.0.5");
     assertThat(api.status("second")).isEmpty();
-    assertThat(api.said())
+    assertThat(api.published())
         .containsExactly(
             "IPAllocated: Assigned IP [\"10.0.0.5\"]",
             "AllocationFailed: Failed to allocate IP for \"default/second\": can't change sharing"
@@ -323,7 +323,7 @@ class AllocationTest {
                     .annotation("metallb.io/loadBalancerIPs", "10.0.0.1")
                     .loadBalancerIp("10.0.0.2"));
     api.reconcile();
-    assertThat(api.said())
+    assertThat(api.published())
         .containsExactlyInAnyOrder(
             "AllocationFailed: Failed to allocate IP for \"default/outside\": [\"9.9.9.9\"] is not"
                 + " allowed in config",
@@ -476,7 +476,7 @@ class AllocationTest {
     assertThat(api.status("auto")).containsExactly("10.0.0.2");
     assertThat(api.status("had")).containsExactly("10.0.0.1");
     assertThat(api.status("asks")).isEmpty();
-    assertThat(api.said())
+    assertThat(api.published())
         .contains(
             "NodeAddressInUse: \"10.0.0.1\" is in use by node \"n2\" with MAC 00:00:00:00:00:02 as its own address");
     assertThat(api.restart().reconcile()).isZero();
@@ -503,7 +503,7 @@ class AllocationTest {
     assertThat(api.status("had")).containsExactly("10.0.0.0");
     assertThat(api.status("auto")).containsExactly("10.0.0.2");
     assertThat(api.status("asks")).isEmpty();
-    assertThat(api.said())
+    assertThat(api.published())
         .contains(
             "AddressConflict: \"10.0.0.0\" is in use by node \"n2\" as well: some program has put"
                 + " it on an interface");
@@ -545,13 +545,13 @@ class AllocationTest {
                     .assigned("p", "10.0.0.9")
                     .annotation("metallb.universe.tf/address-pool", "p"));
     api.reconcile();
-    assertThat(api.said())
+    assertThat(api.published())
         .containsExactly(
             "IPAllocated: Assigned IP [\"10.0.0.0\"]",
             "deprecatedAnnotation: Service uses deprecated annotation"
                 + " metallb.universe.tf/address-pool");
     api.reconcile();
-    assertThat(api.said()).isEmpty();
+    assertThat(api.published()).isEmpty();
   }
 
   @Test
@@ -561,7 +561,7 @@ class AllocationTest {
             .apply(service("s").assigned("p", "10.0.0.3").foreignIngress());
     assertThat(api.reconcile()).isEqualTo(1);
     assertThat(api.status("s")).containsExactly("10.0.0.3");
-    assertThat(api.said()).isEmpty();
+    assertThat(api.published()).isEmpty();
     assertThat(api.reconcile()).isZero();
   }
 
@@ -572,17 +572,17 @@ class AllocationTest {
     assertThat(api.reconcile()).isEqualTo(1);
     assertThat(api.status("s")).containsExactly("10.0.0.3");
     assertThat(api.get("s").annotations()).containsEntry(Annotations.ALLOCATED_FROM, "p");
-    assertThat(api.said()).isEmpty();
+    assertThat(api.published()).isEmpty();
   }
 
   @Test
   void noPoolLeft_services_areClearedAndSaidSo() {
     Apiserver api = Apiserver.with(pool("p", "10.0.0.0/24")).apply(service("s"));
     api.reconcile();
-    api.said();
+    api.published();
     api.pools().reconcile();
     assertThat(api.status("s")).isEmpty();
-    assertThat(api.said()).hasSize(2).last().asString().endsWith("no available IPs");
+    assertThat(api.published()).hasSize(2).last().asString().endsWith("no available IPs");
   }
 
   @Test
@@ -592,7 +592,7 @@ class AllocationTest {
             .apply(service("s").clusterIps().assigned("p", "10.0.0.1"));
     assertThat(api.reconcile()).isEqualTo(1);
     assertThat(api.status("s")).isEmpty();
-    assertThat(api.said()).isEmpty();
+    assertThat(api.published()).isEmpty();
   }
 
   @Test

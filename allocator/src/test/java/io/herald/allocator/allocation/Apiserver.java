@@ -4,9 +4,9 @@ import io.herald.actors.api.Event;
 import io.herald.actors.api.StatusUpdate;
 import io.herald.actors.config.AddressPool;
 import io.herald.actors.config.BgpConfiguration;
-import io.herald.actors.config.ComingConfiguration;
 import io.herald.actors.config.Configuration;
 import io.herald.actors.config.ConfigurationProblem;
+import io.herald.actors.config.PendingConfiguration;
 import io.herald.actors.net.IpAddress;
 import io.herald.actors.snapshot.ClusterSnapshot;
 import io.herald.actors.snapshot.Service;
@@ -30,7 +30,7 @@ final class Apiserver {
   final Map<String, Map<String, String>> namespaces = new HashMap<>();
   Optional<Configuration> configuration = Optional.empty();
   List<ConfigurationProblem> problems = List.of();
-  ComingConfiguration coming = ComingConfiguration.NONE;
+  PendingConfiguration pending = PendingConfiguration.NONE;
   Ledger ledger = Ledger.EMPTY;
   AllocationSettings settings = new AllocationSettings(Optional.empty(), "n1", Map.of());
   final List<Event> events = new ArrayList<>();
@@ -93,7 +93,7 @@ final class Apiserver {
 
   ClusterSnapshot snapshot() {
     return new ClusterSnapshot(
-        services, Map.of(), Map.of(), namespaces, configuration, problems, coming);
+        services, Map.of(), Map.of(), namespaces, configuration, problems, pending);
   }
 
   /** One pass; its writes are under way. */
@@ -171,11 +171,11 @@ final class Apiserver {
   }
 
   /** Reason and message of the events since the last call, without what they say of the fix. */
-  List<String> said() {
-    List<String> said =
+  List<String> published() {
+    List<String> published =
         events.stream().map(event -> event.reason() + ": " + withoutFix(event.message())).toList();
     events.clear();
-    return said;
+    return published;
   }
 
   private static String withoutFix(String message) {

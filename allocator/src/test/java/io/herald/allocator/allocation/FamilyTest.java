@@ -38,7 +38,8 @@ class FamilyTest {
     Apiserver api = Apiserver.with(ONLY4, ONLY6, BOTH).apply(service("s").dual(REQUIRE_DUAL_STACK));
     api.reconcile();
     assertThat(api.status("s")).containsExactly("10.0.0.1", "fd01::1");
-    assertThat(api.said()).containsExactly("IPAllocated: Assigned IP [\"10.0.0.1\" \"fd01::1\"]");
+    assertThat(api.published())
+        .containsExactly("IPAllocated: Assigned IP [\"10.0.0.1\" \"fd01::1\"]");
   }
 
   @Test
@@ -55,12 +56,12 @@ class FamilyTest {
             .apply(service("s").policy(REQUIRE_DUAL_STACK).assigned("both", "10.0.0.1"));
     api.reconcile();
     assertThat(api.status("s")).isEmpty();
-    assertThat(api.said())
+    assertThat(api.published())
         .containsExactly(
             "not enough clusterips: Service requires dual stack but not enough clusterips"
                 + " [10.96.0.1]");
     api.reconcile();
-    assertThat(api.said()).isEmpty();
+    assertThat(api.published()).isEmpty();
   }
 
   @Test
@@ -93,16 +94,16 @@ class FamilyTest {
   void preferDualStack_poolGainsTheOtherFamily_firstAddressStays() {
     Apiserver api = Apiserver.with(ONLY6).apply(service("s").dual(PREFER_DUAL_STACK));
     api.reconcile();
-    assertThat(api.said())
+    assertThat(api.published())
         .containsExactly(
             "IPAllocated: Assigned IP [\"fd06::1\"]",
             "AdditionalAssignFailed: cannot assign additional IP in PreferDualStack: no available"
                 + " IPs in pool \"a6\" for ipv4 IPFamily");
     assertThat(api.reconcile()).isZero();
-    assertThat(api.said()).isEmpty();
+    assertThat(api.published()).isEmpty();
     api.pools(pool("a6", "fd06::/64", "10.6.0.1/32")).reconcile();
     assertThat(api.status("s")).containsExactly("fd06::1", "10.6.0.1");
-    assertThat(api.said()).containsExactly("IPAllocated: Assigned additional IP \"10.6.0.1\"");
+    assertThat(api.published()).containsExactly("IPAllocated: Assigned additional IP \"10.6.0.1\"");
     assertThat(api.reconcile()).isZero();
     assertThat(api.restart().reconcile()).isZero();
   }
@@ -115,7 +116,7 @@ class FamilyTest {
     for (int i = 0; i < 3; i++) {
       assertThat(api.reconcile()).isZero();
     }
-    assertThat(api.said()).hasSize(1);
+    assertThat(api.published()).hasSize(1);
   }
 
   @Test
@@ -172,7 +173,7 @@ class FamilyTest {
     api.reconcile();
     assertThat(api.status("three")).containsExactly("10.0.0.4");
     assertThat(api.status("two")).containsExactly("10.0.0.7");
-    assertThat(api.said())
+    assertThat(api.published())
         .anyMatch(
             said -> said.startsWith("nolbIPsIPFamily: Failed to retrieve LBIPs IPFamily for"));
   }
@@ -181,7 +182,7 @@ class FamilyTest {
   void clusterIpsOfOneFamilyTwice_isSaid() {
     Apiserver api = Apiserver.with(BOTH).apply(service("s").clusterIps("10.96.0.1", "10.96.0.2"));
     api.reconcile();
-    assertThat(api.said())
+    assertThat(api.published())
         .singleElement()
         .asString()
         .startsWith("noclusterIPsIPFamily: Failed to retrieve ClusterIPs IPFamily for");

@@ -61,11 +61,11 @@ class ForeignAddressesTest {
     if (!Allocation.isOurs(api.get("s"), api.settings.loadBalancerClass())) {
       assertThat(api.status("s")).as("is never written").isEqualTo(before);
     }
-    api.said();
+    api.published();
     assertThat(api.reconcile()).isZero();
     assertThat(api.restart().reconcile()).isZero();
     assertThat(api.announced("s")).isEqualTo(announced);
-    assertThat(api.said()).isEmpty();
+    assertThat(api.published()).isEmpty();
   }
 
   static List<Arguments> refusals() {

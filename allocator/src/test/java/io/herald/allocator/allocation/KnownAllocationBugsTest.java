@@ -45,7 +45,7 @@ class KnownAllocationBugsTest {
     assertThat(api.status("first")).containsExactly("10.0.0.1");
     assertThat(api.status("third")).containsExactly("10.0.0.1");
     assertThat(api.status("second")).containsExactly("10.0.0.2");
-    assertThat(api.said())
+    assertThat(api.published())
         .contains(
             "ClearAssignment: current IP for \"default/second\" not allowed by config, will attempt"
                 + " for new IP assignment: can't change sharing key for \"default/second\", address"
@@ -99,12 +99,12 @@ class KnownAllocationBugsTest {
   void bug045_typeChange_clearsStatusAndAnnotationSilently_andBackGetsOneAgain() {
     Apiserver api = api().apply(service("s"));
     api.reconcile();
-    api.said();
+    api.published();
     api.apply(api.edit("s").noLoadBalancer());
     assertThat(api.reconcile()).isEqualTo(1);
     assertThat(api.status("s")).isEmpty();
     assertThat(api.get("s").annotations()).isEmpty();
-    assertThat(api.said()).isEmpty();
+    assertThat(api.published()).isEmpty();
     assertThat(api.reconcile()).isZero();
   }
 
@@ -122,16 +122,16 @@ class KnownAllocationBugsTest {
   void bug1431_invalidRequest_isSaidAndTheAddressKept() {
     Apiserver api = api().apply(service("s"));
     api.reconcile();
-    api.said();
+    api.published();
     api.apply(api.edit("s").loadBalancerIp("10.0.0.999"));
     assertThat(api.reconcile()).isZero();
     assertThat(api.status("s")).containsExactly("10.0.0.1");
-    assertThat(api.said())
+    assertThat(api.published())
         .containsExactly(
             "LoadBalancerFailed: invalid requested loadbalancer IPs: invalid spec.loadBalancerIP"
                 + " \"10.0.0.999\"");
     api.reconcile();
-    assertThat(api.said()).isEmpty();
+    assertThat(api.published()).isEmpty();
     api.apply(api.edit("s").loadBalancerIp("10.0.0.2")).reconcile();
     assertThat(api.status("s")).containsExactly("10.0.0.2");
   }
@@ -187,10 +187,10 @@ class KnownAllocationBugsTest {
     Apiserver api =
         api().apply(service("a").sharing("k").ports(1), service("b").sharing("k").ports(2));
     api.reconcile();
-    api.said();
+    api.published();
     api.apply(api.edit("b").local()).reconcile();
     assertThat(api.status("b")).containsExactly("10.0.0.2");
-    assertThat(api.said()).hasSize(2).first().asString().startsWith("ClearAssignment: ");
+    assertThat(api.published()).hasSize(2).first().asString().startsWith("ClearAssignment: ");
   }
 
   // Configuration with addresses in use.
@@ -209,12 +209,12 @@ class KnownAllocationBugsTest {
   void renamedOrSplitPool_addresses_stayAndTheAnnotationFollows() {
     Apiserver api = api().apply(service("a"), service("b"));
     api.reconcile();
-    api.said();
+    api.published();
     api.pools(pool("x", "10.0.0.1/32"), pool("y", "10.0.0.2/32"));
     assertThat(api.reconcile()).isEqualTo(2);
     assertThat(api.status("a")).containsExactly("10.0.0.1");
     assertThat(api.get("b").annotations()).containsEntry(Annotations.ALLOCATED_FROM, "y");
-    assertThat(api.said()).isEmpty();
+    assertThat(api.published()).isEmpty();
   }
 
   @Test
@@ -246,11 +246,11 @@ class KnownAllocationBugsTest {
                 service("wrong").annotation("metallb.universe.tf/loadBalancerIPs", "x"),
                 service("none").clusterIps());
     api.reconcile();
-    api.said();
+    api.published();
     for (int i = 0; i < 5; i++) {
       assertThat(api.reconcile()).isZero();
     }
-    assertThat(api.said()).isEmpty();
+    assertThat(api.published()).isEmpty();
   }
 
   @Test
@@ -268,7 +268,7 @@ class KnownAllocationBugsTest {
     Apiserver api = Apiserver.with(pool("p", "10.0.0.0/30"));
     IntStream.range(0, 50).forEach(i -> api.apply(service("s" + i)));
     api.reconcile();
-    assertThat(api.ledger.said()).hasSize(46);
+    assertThat(api.ledger.published()).hasSize(46);
     List.copyOf(api.services.keySet()).forEach(key -> api.services.remove(key));
     api.reconcile();
     assertThat(api.ledger).isEqualTo(Ledger.EMPTY);

@@ -22,10 +22,10 @@ class LedgerTest {
     List<StatusUpdate> writes = api.decide();
     ClusterSnapshot stale = api.snapshot();
     writes.forEach(api::write);
-    api.said();
+    api.published();
     assertThat(api.decide(stale)).isEmpty();
     assertThat(api.held).containsKey(api.get("a").key());
-    assertThat(api.said()).isEmpty();
+    assertThat(api.published()).isEmpty();
     assertThat(api.ledger.decisions()).hasSize(1);
     assertThat(api.decide()).isEmpty();
     assertThat(api.ledger.decisions()).isEmpty();
@@ -47,12 +47,12 @@ class LedgerTest {
   @Test
   void failedWrite_isRepeatedWithTheSameAddress() {
     StatusUpdate update = api.decide().get(0);
-    api.said();
+    api.published();
     api.ledger = api.ledger.ended(update, new StatusResult.Failed("no answer"));
     api.apply(service("older").created(1));
     List<StatusUpdate> writes = api.decide();
     assertThat(writes).contains(update).hasSize(2);
-    assertThat(api.said()).containsExactly("IPAllocated: Assigned IP [\"10.0.0.2\"]");
+    assertThat(api.published()).containsExactly("IPAllocated: Assigned IP [\"10.0.0.2\"]");
     assertThat(api.decide()).isEmpty();
   }
 
@@ -85,11 +85,11 @@ class LedgerTest {
     StatusUpdate lost = api.decide().get(0);
     api.apply(api.edit("a").labels(java.util.Map.of("x", "y")));
     assertThat(api.write(lost)).isFalse();
-    api.said();
+    api.published();
     StatusUpdate again = api.decide().get(0);
     assertThat(again.ingress()).isEqualTo(lost.ingress());
     assertThat(api.write(again)).isTrue();
-    assertThat(api.said()).isEmpty();
+    assertThat(api.published()).isEmpty();
     assertThat(api.decide()).isEmpty();
   }
 
@@ -128,10 +128,10 @@ class LedgerTest {
     api.pools(pool("q", "10.1.0.1/32"));
     assertThat(api.decide()).isEmpty();
     api.write(first);
-    api.said();
+    api.published();
     api.reconcile();
     assertThat(api.status("a")).containsExactly("10.1.0.1");
-    assertThat(api.said()).hasSize(2);
+    assertThat(api.published()).hasSize(2);
   }
 
   @Test

@@ -131,11 +131,11 @@ class SharingTest {
                 service("older").sharing("k").ports(1),
                 service("younger").created(1).sharing("k").ports(2));
     api.reconcile();
-    api.said();
+    api.published();
     api.apply(api.edit("older").sharing("x")).reconcile();
     assertThat(api.status("younger")).containsExactly("10.0.0.1");
     assertThat(api.status("older")).containsExactly("10.0.0.2");
-    assertThat(api.said())
+    assertThat(api.published())
         .containsExactly(
             "ClearAssignment: current IP for \"default/older\" not allowed by config, will attempt"
                 + " for new IP assignment: can't change sharing key for \"default/older\", address"

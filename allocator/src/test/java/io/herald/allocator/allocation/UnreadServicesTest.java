@@ -38,7 +38,7 @@ class UnreadServicesTest {
     api.reconcile();
     assertThat(api.status("old")).containsExactly("10.0.0.3");
     assertThat(api.status("new")).isEmpty();
-    assertThat(api.said())
+    assertThat(api.published())
         .filteredOn(said -> said.startsWith("ServiceNotRead: metadata.labels"))
         .hasSize(2);
     api.pools(chosen, pool("any", "10.0.1.1-10.0.1.9")).reconcile();

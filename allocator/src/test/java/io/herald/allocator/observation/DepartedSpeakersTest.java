@@ -6,7 +6,7 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class DepartedSpeakersTest {
-  private static final long LIMIT = DepartedSpeakers.FORGOTTEN_AFTER.toNanos();
+  private static final long LIMIT = DepartedSpeakers.TIMEOUT.toNanos();
 
   private final DepartedSpeakers departed = new DepartedSpeakers();
 

@@ -3,7 +3,7 @@ package io.herald.allocator.observation;
 import static io.herald.allocator.ServiceBuilder.service;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.herald.actors.config.ComingConfiguration;
+import io.herald.actors.config.PendingConfiguration;
 import io.herald.actors.plan.Lane;
 import io.herald.actors.plan.SpeakerReport;
 import io.herald.actors.snapshot.ClusterSnapshot;
@@ -37,22 +37,22 @@ class LocalTrafficTest {
         Map.of(),
         Optional.empty(),
         List.of(),
-        ComingConfiguration.NONE);
+        PendingConfiguration.NONE);
   }
 
-  private List<LocalTraffic.Question> see(ClusterSnapshot now) {
+  private List<LocalTraffic.ProxyCheck> see(ClusterSnapshot now) {
     return traffic.see(now, SPEAKERS, 0);
   }
 
-  private Endpoints arriving(ClusterSnapshot now) {
-    return traffic.arriving(now).endpointsOf(LOCAL.key());
+  private Endpoints withoutUnverified(ClusterSnapshot now) {
+    return traffic.withoutUnverified(now).endpointsOf(LOCAL.key());
   }
 
   @Test
   void atFirst_everythingServes() {
     var now = cluster(List.of("a", "b"), List.of("a", "b"));
     assertThat(see(now)).isEmpty();
-    assertThat(traffic.arriving(now)).isEqualTo(now);
+    assertThat(traffic.withoutUnverified(now)).isEqualTo(now);
   }
 
   @Test
@@ -60,27 +60,27 @@ class LocalTrafficTest {
     see(cluster(List.of("a"), List.of("a")));
     var rollout = cluster(List.of("a", "b"), List.of("b"));
 
-    var questions = see(rollout);
+    var checks = see(rollout);
 
-    assertThat(questions)
+    assertThat(checks)
         .singleElement()
-        .returns("2001:db8::2", LocalTraffic.Question::host)
-        .returns(LOCAL.healthCheckNodePort(), LocalTraffic.Question::port);
+        .returns("2001:db8::2", LocalTraffic.ProxyCheck::host)
+        .returns(LOCAL.healthCheckNodePort(), LocalTraffic.ProxyCheck::port);
     assertThat(see(rollout)).as("asked once").isEmpty();
-    assertThat(arriving(rollout).servingNodes()).containsExactly("a");
-    assertThat(traffic.answered(questions.get(0), false, SECOND)).isFalse();
-    assertThat(arriving(rollout).servingNodes()).containsExactly("a");
-    assertThat(traffic.answered(questions.get(0), true, SECOND)).isTrue();
-    assertThat(arriving(rollout)).isEqualTo(rollout.endpointsOf(LOCAL.key()));
+    assertThat(withoutUnverified(rollout).servingNodes()).containsExactly("a");
+    assertThat(traffic.answered(checks.get(0), false, SECOND)).isFalse();
+    assertThat(withoutUnverified(rollout).servingNodes()).containsExactly("a");
+    assertThat(traffic.answered(checks.get(0), true, SECOND)).isTrue();
+    assertThat(withoutUnverified(rollout)).isEqualTo(rollout.endpointsOf(LOCAL.key()));
   }
 
   @Test
   void kubeProxyThatSaysNothing_isTrustedAfterAWhile() {
     see(cluster(List.of("a"), List.of("a")));
     var rollout = cluster(List.of("a", "b"), List.of("a", "b"));
-    var question = see(rollout).get(0);
-    assertThat(traffic.answered(question, false, LocalTraffic.PROXY_TIMEOUT.toNanos())).isTrue();
-    assertThat(arriving(rollout).servingNodes()).containsExactly("a", "b");
+    var check = see(rollout).get(0);
+    assertThat(traffic.answered(check, false, LocalTraffic.PROXY_TIMEOUT.toNanos())).isTrue();
+    assertThat(withoutUnverified(rollout).servingNodes()).containsExactly("a", "b");
   }
 
   /** Behind a firewall each node's last answer comes at another moment. */
@@ -88,15 +88,15 @@ class LocalTrafficTest {
   void kubeProxiesThatSayNothing_areTrustedTogether() {
     see(cluster(List.of(), List.of()));
     var first = cluster(List.of("a", "b"), List.of("a", "b"));
-    var questions = see(first);
-    assertThat(questions).hasSize(2);
-    assertThat(arriving(first).servingNodes()).containsExactly("a", "b");
+    var checks = see(first);
+    assertThat(checks).hasSize(2);
+    assertThat(withoutUnverified(first).servingNodes()).containsExactly("a", "b");
 
-    assertThat(traffic.answered(questions.get(1), false, LocalTraffic.PROXY_TIMEOUT.toNanos()))
+    assertThat(traffic.answered(checks.get(1), false, LocalTraffic.PROXY_TIMEOUT.toNanos()))
         .isTrue();
 
-    assertThat(arriving(first).servingNodes()).containsExactly("a", "b");
-    assertThat(traffic.answered(questions.get(0), false, LocalTraffic.PROXY_TIMEOUT.toNanos()))
+    assertThat(withoutUnverified(first).servingNodes()).containsExactly("a", "b");
+    assertThat(traffic.answered(checks.get(0), false, LocalTraffic.PROXY_TIMEOUT.toNanos()))
         .isTrue();
   }
 
@@ -105,7 +105,7 @@ class LocalTrafficTest {
     see(cluster(List.of(), List.of()));
     var first = cluster(List.of("b"), List.of("b"));
     assertThat(see(first)).hasSize(1);
-    assertThat(arriving(first).servingNodes()).containsExactly("b");
+    assertThat(withoutUnverified(first).servingNodes()).containsExactly("b");
   }
 
   @Test
@@ -118,9 +118,9 @@ class LocalTrafficTest {
   @Test
   void podGoneMeanwhile_answerMeansNothing() {
     see(cluster(List.of("a"), List.of("a")));
-    var question = see(cluster(List.of("a", "b"), List.of("a", "b"))).get(0);
+    var check = see(cluster(List.of("a", "b"), List.of("a", "b"))).get(0);
     see(cluster(List.of("a"), List.of("a")));
-    assertThat(traffic.answered(question, true, SECOND)).isTrue();
+    assertThat(traffic.answered(check, true, SECOND)).isTrue();
     assertThat(see(cluster(List.of("a", "b"), List.of("a", "b")))).hasSize(1);
   }
 }

@@ -4,8 +4,8 @@ import static io.herald.allocator.Pools.pool;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.herald.actors.config.BgpConfiguration;
-import io.herald.actors.config.ComingConfiguration;
 import io.herald.actors.config.Configuration;
+import io.herald.actors.config.PendingConfiguration;
 import io.herald.actors.net.Cidr;
 import io.herald.actors.net.IpAddress;
 import io.herald.actors.net.Link;
@@ -177,6 +177,6 @@ class QuarantineTest {
             new Configuration(
                 List.of(pool("p", "192.0.2.10-192.0.2.19")), List.of(), BgpConfiguration.NONE)),
         List.of(),
-        ComingConfiguration.NONE);
+        PendingConfiguration.NONE);
   }
 }

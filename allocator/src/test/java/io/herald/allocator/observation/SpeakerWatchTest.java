@@ -74,7 +74,7 @@ class SpeakerWatchTest {
         owner.fishForMessage(
             Duration.ofSeconds(20),
             live ->
-                live.outOfSight().keySet().equals(Set.of("n2"))
+                live.missingSpeakers().keySet().equals(Set.of("n2"))
                     ? FishingOutcomes.complete()
                     : FishingOutcomes.continueAndIgnore());
     var lost = told.get(told.size() - 1);
@@ -106,7 +106,7 @@ class SpeakerWatchTest {
     NodeFeed.of(survivor.kit.system()).publish(view(HelloStatus.SILENT, false));
 
     assertThat(liveMembers.read(second)).isEqualTo(Replicator.readLocal());
-    assertThat(liveMembers.readMost(second)).isEqualTo(Replicator.readLocal());
+    assertThat(liveMembers.readMajority(second)).isEqualTo(Replicator.readLocal());
     assertThat(liveMembers.write(second)).isEqualTo(Replicator.writeLocal());
   }
 

@@ -5,7 +5,7 @@ import static io.herald.allocator.placement.Site.link;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.herald.actors.api.Event;
-import io.herald.actors.config.ComingConfiguration;
+import io.herald.actors.config.PendingConfiguration;
 import io.herald.actors.net.Cidr;
 import io.herald.actors.net.IpAddress;
 import io.herald.actors.net.Link;
@@ -515,7 +515,7 @@ class PlacementTest {
             Map.of(),
             java.util.Optional.empty(),
             List.of(),
-            ComingConfiguration.NONE);
+            PendingConfiguration.NONE);
     PlacementResult result =
         Placement.place(
             new PlacementInput(without, Map.of(), input.speakers(), site.plan, input.claims()),

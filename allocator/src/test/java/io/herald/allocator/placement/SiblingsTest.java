@@ -86,23 +86,23 @@ class SiblingsTest {
         Site.with("a", "b")
             .service(service("s").annotation("herald.io/addresses", "2"), A, B)
             .place();
-    Set<String> outOfSight = new HashSet<>();
+    Set<String> missingSpeakers = new HashSet<>();
     List<Event> events = new ArrayList<>();
     Planner planner =
         new Planner(
             1,
             site.plan,
             site.settings,
-            () -> outOfSight,
+            () -> missingSpeakers,
             List::of,
             plan -> site.plan = plan,
             events::add);
     planner.place(site.input(), List.of(), 0);
-    outOfSight.add("b");
+    missingSpeakers.add("b");
     planner.place(site.dies("b").input(), List.of(), 0);
     assertThat(events).isEmpty();
 
-    outOfSight.clear();
+    missingSpeakers.clear();
     planner.place(site.input(), List.of(), 0);
     planner.place(site.node("b").input(), List.of(), 0);
 

@@ -2,10 +2,10 @@ package io.herald.allocator.placement;
 
 import io.herald.actors.config.AddressPool;
 import io.herald.actors.config.BgpConfiguration;
-import io.herald.actors.config.ComingConfiguration;
 import io.herald.actors.config.Configuration;
 import io.herald.actors.config.L2Advertisement;
 import io.herald.actors.config.L2Advertisement.PreferredNode;
+import io.herald.actors.config.PendingConfiguration;
 import io.herald.actors.net.Cidr;
 import io.herald.actors.net.IpAddress;
 import io.herald.actors.net.Link;
@@ -239,7 +239,7 @@ final class Site {
             Map.of(),
             configuration,
             List.of(),
-            ComingConfiguration.NONE);
+            PendingConfiguration.NONE);
     return new PlacementInput(
         snapshot, held, new ArrayList<>(speakers.values()), plan, claims, inUse, steady);
   }

@@ -37,7 +37,7 @@ class UnhealthyNodesTest {
   private final Site site = Site.with("a", "b", "c");
   private final ObservedNodes observed = new ObservedNodes();
   private final Map<String, NodeFailure> failures = new HashMap<>();
-  private final Set<String> outOfSight = new HashSet<>();
+  private final Set<String> missingSpeakers = new HashSet<>();
   private final List<SpeakerReport> away = new ArrayList<>();
 
   @ParameterizedTest(name = "{0}")
@@ -187,7 +187,7 @@ class UnhealthyNodesTest {
       site.leavingSpeaker("a");
     } else if (!speaker.equals("live")) {
       site.dies("a");
-      outOfSight.add("a");
+      missingSpeakers.add("a");
     }
   }
 
@@ -197,7 +197,13 @@ class UnhealthyNodesTest {
     site.nodes.putAll(observed.addTo(site.input().snapshot(), links, failures).nodes());
     Planner planner =
         new Planner(
-            1, site.plan, site.settings, () -> outOfSight, () -> away, plan -> {}, event -> {});
+            1,
+            site.plan,
+            site.settings,
+            () -> missingSpeakers,
+            () -> away,
+            plan -> {},
+            event -> {});
     site.result = planner.place(site.input(), List.of(), 0);
     site.plan = planner.plan();
   }

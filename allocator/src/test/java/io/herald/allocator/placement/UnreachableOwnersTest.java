@@ -51,7 +51,7 @@ class UnreachableOwnersTest {
       String what,
       String before,
       String serving,
-      String outOfSight,
+      String missingSpeakers,
       String claim,
       String after,
       long epoch) {
@@ -62,12 +62,12 @@ class UnreachableOwnersTest {
       site.claim(VIP, names(claim)[0], Long.parseLong(names(claim)[1]));
     }
 
-    place(site, names(outOfSight));
+    place(site, names(missingSpeakers));
 
     assertThat(site.candidates(VIP)).containsExactly(names(after));
     assertThat(site.assignment(VIP).epoch()).isEqualTo(epoch);
     Plan once = site.plan;
-    assertThat(place(site, names(outOfSight)).plan.sameContent(once)).isTrue();
+    assertThat(place(site, names(missingSpeakers)).plan.sameContent(once)).isTrue();
   }
 
   /** The speaker of "a", which owns the address, is away, and others answer in its name. */
@@ -98,7 +98,8 @@ class UnreachableOwnersTest {
 
       assertThat(site.candidates(VIP)).containsExactly(names(after));
       assertThat(site.assignment(VIP).epoch()).isEqualTo(epoch);
-      var owner = planner.inSight().assignment(IpAddress.parse(VIP)).flatMap(Assignment::owner);
+      var owner =
+          planner.observedPlan().assignment(IpAddress.parse(VIP)).flatMap(Assignment::owner);
       assertThat(owner.map(Candidate::node).orElse(null)).isEqualTo(reported);
       assertThat(site.silence()).hasSize(reported == null ? 1 : 0);
       assertThat(site.result.unannounced()).hasSize(reported == null ? 1 : 0);
@@ -122,11 +123,11 @@ class UnreachableOwnersTest {
   }
 
   /** Makes the next plan, without the speakers that are out of sight. */
-  private static Site place(Site site, String... outOfSight) {
-    Stream.of(outOfSight).forEach(site::dies);
+  private static Site place(Site site, String... missingSpeakers) {
+    Stream.of(missingSpeakers).forEach(site::dies);
     PlacementInput input = site.input();
     PlacementResult made = Placement.place(input, site.settings, site.plan.version().next());
-    site.result = UnreachableOwners.keep(made, input, Set.of(outOfSight), site.settings);
+    site.result = UnreachableOwners.keep(made, input, Set.of(missingSpeakers), site.settings);
     site.plan = site.result.plan();
     return site;
   }
@@ -178,21 +179,21 @@ class UnreachableOwnersTest {
     Site site = Site.with(IntStream.range(0, nodes).mapToObj(i -> "n" + i).toArray(String[]::new));
     site.services(random.nextInt(40)).place();
     Plan before = site.plan;
-    Set<String> outOfSight = new HashSet<>();
-    while (outOfSight.size() < 1 + random.nextInt(nodes - 1)) {
-      outOfSight.add("n" + random.nextInt(nodes));
+    Set<String> missingSpeakers = new HashSet<>();
+    while (missingSpeakers.size() < 1 + random.nextInt(nodes - 1)) {
+      missingSpeakers.add("n" + random.nextInt(nodes));
     }
 
-    place(site, outOfSight.toArray(String[]::new));
+    place(site, missingSpeakers.toArray(String[]::new));
 
     for (Assignment now : site.plan.assignments().values()) {
       Assignment then = before.assignment(now.address()).orElseThrow();
       assertThat(now.owner()).isEqualTo(then.owner());
       assertThat(now.epoch()).isEqualTo(then.epoch());
-      assertThat(now.candidates()).anyMatch(one -> !outOfSight.contains(one.node()));
+      assertThat(now.candidates()).anyMatch(one -> !missingSpeakers.contains(one.node()));
       assertThat(now.candidates()).hasSizeLessThanOrEqualTo(site.settings.maxCandidates());
     }
     Plan once = site.plan;
-    assertThat(place(site, outOfSight.toArray(String[]::new)).plan.sameContent(once)).isTrue();
+    assertThat(place(site, missingSpeakers.toArray(String[]::new)).plan.sameContent(once)).isTrue();
   }
 }

@@ -2,7 +2,7 @@ package io.herald.allocator.plan;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.herald.actors.config.ComingConfiguration;
+import io.herald.actors.config.PendingConfiguration;
 import io.herald.actors.net.IpAddress;
 import io.herald.actors.plan.Assignment;
 import io.herald.actors.plan.Candidate;
@@ -104,7 +104,7 @@ class ProbeTargetsTest {
             Map.of(),
             Optional.empty(),
             List.of(),
-            ComingConfiguration.NONE),
+            PendingConfiguration.NONE),
         Plan.of(PlanVersion.NONE, assignments, List.of()),
         routed);
   }

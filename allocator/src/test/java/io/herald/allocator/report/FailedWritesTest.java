@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 
 class FailedWritesTest {
 
-  private static final long KNOWN = FailedWrites.KNOWN.toNanos();
+  private static final long KNOWN = FailedWrites.LOG_INTERVAL.toNanos();
 
   private final List<String> said = new ArrayList<>();
   private final FailedWrites failures = new FailedWrites();

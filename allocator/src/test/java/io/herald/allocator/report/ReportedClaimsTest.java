@@ -4,7 +4,7 @@ import static io.herald.allocator.ServiceBuilder.service;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.herald.actors.api.Event;
-import io.herald.actors.config.ComingConfiguration;
+import io.herald.actors.config.PendingConfiguration;
 import io.herald.actors.net.IpAddress;
 import io.herald.actors.plan.Assignment;
 import io.herald.actors.plan.Candidate;
@@ -40,7 +40,7 @@ class ReportedClaimsTest {
         Map.of(),
         Optional.empty(),
         List.of(),
-        ComingConfiguration.NONE);
+        PendingConfiguration.NONE);
   }
 
   private Plan plan(long epoch) {

@@ -7,8 +7,8 @@ import io.herald.actors.api.Event;
 import io.herald.actors.api.StatusResult;
 import io.herald.actors.api.StatusUpdate;
 import io.herald.actors.config.BgpConfiguration;
-import io.herald.actors.config.ComingConfiguration;
 import io.herald.actors.config.Configuration;
+import io.herald.actors.config.PendingConfiguration;
 import io.herald.actors.net.IpAddress;
 import io.herald.actors.snapshot.ClusterSnapshot;
 import io.herald.actors.snapshot.Endpoints;
@@ -39,7 +39,7 @@ class ServiceConditionsTest {
   private static final ServiceKey WEB = new ServiceKey("default", "web");
   private static final long ADOPTION = ServiceConditions.ADOPTION_DELAY.toNanos();
   private static final long GRACE = ServiceConditions.GRACE.toNanos();
-  private static final long START_OF_PODS = ServiceConditions.START_OF_PODS.toNanos();
+  private static final long START_OF_PODS = ServiceConditions.POD_START_GRACE.toNanos();
   private static final AllocationSettings SETTINGS =
       new AllocationSettings(Optional.empty(), "n1", Map.of());
   private static final Optional<Map<ServiceKey, Unannounced>> ALL_WELL = Optional.of(Map.of());
@@ -73,7 +73,7 @@ class ServiceConditionsTest {
         Map.of(),
         Optional.of(configuration),
         List.of(),
-        ComingConfiguration.NONE);
+        PendingConfiguration.NONE);
   }
 
   private void see(ServiceBuilder... services) {
@@ -449,7 +449,7 @@ class ServiceConditionsTest {
             Map.of(),
             snapshot.configuration(),
             List.of(),
-            ComingConfiguration.NONE);
+            PendingConfiguration.NONE);
     assertThat(ServiceConditions.expectingEndpoints(withSlice, allocation.writes()))
         .isSameAs(withSlice);
   }

@@ -87,8 +87,8 @@ class StatusReportsTest {
 
   @Test
   void update_nothingChanged_isReportedOnce() {
-    assertThat(reports.update(Plan.EMPTY, RoutingTerm.News.NONE, POOLS, 0)).isFalse();
-    assertThat(reports.update(Plan.EMPTY, RoutingTerm.News.NONE, POOLS, 10 * SECOND)).isFalse();
+    assertThat(reports.update(Plan.EMPTY, RoutingTerm.State.NONE, POOLS, 0)).isFalse();
+    assertThat(reports.update(Plan.EMPTY, RoutingTerm.State.NONE, POOLS, 10 * SECOND)).isFalse();
 
     assertThat(reported).hasSize(1);
     assertThat(reported.get(0).pools()).containsEntry("lan", new PoolStatus(1, 2, 3, 4));
@@ -96,16 +96,16 @@ class StatusReportsTest {
 
   @Test
   void update_manyChangesInASecond_areOneReport() {
-    reports.update(Plan.EMPTY, RoutingTerm.News.NONE, POOLS, 0);
+    reports.update(Plan.EMPTY, RoutingTerm.State.NONE, POOLS, 0);
     for (int i = 1; i <= 50; i++) {
       List<PoolUsage> usage = List.of(new PoolUsage("lan", i, 0, 50 - i, 0));
-      assertThat(reports.update(Plan.EMPTY, RoutingTerm.News.NONE, usage, i * SECOND / 100))
+      assertThat(reports.update(Plan.EMPTY, RoutingTerm.State.NONE, usage, i * SECOND / 100))
           .isTrue();
     }
     assertThat(reported).hasSize(1);
 
     List<PoolUsage> last = List.of(new PoolUsage("lan", 50, 0, 0, 0));
-    assertThat(reports.update(Plan.EMPTY, RoutingTerm.News.NONE, last, SECOND)).isFalse();
+    assertThat(reports.update(Plan.EMPTY, RoutingTerm.State.NONE, last, SECOND)).isFalse();
     assertThat(reported).hasSize(2);
     assertThat(reported.get(1).pools()).containsEntry("lan", new PoolStatus(50, 0, 0, 0));
   }

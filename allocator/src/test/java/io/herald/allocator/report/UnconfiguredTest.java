@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.herald.actors.api.Event;
 import io.herald.actors.config.BgpConfiguration;
-import io.herald.actors.config.ComingConfiguration;
 import io.herald.actors.config.Configuration;
 import io.herald.actors.config.ConfigurationProblem;
+import io.herald.actors.config.PendingConfiguration;
 import io.herald.actors.snapshot.ClusterSnapshot;
 import io.herald.actors.snapshot.ObjectRef;
 import io.herald.actors.snapshot.Service;
@@ -44,7 +44,7 @@ class UnconfiguredTest {
             Map.of(),
             configuration,
             List.of(NOTHING),
-            ComingConfiguration.NONE),
+            PendingConfiguration.NONE),
         Service::loadBalancer);
   }
 

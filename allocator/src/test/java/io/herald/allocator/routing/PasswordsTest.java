@@ -33,11 +33,11 @@ class PasswordsTest {
   @Test
   void secret_untilItIsAsked_keepsThePeerOut_andThenCompletesIt() {
     assertThat(Passwords.secrets(List.of(PEER))).containsExactly("login");
-    assertThat(passwords.know(Set.of("login"))).isFalse();
+    assertThat(passwords.wereRead(Set.of("login"))).isFalse();
     assertThat(used()).isEmpty();
     assertThat(passwords.take("login", PasswordAnswer.found("one"))).isTrue();
     assertThat(passwords.take("login", PasswordAnswer.found("one"))).as("no news").isFalse();
-    assertThat(passwords.know(Set.of("login"))).isTrue();
+    assertThat(passwords.wereRead(Set.of("login"))).isTrue();
     assertThat(used()).isEqualTo(password("one"));
     assertThat(passwords.take("login", PasswordAnswer.found("two"))).isTrue();
     assertThat(used()).isEqualTo(password("two"));

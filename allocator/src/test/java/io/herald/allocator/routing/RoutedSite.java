@@ -5,8 +5,8 @@ import io.herald.actors.config.BgpAdvertisement;
 import io.herald.actors.config.BgpCommunity;
 import io.herald.actors.config.BgpConfiguration;
 import io.herald.actors.config.BgpPeer;
-import io.herald.actors.config.ComingConfiguration;
 import io.herald.actors.config.Configuration;
+import io.herald.actors.config.PendingConfiguration;
 import io.herald.actors.net.IpAddress;
 import io.herald.actors.routing.Neighbours;
 import io.herald.actors.routing.Route;
@@ -104,7 +104,7 @@ final class RoutedSite {
                 List.of(),
                 new BgpConfiguration(peers, advertisements, List.of(), Map.of(), Map.of()))),
         List.of(),
-        ComingConfiguration.NONE);
+        PendingConfiguration.NONE);
   }
 
   RoutingResult decide() {

@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.herald.actors.api.Event;
 import io.herald.actors.config.BgpPeer;
-import io.herald.actors.pace.Pace;
+import io.herald.actors.pace.CpuThrottle;
 import io.herald.actors.snapshot.Node;
 import io.herald.actors.snapshot.NodeFailure;
 import io.herald.actors.snapshot.ServiceKey;
@@ -270,9 +270,9 @@ class RoutingDecisionTest {
     }
     Map<ServiceKey, Unannounced> none = new TreeMap<>();
     site.decide();
-    long begun = Pace.cpuTime();
+    long begun = CpuThrottle.cpuTime();
     assertThat(site.decide().unannounced()).isEqualTo(none);
-    assertThat((Pace.cpuTime() - begun) / 1_000_000).isLessThan(1000);
+    assertThat((CpuThrottle.cpuTime() - begun) / 1_000_000).isLessThan(1000);
     assertThat(site.routes("a")).hasSize(10_040);
   }
 

@@ -3,7 +3,7 @@ package io.herald.allocator.routing;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.herald.actors.config.BgpPeer;
-import io.herald.actors.pace.Pace;
+import io.herald.actors.pace.CpuThrottle;
 import io.herald.actors.plan.PlanVersion;
 import io.herald.actors.replication.TableReplica;
 import io.herald.actors.routing.Neighbours;
@@ -65,10 +65,10 @@ class RoutingScaleTest {
   private static long decide(RoutedSite site) {
     long best = Long.MAX_VALUE;
     for (int run = 0; run < 3; run++) {
-      long begun = Pace.cpuTime();
+      long begun = CpuThrottle.cpuTime();
       assertThat(site.decide().addresses()).hasSameSizeAs(site.held.entrySet());
       NeighbourTable.of(site.snapshot(), new Passwords(), "");
-      best = Math.min(best, (Pace.cpuTime() - begun) / 1_000_000);
+      best = Math.min(best, (CpuThrottle.cpuTime() - begun) / 1_000_000);
     }
     return best;
   }
@@ -105,9 +105,9 @@ class RoutingScaleTest {
       largest = Math.max(largest, bytes);
       sum += bytes;
     }
-    long begun = Pace.cpuTime();
+    long begun = CpuThrottle.cpuTime();
     assertThat(new Routing(neighbours, addresses).of("node-499").routes()).hasSize(SERVICES);
-    long millis = (Pace.cpuTime() - begun) / 1_000_000;
+    long millis = (CpuThrottle.cpuTime() - begun) / 1_000_000;
     System.out.printf(
         "%d bytes in all, %d at most; a node reads its part in %d ms%n", sum, largest, millis);
     assertThat(largest).isLessThan(200_000);

@@ -3,7 +3,7 @@ package io.herald.allocator.spread;
 import static java.util.Map.entry;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.herald.actors.config.ComingConfiguration;
+import io.herald.actors.config.PendingConfiguration;
 import io.herald.actors.net.Cidr;
 import io.herald.actors.net.IpAddress;
 import io.herald.actors.net.IpFamily;
@@ -117,7 +117,7 @@ class SpreadPlannerTest {
             Map.of(),
             Optional.empty(),
             List.of(),
-            ComingConfiguration.NONE);
+            PendingConfiguration.NONE);
     var owned =
         new Assignment(
             ADDRESS,

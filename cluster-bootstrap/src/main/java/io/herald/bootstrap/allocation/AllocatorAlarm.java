@@ -54,7 +54,7 @@ final class AllocatorAlarm {
     long now = System.nanoTime();
     if (now - lastLook > INTERVAL.multipliedBy(3).toNanos()) {
       // The whole process was starved, so the allocator is not to blame.
-      health.signOfLife();
+      health.heartbeat();
     }
     lastLook = now;
     String found = health.problem();

@@ -126,7 +126,7 @@ class FileDurableStoreTest {
   }
 
   private static void publish(ActorSystem<?> system) {
-    PlanParts.bring(system, PLAN, Replicator.writeLocal());
+    PlanParts.writeAll(system, PLAN, Replicator.writeLocal());
   }
 
   /** What the speaker's replica holds. */

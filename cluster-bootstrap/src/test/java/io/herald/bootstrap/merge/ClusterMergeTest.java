@@ -129,7 +129,8 @@ class ClusterMergeTest {
 
   private void publish(int index, PlanVersion version) {
     var data = DistributedData.get(system(index));
-    PlanParts.bring(system(index), Plan.of(version, List.of(), List.of()), Replicator.writeLocal());
+    PlanParts.writeAll(
+        system(index), Plan.of(version, List.of(), List.of()), Replicator.writeLocal());
     // Its speaker hears of it at once.
     data.replicator().tell(Replicator.flushChanges());
     await().atMost(LONG).until(() -> plan(index).equals(version));

@@ -12,8 +12,8 @@ import io.herald.actors.api.PasswordAnswer;
 import io.herald.actors.api.StatusReport;
 import io.herald.actors.api.StatusResult;
 import io.herald.actors.api.StatusUpdate;
-import io.herald.actors.config.ComingConfiguration;
 import io.herald.actors.config.ConfigurationProblem;
+import io.herald.actors.config.PendingConfiguration;
 import io.herald.actors.snapshot.ClusterSnapshot;
 import io.herald.actors.snapshot.IpFamilyPolicy;
 import io.herald.actors.snapshot.ObjectRef;
@@ -193,7 +193,7 @@ class ApiTrafficTest {
                 Map.of(),
                 Optional.empty(),
                 problems,
-                ComingConfiguration.NONE));
+                PendingConfiguration.NONE));
       }
     }
 

@@ -156,7 +156,7 @@ class SpeakerMetricsTest {
   /** Does what the allocator does with a new plan. */
   private static void publish(Assignment... assignments) {
     Plan plan = Plan.of(new PlanVersion(1, ++sequence), List.of(assignments), List.of());
-    PlanParts.bring(
+    PlanParts.writeAll(
         first.system().orElseThrow(), plan, new Replicator.WriteAll(Duration.ofSeconds(5)));
   }
 

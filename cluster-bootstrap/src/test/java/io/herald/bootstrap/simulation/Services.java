@@ -2,9 +2,9 @@ package io.herald.bootstrap.simulation;
 
 import io.herald.actors.config.AddressPool;
 import io.herald.actors.config.BgpConfiguration;
-import io.herald.actors.config.ComingConfiguration;
 import io.herald.actors.config.Configuration;
 import io.herald.actors.config.L2Advertisement;
+import io.herald.actors.config.PendingConfiguration;
 import io.herald.actors.net.IpAddress;
 import io.herald.actors.net.IpFamily;
 import io.herald.actors.net.IpRange;
@@ -85,7 +85,7 @@ final class Services {
             Map.of(),
             Optional.of(EVERYWHERE),
             List.of(),
-            ComingConfiguration.NONE);
+            PendingConfiguration.NONE);
     return new PlacementInput(snapshot, held, List.copyOf(speakers), previous, claims);
   }
 

@@ -245,7 +245,7 @@ public final class Outlook {
             now.namespaceLabels(),
             now.configuration(),
             now.problems(),
-            now.coming());
+            now.pending());
     return new Outlook(
         new Facts(
             then,

@@ -1,6 +1,6 @@
 package io.herald.kubernetes.client;
 
-import io.herald.actors.pace.Pace;
+import io.herald.actors.pace.CpuThrottle;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -10,7 +10,7 @@ import java.util.concurrent.TimeUnit;
  */
 public final class PacedRequests {
 
-  private final Pace pace = new Pace(System.nanoTime());
+  private final CpuThrottle pace = new CpuThrottle(System.nanoTime());
 
   /** Waits until the next request may be sent, and returns the time for {@link #answered}. */
   public long next() throws InterruptedException {

@@ -1,9 +1,9 @@
 package io.herald.kubernetes.configuration;
 
 import io.herald.actors.config.AddressPool;
-import io.herald.actors.config.ComingConfiguration;
 import io.herald.actors.config.Configuration;
 import io.herald.actors.config.ConfigurationProblem;
+import io.herald.actors.config.PendingConfiguration;
 import io.herald.actors.snapshot.ObjectRef;
 import java.time.Duration;
 import java.util.List;
@@ -107,11 +107,11 @@ public final class ActiveConfiguration {
   }
 
   /** Returns what was read but is not active yet, for Services that need an address now. */
-  public ComingConfiguration coming() {
+  public PendingConfiguration pending() {
     Pending next = pending;
     return next == null || active.isEmpty()
-        ? new ComingConfiguration(remaining, false, refused)
-        : new ComingConfiguration(Optional.of(next.configuration), true, refused);
+        ? new PendingConfiguration(remaining, false, refused)
+        : new PendingConfiguration(Optional.of(next.configuration), true, refused);
   }
 
   public void onInput(ConfigurationInput input) {

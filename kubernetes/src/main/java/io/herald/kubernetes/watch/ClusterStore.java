@@ -202,7 +202,7 @@ final class ClusterStore {
           namespaceLabels,
           configuration.active(),
           configuration.problems(),
-          configuration.coming());
+          configuration.pending());
     }
   }
 }

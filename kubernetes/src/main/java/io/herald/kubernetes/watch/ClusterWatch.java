@@ -1,7 +1,7 @@
 package io.herald.kubernetes.watch;
 
 import io.herald.actors.api.ClusterListener;
-import io.herald.actors.pace.Pace;
+import io.herald.actors.pace.CpuThrottle;
 import io.herald.actors.watchdog.Loop;
 import io.herald.actors.watchdog.Progress;
 import io.herald.kubernetes.KubernetesSettings;
@@ -34,7 +34,7 @@ public final class ClusterWatch implements AutoCloseable {
   private final ServiceGate services;
   private final List<ListWatch<?>> watches = new ArrayList<>();
   private final Loop loop = new Loop("herald-snapshots", this::round);
-  private final Pace pace = new Pace(System.nanoTime());
+  private final CpuThrottle pace = new CpuThrottle(System.nanoTime());
   private volatile boolean closed;
   private volatile long started;
   private @Nullable Boolean reportedReachable;
@@ -86,10 +86,10 @@ public final class ClusterWatch implements AutoCloseable {
     reportReachability();
     if (changed || (store.isComplete() && configuration.isDue())) {
       long begun = System.nanoTime();
-      long cpu = Pace.cpuTime();
+      long cpu = CpuThrottle.cpuTime();
       deliver();
       long ended = System.nanoTime();
-      pace.worked(begun, Pace.cpuTime() - cpu, ended);
+      pace.worked(begun, CpuThrottle.cpuTime() - cpu, ended);
       progress.waits();
       Thread.sleep(Math.max(times.batchInterval().toMillis(), pace.rest(ended).toMillis()));
     }

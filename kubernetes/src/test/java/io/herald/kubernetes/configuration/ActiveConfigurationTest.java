@@ -3,9 +3,9 @@ package io.herald.kubernetes.configuration;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.herald.actors.config.AddressPool;
-import io.herald.actors.config.ComingConfiguration;
 import io.herald.actors.config.Configuration;
 import io.herald.actors.config.ConfigurationProblem.Severity;
+import io.herald.actors.config.PendingConfiguration;
 import io.herald.actors.net.IpRange;
 import io.herald.actors.snapshot.ObjectRef;
 import java.time.Duration;
@@ -257,16 +257,16 @@ class ActiveConfigurationTest {
   @Test
   void rangeThatMoves_isKnownWhileItWaits() {
     state.onInput(input(null, List.of(pool("a", "10.0.0.0/31")), List.of(announcesAll())));
-    assertThat(state.coming()).isEqualTo(ComingConfiguration.NONE);
+    assertThat(state.pending()).isEqualTo(PendingConfiguration.NONE);
     state.onInput(input(null, List.of(pool("a", "10.0.1.0/31")), List.of(announcesAll())));
 
     assertThat(ranges(state.active())).containsExactly("10.0.0.0-10.0.0.1");
-    assertThat(state.coming().soon()).isTrue();
-    assertThat(ranges(state.coming().successor())).containsExactly("10.0.1.0-10.0.1.1");
+    assertThat(state.pending().soon()).isTrue();
+    assertThat(ranges(state.pending().successor())).containsExactly("10.0.1.0-10.0.1.1");
 
     pass(ActiveConfiguration.DEBOUNCE);
     assertThat(ranges(state.active())).containsExactly("10.0.1.0-10.0.1.1");
-    assertThat(state.coming()).isEqualTo(ComingConfiguration.NONE);
+    assertThat(state.pending()).isEqualTo(PendingConfiguration.NONE);
   }
 
   /** Its addresses stay where they are, and nobody gets one any more. */
@@ -276,8 +276,8 @@ class ActiveConfigurationTest {
     state.onInput(input(null, List.of(), List.of()));
     pass(Duration.ofMinutes(1));
 
-    assertThat(state.coming().soon()).isFalse();
-    assertThat(ranges(state.coming().successor())).isEmpty();
+    assertThat(state.pending().soon()).isFalse();
+    assertThat(ranges(state.pending().successor())).isEmpty();
   }
 
   @Test
@@ -291,7 +291,7 @@ class ActiveConfigurationTest {
     pass(Duration.ofMinutes(1));
 
     assertThat(pools()).containsExactly("a", "b");
-    assertThat(ranges(state.coming().successor())).containsExactly("10.0.1.0-10.0.1.1");
+    assertThat(ranges(state.pending().successor())).containsExactly("10.0.1.0-10.0.1.1");
   }
 
   @Test
@@ -303,8 +303,8 @@ class ActiveConfigurationTest {
             List.of(pool("a", "10.0.0.0/31"), pool("b", "10.0.0.0/24"), pool("c", "10.9.0.0/24")),
             List.of()));
 
-    assertThat(state.coming().successor()).isEmpty();
-    assertThat(state.coming().refused())
+    assertThat(state.pending().successor()).isEmpty();
+    assertThat(state.pending().refused())
         .extracting(AddressPool::name)
         .containsExactly("a", "b", "c");
   }

@@ -293,7 +293,7 @@ class ClusterWatchTest {
     latch.countDown();
     ClusterSnapshot with = listener.await(s -> s.services().containsKey(NGINX));
     IpAddress moved = IpAddress.parse("192.168.2.1");
-    assertThat(with.coming().successor().or(with::configuration).orElseThrow().pools())
+    assertThat(with.pending().successor().or(with::configuration).orElseThrow().pools())
         .singleElement()
         .satisfies(pool -> assertThat(pool.contains(moved)).isTrue());
   }

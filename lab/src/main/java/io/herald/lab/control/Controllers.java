@@ -1,6 +1,6 @@
 package io.herald.lab.control;
 
-import io.herald.actors.pace.Pace;
+import io.herald.actors.pace.CpuThrottle;
 import io.herald.lab.apiserver.ApiServer;
 import io.herald.lab.kubeproxy.KubeProxy;
 import io.herald.lab.node.Node;
@@ -49,7 +49,7 @@ public final class Controllers implements AutoCloseable {
   private final Map<Node, Long> silentSince = new ConcurrentHashMap<>();
 
   private final AtomicBoolean dirty = new AtomicBoolean();
-  private final Pace pace = new Pace(System.nanoTime());
+  private final CpuThrottle pace = new CpuThrottle(System.nanoTime());
   private volatile long restUntil = System.nanoTime();
   private final ScheduledExecutorService worker =
       Executors.newSingleThreadScheduledExecutor(

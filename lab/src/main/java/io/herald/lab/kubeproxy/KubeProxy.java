@@ -1,6 +1,6 @@
 package io.herald.lab.kubeproxy;
 
-import io.herald.actors.pace.Pace;
+import io.herald.actors.pace.CpuThrottle;
 import io.herald.lab.network.LabException;
 import io.herald.lab.network.Patience;
 import io.herald.lab.node.Node;
@@ -36,7 +36,7 @@ public final class KubeProxy implements AutoCloseable {
   private final Map<String, NftTable> loaded = new HashMap<>();
   private final Set<Node> suspended = new HashSet<>();
   private Set<String> udpEndpoints = Set.of();
-  private final Pace pace = new Pace(System.nanoTime());
+  private final CpuThrottle pace = new CpuThrottle(System.nanoTime());
   private final AtomicBoolean due = new AtomicBoolean();
   private volatile long restUntil = System.nanoTime();
   private final ScheduledExecutorService worker =

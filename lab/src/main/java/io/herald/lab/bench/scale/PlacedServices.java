@@ -2,9 +2,9 @@ package io.herald.lab.bench.scale;
 
 import io.herald.actors.config.AddressPool;
 import io.herald.actors.config.BgpConfiguration;
-import io.herald.actors.config.ComingConfiguration;
 import io.herald.actors.config.Configuration;
 import io.herald.actors.config.L2Advertisement;
+import io.herald.actors.config.PendingConfiguration;
 import io.herald.actors.net.IpAddress;
 import io.herald.actors.net.IpFamily;
 import io.herald.actors.net.IpRange;
@@ -75,7 +75,7 @@ final class PlacedServices {
         Map.of(),
         Optional.of(new Configuration(List.of(pool), List.of(everywhere), BgpConfiguration.NONE)),
         List.of(),
-        ComingConfiguration.NONE);
+        PendingConfiguration.NONE);
   }
 
   private static <K, V> Map<K, V> by(Collection<K> keys, Function<K, V> value) {

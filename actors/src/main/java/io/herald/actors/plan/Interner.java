@@ -8,7 +8,7 @@ import java.util.WeakHashMap;
  * Keeps one instance for all equal objects while it is referenced. The allocator's speaker reads
  * its own plan back twice, and copies of thousands of addresses would fill its memory. Thread-safe.
  */
-final class OneOfEach<T> {
+final class Interner<T> {
   private final Map<T, WeakReference<T>> known = new WeakHashMap<>();
 
   /** Returns the canonical instance, which is {@code value} if there is none yet. */

@@ -13,19 +13,19 @@ import java.util.stream.Collectors;
  * stable pods: not while pods restart or terminate, and not to a node that has just died, whose
  * pods Kubernetes still calls ready. Not thread-safe.
  */
-final class NearPods {
+final class PodLocality {
 
   private final Map<IpAddress, Set<String>> steady;
   private final Set<String> unreachable;
   private final Map<IpAddress, Set<String>> nearer = new HashMap<>();
 
-  NearPods(Map<IpAddress, Set<String>> steady, Set<String> unreachable) {
+  PodLocality(Map<IpAddress, Set<String>> steady, Set<String> unreachable) {
     this.steady = steady;
     this.unreachable = unreachable;
   }
 
   /** Returns the node if it keeps the address for now although others have pods that it lacks. */
-  Optional<Contender> patient(Verdict verdict, String node) {
+  Optional<Contender> keptForNow(Verdict verdict, String node) {
     Optional<Contender> lacking = verdict.contenders().lackingPods(node);
     if (lacking.isEmpty() || verdict.isDrainingOn(node)) {
       return lacking;

@@ -11,9 +11,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.herald.actors.api.Event;
 import io.herald.actors.config.AddressPool;
 import io.herald.actors.config.BgpConfiguration;
-import io.herald.actors.config.ComingConfiguration;
 import io.herald.actors.config.Configuration;
 import io.herald.actors.config.ConfigurationProblem;
+import io.herald.actors.config.PendingConfiguration;
 import io.herald.actors.snapshot.IpFamilyPolicy;
 import io.herald.actors.snapshot.ObjectRef;
 import io.herald.allocator.ServiceBuilder;
@@ -26,10 +26,10 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Who needs an address while another configuration than the one in force is known. */
-class ComingConfigurationTest {
+class PendingConfigurationTest {
 
-  private static ComingConfiguration soon(AddressPool... pools) {
-    return new ComingConfiguration(
+  private static PendingConfiguration soon(AddressPool... pools) {
+    return new PendingConfiguration(
         Optional.of(new Configuration(List.of(pools), List.of(), BgpConfiguration.NONE)),
         true,
         List.of());
@@ -100,26 +100,26 @@ class ComingConfigurationTest {
   void newService_getsAtOnceWhatBothAllow_orWaitsWithoutAWord(
       String change, ServiceBuilder service, String address, AddressPool[] next) {
     Apiserver api = Apiserver.with(pool("p", "10.0.0.1-10.0.0.9")).apply(service);
-    api.coming = soon(next);
+    api.pending = soon(next);
     api.reconcile();
 
     List<String> given = api.status("new");
     assertThat(given).isEqualTo(address.isEmpty() ? List.of() : List.of(address));
-    assertThat(api.said()).allMatch(said -> said.startsWith("IPAllocated"));
+    assertThat(api.published()).allMatch(said -> said.startsWith("IPAllocated"));
 
-    api.pools(next).coming = ComingConfiguration.NONE;
+    api.pools(next).pending = PendingConfiguration.NONE;
     api.reconcile();
     if (!given.isEmpty()) {
       assertThat(api.status("new")).isEqualTo(given);
     }
-    assertThat(api.said()).noneMatch(said -> said.startsWith("ClearAssignment"));
+    assertThat(api.published()).noneMatch(said -> said.startsWith("ClearAssignment"));
   }
 
   @Test
   void serviceWithAnAddress_thatIsAboutToGo_keepsItUntilThen() {
     Apiserver api =
         Apiserver.with(pool("p", "10.0.0.0/24")).apply(service("old").assigned("p", "10.0.0.9"));
-    api.coming = soon(pool("p", "10.1.0.0/24"));
+    api.pending = soon(pool("p", "10.1.0.0/24"));
 
     assertThat(api.reconcile()).isZero();
     assertThat(api.status("old")).containsExactly("10.0.0.9");
@@ -130,11 +130,11 @@ class ComingConfigurationTest {
     Apiserver api =
         Apiserver.with(pool("p", "10.0.0.0/24", "fd00::/120"))
             .apply(service("new").dual(IpFamilyPolicy.REQUIRE_DUAL_STACK));
-    api.coming = soon(pool("a", "10.0.0.0/24"), pool("b", "fd00::/120"));
+    api.pending = soon(pool("a", "10.0.0.0/24"), pool("b", "fd00::/120"));
     api.reconcile();
     assertThat(api.status("new")).isEmpty();
 
-    api.coming = soon(pool("a", "10.0.0.4/30", "fd00::7/128"));
+    api.pending = soon(pool("a", "10.0.0.4/30", "fd00::7/128"));
     api.reconcile();
     assertThat(api.status("new")).containsExactly("10.0.0.4", "fd00::7");
   }
@@ -151,8 +151,8 @@ class ComingConfigurationTest {
   private static Apiserver refusing(ServiceBuilder service) {
     Apiserver api = Apiserver.with(pool("p", "10.0.0.1/32")).apply(service);
     api.problems = List.of(OVERLAP);
-    api.coming =
-        new ComingConfiguration(
+    api.pending =
+        new PendingConfiguration(
             Optional.empty(),
             false,
             List.of(pool("lab", "10.1.0.0/29"), pool("dmz", "10.2.0.0/29")));
@@ -207,8 +207,8 @@ class ComingConfigurationTest {
     Apiserver api =
         Apiserver.with(pool("p", "10.0.0.0/24"))
             .apply(service("old").assigned("p", "10.0.0.9"), service("new"));
-    api.coming =
-        new ComingConfiguration(
+    api.pending =
+        new PendingConfiguration(
             Optional.of(new Configuration(List.of(), List.of(), BgpConfiguration.NONE)),
             false,
             List.of());
@@ -216,7 +216,7 @@ class ComingConfigurationTest {
 
     assertThat(api.status("old")).containsExactly("10.0.0.9");
     assertThat(api.status("new")).isEmpty();
-    assertThat(api.said())
+    assertThat(api.published())
         .containsExactly(
             "AllocationFailed: Failed to allocate IP for \"default/new\": no available IPs");
   }

@@ -10,16 +10,19 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Explains for each pool whether it could serve one Service, by the rules of {@link Chooser}. */
-final class PoolJudge {
+/**
+ * Explains for each pool whether it could serve one Service, by the rules of {@link
+ * AddressChooser}.
+ */
+final class PoolChecker {
 
   private final PoolIndex pools;
   private final AddressTable table;
   private final Service service;
   private final Request request;
-  private final Chooser chooser;
+  private final AddressChooser chooser;
 
-  PoolJudge(
+  PoolChecker(
       List<AddressPool> pools,
       ClusterSnapshot snapshot,
       Map<ServiceKey, List<IpAddress>> held,
@@ -37,7 +40,7 @@ final class PoolJudge {
             addresses.forEach(address -> table.take(address, key, sharing, holder.ports()));
           }
         });
-    chooser = new Chooser(this.pools, new ComingPools(snapshot), table);
+    chooser = new AddressChooser(this.pools, new PendingPools(snapshot), table);
   }
 
   List<PoolVerdict> verdicts() {
@@ -63,8 +66,9 @@ final class PoolJudge {
     if (!request.addresses().isEmpty()) {
       return taken();
     }
-    List<Stack> wanted = stack.map(one -> Chooser.alternatives(service, one)).orElse(List.of());
-    if (wanted.stream().noneMatch(one -> Chooser.has(pool, one))) {
+    List<Stack> wanted =
+        stack.map(one -> AddressChooser.alternatives(service, one)).orElse(List.of());
+    if (wanted.stream().noneMatch(one -> AddressChooser.has(pool, one))) {
       return Optional.of("it has no addresses of the Service's family");
     }
     return wanted.stream().anyMatch(one -> chooser.find(service, pool, one).isPresent())

@@ -1,8 +1,8 @@
 package io.herald.allocator.allocation;
 
 import io.herald.actors.config.AddressPool;
-import io.herald.actors.config.ComingConfiguration;
 import io.herald.actors.config.ConfigurationProblem;
+import io.herald.actors.config.PendingConfiguration;
 import io.herald.actors.net.IpAddress;
 import io.herald.actors.snapshot.ClusterSnapshot;
 import io.herald.actors.snapshot.Service;
@@ -14,7 +14,7 @@ import java.util.Set;
  * The pools of the newest configuration, if it is not active yet or was rejected. A newly allocated
  * address must be allowed by them too, and they may include a pool that seems missing.
  */
-final class ComingPools {
+final class PendingPools {
 
   private static final Set<String> SOURCES = Set.of("IPAddressPool", "ConfigMap");
 
@@ -23,12 +23,12 @@ final class ComingPools {
   private final List<AddressPool> refused;
   private final List<ConfigurationProblem> problems;
 
-  ComingPools(ClusterSnapshot snapshot) {
-    ComingConfiguration coming = snapshot.coming();
+  PendingPools(ClusterSnapshot snapshot) {
+    PendingConfiguration pending = snapshot.pending();
     successor =
-        coming.successor().map(next -> new PoolIndex(next.pools(), snapshot.namespaceLabels()));
-    soon = coming.soon();
-    refused = coming.refused();
+        pending.successor().map(next -> new PoolIndex(next.pools(), snapshot.namespaceLabels()));
+    soon = pending.soon();
+    refused = pending.refused();
     problems =
         snapshot.problems().stream()
             .filter(problem -> problem.isInvalidating())
@@ -42,7 +42,7 @@ final class ComingPools {
   }
 
   /** Returns the parts of {@code pool} that remain valid for the Service after the change. */
-  List<AddressPool> lasting(AddressPool pool, Service service, Optional<String> requested) {
+  List<AddressPool> remainingParts(AddressPool pool, Service service, Optional<String> requested) {
     return successor
         .map(next -> next.common(pool, service, requested))
         .orElseGet(() -> List.of(pool));

@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.herald.actors.config.AddressPool;
 import io.herald.actors.config.BgpConfiguration;
-import io.herald.actors.config.ComingConfiguration;
 import io.herald.actors.config.Configuration;
+import io.herald.actors.config.PendingConfiguration;
 import io.herald.actors.net.IpAddress;
 import io.herald.actors.snapshot.ClusterSnapshot;
 import io.herald.actors.snapshot.IpFamilyPolicy;
@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Which rule of which pool refuses a Service; what {@link Allocation} decides agrees. */
-class PoolJudgeTest {
+class PoolCheckerTest {
 
   private static final Service HOLDER =
       service("holder").sharing("k").assigned("full", "192.168.1.1").build();
@@ -80,7 +80,7 @@ class PoolJudgeTest {
             Map.of(),
             Optional.of(new Configuration(POOLS, List.of(), BgpConfiguration.NONE)),
             List.of(),
-            ComingConfiguration.NONE);
+            PendingConfiguration.NONE);
     AllocationSettings settings = new AllocationSettings(Optional.empty(), "n", Map.of());
     Map<ServiceKey, List<IpAddress>> held = Map.of(HOLDER.key(), HOLDER.ingress());
 

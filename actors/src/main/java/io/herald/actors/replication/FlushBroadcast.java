@@ -9,25 +9,25 @@ import io.herald.actors.protocol.PlanPublished;
 import java.util.Set;
 
 /** Tells every speaker to flush its replica's changes, which saves up to 250 ms of delay. */
-public final class Notices {
+public final class FlushBroadcast {
 
   public sealed interface Command {}
 
   /** Triggers a broadcast. */
-  public enum Tell implements Command {
+  public enum Trigger implements Command {
     /** A write has been sent to every speaker. */
     WRITTEN
   }
 
   private record Followers(Set<ActorRef<PlanPublished>> all) implements Command {}
 
-  private Notices() {}
+  private FlushBroadcast() {}
 
   public static Behavior<Command> create() {
     return Behaviors.setup(
         context -> {
           subscribe(context);
-          return telling(Set.of());
+          return broadcasting(Set.of());
         });
   }
 
@@ -39,11 +39,11 @@ public final class Notices {
     context.getSystem().receptionist().tell(Receptionist.subscribe(PlanParts.FOLLOWERS, listings));
   }
 
-  private static Behavior<Command> telling(Set<ActorRef<PlanPublished>> followers) {
+  private static Behavior<Command> broadcasting(Set<ActorRef<PlanPublished>> followers) {
     return Behaviors.receive(Command.class)
-        .onMessage(Followers.class, now -> telling(now.all()))
+        .onMessage(Followers.class, now -> broadcasting(now.all()))
         .onMessage(
-            Tell.class,
+            Trigger.class,
             tell -> {
               followers.forEach(follower -> follower.tell(PlanPublished.NOTICE));
               return Behaviors.same();

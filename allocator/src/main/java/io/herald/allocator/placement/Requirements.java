@@ -11,7 +11,7 @@ import java.util.Optional;
  * @param local the Service's endpoints, if traffic has to stay on the node
  * @param near the Service's endpoints, if traffic should stay on the node
  */
-record Terms(
+record Requirements(
     List<SelectedNodes> advertisements, Optional<Endpoints> local, Optional<Endpoints> near) {
 
   boolean covers(String node) {

@@ -15,7 +15,7 @@ import java.util.stream.Stream;
  * Finds addresses for one Service, and validates its current ones against the pools and other
  * Services. It does not reserve any address.
  */
-final class Chooser {
+final class AddressChooser {
 
   static final String WHERE_REQUESTED =
       "spec.loadBalancerIP or " + Annotations.PREFIX + Annotations.LOAD_BALANCER_IPS;
@@ -23,27 +23,27 @@ final class Chooser {
   private static final String POOL_ANNOTATION = Annotations.PREFIX + Annotations.ADDRESS_POOL;
 
   private final PoolIndex pools;
-  private final ComingPools coming;
+  private final PendingPools pending;
   private final AddressTable table;
 
-  Chooser(PoolIndex pools, ComingPools coming, AddressTable table) {
+  AddressChooser(PoolIndex pools, PendingPools pending, AddressTable table) {
     this.pools = pools;
-    this.coming = coming;
+    this.pending = pending;
     this.table = table;
   }
 
   /** Finds addresses for a Service without any; {@code stack} is that of its cluster IPs. */
   Choice choose(Service service, Request request, Stack stack) {
-    Choice choice = chooseNow(service, request, stack);
+    Choice choice = chooseInActivePools(service, request, stack);
     if (!(choice instanceof Choice.None none)) {
       return choice;
     }
-    return coming.isSoon() ? new Choice.Later() : coming.explain(none, request);
+    return pending.isSoon() ? new Choice.Later() : pending.explain(none, request);
   }
 
-  private Choice chooseNow(Service service, Request request, Stack stack) {
+  private Choice chooseInActivePools(Service service, Request request, Stack stack) {
     if (!request.addresses().isEmpty()) {
-      return chooseParticular(service, request, stack);
+      return chooseSpecific(service, request, stack);
     }
     if (request.pool().isPresent()) {
       return chooseFrom(request.pool().get(), service, request, stack);
@@ -134,7 +134,7 @@ final class Chooser {
         .or(() -> has ? Optional.empty() : table.unknownPorts(address, service.ports()));
   }
 
-  private Choice chooseParticular(Service service, Request request, Stack stack) {
+  private Choice chooseSpecific(Service service, Request request, Stack stack) {
     List<IpAddress> wanted = request.addresses();
     String requested = "requested loadBalancer IP(s) " + Texts.quoted(wanted);
     if (!Stack.of(wanted).equals(Optional.of(stack))) {
@@ -152,7 +152,7 @@ final class Chooser {
           requested + " is not compatible with requested address pool " + request.pool().get(),
           "ask for an address of that pool, or remove the annotation " + POOL_ANNOTATION);
     }
-    if (choice instanceof Choice.Found && !coming.allows(service, wanted, request.pool())) {
+    if (choice instanceof Choice.Found && !pending.allows(service, wanted, request.pool())) {
       return new Choice.None(
           Cause.OUTSIDE_POOLS,
           Texts.quoted(wanted) + " is not allowed in config",
@@ -193,7 +193,7 @@ final class Chooser {
 
   private Optional<Choice.Found> find(
       Service service, Request request, AddressPool pool, Stack stack) {
-    return coming.lasting(pool, service, request.pool()).stream()
+    return pending.remainingParts(pool, service, request.pool()).stream()
         .flatMap(part -> find(service, part, stack).stream())
         .findFirst();
   }

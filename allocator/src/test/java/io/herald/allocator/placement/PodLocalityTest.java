@@ -21,7 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Where an address is whose Service has {@code trafficDistribution: PreferSameNode}. */
-class NearPodsTest {
+class PodLocalityTest {
 
   private static final String VIP = "192.168.1.210";
 

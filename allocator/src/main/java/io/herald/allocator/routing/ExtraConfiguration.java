@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * The raw FRR configuration from MetalLB's ConfigMap {@code bgpextras}. While the ConfigMap cannot
  * be read, the last lines are kept, since sessions may depend on them. Not thread-safe.
  */
-final class Extras {
+final class ExtraConfiguration {
 
   private @Nullable ExtrasAnswer last;
   private String text = "";
@@ -28,14 +28,14 @@ final class Extras {
 
   /** Handles the API server's response, and returns whether it has changed. */
   boolean take(ExtrasAnswer answer) {
-    boolean news = !answer.equals(last);
+    boolean changed = !answer.equals(last);
     last = answer;
     text = answer.text().orElse(text);
-    return news;
+    return changed;
   }
 
   /** Whether a read of the ConfigMap has completed, successfully or not. */
-  boolean isAsked() {
+  boolean wasRead() {
     return last != null;
   }
 

@@ -12,13 +12,13 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /** FRR's own lines outlive what becomes of their ConfigMap, and who wrote a bad one is told. */
-class ExtrasTest {
+class ExtraConfigurationTest {
   private static final ObjectRef OBJECT =
       new ObjectRef("v1", "ConfigMap", "herald", "bgpextras", "1");
   private static final ConfigurationProblem FORBIDDEN =
       ConfigurationProblem.warning(OBJECT, "", "Herald may not read it", "grant it");
 
-  private final Extras extras = new Extras();
+  private final ExtraConfiguration extras = new ExtraConfiguration();
 
   private static ExtrasAnswer found(String text) {
     return new ExtrasAnswer(OBJECT, Optional.of(text), Optional.empty());
@@ -38,7 +38,7 @@ class ExtrasTest {
 
   @Test
   void lines_stayWhileTheServerIsSilentOrRefuses_andGoWithTheConfigMap() {
-    assertThat(extras.isAsked()).isFalse();
+    assertThat(extras.wasRead()).isFalse();
     assertThat(extras.take(found("a"))).isTrue();
     assertThat(extras.take(found("a"))).as("no news").isFalse();
     extras.take(notRead());

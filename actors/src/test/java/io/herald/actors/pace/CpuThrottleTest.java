@@ -5,59 +5,59 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-class PaceTest {
+class CpuThrottleTest {
 
   private static final long MS = 1_000_000;
 
   /** Far from zero, as nanoTime may be. */
   private static final long START = Long.MAX_VALUE - 10 * MS;
 
-  private final Pace pace = new Pace(START);
+  private final CpuThrottle throttle = new CpuThrottle(START);
 
   private long now = START;
 
   @Test
   void quiet_nextPassAtOnce() {
-    assertThat(pace.rest(now)).isZero();
+    assertThat(throttle.rest(now)).isZero();
   }
 
   @Test
   void passesThatAServiceCauses_followAtOnce() {
     for (int i = 0; i < 4; i++) {
       work(125);
-      assertThat(pace.rest(now)).isZero();
+      assertThat(throttle.rest(now)).isZero();
     }
   }
 
   @Test
   void beyondTheCredit_restsFourTimesAsLong() {
     work(700);
-    assertThat(pace.rest(now)).isEqualTo(Duration.ofMillis(800));
+    assertThat(throttle.rest(now)).isEqualTo(Duration.ofMillis(800));
     now += 400 * MS;
-    assertThat(pace.rest(now)).isEqualTo(Duration.ofMillis(400));
+    assertThat(throttle.rest(now)).isEqualTo(Duration.ofMillis(400));
     now += 400 * MS;
-    assertThat(pace.rest(now)).isZero();
+    assertThat(throttle.rest(now)).isZero();
   }
 
   @Test
   void longQuiet_saveUpNothing() {
     now += 3_600_000 * MS;
     work(520);
-    assertThat(pace.rest(now)).isEqualTo(Duration.ofMillis(80));
+    assertThat(throttle.rest(now)).isEqualTo(Duration.ofMillis(80));
   }
 
   @Test
   void waitingForTheProcessor_isNoWork() {
-    pace.worked(now, 700 * MS, now + 5000 * MS);
+    throttle.worked(now, 700 * MS, now + 5000 * MS);
     now += 5000 * MS;
-    assertThat(pace.rest(now)).isEqualTo(Duration.ofMillis(800));
+    assertThat(throttle.rest(now)).isEqualTo(Duration.ofMillis(800));
   }
 
   /** Whatever a pass takes, a stream of changes gets a fifth of the time. */
   @Test
   void changesWithoutEnd_takeAFifthOfTheTime() {
     for (int pass : new int[] {1, 5, 40, 700}) {
-      Pace busy = new Pace(0);
+      CpuThrottle busy = new CpuThrottle(0);
       long at = 0;
       long worked = 0;
       while (at < 300_000 * MS) {
@@ -71,7 +71,7 @@ class PaceTest {
   }
 
   private void work(int millis) {
-    pace.worked(now, millis * MS, now + millis * MS);
+    throttle.worked(now, millis * MS, now + millis * MS);
     now += millis * MS;
   }
 }

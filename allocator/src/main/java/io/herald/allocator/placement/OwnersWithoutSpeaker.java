@@ -22,9 +22,9 @@ import java.util.stream.Stream;
  * example because its last pod there is gone or the Node is not Ready. Pure.
  *
  * @param result the final plan, and the reasons for unannounced addresses
- * @param inSight the plan with the nodes that announce, as far as the allocator can observe
+ * @param observedPlan the plan with the nodes that announce, as far as the allocator can observe
  */
-public record AwayOwners(PlacementResult result, Plan inSight) {
+public record OwnersWithoutSpeaker(PlacementResult result, Plan observedPlan) {
 
   /**
    * Applies the correction.
@@ -33,7 +33,7 @@ public record AwayOwners(PlacementResult result, Plan inSight) {
    * @param kept the result of applying {@link UnreachableOwners} to it
    * @param away the last reports of the missing speakers whose nodes are alive
    */
-  public static AwayOwners judge(
+  public static OwnersWithoutSpeaker judge(
       PlacementResult made,
       PlacementResult kept,
       PlacementInput input,
@@ -45,11 +45,11 @@ public record AwayOwners(PlacementResult result, Plan inSight) {
             .filter(planned -> nodes.contains(owner(planned)))
             .toList();
     if (theirs.isEmpty()) {
-      return new AwayOwners(kept, made.plan());
+      return new OwnersWithoutSpeaker(kept, made.plan());
     }
     PlacementResult withThem = Placement.place(with(away, input), settings, made.plan().version());
     Map<IpAddress, Assignment> plan = new TreeMap<>(kept.plan().assignments());
-    Map<IpAddress, Assignment> inSight = new TreeMap<>(made.plan().assignments());
+    Map<IpAddress, Assignment> observedPlan = new TreeMap<>(made.plan().assignments());
     TreeMap<IpAddress, String> explanations = new TreeMap<>(kept.explanations());
     TreeMap<IpAddress, Unannounced> addresses = new TreeMap<>(kept.unannounced());
     Map<ServiceKey, Unannounced> services = new HashMap<>(kept.unannouncedServices());
@@ -62,7 +62,7 @@ public record AwayOwners(PlacementResult result, Plan inSight) {
         plan.put(address, withoutThem);
         explanations.put(address, made.explanations().get(address));
       } else if (withThem.plan().assignment(address).orElseThrow().isOwnedBy(owner(planned))) {
-        inSight.put(address, planned);
+        observedPlan.put(address, planned);
         addresses.compute(address, (key, before) -> withThem.unannounced().get(key));
         for (ServiceKey service : planned.services()) {
           services.compute(service, (key, before) -> withThem.unannouncedServices().get(key));
@@ -72,7 +72,7 @@ public record AwayOwners(PlacementResult result, Plan inSight) {
         explanations.put(address, withThem.explanations().get(address));
       }
     }
-    return new AwayOwners(
+    return new OwnersWithoutSpeaker(
         new PlacementResult(
             like(made.plan(), plan).sharing(input.previous()),
             explanations,
@@ -80,7 +80,7 @@ public record AwayOwners(PlacementResult result, Plan inSight) {
             services,
             kept.nearer(),
             kept.warnings()),
-        like(made.plan(), inSight));
+        like(made.plan(), observedPlan));
   }
 
   private static boolean isSpread(Assignment planned, PlacementInput input) {

@@ -11,7 +11,7 @@ import java.time.Duration;
  *
  * <p>Times are from {@link System#nanoTime}. Not thread-safe.
  */
-public final class Pace {
+public final class CpuThrottle {
 
   private static final ThreadMXBean THREADS = ManagementFactory.getThreadMXBean();
   private static final Duration CREDIT = Duration.ofMillis(500);
@@ -24,7 +24,7 @@ public final class Pace {
   /** The CPU time that has not yet been offset by pauses. */
   private long debt;
 
-  public Pace(long now) {
+  public CpuThrottle(long now) {
     lastUpdate = now;
   }
 

@@ -12,13 +12,13 @@ import java.util.Optional;
  *     to be corrected
  * @param refused the readable pools of a rejected configuration
  */
-public record ComingConfiguration(
+public record PendingConfiguration(
     Optional<Configuration> successor, boolean soon, List<AddressPool> refused) {
 
-  public static final ComingConfiguration NONE =
-      new ComingConfiguration(Optional.empty(), false, List.of());
+  public static final PendingConfiguration NONE =
+      new PendingConfiguration(Optional.empty(), false, List.of());
 
-  public ComingConfiguration {
+  public PendingConfiguration {
     refused = List.copyOf(refused);
   }
 }

@@ -1,0 +1,74 @@
+package io.herald.allocator.allocation;
+
+import io.herald.actors.api.Event;
+import io.herald.actors.snapshot.ObjectRef;
+import io.herald.actors.snapshot.Service;
+import io.herald.allocator.allocation.Ledger.PublishedEvent;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * Collects the events of one pass. One-time events are always published. A persistent problem is
+ * published once for each message, and again only if it recurs. Not thread-safe.
+ */
+final class EventRecorder {
+
+  private final Map<ObjectRef, Set<PublishedEvent>> before;
+  private final String node;
+  private final Map<ObjectRef, Set<PublishedEvent>> current = new HashMap<>();
+  private final List<Event> events = new ArrayList<>();
+
+  EventRecorder(Map<ObjectRef, Set<PublishedEvent>> before, String node) {
+    this.before = before;
+    this.node = node;
+  }
+
+  void oneTime(Service service, String reason, String message) {
+    publish(service, Event.Type.NORMAL, reason, message);
+  }
+
+  void persistent(Service service, Event.Type type, String reason, String message) {
+    PublishedEvent published = new PublishedEvent(reason, message);
+    if (!wasPublished(service, published)) {
+      publish(service, type, reason, message);
+    }
+    current.computeIfAbsent(service.ref(), unused -> new HashSet<>()).add(published);
+  }
+
+  boolean wasPublished(Service service, PublishedEvent published) {
+    return before.getOrDefault(service.ref(), Set.of()).contains(published);
+  }
+
+  /** Carries over the problems of a Service that this pass skips. */
+  void unchanged(Service service) {
+    Set<PublishedEvent> published = before.get(service.ref());
+    if (published != null) {
+      current.computeIfAbsent(service.ref(), unused -> new HashSet<>()).addAll(published);
+    }
+  }
+
+  List<Event> events() {
+    return events;
+  }
+
+  /** Returns the published events of problems that persist, for the next pass. */
+  Map<ObjectRef, Set<PublishedEvent>> published() {
+    current.forEach(
+        (object, now) -> {
+          Set<PublishedEvent> kept = new HashSet<>(before.getOrDefault(object, Set.of()));
+          kept.removeIf(
+              published ->
+                  now.stream().noneMatch(other -> other.reason().equals(published.reason())));
+          now.addAll(kept);
+        });
+    return current;
+  }
+
+  private void publish(Service service, Event.Type type, String reason, String message) {
+    events.add(new Event(service.ref(), type, reason, message, Event.ALLOCATOR, node));
+  }
+}
