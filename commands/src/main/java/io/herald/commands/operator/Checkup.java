@@ -283,9 +283,19 @@ public final class Checkup {
     }
   }
 
+  /**
+   * Every interface has a link-local subnet, and a private bridge has the same address on every
+   * node, so neither shows that two interfaces are connected.
+   */
+  private static boolean isSameNetwork(Link own, Link theirs) {
+    return theirs.subnets().stream()
+        .filter(subnet -> !subnet.address().isLinkLocal() && !own.subnets().contains(subnet))
+        .anyMatch(subnet -> own.isOnLink(subnet.address()));
+  }
+
   private boolean hearsMuch(SpeakerReport other, Link link) {
     return other.links().stream()
-        .filter(theirs -> theirs.subnets().stream().anyMatch(at -> link.isOnLink(at.address())))
+        .filter(theirs -> isSameNetwork(link, theirs))
         .anyMatch(theirs -> received(other.node(), theirs).orElse(0.0) >= FEW_FRAMES);
   }
 

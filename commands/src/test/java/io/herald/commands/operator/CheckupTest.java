@@ -154,6 +154,34 @@ class CheckupTest {
   }
 
   @Test
+  void idleBridge_isNotComparedWithTheLanByItsLinkLocalAddress() {
+    String report =
+        """
+     {"speakers": [{"node": "n%1$d", "lane": "192.168.1.%1$d:7946#1", "leaving": false, "interfaces": [
+       {"name": "%2$s", "mac": "02:00:00:00:00:0%1$d", "carrier": true, "arp": true,
+        "subnets": ["%3$s", "fe80::%1$d/64"]}]}]}
+     """;
+    var bridge = Tree.parse(report.formatted(1, "br0", "172.18.0.1/16"));
+    var lan = Tree.parse(report.formatted(2, "eth0", "192.168.1.2/24"));
+    String frames = "herald_link_received_frames_total{interface=\"%s\"} %d";
+    var evidence =
+        new Checkup.Evidence(
+            new Speakers(
+                List.of(new SpeakerView(N1.pod(), bridge, ""), new SpeakerView(N2.pod(), lan, ""))),
+            Set.of("n1", "n2"),
+            Map.of(
+                "n1",
+                new Metrics(frames.formatted("br0", 0)),
+                "n2",
+                new Metrics(frames.formatted("eth0", 500))),
+            Map.of(),
+            List.of());
+
+    assertThat(Checkup.troubles(evidence))
+        .noneMatch(trouble -> trouble.reason().contains("no ARP"));
+  }
+
+  @Test
   void soundCluster_hasNoFindings() {
     assertThat(Checkup.troubles(heard(400, 500))).isEmpty();
     assertThat(Checkup.troubles(heard(0, 3))).as("a young cluster").isEmpty();
