@@ -71,6 +71,9 @@ public final class DeadNodes {
   /** Other speakers vote within a quarter of a second, unless they are unreachable too. */
   private static final Duration VOTE_TIMEOUT = Duration.ofMillis(400);
 
+  /** How much longer a vote stays open while the missing votes could decide it. */
+  private static final Duration LATE_VOTES = Duration.ofSeconds(1);
+
   private static final Duration PROBE_INTERVAL = Duration.ofSeconds(1);
 
   /** How long a silent node is probed while its kernel answers, in case that fails too. */
@@ -456,8 +459,18 @@ public final class DeadNodes {
     }
     timers.startSingleTimer(
         node,
-        new Step(() -> decide(node, node.verdict())),
+        new Step(() -> onVoteTimeout(node)),
         node.kubeletFailed ? KUBELET_VOTE_TIMEOUT : VOTE_TIMEOUT);
+  }
+
+  /** Busy speakers vote late. Starting over would discard their votes, again and again. */
+  private void onVoteTimeout(SilentNode node) {
+    if (node.verdict() == Verdict.DEAD || node.isAnswered()) {
+      decide(node, node.verdict());
+    } else {
+      node.overdue = true;
+      timers.startSingleTimer(node, new Step(() -> decide(node, node.verdict())), LATE_VOTES);
+    }
   }
 
   private void onExamine(Examine examine) {
@@ -495,7 +508,7 @@ public final class DeadNodes {
   }
 
   private void decideEarly(SilentNode node) {
-    if (node.isAnswered() && node.verdict() == Verdict.DEAD) {
+    if ((node.isAnswered() || node.overdue) && node.verdict() == Verdict.DEAD) {
       decide(node, Verdict.DEAD);
     }
   }

@@ -61,6 +61,9 @@ final class SilentNode {
   /** How many other speakers were asked. */
   int asked;
 
+  /** Whether the time for objections is over, so that a majority decides at once. */
+  boolean overdue;
+
   /** The outcome of the last vote. */
   Optional<Verdict> lastVerdict = Optional.empty();
 
@@ -95,6 +98,7 @@ final class SilentNode {
     this.seats = seats;
     this.asked = asked;
     silentTo.clear();
+    overdue = false;
     othersHeard = false;
     unanswered(now);
     stage = Stage.VOTING;

@@ -313,6 +313,25 @@ class DeadNodesTest {
   }
 
   @Test
+  void lateVote_counts() {
+    ActorRef<DeadNodeCommand> deadNodes = start("self", "dead", "third");
+    hello(HelloStatus.SILENT);
+    await()
+        .pollInterval(Duration.ofMillis(5))
+        .atMost(Duration.ofSeconds(10))
+        .until(() -> kubernetes.lists.get() == 1);
+
+    kit.system()
+        .scheduler()
+        .scheduleOnce(
+            Duration.ofMillis(550),
+            () -> deadNodes.tell(new Examined("dead", "third", false)),
+            kit.system().executionContext());
+
+    awaitWithdrawal();
+  }
+
+  @Test
   void deletedNode_isNotCounted() {
     ActorRef<DeadNodeCommand> deadNodes = start("self", "dead", "third", "deleted");
     deadNodes.tell(listed("self", "dead", "third"));
