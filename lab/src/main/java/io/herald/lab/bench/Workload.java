@@ -28,6 +28,7 @@ public final class Workload {
   private static final String NAMESPACE = "default";
   private static final String HERALD_NAMESPACE = "herald-system";
   private static final String NODE_LABEL = "bench/node";
+  private static final String SPARE = "spare";
   private static final Map<String, String> EVERYWHERE = Map.of("app", "web");
 
   private final Lab lab;
@@ -106,7 +107,23 @@ public final class Workload {
 
   /** Makes a Service of one port that only the pod on this node serves: light for kube-proxy. */
   public void lightService(String name, Node node) {
-    var service = serviceObject(name, Map.of(NODE_LABEL, node.name()));
+    lightService(name, node.name());
+  }
+
+  /** Creates the spare pod, which is in no Service but those of {@link #spareService}. */
+  public void sparePod(Node node) {
+    var pod = pod(node);
+    Json.child(pod, "metadata").put("name", SPARE).putObject("labels").put(NODE_LABEL, SPARE);
+    lab.api().apply(pod);
+  }
+
+  /** Creates a Service of one port that only the spare pod serves. */
+  public void spareService(String name) {
+    lightService(name, SPARE);
+  }
+
+  private void lightService(String name, String label) {
+    var service = serviceObject(name, Map.of(NODE_LABEL, label));
     var spec = Json.child(service, "spec");
     spec.remove("ports");
     port(spec.putArray("ports").addObject(), "http", "TCP", TCP_PORT);

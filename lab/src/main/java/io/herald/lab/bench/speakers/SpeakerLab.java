@@ -67,6 +67,7 @@ final class SpeakerLab implements AutoCloseable {
       var speakers = new SpeakerLab(lab, name);
       speakers.workload.pool("10.20.100.0-10.20.139.255");
       speakers.workload.pods(TIMEOUT);
+      speakers.workload.sparePod(lab.nodes().get(0));
       // Without the DaemonSet, a speaker that stops concludes that Herald is being removed.
       lab.kubectl("apply", "-n", "herald-system", "-f", Checkout.file(DAEMON_SET).toString())
           .orThrow(DAEMON_SET);
@@ -90,7 +91,7 @@ final class SpeakerLab implements AutoCloseable {
     return workload.awaitAllocator(TIMEOUT);
   }
 
-  /** The addresses of all Services. The first has a pod on every node, the others one pod each. */
+  /** The addresses of all Services. The first has a pod on every node, the others share one pod. */
   List<String> addresses() {
     return List.copyOf(addresses);
   }
@@ -101,7 +102,8 @@ final class SpeakerLab implements AutoCloseable {
       if (i == 0) {
         workload.service("service-0");
       } else {
-        workload.lightService("service-" + i, lab.nodes().get(i % size()));
+        // Herald never withdraws the last pod of a Service, so these must not use the same pods.
+        workload.spareService("service-" + i);
       }
     }
     for (int i = addresses.size(); i < number; i++) {
