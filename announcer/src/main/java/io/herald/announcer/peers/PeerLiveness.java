@@ -4,6 +4,7 @@ import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
+import akka.actor.typed.javadsl.TimerScheduler;
 import akka.cluster.ClusterEvent;
 import akka.cluster.typed.Cluster;
 import akka.cluster.typed.Subscribe;
@@ -24,6 +25,7 @@ import io.herald.announcer.hello.PeerView;
 import io.herald.announcer.hello.Suspicion;
 import io.herald.announcer.hello.WatchPlan;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -59,7 +61,8 @@ public final class PeerLiveness {
   private record Listed(List<PeerView> peers) implements Command {}
 
   private enum Members implements Command {
-    CHANGED
+    CHANGED,
+    READ_AGAIN
   }
 
   /** The speakers' keys may have changed. */
@@ -120,10 +123,13 @@ public final class PeerLiveness {
       Consumer<String> foreign) {
     return Behaviors.setup(
         context ->
-            new PeerLiveness(context, hello, courier, announcers, keys, foreign).receive(context));
+            Behaviors.withTimers(
+                timers ->
+                    new PeerLiveness(context, hello, courier, announcers, keys, foreign)
+                        .receive(context, timers)));
   }
 
-  private Behavior<Command> receive(ActorContext<Command> context) {
+  private Behavior<Command> receive(ActorContext<Command> context, TimerScheduler<Command> timers) {
     return Behaviors.receive(Command.class)
         .onMessage(ReportsChanged.class, changed -> onReports(context, changed))
         .onMessage(PlanChanged.class, changed -> onPlan(changed.plan(), spread))
@@ -132,7 +138,8 @@ public final class PeerLiveness {
         .onMessage(KeysChanged.class, may -> onKeys())
         .onMessage(Observed.class, this::onObserved)
         .onMessage(Listed.class, this::onListed)
-        .onMessageEquals(Members.CHANGED, this::onMembers)
+        .onMessageEquals(Members.CHANGED, () -> onMembers(timers))
+        .onMessageEquals(Members.READ_AGAIN, this::readMembers)
         .build();
   }
 
@@ -257,7 +264,15 @@ public final class PeerLiveness {
 
   // ---- where the hello knows nothing
 
-  private Behavior<Command> onMembers() {
+  /**
+   * Akka may update {@code cluster.state()} after this event arrives, so it is read again later.
+   */
+  private Behavior<Command> onMembers(TimerScheduler<Command> timers) {
+    timers.startSingleTimer(Members.READ_AGAIN, Duration.ofSeconds(1));
+    return readMembers();
+  }
+
+  private Behavior<Command> readMembers() {
     List<InetSocketAddress> byAge = membership.byAge().stream().map(this::addressOf).toList();
     if (!byAge.equals(seniority)) {
       seniority = byAge;
