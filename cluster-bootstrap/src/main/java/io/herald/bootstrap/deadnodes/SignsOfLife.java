@@ -43,8 +43,40 @@ class SignsOfLife {
   /** A node that only ARP has found is not probed again for this long times the number of nodes. */
   private static final Duration REST_PER_NODE = Duration.ofMillis(500);
 
+  /** Sends the probes. */
+  interface Network {
+
+    /** Blocks until one of the ports answers, or for the timeout. */
+    TcpProbe.Result connect(List<InetSocketAddress> ports, Duration timeout) throws IOException;
+
+    /** This node's interfaces. */
+    List<Link> links();
+
+    /** Probes by ARP or NDP. */
+    CompletionStage<Result> check(List<NeighborPath> paths, Duration timeout);
+  }
+
+  private record Sockets(InetSocketAddress local, Optional<Wire> wire) implements Network {
+    @Override
+    public TcpProbe.Result connect(List<InetSocketAddress> ports, Duration timeout)
+        throws IOException {
+      return TcpProbe.connect(local.getAddress(), ports, timeout);
+    }
+
+    @Override
+    public List<Link> links() {
+      return wire.map(Wire::links).orElse(List.of());
+    }
+
+    @Override
+    public CompletionStage<Result> check(List<NeighborPath> paths, Duration timeout) {
+      return wire.map(open -> open.check(paths, timeout))
+          .orElse(CompletableFuture.completedStage(Result.SILENT));
+    }
+  }
+
   private final InetSocketAddress local;
-  private final Optional<Wire> wire;
+  private final Network network;
   private final Supplier<Collection<SpeakerReport>> reports;
   private final Map<String, Long> restsUntil = new ConcurrentHashMap<>();
   private final Executor aside;
@@ -56,9 +88,17 @@ class SignsOfLife {
       Optional<Wire> wire,
       Supplier<Collection<SpeakerReport>> reports,
       Executor aside) {
+    this(local, new Sockets(local, wire), reports, aside);
+  }
+
+  SignsOfLife(
+      InetSocketAddress local,
+      Network network,
+      Supplier<Collection<SpeakerReport>> reports,
+      Executor aside) {
     this.reports = reports;
     this.local = local;
-    this.wire = wire;
+    this.network = network;
     this.aside = aside;
   }
 
@@ -101,9 +141,9 @@ class SignsOfLife {
         LanReference.paths(
             NodeIdentity.of(node, reports.get()),
             IpAddress.of(local.getAddress()),
-            links(),
+            network.links(),
             neighbours.neighbors());
-    return check(paths, TIMEOUT).thenApply(Result.ANSWERED::equals);
+    return network.check(paths, TIMEOUT).thenApply(Result.ANSWERED::equals);
   }
 
   private CompletionStage<Boolean> connect(SpeakerReport node, Duration timeout) {
@@ -115,8 +155,7 @@ class SignsOfLife {
     return CompletableFuture.supplyAsync(
         () -> {
           try {
-            boolean answers =
-                TcpProbe.connect(local.getAddress(), ports, timeout) != TcpProbe.Result.NONE;
+            boolean answers = network.connect(ports, timeout) != TcpProbe.Result.NONE;
             if (answers) {
               restsUntil.remove(node.node());
             }
@@ -137,7 +176,8 @@ class SignsOfLife {
       return CompletableFuture.completedStage(Result.ANSWERED);
     }
     Collection<SpeakerReport> all = reports.get();
-    return check(NodeIdentity.of(node, all).paths(links()), timeout)
+    return network
+        .check(NodeIdentity.of(node, all).paths(network.links()), timeout)
         .thenApply(
             result -> {
               if (result == Result.ANSWERED) {
@@ -145,15 +185,6 @@ class SignsOfLife {
               }
               return result;
             });
-  }
-
-  private List<Link> links() {
-    return wire.map(Wire::links).orElse(List.of());
-  }
-
-  private CompletionStage<Result> check(List<NeighborPath> paths, Duration timeout) {
-    return wire.map(open -> open.check(paths, timeout))
-        .orElse(CompletableFuture.completedStage(Result.SILENT));
   }
 
   /** Completes with true at the first answer, or with false when all probes have timed out. */
