@@ -19,7 +19,8 @@ import java.util.stream.Stream;
  * Corrects the result of {@link UnreachableOwners} for nodes that are alive while their speakers
  * are down. Other speakers answer for them, so their addresses count as announced. No standby takes
  * over from them, so the plan has to move an address for which they are no longer eligible, for
- * example because its last pod there is gone or the Node is not Ready. Pure.
+ * example because its last pod there is gone or the Node is not Ready. The successor of a retiring
+ * owner keeps its place while its speaker is down, because it already has clients. Pure.
  *
  * @param result the final plan, and the reasons for unannounced addresses
  * @param observedPlan the plan with the nodes that announce, as far as the allocator can observe
@@ -44,7 +45,11 @@ public record OwnersWithoutSpeaker(PlacementResult result, Plan observedPlan) {
         kept.plan().assignments().values().stream()
             .filter(planned -> nodes.contains(owner(planned)))
             .toList();
-    if (theirs.isEmpty()) {
+    List<Assignment> retiring =
+        input.previous().assignments().values().stream()
+            .filter(old -> old.successor().map(Candidate::node).filter(nodes::contains).isPresent())
+            .toList();
+    if (theirs.isEmpty() && retiring.isEmpty()) {
       return new OwnersWithoutSpeaker(kept, made.plan());
     }
     PlacementResult withThem = Placement.place(with(away, input), settings, made.plan().version());
@@ -72,6 +77,14 @@ public record OwnersWithoutSpeaker(PlacementResult result, Plan observedPlan) {
         explanations.put(address, withThem.explanations().get(address));
       }
     }
+    for (Assignment old : retiring) {
+      withThem
+          .plan()
+          .assignment(old.address())
+          .filter(next -> owner(next).equals(owner(old)) && successor(next).equals(successor(old)))
+          .filter(next -> owner(plan.get(next.address())).equals(owner(old)))
+          .ifPresent(next -> plan.put(next.address(), next));
+    }
     return new OwnersWithoutSpeaker(
         new PlacementResult(
             like(made.plan(), plan).sharing(input.previous()),
@@ -91,6 +104,10 @@ public record OwnersWithoutSpeaker(PlacementResult result, Plan observedPlan) {
 
   private static String owner(Assignment planned) {
     return planned.owner().map(Candidate::node).orElse("");
+  }
+
+  private static String successor(Assignment planned) {
+    return planned.successor().map(Candidate::node).orElse("");
   }
 
   private static Plan like(Plan plan, Map<IpAddress, Assignment> assignments) {

@@ -8,6 +8,7 @@ import io.herald.actors.plan.Assignment;
 import io.herald.actors.plan.Candidate;
 import io.herald.actors.plan.LinkSelection;
 import io.herald.actors.plan.Plan;
+import io.herald.actors.snapshot.Node;
 import io.herald.actors.snapshot.ServiceKey;
 import io.herald.allocator.plan.Planner;
 import java.util.HashSet;
@@ -103,6 +104,53 @@ class UnreachableOwnersTest {
       assertThat(owner.map(Candidate::node).orElse(null)).isEqualTo(reported);
       assertThat(site.silence()).hasSize(reported == null ? 1 : 0);
       assertThat(site.result.unannounced()).hasSize(reported == null ? 1 : 0);
+    }
+  }
+
+  /** Node "a" retires, and its successor "b" is out of sight. */
+  @ParameterizedTest(name = "{0}")
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          what                   | nodes | serving | missing | away | successor
+          its speaker is away    | a b c | a b c   | b       | b    | b
+          there is no third node | a b   | a b     | b       | b    | b
+          both speakers are away | a b c | a b c   | a b     | a b  | b
+          its node is dead       | a b c | a b c   | b       |      | c
+          its pod is gone        | a b c | a c     | b       | b    | c
+          """,
+      useHeadersInDisplayName = true)
+  void successorOfARetiringOwner(
+      String what, String nodes, String serving, String missing, String away, String successor) {
+    Site site = Site.with(names(nodes));
+    site.servingOn("s", names(serving)).service(service("s").local(), VIP);
+    site.label("a", Node.RETIRING_LABEL);
+    var reports =
+        site.input().speakers().stream()
+            .filter(one -> List.of(names(away)).contains(one.node()))
+            .toList();
+    Stream.of(names(missing)).forEach(site::dies);
+    Plan before = planned("s", names(nodes));
+    Assignment retiring = before.assignment(IpAddress.parse(VIP)).orElseThrow().retiring(true);
+    site.plan = Plan.of(before.version(), List.of(retiring), List.of());
+    var planner =
+        new Planner(
+            1,
+            site.plan,
+            site.settings,
+            () -> Set.of(names(missing)),
+            () -> reports,
+            plan -> {},
+            event -> {});
+
+    for (int pass = 0; pass < 2; pass++) {
+      site.result = planner.place(site.input(), List.of(), 0);
+      site.plan = planner.plan();
+
+      assertThat(site.candidates(VIP)).startsWith("a", successor);
+      assertThat(site.assignment(VIP).retiring()).isTrue();
+      assertThat(site.assignment(VIP).epoch()).isEqualTo(4);
     }
   }
 

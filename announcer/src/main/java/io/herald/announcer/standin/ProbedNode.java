@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** A node whose speaker is down, and what its probes show. Capture threads only read it. */
 final class ProbedNode {
@@ -60,7 +61,9 @@ final class ProbedNode {
 
   private boolean isAnnouncing(Link link) {
     return absent.addresses().isEmpty()
-        || absent.addresses().values().stream().anyMatch(links -> links.includes(link.name()));
+        || Stream.of(absent.addresses(), absent.newClients())
+            .flatMap(answered -> answered.values().stream())
+            .anyMatch(links -> links.includes(link.name()));
   }
 
   /** Whether the MAC address is one of this node's. */

@@ -38,6 +38,7 @@ final class StandInResponder {
   private final Predicate<MacAddress> speakers;
   private final StandIn.Events events;
   private volatile Map<IpAddress, ProbedNode> owners = Map.of();
+  private volatile Map<IpAddress, ProbedNode> successors = Map.of();
   private volatile Map<IpAddress, LinkSelection> forNewClients = Map.of();
 
   /** {@code giveUp} is called for a node that has clients whom this speaker cannot answer. */
@@ -53,9 +54,25 @@ final class StandInResponder {
   }
 
   void update(Collection<ProbedNode> nodes) {
-    Map<IpAddress, ProbedNode> next = new HashMap<>();
-    nodes.forEach(node -> node.absent.addresses().keySet().forEach(ip -> next.put(ip, node)));
-    owners = Map.copyOf(next);
+    owners = byAddress(nodes, StandInTarget::addresses);
+    successors = byAddress(nodes, StandInTarget::newClients);
+  }
+
+  private static Map<IpAddress, ProbedNode> byAddress(
+      Collection<ProbedNode> nodes,
+      Function<StandInTarget, Map<IpAddress, LinkSelection>> addresses) {
+    Map<IpAddress, ProbedNode> all = new HashMap<>();
+    nodes.forEach(node -> addresses.apply(node.absent).keySet().forEach(ip -> all.put(ip, node)));
+    return Map.copyOf(all);
+  }
+
+  /** The node to answer with. A client that asks this node alone is not new, and stays here. */
+  private Optional<ProbedNode> answerer(IpAddress address, EthernetFrame request) {
+    return owner(address)
+        .or(
+            () ->
+                Optional.ofNullable(
+                    request.destination().isMulticast() ? successors.get(address) : null));
   }
 
   Optional<ProbedNode> owner(IpAddress address) {
@@ -86,23 +103,24 @@ final class StandInResponder {
             reply(
                     port,
                     frame,
-                    ip -> owner(ip).filter(node::equals).flatMap(any -> node.mac(port, ip)))
+                    ip ->
+                        answerer(ip, frame).filter(node::equals).flatMap(any -> node.mac(port, ip)))
                 .ifPresent(reply -> replies.add(() -> port.send(reply))));
     replies.stream().skip(Math.max(0, replies.size() - MAX_RECENT_REPLIES)).forEach(Runnable::run);
   }
 
   /** Answers the frame if it is a request for an address that this node stands in for. */
   void answer(Port port, EthernetFrame frame) {
-    reply(port, frame, address -> resolve(port, address)).ifPresent(port::send);
+    reply(port, frame, address -> resolve(port, address, frame)).ifPresent(port::send);
   }
 
-  private Optional<MacAddress> resolve(Port port, IpAddress address) {
+  private Optional<MacAddress> resolve(Port port, IpAddress address, EthernetFrame request) {
     LinkSelection links = forNewClients.get(address);
     if (links != null && links.includes(port.name())) {
       return Optional.of(port.mac());
     }
     owner(address).filter(node -> node.cannotBeAnsweredFor(port, address)).ifPresent(giveUp);
-    return owner(address).flatMap(node -> node.mac(port, address));
+    return answerer(address, request).flatMap(node -> node.mac(port, address));
   }
 
   private Optional<byte[]> reply(

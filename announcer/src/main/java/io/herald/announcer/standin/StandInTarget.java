@@ -6,12 +6,14 @@ import io.herald.actors.plan.LinkSelection;
 import io.herald.announcer.neighbor.NodeIdentity;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /**
  * A node that this speaker stands in for.
  *
  * @param identity as its speaker last reported it
  * @param addresses the addresses that it announces, each with its interfaces
+ * @param newClients the addresses of retiring owners whose new clients it gets, as their successor
  * @param others the interfaces of other speakers that are known to stand in for it too; empty if
  *     this speaker is not to run the self-test
  * @param port the TCP port that its speaker listened on
@@ -21,6 +23,7 @@ public record StandInTarget(
     String node,
     NodeIdentity identity,
     Map<IpAddress, LinkSelection> addresses,
+    Map<IpAddress, LinkSelection> newClients,
     List<Link> others,
     int port,
     ProbeTurn turn,
@@ -28,12 +31,18 @@ public record StandInTarget(
 
   public StandInTarget {
     addresses = Map.copyOf(addresses);
+    newClients = Map.copyOf(newClients);
     others = List.copyOf(others);
   }
 
-  /** Whether the node announces {@code address} on {@code link}. */
+  /** Every address that is answered for in the node's name. */
+  public Stream<IpAddress> allAddresses() {
+    return Stream.concat(addresses.keySet().stream(), newClients.keySet().stream());
+  }
+
+  /** Whether the node answers for {@code address} on {@code link}. */
   boolean announces(IpAddress address, Link link) {
-    LinkSelection selection = addresses.get(address);
+    LinkSelection selection = addresses.getOrDefault(address, newClients.get(address));
     return selection != null
         && selection.includes(link.name())
         && link.carrier()

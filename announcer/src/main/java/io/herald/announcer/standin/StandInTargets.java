@@ -126,9 +126,37 @@ public final class StandInTargets {
         node,
         NodeIdentity.of(report, reports.values()),
         addresses,
+        newClients(node, states, plan, isWithItsOwner),
         tests ? others : List.of(),
         report.lane().port(),
         turn,
         turn.standby() && states.get(node).answers());
+  }
+
+  /**
+   * The addresses whose new clients {@code node} gets as the successor of a retiring owner. If the
+   * owner's speaker or the successor's node is down, all clients go to the owner instead.
+   */
+  private Map<IpAddress, LinkSelection> newClients(
+      String node, Map<String, NodeState> states, Plan plan, Predicate<Assignment> isWithItsOwner) {
+    if (states.get(node).status(nanoTime.getAsLong()) == NodeStatus.NODE_DOWN) {
+      return Map.of();
+    }
+    Map<IpAddress, LinkSelection> addresses = new HashMap<>();
+    for (Assignment planned : plan.assignments().values()) {
+      planned
+          .successor()
+          .filter(successor -> successor.node().equals(node))
+          .filter(successor -> planned.isOwnedBy(self) || isWithItsOwner.test(planned))
+          .filter(
+              successor ->
+                  planned
+                      .owner()
+                      .map(owner -> states.get(owner.node()))
+                      .filter(NodeState::isSpeakerDown)
+                      .isEmpty())
+          .ifPresent(successor -> addresses.put(planned.address(), successor.links()));
+    }
+    return addresses;
   }
 }

@@ -333,9 +333,7 @@ public final class Wire implements AddressWire, AutoCloseable {
     monitor.execute(
         () -> {
           Set<IpAddress> next =
-              all.stream()
-                  .flatMap(absent -> absent.addresses().keySet().stream())
-                  .collect(Collectors.toSet());
+              all.stream().flatMap(StandInTarget::allAddresses).collect(Collectors.toSet());
           next.stream().filter(address -> !borrowed.contains(address)).forEach(ports::listenFor);
           borrowed.stream().filter(address -> !next.contains(address)).forEach(this::ignore);
           borrowed = next;

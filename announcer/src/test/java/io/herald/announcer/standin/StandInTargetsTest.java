@@ -26,6 +26,8 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Node "b" answers for two addresses of "a", as "c" does. */
 class StandInTargetsTest {
@@ -84,6 +86,7 @@ class StandInTargetsTest {
                 "a",
                 new NodeIdentity(IpAddress.parse("192.0.2.1"), REPORTS.get("a").links(), Set.of()),
                 Map.of(FIRST, LinkSelection.ALL, SECOND, LinkSelection.ALL),
+                Map.of(),
                 REPORTS.get("c").links(),
                 7946,
                 new ProbeTurn(true, 0, 2, Duration.ofMillis(170)),
@@ -96,6 +99,45 @@ class StandInTargetsTest {
     StandInTarget absent = follow(Set.of(SECOND));
     assertThat(absent.addresses()).containsOnlyKeys(FIRST);
     assertThat(absent.others()).isEmpty();
+  }
+
+  @ParameterizedTest(name = "{0}")
+  @CsvSource({
+    "another node retires, c a b, true, true, HEARD, true",
+    "this node retires, b a c, true, false, HEARD, true",
+    "nobody retires, c a b, false, true, HEARD, false",
+    "another node is the successor, c b a, true, true, HEARD, false",
+    "the address was taken over, c a b, true, false, HEARD, false",
+    "the owner is away too, c a b, true, true, NO_PROCESS, false",
+  })
+  void standbyIsAway_isAnsweredForOnlyAsASuccessor(
+      String what,
+      String candidates,
+      boolean retiring,
+      boolean withOwner,
+      HelloStatus helloOfC,
+      boolean answered) {
+    Assignment planned =
+        new Assignment(
+            FIRST,
+            assignment(FIRST).services(),
+            Stream.of(candidates.split(" "))
+                .map(node -> new Candidate(node, LinkSelection.ALL))
+                .toList(),
+            1,
+            retiring);
+    nodes.hello("c", helloOfC, 0);
+
+    targets.update(Plan.of(PLAN.version(), List.of(planned), List.of()), REPORTS, any -> withOwner);
+
+    assertThat(told)
+        .filteredOn(target -> target.node().equals("a"))
+        .singleElement()
+        .satisfies(
+            target -> {
+              assertThat(target.addresses()).isEmpty();
+              assertThat(target.newClients().containsKey(FIRST)).isEqualTo(answered);
+            });
   }
 
   @Test

@@ -158,11 +158,19 @@ class StandInTest {
   }
 
   private void away(Link... links) {
+    away(addresses, Map.of(), links);
+  }
+
+  private void away(
+      Map<IpAddress, LinkSelection> owned,
+      Map<IpAddress, LinkSelection> newClients,
+      Link... links) {
     NodeIdentity identity =
         new NodeIdentity(IpAddress.parse("192.0.2.1"), List.of(links), Set.of());
     ProbeTurn turn = new ProbeTurn(true, 0, 2, Duration.ofMillis(170));
     standIn.update(
-        List.of(new StandInTarget("owner", identity, addresses, others, 7946, turn, false)), now);
+        List.of(new StandInTarget("owner", identity, owned, newClients, others, 7946, turn, false)),
+        now);
     pass(10);
   }
 
@@ -275,6 +283,33 @@ class StandInTest {
         .isInstanceOfSatisfying(
             NeighborAdvertisement.class,
             said -> assertThat(said.targetLinkLayer()).isEqualTo(OWNERS));
+  }
+
+  @Test
+  void successorIsAway_newClientsGetItsMac_untilItsNodeDies() {
+    away(Map.of(), addresses, ETH0);
+    EthernetFrame request = ArpPacket.request(CLIENT, CLIENTS, ADDRESS);
+    IpAddress client = IpAddress.parse("2001:db8::50");
+
+    assertThat(eth0.answers(request))
+        .singleElement()
+        .satisfies(reply -> assertThat(arp(reply).senderHardware()).isEqualTo(OWNERS));
+    assertThat(eth0.answers(NeighborSolicitation.request(CLIENT, client, ADDRESS_V6))).hasSize(1);
+
+    kernel = Map.of();
+    pass(1_000);
+    assertThat(eth0.answers(request)).isEmpty();
+  }
+
+  /** This node may be the retiring owner, which keeps the clients that know it. */
+  @Test
+  void successorIsAway_clientAsksThisNodeAlone_isNotSentToTheSuccessor() {
+    away(Map.of(), addresses, ETH0);
+    IpAddress client = IpAddress.parse("2001:db8::50");
+
+    assertThat(eth0.answers(ArpPacket.request(CLIENT, CLIENTS, ADDRESS).to(MINE))).isEmpty();
+    assertThat(eth0.answers(NeighborSolicitation.unicastRequest(CLIENT, client, MINE, ADDRESS_V6)))
+        .isEmpty();
   }
 
   @Test

@@ -170,7 +170,8 @@ public final class WireAgent implements WireListener {
             .collect(Collectors.toMap(IpAddress::parse, any -> LinkSelection.ALL));
     wire.standIn(
         List.of(
-            new StandInTarget("absent", identity(words), addresses, List.of(), 7946, turn, false)));
+            new StandInTarget(
+                "absent", identity(words), addresses, Map.of(), List.of(), 7946, turn, false)));
   }
 
   private static IpAddress address(String[] words) {
