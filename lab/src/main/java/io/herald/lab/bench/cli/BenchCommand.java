@@ -48,6 +48,7 @@ import picocli.CommandLine.Command;
       "  updates        what connections notice when speakers update, crash or hang",
       "  node-failures  what clients lose when a node fails halfway; false alarms",
       "  control-plane  what clients lose when a control plane node loses power",
+      "  spread         what herald.io/spread changes for clients",
       "  trouble        chance makes trouble for a night; users must still be served"
     })
 public final class BenchCommand {

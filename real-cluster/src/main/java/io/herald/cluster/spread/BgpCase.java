@@ -1,0 +1,74 @@
+package io.herald.cluster.spread;
+
+import io.herald.lab.Checkout;
+import io.herald.lab.node.Node;
+import io.herald.lab.router.BgpRouter;
+import java.nio.file.Path;
+import java.util.List;
+
+/** A router gets a third next hop for the addresses of {@link Target#ROUTED}. */
+record BgpCase(Workload workload, ChangeCases changes) {
+  static final Path FRR_IMAGE = Checkout.file("cluster-bootstrap/target/herald-frr-image.tar");
+
+  private static final String NETWORK4 = "10.99.0.0/24";
+  private static final String NETWORK6 = "fd00:99::/112";
+
+  private static final String POOL =
+      """
+      apiVersion: metallb.io/v1beta1
+      kind: IPAddressPool
+      metadata: {name: routed, namespace: herald-system}
+      spec: {addresses: [%s, "%s"]}
+      """;
+
+  private static final String PEER =
+      """
+      apiVersion: metallb.io/v1beta2
+      kind: BGPPeer
+      metadata: {name: %s, namespace: herald-system}
+      spec: {myASN: %d, peerASN: %d, peerAddress: "%s"}
+      """;
+
+  private static final String ADVERTISEMENT =
+      """
+      apiVersion: metallb.io/v1beta1
+      kind: BGPAdvertisement
+      metadata: {name: routed, namespace: herald-system}
+      spec:
+        ipAddressPools: [routed]
+        nodeSelectors: [{matchExpressions: [{key: kubernetes.io/hostname, operator: In, values: %s}]}]
+      """;
+
+  void run() {
+    var cluster = workload.cluster();
+    var host = cluster.lan().plug("router-1", cluster.addresses().bgpRouter(1));
+    var router = BgpRouter.frr(host, cluster.folder().resolve(host.name()));
+    router.leads(cluster.clientHost(), NETWORK4, NETWORK6);
+    workload.apply(
+        String.join(
+            "---\n",
+            POOL.formatted(NETWORK4, NETWORK6),
+            PEER.formatted("ipv4", BgpRouter.NODES_ASN, BgpRouter.ASN, host.addresses().ipv4()),
+            PEER.formatted("ipv6", BgpRouter.NODES_ASN, BgpRouter.ASN, host.addresses().ipv6())));
+    workload.createServices(Target.ROUTED);
+    advertiseFrom(cluster.nodes().subList(0, 2), router);
+    workload.awaitServing(Target.ROUTED, workload.nodeNames());
+    changes.countBroken(
+        "a BGP next hop is added", Target.ROUTED, () -> advertiseFrom(cluster.nodes(), router));
+    Target.ROUTED.forEach(
+        target -> workload.api().delete(Workload.SERVICES + "/" + target.service()));
+    workload.kubectl("-n herald-system delete bgppeers,bgpadvertisements --all");
+  }
+
+  private void advertiseFrom(List<Node> nodes, BgpRouter router) {
+    workload.apply(ADVERTISEMENT.formatted(nodes));
+    for (var target : Target.ROUTED) {
+      var prefix = target.address() + (target.ipv6() ? "/128" : "/32");
+      router.awaitNextHops(
+          nodes.size() + " next hops for " + target,
+          prefix,
+          hops -> hops.size() == nodes.size(),
+          Workload.TIMEOUT);
+    }
+  }
+}

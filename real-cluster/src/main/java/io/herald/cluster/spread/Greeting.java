@@ -1,0 +1,44 @@
+package io.herald.cluster.spread;
+
+import io.herald.lab.network.Host;
+import io.herald.lab.node.Node;
+import java.io.IOException;
+import java.util.List;
+
+/**
+ * What a pod tells a client about their connection.
+ *
+ * @param node the pod's node
+ * @param client the client's address as the pod sees it
+ */
+public record Greeting(String pod, String node, String client) {
+  static Greeting parse(String line) throws IOException {
+    String[] words = line.strip().split(" ", -1);
+    if (words.length < 3) {
+      throw new IOException("this is no greeting: " + line);
+    }
+    return new Greeting(words[0], words[1], words[2]);
+  }
+
+  /**
+   * The node whose kube-proxy translates the connection. If the pod is elsewhere, it sees that node
+   * as its client.
+   */
+  String entry(List<Node> nodes) {
+    return nodes.stream()
+        .filter(each -> isFrom(each.host()))
+        .map(Node::name)
+        .findFirst()
+        .orElse(node);
+  }
+
+  /** Whether the pod sees one of this host's addresses. */
+  public boolean isFrom(Host host) {
+    return client.equals(host.addresses().ipv4()) || client.equals(host.addresses().ipv6());
+  }
+
+  /** Whether the connection has state on this node, which is lost with it. */
+  boolean dependsOn(Node failed) {
+    return node.equals(failed.name()) || isFrom(failed.host());
+  }
+}

@@ -1,0 +1,151 @@
+package io.herald.cluster.spread;
+
+import io.herald.cluster.spread.Results.Value;
+import io.herald.cluster.spread.Target.Policy;
+import io.herald.lab.network.LabException;
+import io.herald.lab.network.Lan;
+import io.herald.lab.network.Namespace;
+import io.herald.lab.node.Node;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.DatagramPacket;
+import java.net.DatagramSocket;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Measures the CPU time that the announcing node spends on a packet for a pod on another node.
+ *
+ * <p>All hosts share one kernel, which carries a packet on the sender's thread. So the switch drops
+ * the packets when they leave the node, and the cost is the time to send one, less the time to send
+ * one that the node drops on arrival. The fastest of many batches counts, because other work only
+ * adds time.
+ */
+record PacketCost(Workload workload, FarClients far, Node announcer) {
+  private static final int BATCHES = 200;
+  private static final int BATCH = 200;
+  private static final int MAX_FLOWS = 40;
+  private static final int PAYLOAD = 64;
+  private static final String TABLE = "packet-cost";
+  private static final Pattern COUNTER = Pattern.compile("counter packets (\\d+)");
+
+  /** The targets whose packets can leave the announcing node. */
+  static final List<Target> TARGETS =
+      Target.ON_LAN.stream()
+          .filter(target -> target.spread() || target.policy() == Policy.Cluster)
+          .toList();
+
+  /** The nanoseconds for each of {@link #TARGETS}. */
+  Map<Target, Double> measure() {
+    far.routeFromNodes();
+    var lan = workload.cluster().lan().namespace();
+    var flows = new LinkedHashMap<Target, DatagramSocket>();
+    var baselines = new HashMap<Target, DatagramSocket>();
+    try {
+      for (var target : TARGETS) {
+        flows.put(target, workload.inClient(() -> flowToAnotherNode(target)));
+        baselines.put(target, workload.inClient(() -> connect(target, Target.UPLOAD_PORT)));
+      }
+      drop(lan, announcer.name(), Target.ECHO_PORT);
+      drop(announcer.namespace(), Lan.INTERFACE, Target.UPLOAD_PORT);
+      var fastest = new HashMap<DatagramSocket, Long>();
+      for (int i = 0; i < BATCHES; i++) {
+        Stream.concat(flows.values().stream(), baselines.values().stream())
+            .forEach(socket -> fastest.merge(socket, timeBatch(socket), Math::min));
+      }
+      requireAllDropped(lan);
+      requireAllDropped(announcer.namespace());
+      return TARGETS.stream()
+          .collect(
+              Collectors.toMap(
+                  target -> target,
+                  target ->
+                      (double) (fastest.get(flows.get(target)) - fastest.get(baselines.get(target)))
+                          / BATCH));
+    } finally {
+      flows.values().forEach(DatagramSocket::close);
+      baselines.values().forEach(DatagramSocket::close);
+      Stream.of(lan, announcer.namespace())
+          .forEach(namespace -> namespace.run("nft", "delete", "table", "netdev", TABLE));
+    }
+  }
+
+  private DatagramSocket connect(Target target, int port) throws IOException {
+    var socket = new DatagramSocket(far.next(target));
+    socket.connect(target.port(port));
+    return socket;
+  }
+
+  private DatagramSocket flowToAnotherNode(Target target) throws IOException {
+    var nodes = workload.cluster().nodes();
+    for (int i = 0; i < MAX_FLOWS; i++) {
+      var socket = connect(target, Target.ECHO_PORT);
+      var node =
+          Sockets.query(socket, PAYLOAD)
+              .map(greeting -> target.spread() ? greeting.entry(nodes) : greeting.node());
+      if (node.isPresent() && !node.get().equals(announcer.name())) {
+        return socket;
+      }
+      socket.close();
+    }
+    throw new IOException("no UDP flow to " + target + " leaves " + announcer);
+  }
+
+  private static void drop(Namespace namespace, String device, int port) {
+    var rules =
+        """
+        table netdev %s {
+          chain ingress {
+            type filter hook ingress device "%s" priority -500
+            udp dport %d counter drop
+          }
+        }
+        """
+            .formatted(TABLE, device, port);
+    namespace.runWithInput(rules, "nft", "-f", "-").orThrow("nft in " + namespace);
+  }
+
+  /** Packets that took another path would make the times meaningless. */
+  private static void requireAllDropped(Namespace namespace) {
+    var counter =
+        COUNTER.matcher(namespace.run("nft", "list", "table", "netdev", TABLE).orThrow("nft"));
+    long dropped = counter.find() ? Long.parseLong(counter.group(1)) : 0;
+    long sent = (long) TARGETS.size() * BATCHES * BATCH;
+    if (dropped < 0.99 * sent) {
+      throw new LabException("only " + dropped + " of " + sent + " packets reached " + namespace);
+    }
+  }
+
+  private static long timeBatch(DatagramSocket socket) {
+    var packet = new DatagramPacket(new byte[PAYLOAD], PAYLOAD);
+    long start = System.nanoTime();
+    try {
+      for (int i = 0; i < BATCH; i++) {
+        socket.send(packet);
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    return System.nanoTime() - start;
+  }
+
+  void addTo(Results results) {
+    var costs = measure();
+    results.add(
+        "CPU of the announcing node per packet that it passes on, ns",
+        "at most Cluster's without spreading",
+        target ->
+            costs.containsKey(target)
+                ? Value.of(
+                    costs.get(target)
+                        <= costs.get(new Target(Policy.Cluster, false, false, target.ipv6())),
+                    "%.0f",
+                    costs.get(target))
+                : Value.NOT_APPLICABLE);
+  }
+}

@@ -1,0 +1,76 @@
+# The server in each pod. A greeting is one line: the pod, its node, and the client's address as the pod sees it.
+#
+#   TCP 7   greets and echoes; sends "!" when the pod ends
+#   TCP 9   reads to the end, and answers with the number of bytes
+#   TCP 19  sends without end
+#   TCP 80  answers an HTTP request with the node's name
+#   UDP 7   answers with a greeting and the length of the query
+use strict;
+use IO::Socket::IP;
+
+my $block = 'x' x 65536;
+my (%listeners, %connections, $readers, $writers);
+
+sub open_port {
+    my $socket = IO::Socket::IP->new(LocalHost => '::', V6Only => 0, ReuseAddr => 1, @_) or die $@;
+    $socket->blocking(0);
+    vec($readers, fileno $socket, 1) = 1;
+    return $socket;
+}
+
+sub greeting {
+    return "$ENV{HOSTNAME} $ENV{NODE} " . ($_[0]->peerhost =~ s/^::ffff://r);
+}
+
+sub accept_on {
+    my ($listener) = @_;
+    my $socket = $listener->accept or return;
+    my $port = $listener->sockport;
+    $socket->blocking(0);
+    $connections{fileno $socket} = {socket => $socket, port => $port, bytes => 0};
+    vec($port == 19 ? $writers : $readers, fileno $socket, 1) = 1;
+    syswrite $socket, greeting($socket) . "\n" if $port == 7;
+}
+
+# Returns whether the connection stays open.
+sub serve {
+    my ($connection) = @_;
+    my ($socket, $port) = @$connection{qw(socket port)};
+    return syswrite($socket, $block) || $!{EAGAIN} if $port == 19;
+    my $length = sysread $socket, my $data, 65536;
+    return $!{EAGAIN} unless defined $length;
+    return $length && syswrite $socket, $data if $port == 7;
+    $connection->{bytes} += $length;
+    return 1 if $port == 9 && $length;
+    syswrite $socket, $port == 9 ? "$connection->{bytes}\n"
+        : "HTTP/1.0 200 OK\r\nContent-Length: " . length($ENV{NODE}) . "\r\n\r\n$ENV{NODE}";
+    return 0;
+}
+
+$SIG{PIPE} = 'IGNORE';
+$SIG{TERM} = sub {
+    syswrite $_->{socket}, '!' for grep { $_->{port} == 7 } values %connections;
+    exit;
+};
+my $udp = open_port(LocalPort => 7, Proto => 'udp');
+for my $port (7, 9, 19, 80) {
+    my $listener = open_port(LocalPort => $port, Listen => 1024);
+    $listeners{fileno $listener} = $listener;
+}
+while (1) {
+    next if select(my $readable = $readers, my $writable = $writers, undef, 1) < 1;
+    my $ready = unpack 'b*', $readable | ($writable // '');
+    while ($ready =~ /1/g) {
+        my $fd = pos($ready) - 1;
+        if ($fd == fileno $udp) {
+            $udp->send(greeting($udp) . ' ' . length $_) if $udp->recv($_, 65536);
+        } elsif ($listeners{$fd}) {
+            accept_on($listeners{$fd});
+        } elsif (!serve($connections{$fd})) {
+            vec($readers, $fd, 1) = vec($writers, $fd, 1) = 0;
+            delete $connections{$fd};
+        }
+    }
+    # Serving several connections in one round takes less CPU time.
+    select undef, undef, undef, 0.001;
+}
