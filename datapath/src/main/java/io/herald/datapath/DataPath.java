@@ -205,7 +205,12 @@ public final class DataPath implements AutoCloseable {
   }
 
   private void publish(boolean reached, long now) {
-    boolean loaded = hooked.isPresent() || target == null || target.addresses().isEmpty();
+    // A settled status confirms the rules, so it must not come before the addresses that are
+    // installed.
+    boolean loaded =
+        (hooked.isPresent() && (reached || status.settled()))
+            || target == null
+            || target.addresses().isEmpty();
     boolean settled =
         loaded && joinedAt.isPresent() && now - joinedAt.getAsLong() >= SETTLING_TIME.toNanos();
     Set<IpAddress> installed =

@@ -8,12 +8,14 @@ import io.herald.actors.spread.Backend;
 import io.herald.actors.spread.Backend.Share;
 import io.herald.actors.spread.SpreadAddress;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /** Divides one address among the nodes of its segment. Made for one pass. */
@@ -24,6 +26,7 @@ final class Division {
   private final Optional<SpreadAddress> previous;
   private final Set<String> announcers;
   private final SortedMap<String, Backend> backends = new TreeMap<>();
+  private final Set<String> passed = new HashSet<>();
 
   /**
    * Finds the backends.
@@ -59,12 +62,20 @@ final class Division {
               && nodes.hasDataPath(node)) {
             String link = port.link().name();
             Backend last = before.get(node);
-            boolean verified =
-                (last != null && last.verified() && last.link().equals(link))
-                    || nodes.isVerified(node, port.link(), address, macs);
+            boolean verified = last != null && last.verified() && last.link().equals(link);
+            if (verified || nodes.isVerified(node, port.link(), address, macs)) {
+              passed.add(node);
+            }
             backends.put(node, new Backend(node, link, nextHop.get(), verified, idleShare(node)));
           }
         });
+    // A node searches only on verified nodes, so the table that verifies it must verify the
+    // announcers too.
+    if (wasActive() || passed.containsAll(announcers)) {
+      backends.replaceAll(
+          (node, each) ->
+              new Backend(node, each.link(), each.nextHop(), passed.contains(node), each.share()));
+    }
     before.forEach(
         (node, last) -> {
           if (recentlyDown.contains(node)) {
@@ -74,15 +85,37 @@ final class Division {
         });
   }
 
+  private boolean wasActive() {
+    return previous.filter(SpreadAddress::active).isPresent();
+  }
+
   private Share idleShare(String node) {
     return request.mayHaveConnections(node, snapshot) ? Share.DRAINING : Share.NONE;
   }
 
   /** An announcer that cannot pass traffic to other nodes yet. */
   Optional<String> unverifiedAnnouncer() {
-    return announcers.stream()
-        .filter(node -> !backends.containsKey(node) || !backends.get(node).verified())
-        .findFirst();
+    return announcers.stream().filter(node -> !passed.contains(node)).findFirst();
+  }
+
+  /** Whether a verified node has not confirmed its rules yet. */
+  boolean isAnyLoading() {
+    return backends.values().stream()
+        .anyMatch(backend -> backend.verified() && isLoading(backend.node()));
+  }
+
+  /**
+   * Until a node has loaded its verification, it resets other nodes' connections instead of
+   * searching for them.
+   */
+  private boolean isLoading(String node) {
+    boolean hasShare =
+        wasActive()
+            && previous
+                .flatMap(entry -> entry.backend(node))
+                .filter(last -> last.share() == Share.ACTIVE)
+                .isPresent();
+    return !hasShare && !nodes.hasLoadedVerification(node, request.address());
   }
 
   /**
@@ -122,13 +155,18 @@ final class Division {
         ready.put(backend.node(), weight);
       }
     }
-    Map<String, Integer> staying = new HashMap<>(ready);
-    staying.keySet().removeIf(nodes::isDraining);
-    if (!staying.isEmpty()) {
-      return staying;
-    }
     // Without any ready pod, the announcer serves with its terminating pods.
-    return ready.isEmpty() ? announcerWeights() : ready;
+    return ready.isEmpty()
+        ? announcerWeights()
+        : avoid(nodes::isDraining, avoid(this::isLoading, ready));
+  }
+
+  /** Leaves some nodes out, unless no others remain. */
+  private static Map<String, Integer> avoid(
+      Predicate<String> unwanted, Map<String, Integer> weights) {
+    Map<String, Integer> others = new HashMap<>(weights);
+    others.keySet().removeIf(unwanted);
+    return others.isEmpty() ? weights : others;
   }
 
   private Map<String, Integer> announcerWeights() {

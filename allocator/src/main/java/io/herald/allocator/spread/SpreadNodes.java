@@ -76,6 +76,16 @@ final class SpreadNodes {
             .isPresent();
   }
 
+  /**
+   * Whether the node's rules for the address no longer come from a table that lists it as
+   * unverified.
+   */
+  boolean hasLoadedVerification(String node, IpAddress address) {
+    return status(node)
+        .filter(status -> status.settled() && !status.installed().contains(address))
+        .isPresent();
+  }
+
   /** Whether a node that is up should get new connections only if no other node can. */
   boolean isDraining(String name) {
     Node node = input.snapshot().nodes().get(name);

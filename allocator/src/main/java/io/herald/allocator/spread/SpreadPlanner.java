@@ -26,8 +26,8 @@ import java.util.stream.Stream;
  * thread-safe; times are those of {@link System#nanoTime}.
  */
 public final class SpreadPlanner {
-  /** The time for a table with verified nodes to reach all speakers before it is activated. */
-  static final Duration ACTIVATION_DELAY = Duration.ofSeconds(1);
+  /** How long activation waits for all verified nodes to confirm their rules. */
+  static final Duration LOADING_TIMEOUT = Duration.ofSeconds(10);
 
   /** After this time a path that is not verified is reported. */
   static final Duration VERIFICATION_TIMEOUT = Duration.ofSeconds(20);
@@ -53,7 +53,7 @@ public final class SpreadPlanner {
 
   private final boolean ignoreExcludeLabel;
   private final Timers<String> down = new Timers<>();
-  private final Timers<IpAddress> verified = new Timers<>();
+  private final Timers<IpAddress> loading = new Timers<>();
   private final Timers<IpAddress> unverified = new Timers<>();
   private Map<IpAddress, SpreadAddress> table = new TreeMap<>();
 
@@ -74,7 +74,7 @@ public final class SpreadPlanner {
     }
     table = pass.next;
     boolean waiting =
-        Stream.of(down, verified, unverified).map(Timers::endPass).toList().contains(true);
+        Stream.of(down, loading, unverified).map(Timers::endPass).toList().contains(true);
     return new Result(List.copyOf(table.values()), pass.conditions, waiting);
   }
 
@@ -136,7 +136,9 @@ public final class SpreadPlanner {
       boolean active =
           obstacle.isEmpty()
               && (previous.filter(SpreadAddress::active).isPresent()
-                  || (pending.isEmpty() && verified.hasLasted(address, ACTIVATION_DELAY, now)));
+                  || (pending.isEmpty()
+                      && (!division.isAnyLoading()
+                          || loading.hasLasted(address, LOADING_TIMEOUT, now))));
       SpreadAddress entry = division.entry(active);
       next.put(address, previous.filter(entry::equals).orElse(entry));
       Optional<Fallback> fallback =

@@ -55,6 +55,7 @@ class SpreadPlannerTest {
   private List<RoutedAddress> routed = List.of();
   private SpreadPlanner planner = new SpreadPlanner(List.of(), false);
   private SpreadPlanner.Result result = new SpreadPlanner.Result(List.of(), Map.of(), false);
+  private final Set<String> slow = new HashSet<>();
   private long now;
 
   @BeforeEach
@@ -106,7 +107,30 @@ class SpreadPlannerTest {
             .withDataPath(status));
   }
 
+  /** A speaker that has loaded a table which verifies it no longer lists the address. */
+  private void loadTable() {
+    result.table().stream()
+        .flatMap(entry -> entry.backends().stream())
+        .filter(backend -> backend.verified() && !slow.contains(backend.node()))
+        .forEach(
+            backend ->
+                speakers.computeIfPresent(
+                    backend.node(),
+                    (node, report) ->
+                        report.withDataPath(
+                            report
+                                .dataPath()
+                                .map(
+                                    status ->
+                                        new DataPathStatus(
+                                            status.problem(),
+                                            status.settled(),
+                                            Set.of(),
+                                            status.probes())))));
+  }
+
   private void pass(int seconds) {
+    loadTable();
     now += Duration.ofSeconds(seconds).toNanos();
     var byKey = services.stream().collect(Collectors.toMap(Service::key, service -> service));
     var snapshot =
@@ -214,7 +238,34 @@ class SpreadPlannerTest {
     assertThat(entry().share("c")).isZero();
     report("c", Optional.of(working("c")), "10.0.0.");
     pass(1);
+    assertThat(entry().share("c")).isZero();
+    pass(1);
     assertThat(entry().share("c")).isGreaterThan(0.3);
+  }
+
+  /** Until then it would reset the connections of other nodes instead of searching for them. */
+  @Test
+  void nodeThatIsSlowToLoadItsVerification_delaysActivation_andGetsNoShareUntilItHas() {
+    slow.add("c");
+    settle();
+    pass(5);
+    assertThat(entry().active()).isFalse();
+
+    pass(5);
+    assertThat(percentages()).containsExactly(50L, 50L, 0L);
+
+    slow.clear();
+    pass(1);
+    assertThat(entry().share("c")).isGreaterThan(0.3);
+  }
+
+  /** A node must know that the announcer is verified, or it would not search there. */
+  @Test
+  void nodesOfANewAddress_areNotVerifiedBeforeItsAnnouncer() {
+    report("a", Optional.of(DataPathStatus.STARTING), "10.0.0.");
+    settle();
+
+    assertThat(entry().backends()).hasSize(3).noneMatch(backend -> backend.verified());
   }
 
   @Test
