@@ -131,7 +131,7 @@ record ChangeCases(Workload workload, Results results, Node announcer, Node othe
         Stream.concat(
             Stream.of(
                 "env",
-                "KUBECONFIG=" + controlPlane.kubeconfig(),
+                "KUBECONFIG=" + controlPlane.kubeconfigOnTheLan(),
                 Checkout.file("bin/herald").toString()),
             Stream.of(arguments));
     workload
@@ -222,7 +222,7 @@ record ChangeCases(Workload workload, Results results, Node announcer, Node othe
       long fault = node.powerOff();
       Threads.sleep(OUTAGE_WATCH);
       var seen = requests.stop();
-      // Under policy Cluster, kube-proxy also has to drop the node's pod.
+
       results.add(
           what + ": new connections fail for, s",
           "at most 1",
