@@ -15,16 +15,16 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code herald bundle}: everything that a problem report needs, in one file. */
+/** {@code herald bundle}: collects the data for a problem report in one archive. */
 @Command(
     name = "bundle",
     description = {
-      "Writes the speakers' state, metrics and logs, the objects that Herald looks at, and versions"
+      "Writes the speakers' state, metrics and logs, the objects that Herald uses, and versions"
           + " into one archive that you can attach to a problem report.",
       "",
-      "Left out are Secrets, passwords, values of environment variables, annotations of other"
+      "The archive omits Secrets, passwords, values of environment variables, annotations of other"
           + " programs, e-mail addresses, and in logs the addresses of hosts that are neither nodes"
-          + " nor Services. The archive contains names of Services, nodes and namespaces: check it"
+          + " nor Services. It contains names of Services, nodes and namespaces: check it"
           + " before you publish it."
     },
     exitCodeList = {"0:written", OperatorCommand.NO_ANSWER, Subcommand.FAULT})

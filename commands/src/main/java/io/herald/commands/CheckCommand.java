@@ -10,17 +10,16 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code herald check}: every problem of a configuration. */
+/** {@code herald check}: validates a configuration. */
 @Command(
     name = "check",
     description = {
       "Prints every problem of a configuration, with object, field, reason and fix.",
       "",
-      "All files are checked together, as if applied to an empty cluster. Services that can have no"
-          + " address are problems too, and, if there are Nodes, so are Services that no node would"
+      "All files are checked together, as if applied to an empty cluster. Services that cannot get an address are problems too, and, if there are Nodes, so are Services that no node would"
           + " announce. The check assumes that every Node has a speaker that reaches every address,"
           + " and that there are endpoints everywhere if there is no EndpointSlice. For a Service"
-          + " without cluster addresses, ipFamilies and ipFamilyPolicy decide about the families of"
+          + " without cluster addresses, ipFamilies and ipFamilyPolicy determine the families of"
           + " its addresses; without these it gets IPv4, or IPv6 if the pools have nothing else.",
       "",
       "Files without an IPAddressPool are checked as part of a configuration. Standard error says"
@@ -29,7 +28,7 @@ import picocli.CommandLine.Option;
     exitCodeList = {
       "0:no errors; there may be warnings",
       "1:errors were found",
-      "2:wrong command line, an unreadable file, or no answer from the cluster",
+      "2:invalid arguments, an unreadable file, or no answer from the cluster",
       Subcommand.FAULT
     })
 final class CheckCommand extends Subcommand {

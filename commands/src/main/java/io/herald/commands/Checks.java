@@ -28,7 +28,7 @@ import java.util.regex.Pattern;
 /** Finds the problems of a cluster that was read from documents. */
 final class Checks {
 
-  /** Field, reason and fix in the message of an event. */
+  /** Matches the field, reason and fix in the message of an event. */
   private static final Pattern UNMET = Pattern.compile("(?:(metadata\\.\\S+) )?(.*?); (.*)");
 
   private static final Pattern LINE_OF_TEXT = Pattern.compile("line ([0-9]{1,9}): (.*)");
@@ -36,9 +36,9 @@ final class Checks {
   private Checks() {}
 
   /**
-   * Every problem, errors first.
+   * Returns all problems, errors first.
    *
-   * @throws DocumentException when an object does not have the form of its kind
+   * @throws DocumentException if an object does not match the schema of its kind
    */
   static List<ConfigurationProblem> of(
       Documents documents, String namespace, String configMap, PreviewSettings settings)
@@ -64,8 +64,8 @@ final class Checks {
   }
 
   /**
-   * Files without pools hold a part of a configuration, and what they refer to may be in the other
-   * part. A running cluster has no other part.
+   * Downgrades errors to warnings for files without pools. Such files are only part of a
+   * configuration, and the objects that they refer to may be in other files.
    */
   private static List<ConfigurationProblem> ofPart(
       List<ConfigurationProblem> problems, Documents documents) {
@@ -108,7 +108,7 @@ final class Checks {
         problem.severity());
   }
 
-  /** What the speakers accept as configuration, although it will not do what was meant. */
+  /** Finds configuration that the speakers accept, but that will not work as intended. */
   private static List<ConfigurationProblem> beyondTheReaders(Documents seen) {
     List<ResourceSource> pools = seen.resources("IPAddressPool");
     List<ConfigurationProblem> problems = new ArrayList<>(PeerChecks.of(seen));
@@ -123,18 +123,18 @@ final class Checks {
   }
 
   /**
-   * The problems of a configuration without those of Services.
+   * Returns the problems of the configuration, but not those of Services.
    *
    * @param given the files
-   * @param all the files and the cluster that they are meant for
-   * @param snapshot what the allocator reads in {@code all}
+   * @param all the files merged with the cluster that they are meant for
+   * @param snapshot the allocator's view of {@code all}
    */
   static List<ConfigurationProblem> ofConfiguration(
       Documents given, Documents all, ClusterSnapshot snapshot, String namespace, String configMap)
       throws DocumentException {
     List<ConfigurationProblem> problems =
         new ArrayList<>(DocumentProblems.of(given, namespace, configMap));
-    // "There is no configuration" only follows from a misspelt kind or a wrong name.
+    // Omit "there is no configuration" if a misspelt kind or a wrong name explains it.
     boolean isExplained = problems.stream().anyMatch(ConfigurationProblem::isError);
     snapshot.problems().stream()
         .filter(problem -> !isExplained || all.find(problem.object()).isPresent())
@@ -143,7 +143,7 @@ final class Checks {
     return problems;
   }
 
-  /** The errors in objects that have a wrong namespace as well. */
+  /** Returns the errors in objects that are also in the wrong namespace. */
   private static List<ConfigurationProblem> elsewhere(
       Documents documents, String namespace, String configMap) throws DocumentException {
     List<ConfigurationProblem> problems = new ArrayList<>();
@@ -161,7 +161,7 @@ final class Checks {
     return problems;
   }
 
-  /** What the allocator would say about a Service. */
+  /** Returns the problems that the allocator would report for a Service. */
   private static List<ConfigurationProblem> ofService(ServiceKey key, Outlook outlook) {
     ObjectRef service = new ObjectRef("v1", "Service", key.namespace(), key.name(), "");
     List<ConfigurationProblem> problems = new ArrayList<>();
@@ -202,11 +202,11 @@ final class Checks {
     return problems;
   }
 
-  /** A line of the result, with the position of the problem in the documents. */
+  /** Builds an output row, with the position of the problem in its file. */
   static Map<String, Object> row(ConfigurationProblem problem, Documents documents) {
     String reason = problem.message();
     Optional<Document> document = documents.find(problem.object());
-    // A problem in a ConfigMap's text names the line of that text.
+    // A problem in a ConfigMap has a line number relative to the embedded text.
     Matcher inText = LINE_OF_TEXT.matcher(reason);
     String field = problem.object().kind().equals("ConfigMap") ? "data.config" : problem.field();
     String source = document.map(one -> one.position(field)).orElse("");

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Options for the cluster, and for the speakers' settings that decide about addresses. */
+/** Options for the cluster, and for the speakers' settings that affect allocation and placement. */
 final class ClusterOptions {
 
   private static final String DEFAULT_NAMESPACE = "herald-system";
@@ -51,7 +51,7 @@ final class ClusterOptions {
 
   ClusterOptions() {}
 
-  /** The namespace of the configuration; {@code files} may tell it. */
+  /** Returns the namespace of the configuration, which may be inferred from {@code files}. */
   String namespace(Documents files) {
     if (namespace != null) {
       return namespace;
@@ -59,7 +59,7 @@ final class ClusterOptions {
     return InCluster.namespace().or(() -> files.namespace(configMap)).orElse(DEFAULT_NAMESPACE);
   }
 
-  /** What {@link #namespace} assumed about {@code files}, unless it is beyond doubt. */
+  /** Returns a note if {@link #namespace} had to guess. */
   Optional<String> assumption(Documents files) {
     if (namespace != null || files.configuration().all().isEmpty()) {
       return Optional.empty();

@@ -14,12 +14,12 @@ import picocli.CommandLine.Unmatched;
 @Command(name = "__complete", hidden = true)
 final class CompleteCommand implements Callable<Integer> {
 
-  /** Tell cobra, kubectl's library, whether the shell completes file names. */
+  /** These directives tell cobra, kubectl's CLI library, whether to complete file names. */
   private static final String NO_FILES = ":4";
 
   private static final String FILES = ":0";
 
-  @SuppressWarnings("unused") // accepts the words, which call() reads as they were typed
+  @SuppressWarnings("unused") // call() reads the original arguments instead
   @Parameters
   private List<String> words = new ArrayList<>();
 

@@ -17,11 +17,11 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code herald convert}: the v0.9 ConfigMap as custom resources. */
+/** {@code herald convert}: converts the v0.9 ConfigMap to custom resources. */
 @Command(
     name = "convert",
     description = {
-      "Writes the custom resources that mean the same as MetalLB's ConfigMap of v0.9 to v0.12.",
+      "Writes the custom resources that are equivalent to MetalLB's ConfigMap of v0.9 to v0.12.",
       "",
       "The output is for 'kubectl apply -f -'. Herald uses the custom resources as soon as there is"
           + " an IPAddressPool, and keeps every address. If a pool needs another name, standard"
@@ -29,13 +29,13 @@ import picocli.CommandLine.Option;
     },
     exitCodeList = {
       "0:converted; standard error names the parts that no Service can use, which were left out",
-      "1:the ConfigMap is invalid, or no custom resource can say the same; each problem is named",
-      "2:wrong command line, an unreadable file, no ConfigMap, or no answer from the cluster",
+      "1:the ConfigMap is invalid, or custom resources cannot express it; each problem is listed",
+      "2:invalid arguments, an unreadable file, no ConfigMap, or no answer from the cluster",
       Subcommand.FAULT
     })
 final class ConvertCommand extends Subcommand {
 
-  /** What can be applied; a table cannot. */
+  /** The formats that kubectl can apply. */
   private enum Format {
     YAML,
     JSON
@@ -104,7 +104,7 @@ final class ConvertCommand extends Subcommand {
     return FINE;
   }
 
-  /** The one with the configuration, else the one with the right name. */
+  /** Returns the ConfigMap that has a configuration, or else the one with the given name. */
   private static Optional<Document> configMap(Documents documents, String name) throws IOException {
     List<Document> all =
         documents.all().stream().filter(one -> one.kind().equals("ConfigMap")).toList();
@@ -120,7 +120,7 @@ final class ConvertCommand extends Subcommand {
     return named.stream().findFirst();
   }
 
-  /** There is nothing to convert: says why, as {@code check} would. */
+  /** Reports why there is nothing to convert, as {@code check} would. */
   private int explain(Documents documents, String name) throws IOException {
     List<ConfigurationProblem> problems =
         DocumentProblems.of(documents, cluster.namespace(documents), name).stream()
@@ -139,7 +139,7 @@ final class ConvertCommand extends Subcommand {
                 + missing
                 + (documents.configuration().all().isEmpty()
                     ? "; name the file that has it"
-                    : ", but custom resources, which need no conversion"));
+                    : ", only custom resources, which need no conversion"));
   }
 
   private void print(List<ConfigurationProblem> problems, Documents documents) {

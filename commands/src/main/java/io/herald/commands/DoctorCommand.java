@@ -20,7 +20,7 @@ import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/** {@code herald doctor}: finds what is wrong with speakers, nodes, network and settings. */
+/** {@code herald doctor}: diagnoses speakers, nodes, the network and settings. */
 @Command(
     name = "doctor",
     description = {
@@ -39,7 +39,7 @@ import picocli.CommandLine.Mixin;
     })
 final class DoctorCommand extends OperatorCommand {
 
-  /** What other load balancers run as. */
+  /** The API paths in which to search for other load balancers. */
   private static final List<String> WORKLOADS =
       List.of(
           "/apis/apps/v1/daemonsets",
@@ -76,7 +76,7 @@ final class DoctorCommand extends OperatorCommand {
       say("No problems found with " + count(speakers.all().size(), "speaker") + ".");
     }
     if (output.isTable()) {
-      // Sentences in columns would be wider than any terminal.
+      // A table of whole sentences would be wider than any terminal.
       troubles.forEach(this::say);
     } else {
       output.print(out(), "problems", troubles.stream().map(DoctorCommand::row).toList());
@@ -84,7 +84,7 @@ final class DoctorCommand extends OperatorCommand {
     return troubles.stream().anyMatch(Trouble::error) ? PROBLEMS : FINE;
   }
 
-  /** What is wrong with the settings that the speakers' DaemonSet takes from a ConfigMap. */
+  /** Checks the settings that the speakers' DaemonSet takes from a ConfigMap. */
   private static List<Trouble> settings(Survey survey, Progress progress, List<Tree> workloads)
       throws IOException {
     String here = "/namespaces/" + survey.namespace();
@@ -110,7 +110,7 @@ final class DoctorCommand extends OperatorCommand {
         .findFirst();
   }
 
-  /** Empty if the user may not read them. */
+  /** Reads the RBAC objects and policy bindings; returns empty if that is forbidden. */
   private static Optional<DeadEndpointsCheck.Rights> deadEndpointRights(
       Survey survey, Progress progress, List<Tree> workloads) throws IOException {
     String account =
@@ -130,12 +130,12 @@ final class DoctorCommand extends OperatorCommand {
       if (!e.isForbidden()) {
         throw e;
       }
-      progress.note("not looked at: " + e.getMessage());
+      progress.note("not checked: " + e.getMessage());
       return Optional.empty();
     }
   }
 
-  /** Empty when the API server does not know such objects. */
+  /** Returns empty if the API server does not support admission policies. */
   private static Optional<List<Tree>> policyBindings(Survey survey) throws AccessException {
     String path = "/apis/admissionregistration.k8s.io/v1/validatingadmissionpolicybindings";
     try {
@@ -152,7 +152,7 @@ final class DoctorCommand extends OperatorCommand {
     return list(survey, progress, path, Map.of());
   }
 
-  /** If the user may not list something, the other checks still help. */
+  /** Skips a forbidden list with a note, because the other checks are still useful. */
   private static List<Tree> list(
       Survey survey, Progress progress, String path, Map<String, String> query) throws IOException {
     try {
@@ -161,7 +161,7 @@ final class DoctorCommand extends OperatorCommand {
       if (!e.isForbidden()) {
         throw e;
       }
-      progress.note("not looked at: " + e.getMessage());
+      progress.note("not checked: " + e.getMessage());
       return List.of();
     }
   }

@@ -42,8 +42,7 @@ import picocli.CommandLine.Parameters;
       "kubeadm and Talos put that label on control plane nodes. If only such nodes are left, the"
           + " addresses are moved to them. --undo leaves a label that was there before.",
       "",
-      "A move cuts the connections of an address. With --wait they may end first: the node keeps the"
-          + " clients that it has, and another gets the new ones. Ctrl-C leaves it so, until this"
+      "A move cuts the connections of an address. With --wait they can finish first: the node keeps its current clients, and another node gets the new ones. After Ctrl-C the node stays in that state until this"
           + " command runs again without --wait or with --undo."
     },
     exitCodeList = {
@@ -68,7 +67,7 @@ final class DrainCommand extends OperatorCommand {
       preprocessor = Span.Attached.class,
       converter = Span.class,
       description =
-          "How long connections may go on before the addresses leave, as in --wait=1h30m"
+          "How long connections may continue before the addresses move, as in --wait=1h30m"
               + " (without a value: ${FALLBACK-VALUE}).")
   private @Nullable Duration retireTimeout;
 
@@ -82,7 +81,7 @@ final class DrainCommand extends OperatorCommand {
   @Override
   int run(Survey survey, Progress progress) throws IOException {
     if (undo && retireTimeout != null) {
-      throw new IOException("--undo is done at once: leave out --wait");
+      throw new IOException("--undo cannot be used with --wait");
     }
     Map<String, DrainMarks> nodes = new HashMap<>();
     for (Tree one : survey.cluster().list("/api/v1/nodes")) {
@@ -107,7 +106,7 @@ final class DrainCommand extends OperatorCommand {
     if (cluster.facts().settings().ignoreExcludeLabel()) {
       say(
           "The label has no effect in this cluster: herald.services.ignore-exclude-label is set."
-              + " Cordon the node and delete its speaker's pod instead: that one hands its addresses over.");
+              + " Cordon the node and delete its speaker's pod instead: the speaker then hands its addresses over.");
       return PROBLEMS;
     }
     Outlook without = cluster.without(node);
@@ -118,7 +117,7 @@ final class DrainCommand extends OperatorCommand {
       patch(survey, marks.retire());
       retire(survey, before, staying.keySet(), retireTimeout, progress);
     }
-    // By then its speaker may have been replaced.
+    // The node's speaker may have been replaced during the wait.
     Speakers speakers = retireTimeout == null ? before : survey.speakers();
     patch(survey, marks.drain());
     move(shifts, speakers, new Mover(survey, progress, seconds));
@@ -164,7 +163,7 @@ final class DrainCommand extends OperatorCommand {
     return PROBLEMS;
   }
 
-  /** Gives connections time to end; there is no need to when nothing is left that could leave. */
+  /** Waits for connections to close, unless no address can leave the node. */
   private void retire(
       Survey survey, Speakers speakers, Set<String> staying, Duration limit, Progress progress)
       throws IOException {
@@ -196,9 +195,8 @@ final class DrainCommand extends OperatorCommand {
   }
 
   /**
-   * What the node announces, at layer 2 and over BGP. Empty when its speaker runs but does not
-   * answer: it may still announce. Without a running speaker the plan counts, since other speakers
-   * answer in the node's name.
+   * Returns what the node announces at layer 2 and over BGP, or empty if its speaker runs but does
+   * not respond. If no speaker runs there, the plan is used, because others stand in for the node.
    */
   private Optional<List<String>> left(Survey survey, Speakers speakers) throws IOException {
     Optional<SpeakerView> found = speakers.on(node).filter(view -> view.pod().trouble().isEmpty());
@@ -218,7 +216,7 @@ final class DrainCommand extends OperatorCommand {
         : Optional.empty();
   }
 
-  /** The addresses that no other node may announce, and why not. */
+  /** Returns the addresses that no other node may announce, with the reason. */
   private Map<String, String> staying(Outlook without) {
     Map<String, String> staying = new HashMap<>();
     without.ownedBy(node).forEach(at -> staying.put(at.toString(), reason(without, at)));
@@ -226,8 +224,8 @@ final class DrainCommand extends OperatorCommand {
   }
 
   /**
-   * Where addresses can go that the label does not move, because the other nodes have it too. Only
-   * nodes that have it from their platform qualify: a drained one is about to go down.
+   * Returns target nodes for the addresses that the label does not move because the other nodes
+   * have it too. Only control plane nodes qualify, because a drained node is about to go down.
    */
   private Map<IpAddress, Set<String>> targets(Outlook without, Map<String, DrainMarks> nodes) {
     Set<String> others = new HashSet<>();
@@ -249,7 +247,7 @@ final class DrainCommand extends OperatorCommand {
     return targets;
   }
 
-  /** A move would overwrite the annotation by which a user has chosen a node. */
+  /** A move would overwrite the annotation with which a user chose a node. */
   private static boolean isPinned(Outlook cluster, IpAddress address) {
     return cluster.facts().plan().assignment(address).stream()
         .flatMap(assignment -> assignment.services().stream())
@@ -257,7 +255,7 @@ final class DrainCommand extends OperatorCommand {
         .anyMatch(service -> Annotations.preferredNode(service).isPresent());
   }
 
-  /** What fails to move is reported afterwards, with everything else that the node announces. */
+  /** Moves addresses. Those that stay are reported later, with all that the node announces. */
   private static void move(List<Shift> shifts, Speakers speakers, Mover mover) throws IOException {
     for (Shift shift : shifts) {
       Optional<SpeakerView> target = speakers.on(shift.to()).filter(SpeakerView::answers);

@@ -8,8 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The labels and the annotation that {@code drain} puts on a Node. kubeadm and Talos put the
- * exclude label on control plane nodes themselves, so the annotation records whose label it is.
- * Pure.
+ * exclude label on control plane nodes themselves, so the annotation records who added it. Pure.
  */
 final class DrainMarks {
 
@@ -27,22 +26,22 @@ final class DrainMarks {
     drained = node.at("metadata", "annotations").text(ANNOTATION);
   }
 
-  /** Whether the node has the exclude label for being in the control plane, and is not drained. */
+  /** Returns whether the node is an undrained control plane node with the exclude label. */
   boolean isExcludedByPlatform() {
     return drained.isEmpty() && labels.has(Node.EXCLUDE_LABEL) && labels.has(CONTROL_PLANE);
   }
 
-  /** Whether {@link #undo} leaves the exclude label. Earlier versions wrote no annotation. */
+  /** Returns whether {@link #undo} keeps the label. Earlier versions wrote no annotation. */
   boolean keepsLabel() {
     return labels.has(Node.EXCLUDE_LABEL) && (drained.equals(KEPT) || isExcludedByPlatform());
   }
 
-  /** The merge patch with which the node keeps only the clients that it has. */
+  /** Returns the merge patch after which the node keeps its clients but gets no new ones. */
   Map<String, ?> retire() {
     return patch(Map.of(Node.RETIRING_LABEL, ""), ownership());
   }
 
-  /** The merge patch that excludes the node. */
+  /** Returns the merge patch that excludes the node. */
   Map<String, ?> drain() {
     Map<String, Object> change = new HashMap<>();
     change.put(Node.RETIRING_LABEL, null);
@@ -50,7 +49,7 @@ final class DrainMarks {
     return patch(change, ownership());
   }
 
-  /** The merge patch that removes what the other two added. */
+  /** Returns the merge patch that reverts {@link #retire} and {@link #drain}. */
   Map<String, ?> undo() {
     Map<String, Object> change = new HashMap<>();
     change.put(Node.RETIRING_LABEL, null);

@@ -5,23 +5,21 @@ import java.util.List;
 import java.util.OptionalLong;
 
 /**
- * Whether the connections through a node have ended. Some programs forward past the table in which
- * they are counted, so none counts only after there have been some.
+ * Detects when the connections through a node have closed. Some data planes bypass conntrack, so a
+ * count of zero is trusted only after a higher count was seen.
  */
 final class Ending {
   private boolean seen;
 
-  /** Takes how many there are now; empty when nobody can tell. */
+  /** Takes the current number of connections, which is empty if unknown. */
   boolean isOver(OptionalLong open) {
     seen |= open.orElse(0) > 0;
     return seen && open.isPresent() && open.getAsLong() == 0;
   }
 
   /**
-   * The same for a node that may have connections to spread addresses. Those outlast its
-   * announcements, and are always in the table.
-   *
-   * @param silent whether the node announces nothing that could leave it
+   * Also considers connections to spread addresses, which outlast the node's announcements and are
+   * always tracked. {@code silent} means that no movable address is announced.
    */
   boolean isOver(OptionalLong open, List<Spreading.Share> shares, boolean silent) {
     boolean ended = isOver(open);

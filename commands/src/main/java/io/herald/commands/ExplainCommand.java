@@ -29,7 +29,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code herald explain}: why a Service answers, or does not. */
+/** {@code herald explain}: shows whether a Service is announced, and why not. */
 @Command(
     name = "explain",
     description = {
@@ -127,12 +127,12 @@ final class ExplainCommand extends OperatorCommand {
   private ServiceKey key() throws IOException {
     Matcher name = NAME.matcher(service);
     if (!name.matches()) {
-      throw new IOException("\"" + service + "\" is no service/NAME, NAME or NAMESPACE/NAME");
+      throw new IOException(
+          "\"" + service + "\" is not of the form service/NAME, NAME or NAMESPACE/NAME");
     }
     String before = name.group(1);
     if (before != null && namespace != null && !before.equals(namespace)) {
-      throw new IOException(
-          "\"%s\" is in another namespace than -n %s".formatted(service, namespace));
+      throw new IOException("\"%s\" conflicts with -n %s".formatted(service, namespace));
     }
     String where = Optional.ofNullable(before).or(() -> Optional.ofNullable(namespace)).orElse("");
     return new ServiceKey(

@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 /** Reads the files that a command was given. */
 final class FileOptions {
 
-  /** Where the values of MetalLB's old Helm charts have the configuration. */
+  /** The key of the configuration in the values of MetalLB's old Helm charts. */
   private static final String IN_VALUES = "configInline";
 
   private static final List<String> CONFIG_KEYS =
@@ -30,11 +30,11 @@ final class FileOptions {
   private FileOptions() {}
 
   /**
-   * The objects in files, in those files of directories that end in .yaml, .yml or .json, and, for
-   * {@code -}, on standard input.
+   * Reads the objects from files, from the YAML and JSON files of directories, or from standard
+   * input ({@code -}).
    *
-   * @param configMap the name for a ConfigMap of which a file has only the text
-   * @param notes receives what was assumed about a file
+   * @param configMap the ConfigMap name to use for a file that has only the configuration text
+   * @param notes receives the assumptions made about a file
    */
   static Documents documents(
       List<String> names, InputStream in, String configMap, Consumer<String> notes)
@@ -60,18 +60,18 @@ final class FileOptions {
     return Documents.of(documents);
   }
 
-  /** The same, for a configuration, which cannot be empty. */
+  /** Works like {@link #documents}, but fails if the files contain no objects. */
   static Documents given(
       List<String> names, InputStream in, String configMap, Consumer<String> notes)
       throws IOException {
     Documents documents = documents(names, in, configMap, notes);
     if (!names.isEmpty() && documents.all().isEmpty()) {
-      throw new IOException(String.join(", ", names) + ": there is nothing in it");
+      throw new IOException(String.join(", ", names) + ": there are no objects in it");
     }
     return documents;
   }
 
-  /** Whether this is a file such as Helm's Chart.yaml or values.yaml, beside the manifests. */
+  /** Detects files next to the manifests such as Helm's Chart.yaml or values.yaml. */
   private static boolean isOfAnotherTool(Path file, List<Document> found) {
     if (found.isEmpty()) {
       return false;
@@ -96,7 +96,7 @@ final class FileOptions {
     notes.accept(
         "%s has no apiVersion and kind, so it was read as the content of MetalLB's ConfigMap \"%s\""
             .formatted(name, configMap));
-    // JSON is YAML.
+    // JSON is valid YAML.
     return found.get(0).content().get(IN_VALUES) instanceof JsonObject values
         ? List.of(Document.ofConfigMap(name, configMap, values.toString()).withoutLines())
         : List.of(Document.ofConfigMap(name, configMap, text));

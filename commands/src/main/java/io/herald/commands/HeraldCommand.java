@@ -10,7 +10,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.Spec;
 
-/** {@code herald}: without a subcommand it prints its usage. */
+/** The root command. Without a subcommand it prints its usage. */
 @Command(
     name = "herald",
     mixinStandardHelpOptions = true,
@@ -19,19 +19,18 @@ import picocli.CommandLine.Spec;
     subcommands = {SpeakerCommand.class},
     footer = {
       "",
-      "Exit status: 0 ended as asked, 1 problems or changes found, or not all done, 2 wrong command"
-          + " line, no answer, or input that is unreadable or (plan) invalid, 69 a port, capability or"
-          + " interface is missing, 70 a fault in Herald, 78 wrong settings."
+      "Exit status: 0 success, 1 problems or changes found, or not completed, 2 invalid arguments, no answer, or input that is unreadable or (plan) invalid, 69 a port, capability or"
+          + " interface is missing, 70 internal error, 78 invalid settings."
     })
 public final class HeraldCommand implements Callable<Integer> {
-  /** The system property with the program's name, if that is not {@code herald}. */
+  /** The system property that overrides the program's name. */
   private static final String NAME = "herald.command";
 
   @Spec private CommandSpec spec;
 
   HeraldCommand() {}
 
-  /** The command line with all commands. */
+  /** Returns the command line with all subcommands. */
   public static CommandLine commandLine() {
     return speakerOnly()
         .addSubcommand(new StatusCommand())
@@ -55,14 +54,14 @@ public final class HeraldCommand implements Callable<Integer> {
         .setUsageHelpAutoWidth(true);
   }
 
-  /** The command line for these arguments. A speaker does not load the other commands' classes. */
+  /** Returns the command line for these arguments. A speaker does not load the other commands. */
   public static CommandLine commandLine(String... arguments) {
     boolean speaker = arguments.length > 0 && arguments[0].equals("speaker");
     return speaker ? speakerOnly().setUsageHelpAutoWidth(true) : commandLine();
   }
 
   private static CommandLine speakerOnly() {
-    // Without a handler a fault would end with 1, which means that problems were found.
+    // Without a handler, a crash would exit with 1, which means that problems were found.
     return new CommandLine(new HeraldCommand())
         .setExecutionExceptionHandler(HeraldCommand::onFault);
   }

@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** Names the objects that have too many labels for Herald to match selectors against. */
+/** Finds objects that have too many labels for Herald to match selectors against. */
 final class LabelChecks {
 
   private static final String FIELD = "metadata.labels";
@@ -51,7 +51,9 @@ final class LabelChecks {
             "remove some labels"));
   }
 
-  /** The problem of a Service without an address, if too many labels keep it out of a pool. */
+  /**
+   * Returns a problem if a Service has no address because too many labels keep it out of a pool.
+   */
   static Optional<ConfigurationProblem> unassigned(
       ObjectRef object, Service service, ClusterSnapshot snapshot) {
     boolean own = Labels.areUnread(service.labels());

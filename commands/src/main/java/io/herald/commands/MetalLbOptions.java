@@ -10,8 +10,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParseResult;
 
 /**
- * MetalLB's flags without effect here. Old manifests still start with them, and a log line names
- * them.
+ * MetalLB's flags that have no effect. They are accepted and logged, so old manifests still work.
  */
 final class MetalLbOptions {
   @Option(
@@ -53,7 +52,7 @@ final class MetalLbOptions {
       description = "MetalLB's; accepted and ignored (health checks are on the management port).")
   private @Nullable List<String> others;
 
-  /** The flags and variables that were given and are ignored. */
+  /** Returns the flags and variables that were set but are ignored. */
   List<String> ignored(ParseResult parsed, Map<String, String> environment) {
     var given = parsed.originalArgs().stream().map(MetalLbOptions::name).toList();
     var ignored = new ArrayList<String>();

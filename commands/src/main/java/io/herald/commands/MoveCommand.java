@@ -78,8 +78,7 @@ final class MoveCommand extends OperatorCommand {
       return FINE;
     }
     say(
-        ("%s has not moved to %s within %d s: another node is a better owner, or the allocator does"
-                + " not act; see '%s explain %s'")
+        ("%s has not moved to %s within %d s: another node is a better owner, or the allocator is not running; see '%s explain %s'")
             .formatted(moving, node, seconds, program(), assignment.get().services().first()));
     return PROBLEMS;
   }

@@ -14,8 +14,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Moves addresses with the annotation that names their node. They stay where they are without it,
- * so it is removed afterwards, even if the command is interrupted.
+ * Moves addresses by setting the preferred-node annotation. They stay on the new node without it,
+ * so the annotation is removed afterwards, even if the command is interrupted.
  */
 final class Mover {
 
@@ -23,7 +23,7 @@ final class Mover {
   private final Progress progress;
   private final int seconds;
 
-  /** Waits for each move for so many seconds. */
+  /** Creates a mover that waits at most {@code seconds} for each move. */
   Mover(Survey survey, Progress progress, int seconds) {
     this.survey = survey;
     this.progress = progress;
@@ -33,8 +33,7 @@ final class Mover {
   /**
    * Moves addresses, and returns whether they have moved.
    *
-   * @param services all that use them
-   * @param to the speaker of the new node
+   * @param services all Services that use the addresses
    * @param keep whether the annotation stays after the move
    */
   boolean move(

@@ -9,12 +9,12 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** What the commands that ask a running Herald have in common. */
+/** The base class of the commands that query a running Herald. */
 abstract class OperatorCommand extends Subcommand {
 
   static final String OK = "0:done, and nothing is wrong";
   static final String NO_ANSWER =
-      "2:wrong command line, a missing permission, or no answer from the cluster";
+      "2:invalid arguments, a missing permission, or no answer from the cluster";
 
   @Mixin private KubeconfigOptions cluster = new KubeconfigOptions();
 
@@ -37,10 +37,10 @@ abstract class OperatorCommand extends Subcommand {
     }
   }
 
-  /** Does the work, and returns the exit status. */
+  /** Runs the command and returns the exit status. */
   abstract int run(Survey survey, Progress progress) throws IOException;
 
-  /** The result replaces the progress line. */
+  /** Clears the progress line before the result is printed. */
   @Override
   PrintWriter out() {
     if (progress != null) {

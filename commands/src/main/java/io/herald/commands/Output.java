@@ -19,7 +19,7 @@ final class Output {
     JSON,
     YAML;
 
-    /** As users write it, and as completion offers it. */
+    /** Returns the name as users type it. */
     @Override
     public String toString() {
       return name().toLowerCase(Locale.ROOT);
@@ -33,12 +33,11 @@ final class Output {
       description = "table, json or yaml (default: ${DEFAULT-VALUE}).")
   private Format format = Format.TABLE;
 
-  /** Whether people read the result, not programs. */
   boolean isTable() {
     return format == Format.TABLE;
   }
 
-  /** Prints a table, or an object whose field {@code name} has the rows. */
+  /** Prints a table, or an object with the rows in its field {@code name}. */
   void print(PrintWriter out, String name, List<Map<String, Object>> rows) {
     if (isTable()) {
       table(out, rows);

@@ -20,7 +20,7 @@ import java.util.regex.Pattern;
 /** Finds peers that the API server accepts, but with which no node can have a session. */
 final class PeerChecks {
 
-  /** Field, reason and fix. */
+  /** Matches the field, reason and fix in a message. */
   private static final Pattern REFUSAL = Pattern.compile("(?:spec\\.|the )(\\w+) (.*?); (.*)");
 
   private PeerChecks() {}
@@ -51,7 +51,7 @@ final class PeerChecks {
     return problems;
   }
 
-  /** The ConfigMap has {@code router-id} for {@code routerID}. */
+  /** Converts a field name such as {@code routerID} to the ConfigMap's {@code router-id}. */
   private static String key(String field) {
     return field.replaceAll("([a-z])([A-Z])", "$1-$2").toLowerCase(Locale.ROOT);
   }

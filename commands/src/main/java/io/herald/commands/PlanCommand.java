@@ -15,7 +15,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code herald plan}: what a new configuration would change. */
+/** {@code herald plan}: shows what a new configuration would change. */
 @Command(
     name = "plan",
     description = {
@@ -23,22 +23,19 @@ import picocli.CommandLine.Option;
           + " Changes nothing.",
       "",
       "It compares with the running cluster, or with one in files (--cluster), such as the output"
-          + " of 'kubectl get services,nodes,endpointslices,servicel2statuses -A -o yaml'. Of the"
-          + " files of -f it uses only the configuration, and names the kinds that it ignores.",
+          + " of 'kubectl get services,nodes,endpointslices,servicel2statuses -A -o yaml'. From the files given with -f it uses only the configuration, and lists the kinds that it ignores.",
       "",
       "The present node of an address is known from ServiceL2Status objects and events. '?' is an"
           + " unknown node, and '-' is none. The command assumes that every Node has a speaker that"
           + " reaches every address, and that there are endpoints everywhere if there is no"
           + " EndpointSlice.",
       "",
-      "If the new configuration is invalid, its problems come first, and then the changes by its"
-          + " valid parts."
+      "If the new configuration is invalid, its problems come first, and then the changes that its valid parts would cause."
     },
     exitCodeList = {
       "0:nothing would change",
       "1:something would change",
-      "2:the new configuration is invalid, or wrong command line, an unreadable file, or no answer"
-          + " from the cluster",
+      "2:the new configuration is invalid, the arguments are invalid, a file is unreadable, or the cluster does not answer",
       Subcommand.FAULT
     })
 final class PlanCommand extends Subcommand {
@@ -55,7 +52,7 @@ final class PlanCommand extends Subcommand {
   @Option(
       names = "--cluster",
       paramLabel = "FILE",
-      description = "The cluster as it is, from files instead of the Kubernetes API. Repeatable.")
+      description = "The current cluster, from files instead of the Kubernetes API. Repeatable.")
   private List<String> clusterFiles = new ArrayList<>();
 
   @Option(
@@ -130,8 +127,8 @@ final class PlanCommand extends Subcommand {
     if (!problems.isEmpty()) {
       say(
           isInvalid
-              ? "The new configuration is invalid; the last valid state of its wrong parts stays."
-              : "These parts of the new configuration are ignored, and the rest comes into force:");
+              ? "The new configuration is invalid; its invalid parts keep their last valid state."
+              : "These parts of the new configuration are ignored, and the rest takes effect:");
       Output.table(out(), problems);
       out().println();
     }

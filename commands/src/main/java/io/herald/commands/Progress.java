@@ -7,10 +7,7 @@ import java.util.Timer;
 import java.util.TimerTask;
 import java.util.concurrent.TimeUnit;
 
-/**
- * One line on the terminal that says what a command is doing, once it has run for a second. If
- * standard error is not a terminal, there is no such line.
- */
+/** Shows a progress line on standard error after one second, if that is a terminal. */
 final class Progress implements AutoCloseable {
   private static final long DISPLAY_DELAY_MILLIS = 1000;
   private static final long PAUSE_MILLIS = 300;
@@ -22,7 +19,7 @@ final class Progress implements AutoCloseable {
   private String text = "";
   private boolean due;
 
-  /** Something that may become true. */
+  /** A condition to poll. */
   @FunctionalInterface
   interface Condition {
     boolean holds() throws IOException;
@@ -42,7 +39,7 @@ final class Progress implements AutoCloseable {
     }
   }
 
-  /** Whether standard error is a terminal; without /proc, whether standard output is one. */
+  /** Checks standard error, or standard output if there is no /proc. */
   @SuppressWarnings("SystemConsoleNull") // wrong only from Java 22 on, and only without /proc
   private static boolean isTerminal() {
     Path self = Path.of("/proc/self/fd/2");
@@ -55,7 +52,7 @@ final class Progress implements AutoCloseable {
     }
   }
 
-  /** What is being done, as in "reading the log of speaker-x". */
+  /** Sets the text, for example "reading the log of speaker-x". */
   synchronized void say(String now) {
     text = now;
     if (due) {
@@ -74,14 +71,14 @@ final class Progress implements AutoCloseable {
   }
 
   /**
-   * Waits, and returns whether the condition came true in time.
+   * Polls the condition, and returns whether it became true in time.
    *
-   * @param what follows "waiting for" on the terminal
+   * @param what completes "waiting for" in the progress line
    */
   boolean until(String what, int seconds, Condition condition) throws IOException {
     say("waiting for " + what);
     long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
-    // A long wait asks the cluster less often.
+    // A long wait polls less often.
     long pauseMillis = Math.max(PAUSE_MILLIS, Math.min(LONGEST_PAUSE_MILLIS, seconds * 3L));
     while (!condition.holds()) {
       if (System.nanoTime() - end > 0) {
@@ -97,7 +94,7 @@ final class Progress implements AutoCloseable {
     return true;
   }
 
-  /** Prints a note, and leaves the progress line free for it. */
+  /** Clears the progress line and prints a note. */
   synchronized void note(String text) {
     if (due) {
       print("");

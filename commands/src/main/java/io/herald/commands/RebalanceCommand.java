@@ -19,10 +19,10 @@ import picocli.CommandLine.Option;
 @Command(
     name = "rebalance",
     description = {
-      "Moves addresses, one after the other, until the eligible nodes announce equally many.",
+      "Moves addresses, one at a time, until they are spread evenly over the eligible nodes.",
       "",
       "Herald never moves addresses just to spread them evenly, since each move cuts connections."
-          + " So a node that was away has no addresses when it returns."
+          + " So a node that was down has no addresses when it returns."
     },
     exitCodeList = {
       "0:nothing has to move, or everything has moved",

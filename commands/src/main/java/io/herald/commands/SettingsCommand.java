@@ -3,7 +3,7 @@ package io.herald.commands;
 import io.herald.bootstrap.settings.SettingsReference;
 import picocli.CommandLine.Command;
 
-/** {@code herald settings}: the reference of all settings. */
+/** {@code herald settings}: prints the reference of all settings. */
 @Command(
     name = "settings",
     description = "Prints the reference of all settings, in Markdown.",

@@ -12,12 +12,12 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.TypeConversionException;
 
-/** Reads and writes a time span as kubectl does: 90s, 10m, 1h30m. A bare number means seconds. */
+/** Parses and formats durations as kubectl does (90s, 1h30m). A bare number means seconds. */
 final class Span implements ITypeConverter<Duration> {
 
   static final String TEN_MINUTES = "10m";
 
-  /** For an option whose value may be left out: what follows after a space is not its value. */
+  /** Accepts an optional value only after "=", so that the next argument is not consumed. */
   static final class Attached implements IParameterPreprocessor {
 
     @Override
@@ -38,12 +38,12 @@ final class Span implements ITypeConverter<Duration> {
         return span;
       }
     } catch (DateTimeParseException e) {
-      // said below
+      // The error is reported below.
     }
-    throw new TypeConversionException("'" + text + "' is no time span such as 90s, 10m or 1h30m");
+    throw new TypeConversionException("'" + text + "' is not a duration such as 90s, 10m or 1h30m");
   }
 
-  /** In whole seconds. */
+  /** Formats a duration in whole seconds. */
   static String text(Duration span) {
     return Duration.ofSeconds(span.toSeconds()).toString().substring(2).toLowerCase(Locale.ROOT);
   }

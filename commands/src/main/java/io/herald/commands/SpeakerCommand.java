@@ -24,7 +24,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** {@code herald speaker}: what the DaemonSet's container runs. */
+/** {@code herald speaker}: the entry point of the DaemonSet's container. */
 @Command(
     name = "speaker",
     mixinStandardHelpOptions = true,
@@ -34,7 +34,7 @@ import picocli.CommandLine.Spec;
       "Runs the speaker of one node until SIGTERM, then hands its addresses over and leaves.",
       "",
       "Every setting is also an environment variable or a key of the --settings file:"
-          + " see 'herald settings'. A flag here wins over both."
+          + " see 'herald settings'. Flags take precedence over both."
     })
 final class SpeakerCommand implements Callable<Integer> {
   @Option(

@@ -13,14 +13,14 @@ import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/** {@code herald status}: the state of speakers and pools. */
+/** {@code herald status}: shows the state of speakers and pools. */
 @Command(
     name = "status",
     description = {
       "Shows every node with its speaker and the number of addresses that it announces, the"
           + " allocator, how full the pools are, and what is wrong.",
       "",
-      "It asks the speakers through the API server, so you need the right to get pods/proxy."
+      "It asks the speakers through the API server, so you need the permission to get pods/proxy."
     },
     exitCodeList = {
       OperatorCommand.OK,
@@ -112,7 +112,7 @@ final class StatusCommand extends OperatorCommand {
   private static List<Map<String, Object>> problems(Speakers speakers) {
     List<Map<String, Object>> problems = new ArrayList<>();
     if (speakers.all().isEmpty()) {
-      problems.add(problem("cluster", "no speaker runs: install Herald"));
+      problems.add(problem("cluster", "no speaker is running: install Herald"));
     } else if (speakers.allocator().isEmpty()) {
       problems.add(problem("cluster", "no speaker allocates: new Services get no address"));
     }

@@ -9,7 +9,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
-/** What the commands for people have in common. */
+/** The base class of all commands except {@code speaker}. */
 @Command(
     mixinStandardHelpOptions = true,
     versionProvider = Version.class,
@@ -17,16 +17,16 @@ import picocli.CommandLine.Spec;
     exitCodeListHeading = "%nExit status:%n")
 abstract class Subcommand implements Callable<Integer> {
 
-  /** Nothing is wrong, nothing would change. */
+  /** The exit status if there are no problems or changes. */
   static final int FINE = 0;
 
-  /** Something is wrong, would change, or was not done. */
+  /** The exit status if there are problems or changes, or the command did not complete. */
   static final int PROBLEMS = 1;
 
-  /** The command line or a file is wrong, or the cluster does not answer. */
+  /** The exit status for bad arguments or files, or an unreachable cluster. */
   static final int UNREADABLE = 2;
 
-  static final String FAULT = "70:a fault in Herald";
+  static final String FAULT = "70:internal error";
 
   @Spec private CommandSpec spec;
 
@@ -41,7 +41,7 @@ abstract class Subcommand implements Callable<Integer> {
     }
   }
 
-  /** Does the work, and returns the exit status. */
+  /** Runs the command and returns the exit status. */
   abstract int run() throws IOException;
 
   PrintWriter out() {
@@ -56,7 +56,7 @@ abstract class Subcommand implements Callable<Integer> {
     err().println(spec.qualifiedName() + ": " + Terminal.line(line));
   }
 
-  /** Tells the user something beside the result. */
+  /** Prints a note on standard error. */
   void note(String text) {
     err("note: " + text);
   }
@@ -67,13 +67,13 @@ abstract class Subcommand implements Callable<Integer> {
     out().flush();
   }
 
-  /** A number with its noun, as in "2 addresses". */
+  /** Formats a number with its noun, as in "2 addresses". */
   static String count(int number, String noun) {
     String many = noun.endsWith("s") ? noun + "es" : noun + "s";
     return number + " " + (number == 1 ? noun : many);
   }
 
-  /** The name of the program, for hints at other commands. */
+  /** Returns the program's name, for hints that mention other commands. */
   String program() {
     return spec.parent().qualifiedName();
   }

@@ -5,7 +5,7 @@ import java.io.OutputStreamWriter;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 
-/** Text for terminals. */
+/** Makes text safe to print on a terminal. */
 final class Terminal {
 
   private Terminal() {}
@@ -16,14 +16,14 @@ final class Terminal {
   }
 
   /**
-   * One line in which control characters are visible: tenants' texts must not move the operator's
-   * cursor, change the window's title or look like a separate line.
+   * Escapes control characters, so that text from tenants cannot move the operator's cursor, change
+   * the window title or fake a separate line.
    */
   static String line(String text) {
     return visible(text, false);
   }
 
-  /** As {@link #line}, but newlines and tabs stay. */
+  /** Works like {@link #line}, but keeps newlines and tabs. */
   static String lines(String text) {
     return visible(text, true);
   }

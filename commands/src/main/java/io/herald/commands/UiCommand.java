@@ -7,7 +7,7 @@ import java.util.concurrent.CountDownLatch;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code herald ui}: the speakers' page on this machine. */
+/** {@code herald ui}: serves the speakers' status page on localhost. */
 @Command(
     name = "ui",
     description = {
@@ -15,11 +15,11 @@ import picocli.CommandLine.Option;
           + " pools, takeovers, and what is wrong.",
       "",
       "It serves the page on this machine's loopback interface until you press Ctrl-C. It asks the"
-          + " speakers through the API server, so you need the right to get pods/proxy."
+          + " speakers through the API server, so you need the permission to get pods/proxy."
     },
     exitCodeList = {
-      "0:ended as asked",
-      "2:wrong command line, the port is taken, or no answer from the cluster",
+      "0:stopped by the user",
+      "2:invalid arguments, the port is in use, or no answer from the cluster",
       Subcommand.FAULT
     })
 final class UiCommand extends OperatorCommand {
@@ -28,14 +28,14 @@ final class UiCommand extends OperatorCommand {
       names = "--port",
       paramLabel = "PORT",
       defaultValue = "8580",
-      description = "Port of the page; 0 for any that is free (default: ${DEFAULT-VALUE}).")
+      description = "Port of the page; 0 selects a free one (default: ${DEFAULT-VALUE}).")
   private int port;
 
   @Override
   int run(Survey survey, Progress progress) throws IOException {
     try (PageServer server = PageServer.open(port, survey::page)) {
       survey.page("");
-      say(server.url() + " shows the cluster. End with Ctrl-C.");
+      say(server.url() + " shows the cluster. Press Ctrl-C to stop.");
       new CountDownLatch(1).await();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

@@ -2,7 +2,7 @@ package io.herald.commands;
 
 import picocli.CommandLine.IVersionProvider;
 
-/** Herald's version, from the jar's manifest. */
+/** Reads Herald's version from the jar's manifest. */
 final class Version implements IVersionProvider {
   @Override
   public String[] getVersion() {

@@ -39,7 +39,7 @@ class DrainCommandTest {
     var line = HeraldCommand.commandLine();
     assertThatThrownBy(() -> line.parseArgs("drain", "k8s-node", "--wait=" + text))
         .isInstanceOf(ParameterException.class)
-        .hasMessageContaining("is no time span such as 90s, 10m or 1h30m");
+        .hasMessageContaining("is not a duration such as 90s, 10m or 1h30m");
   }
 
   @Test

@@ -145,7 +145,7 @@ class FilesAsSavedTest {
   void convert_ofAnEmptyFile_saysThatItIsEmpty() throws Exception {
     assertThat(commands.herald("convert", "-f", commands.file("empty.yaml", "# later\n")))
         .isEqualTo(2);
-    assertThat(commands.err()).contains("empty.yaml: there is nothing in it");
+    assertThat(commands.err()).contains("empty.yaml: there are no objects in it");
   }
 
   @Test

@@ -85,7 +85,7 @@ class PlanCommandTest {
 
     assertThat(commands.herald("plan", "-f", wanted, "--cluster", cluster)).isZero();
     assertThat(commands.out())
-        .contains("127.0.0.1/32", "the rest comes into force", "Nothing would change")
+        .contains("127.0.0.1/32", "the rest takes effect", "Nothing would change")
         .doesNotContain("is invalid");
   }
 
@@ -96,8 +96,7 @@ class PlanCommandTest {
 
     assertThat(commands.herald("plan", "-f", wanted, "--cluster", cluster)).isEqualTo(2);
     assertThat(commands.out())
-        .contains(
-            "The new configuration is invalid", "the last valid state of its wrong parts stays")
+        .contains("The new configuration is invalid", "invalid parts keep their last valid state")
         .contains("spec.addresses[0]", "new.yaml:6")
         .contains("Nothing would change for 2 Services.");
   }

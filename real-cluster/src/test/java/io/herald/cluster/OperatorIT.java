@@ -142,7 +142,7 @@ class OperatorIT {
           .contains("is announced at " + WEB);
       var doctor = operator("doctor", alice);
       assertThat(doctor.exit()).as(doctor.output()).isLessThan(2);
-      assertThat(doctor.output()).doesNotContain("not looked at", "403");
+      assertThat(doctor.output()).doesNotContain("not checked", "403");
       assertThat(operator("token", alice).output()).isEqualTo(operator("token").output());
       assertLivePageWorks(alice);
 

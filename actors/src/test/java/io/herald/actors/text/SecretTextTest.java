@@ -86,7 +86,7 @@ class SecretTextTest {
         "akka://herald@192.168.1.210:7946 up, akka://herald@192.168.1.211:7946 up",
         "one pass of allocation took 3 ms",
         "image sha256:0123456789abcdef0123456789abcdef0123456789abcdef0123456789abcdef",
-        "io.herald.kubernetes.configuration.ConfigurationInForce",
+        "io.herald.kubernetes.configuration.ActiveConfiguration",
         "a\n\n  b\nc",
       })
   void whatHelps_stays(String text) {

@@ -18,17 +18,14 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** Decides which addresses have to move so that the nodes announce equally many. Pure. */
+/** Computes the moves that distribute addresses evenly over the nodes. Pure. */
 public final class Balance {
 
   private Balance() {}
 
   /**
-   * A move. The addresses of a Service move together, and so do those of Services that share one.
-   *
-   * @param services all that use the addresses
-   * @param from the owner
-   * @param to the new owner
+   * A move to another node. The addresses of a Service move together, and so do those of Services
+   * that share an address.
    */
   public record Shift(
       List<IpAddress> addresses, Set<ServiceKey> services, String from, String to) {}
@@ -37,9 +34,9 @@ public final class Balance {
       Set<IpAddress> addresses, Set<ServiceKey> services, String owner, Set<String> nodes) {}
 
   /**
-   * The fewest moves that spread the addresses evenly.
+   * Returns the moves that even out the load.
    *
-   * @param fittest for each address the nodes among which no other is a better owner
+   * @param fittest the best-ranked nodes for each address
    */
   public static List<Shift> shifts(Plan plan, SortedMap<IpAddress, Set<String>> fittest) {
     List<Group> groups = new ArrayList<>(groups(plan.assignments().values(), fittest));
@@ -60,9 +57,9 @@ public final class Balance {
   }
 
   /**
-   * Moves the addresses of a node to others, evenly, with one move for each new owner.
+   * Distributes the addresses of a node over the others, with one move per new owner.
    *
-   * @param targets for each address that is to move, the nodes that may get it
+   * @param targets the eligible nodes for each address that has to move
    */
   public static List<Shift> away(String node, Plan plan, Map<IpAddress, Set<String>> targets) {
     List<Assignment> owned =
@@ -87,7 +84,7 @@ public final class Balance {
     return List.copyOf(byTarget.values());
   }
 
-  /** The move that reduces the difference between two nodes most. */
+  /** Returns the move that most reduces the difference between two nodes. */
   private static Optional<Shift> next(List<Group> groups, Map<String, Integer> load) {
     Optional<Shift> best = Optional.empty();
     int gained = 0;
@@ -106,7 +103,7 @@ public final class Balance {
     return best;
   }
 
-  /** If the addresses of a Service have different owners, they stay where they are. */
+  /** Groups addresses that move together. A group with several owners is left out. */
   private static List<Group> groups(
       Collection<Assignment> assignments, Map<IpAddress, Set<String>> fittest) {
     List<Assignment> left = new ArrayList<>(assignments);

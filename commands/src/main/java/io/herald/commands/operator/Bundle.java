@@ -14,17 +14,17 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
-/** Gathers the files of a problem report. If something cannot be read, its file says why. */
+/** Collects the files of a problem report. If a read fails, the file contains the error. */
 public final class Bundle {
 
-  /** The end of each log. */
+  /** The query for the tail of a log. */
   private static final Map<String, String> LOG =
       Map.of("container", "speaker", "limitBytes", "10000000", "tailLines", "50000");
 
   private static final Duration LOG_TIMEOUT = Duration.ofSeconds(30);
   private static final String RESOURCES = "/apis/metallb.io/";
 
-  /** In characters: tenants may fill a cluster with objects. */
+  /** Files are limited because tenants may fill a cluster with objects. */
   private static final int LONGEST_FILE = 20_000_000;
 
   private final Survey survey;
@@ -35,16 +35,12 @@ public final class Bundle {
     this.survey = survey;
   }
 
-  /**
-   * Reads everything, and returns the files by name, as {@link Redaction} leaves them.
-   *
-   * @param progress is told what is being read
-   */
+  /** Reads everything, and returns the redacted files by name. */
   public static Map<String, String> gather(Survey survey, Consumer<String> progress)
       throws IOException {
     Bundle bundle = new Bundle(survey);
     progress.accept("reading the speakers' state");
-    // Logs and objects are useful even without the permission to ask the speakers.
+    // Logs and objects are useful even without the permission to query the speakers.
     Speakers speakers = survey.speakersEvenIfForbidden();
     bundle.speakers(speakers);
     progress.accept("reading objects");
@@ -118,7 +114,7 @@ public final class Bundle {
         || event.text("reportingComponent").startsWith("herald");
   }
 
-  /** Every namespace has a copy of the cluster's certificates, which is of no use. */
+  /** Skips the copy of the cluster's CA certificate that every namespace has. */
   private static boolean isConfiguration(Tree configMap) {
     return !configMap.at("metadata").text("name").equals("kube-root-ca.crt");
   }

@@ -13,15 +13,14 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Whether a node may announce a Service. Pure.
+ * States whether a node may announce a Service. Pure.
  *
- * @param node its name
- * @param may yes, no, or only if no other can
- * @param reason why not; may be empty
+ * @param may "yes", "no" or "if no other can"
+ * @param reason empty if the answer is "yes"
  */
 public record Candidacy(String node, String may, String reason) {
 
-  /** Causes that concern nodes; the others concern the Service. */
+  /** These causes concern nodes; the others concern the Service. */
   private static final Set<Unannounced.Cause> OF_NODES =
       EnumSet.of(
           Unannounced.Cause.NO_SUCH_INTERFACE,
@@ -32,7 +31,7 @@ public record Candidacy(String node, String may, String reason) {
 
   private static final String LAST = "if no other can";
 
-  /** One for each node; none while the Service has no address. */
+  /** Returns one entry per node, or none if the Service has no address. */
   public static List<Candidacy> of(Service service, Outlook cluster, Speakers speakers) {
     if (service.ingress().isEmpty()) {
       return List.of();
@@ -77,7 +76,7 @@ public record Candidacy(String node, String may, String reason) {
         .toList();
   }
 
-  /** The message about an address is shorter: it does not repeat the address. */
+  /** Prefers the message for an address, which is shorter. */
   private static String reason(Unannounced why, Service service, Outlook cluster) {
     return service.ingress().stream()
         .flatMap(address -> cluster.unannounced(address).stream())

@@ -13,7 +13,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-/** Finds what is wrong with speakers, nodes and network. Pure. */
+/** The checks of {@code doctor} for speakers, nodes and the network. Pure. */
 public final class Checkup {
 
   /** A node on a LAN receives more frames than this within minutes. */
@@ -29,13 +29,12 @@ public final class Checkup {
   private final List<Trouble> troubles = new ArrayList<>();
 
   /**
-   * What is known.
+   * The input of the checks.
    *
-   * @param speakers all of them, with their answers
    * @param nodes the names of all nodes
-   * @param metrics of each speaker, by node
+   * @param metrics each speaker's metrics, by node
    * @param members the Akka cluster as each speaker sees it, by node
-   * @param workloads DaemonSets, Deployments and pods, among them other load balancers
+   * @param workloads the DaemonSets, Deployments and pods to search for other load balancers
    */
   public record Evidence(
       Speakers speakers,
@@ -49,7 +48,7 @@ public final class Checkup {
     speakers = evidence.speakers();
   }
 
-  /** Everything found. */
+  /** Runs all checks. */
   public static List<Trouble> troubles(Evidence evidence) {
     Checkup checkup = new Checkup(evidence);
     checkup.nodeChecks();
@@ -81,13 +80,16 @@ public final class Checkup {
 
   private void pods() {
     if (speakers.all().isEmpty()) {
-      error("cluster", "no speaker runs", "install Herald, or look at its DaemonSet \"speaker\"");
+      error(
+          "cluster",
+          "no speaker is running",
+          "install Herald, or look at its DaemonSet \"speaker\"");
     }
     for (SpeakerView view : speakers.all()) {
       if (!view.pod().trouble().isEmpty()) {
         error(
             view.node(),
-            "its speaker does not run: " + view.silence(),
+            "its speaker is not running: " + view.silence(),
             "kubectl -n %s describe pod %s, and its logs"
                 .formatted(view.pod().namespace(), view.pod().name()));
       } else if (!view.answers()) {
@@ -134,7 +136,7 @@ public final class Checkup {
     }
   }
 
-  /** Speakers that do not hear another one, although it answers. */
+  /** Finds speakers that receive no heartbeats from a running peer. */
   private void peers() {
     for (SpeakerView view : speakers.answering()) {
       for (Tree peer : view.state().objects("peers")) {
@@ -175,7 +177,8 @@ public final class Checkup {
         (node, witnesses) ->
             error(
                 node,
-                "the speakers' cluster does not reach it, says " + String.join(", ", witnesses),
+                "the speakers' cluster cannot reach it, according to "
+                    + String.join(", ", witnesses),
                 "check that the node is up, and let TCP 7946 through between all nodes"));
     Map<String, Set<String>> clusters = new TreeMap<>();
     for (SpeakerView view : speakers.answering()) {
@@ -198,7 +201,7 @@ public final class Checkup {
     }
   }
 
-  /** The node of a member such as {@code akka://herald@192.168.0.11:7946}. */
+  /** Returns the node of a member such as {@code akka://herald@192.168.0.11:7946}. */
   private String nodeAt(String member) {
     String host = member.replaceAll(".*@|:\\d+$", "").replaceAll("[\\[\\]]", "");
     return speakers.reports().stream()
@@ -261,7 +264,7 @@ public final class Checkup {
         });
   }
 
-  /** Interfaces that receive no ARP, while another node's in the same subnet does. */
+  /** Finds interfaces that receive no ARP although another node in the subnet does. */
   private void interfaces() {
     for (SpeakerReport report : speakers.reports()) {
       for (Link link : report.links()) {
@@ -274,7 +277,7 @@ public final class Checkup {
                   other ->
                       error(
                           report.node(),
-                          "its interface %s has heard no ARP or NDP, that of %s has"
+                          "its interface %s has received no ARP or NDP, unlike that of %s"
                               .formatted(link.name(), other.node()),
                           "check the switch, the VLAN and the hypervisor's port security; if that"
                               + " drops broadcasts, set herald.network.promiscuous"));
@@ -327,7 +330,7 @@ public final class Checkup {
     if (speaker.isPresent()) {
       error(
           node,
-          "%s answered for %s as well, some moments ago".formatted(speaker.get(), address),
+          "%s answered for %s as well, a moment ago".formatted(speaker.get(), address),
           "if it happens again, the speakers do not hear each other: open port 7946, TCP and UDP,"
               + " between the two nodes");
     } else {

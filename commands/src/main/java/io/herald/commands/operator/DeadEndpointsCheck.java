@@ -6,13 +6,13 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** Checks whether the speakers have the rights to declare a dead node's pods not ready. Pure. */
+/** Checks whether the speakers are allowed to mark a dead node's pods as not ready. Pure. */
 public final class DeadEndpointsCheck {
 
   private static final String POLICY = "herald-dead-endpoints";
   private static final String FOLDER = "kubectl apply -k manifests/dead-endpoints/";
   private static final String HARM =
-      ": when a node dies, Services send connections to its pods for some 50 s";
+      ": when a node dies, Services send connections to its pods for about 50 s";
 
   private static final String UNRESTRICTED =
       "the speakers may change the status of every pod: the admission policy "
@@ -22,10 +22,10 @@ public final class DeadEndpointsCheck {
   private DeadEndpointsCheck() {}
 
   /**
-   * The speakers' rights.
+   * The objects that determine the speakers' permissions.
    *
-   * @param account the speakers' service account, in {@code namespace}
-   * @param policyBindings of admission policies; empty when the API server knows no such objects
+   * @param account the speakers' service account in {@code namespace}
+   * @param policyBindings empty if the API server does not support admission policies
    * @param roles all ClusterRoles
    * @param roleBindings all ClusterRoleBindings
    */
@@ -63,15 +63,13 @@ public final class DeadEndpointsCheck {
     }
   }
 
-  /** Whether any speaker is set to declare pods of dead nodes not ready. */
+  /** Returns whether the feature is enabled on any speaker. */
   public static boolean isWanted(Speakers speakers) {
     return speakers.answering().stream()
         .anyMatch(view -> view.state().at("speaker").flag("withdrawDeadEndpoints"));
   }
 
-  /**
-   * For speakers with the feature turned off: pruning may have left the permission unrestricted.
-   */
+  /** Checks that disabling the feature has not left the permission without its policy. */
   public static Optional<Trouble> leftover(Rights rights) {
     if (!rights.mayPatch() || rights.hasPolicy()) {
       return Optional.empty();
@@ -85,7 +83,7 @@ public final class DeadEndpointsCheck {
                 + ", or whichever binding lets the speakers patch pods/status"));
   }
 
-  /** What is missing. */
+  /** Checks that the permission and its policy are both installed. */
   public static Optional<Trouble> trouble(Rights rights) {
     if (rights.policyBindings().isEmpty()) {
       return Optional.of(
@@ -99,7 +97,7 @@ public final class DeadEndpointsCheck {
       return Optional.empty();
     }
     String reason =
-        right ? UNRESTRICTED : "the speakers have no right to withdraw dead endpoints" + HARM;
+        right ? UNRESTRICTED : "the speakers have no permission to withdraw dead endpoints" + HARM;
     String folder =
         rights.namespace().equals("metallb-system") ? "right-in-metallb-system" : "right";
     return Optional.of(Trouble.warning("cluster", reason, FOLDER + "policy && " + FOLDER + folder));

@@ -10,20 +10,20 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-/** Nodes that others answer for, or are about to. Pure. */
+/** Describes nodes that are being drained or whose speaker is down. Pure. */
 public final class Departures {
 
   private Departures() {}
 
   /**
-   * A node that keeps its clients while their connections last.
+   * A node that keeps its clients until their connections close.
    *
-   * @param addresses how many are to leave it
-   * @param successors who gets their new clients
+   * @param addresses the number of addresses that will move
+   * @param successors the nodes that get the new clients
    */
   public record Retiring(String node, int addresses, SortedSet<String> successors) {}
 
-  /** The nodes that {@code drain --wait} was called for. */
+  /** Returns the nodes that {@code drain --wait} is draining. */
   public static List<Retiring> retiring(Speakers speakers) {
     SortedMap<String, List<Assignment>> byOwner =
         speakers.plan().assignments().values().stream()
@@ -42,9 +42,7 @@ public final class Departures {
         .toList();
   }
 
-  /**
-   * For each node whose speaker is away, who answers for its addresses, and what becomes of them.
-   */
+  /** Describes, for each node whose speaker is down, which nodes stand in for it. */
   public static SortedMap<String, String> away(Speakers speakers) {
     SortedMap<String, String> away = new TreeMap<>();
     speakers.standIns().forEach((node, others) -> away.put(node, away(speakers, node, others)));

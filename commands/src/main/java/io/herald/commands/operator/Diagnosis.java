@@ -23,22 +23,20 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * Whether a Service is announced, and if not, why. Pure.
+ * States whether a Service is announced, and why not. Pure.
  *
- * @param cause in one word
- * @param message in a sentence about the Service
- * @param fix what to do; may be empty
+ * @param cause a one-word code
+ * @param fix may be empty
  */
 public record Diagnosis(String cause, String message, String fix) {
 
   public static final String ANNOUNCED = "Announced";
 
-  /** Whether Herald does all that the Service asks for. */
   public boolean isWell() {
     return cause.equals(ANNOUNCED);
   }
 
-  /** Message and fix in one line. */
+  /** Returns the message and the fix in one line. */
   public String line() {
     return fix.isEmpty() ? message : message + "; " + fix;
   }
@@ -86,7 +84,7 @@ public record Diagnosis(String cause, String message, String fix) {
         : unannounced(service, name + lack, cluster, speakers);
   }
 
-  /** A hint if the Service has spec.externalIPs that Herald does not announce. */
+  /** Returns a hint if the Service has spec.externalIPs that Herald does not announce. */
   public static Optional<String> ofExternalIps(Tree service) {
     List<String> own = service.at("spec").texts("externalIPs");
     String wish = service.at("metadata").at("annotations").text(Annotations.ANNOUNCE_FOREIGN);
@@ -121,7 +119,7 @@ public record Diagnosis(String cause, String message, String fix) {
       return new Diagnosis(
           "NoSpeaker",
           about + "no speaker of Herald runs in this cluster",
-          "install Herald, or look at what keeps the DaemonSet \"speaker\" from making pods");
+          "install Herald, or look at what keeps the DaemonSet \"speaker\" from creating pods");
     }
     String pods =
         speakers.all().stream()
@@ -137,7 +135,7 @@ public record Diagnosis(String cause, String message, String fix) {
     if (speakers.allocator().isEmpty()) {
       return new Diagnosis(
           "NoAllocator",
-          about + "no speaker holds the Lease herald-allocator, so none gives addresses",
+          about + "no speaker holds the Lease herald-allocator, so no addresses are allocated",
           "if that lasts longer than 15 s, see in the speakers' logs whether they reach the API"
               + " server");
     }
@@ -167,11 +165,11 @@ public record Diagnosis(String cause, String message, String fix) {
     return speakers.allocation().flag("apiReachable")
         ? new Diagnosis(
             "Pending",
-            about + "nothing prevents one",
+            about + "allocation is pending",
             "it gets one within a second; if not, its events say what the API server refuses")
         : new Diagnosis(
             "NoAllocator",
-            about + "the allocator does not reach the API server",
+            about + "the allocator cannot reach the API server",
             "check the connection between the allocator's node and the API server");
   }
 
@@ -191,7 +189,7 @@ public record Diagnosis(String cause, String message, String fix) {
     };
   }
 
-  /** Without any configuration the problem names the expected ConfigMap, which has no uid. */
+  /** If there is no configuration, the problem names the expected ConfigMap, without a UID. */
   private static boolean isMissing(ObjectRef object) {
     return object.kind().equals("ConfigMap") && object.uid().isEmpty();
   }
@@ -222,7 +220,7 @@ public record Diagnosis(String cause, String message, String fix) {
             .ifPresentOrElse(awayOwners::add, () -> silent.add(address.toString()));
       }
     }
-    // An owner whose speaker is away may have no report, and then only seems to be ineligible.
+    // An owner whose speaker is down may have no report, and then only appears ineligible.
     if (why.isPresent() && (awayOwners.isEmpty() || !silent.isEmpty())) {
       return unannounced(service, about, cluster, why.get());
     }
@@ -230,12 +228,12 @@ public record Diagnosis(String cause, String message, String fix) {
       return speakers.allocator().isEmpty()
           ? new Diagnosis(
               "NoAllocator",
-              about + "no speaker holds the Lease herald-allocator, so none chooses a node",
+              about + "no speaker holds the Lease herald-allocator, so no node is chosen",
               "see in the speakers' logs whether they reach the API server")
           : new Diagnosis(
               "NobodyAnswers",
               about + "no speaker answers for " + String.join(", ", silent),
-              "if that lasts longer than some seconds, \"doctor\" finds the reason");
+              "if that lasts longer than a few seconds, \"doctor\" finds the reason");
     }
     return new Diagnosis(
         ANNOUNCED,
@@ -252,7 +250,7 @@ public record Diagnosis(String cause, String message, String fix) {
     return plan.assignment(address).flatMap(Assignment::owner).map(Candidate::node);
   }
 
-  /** The nodes that the address depends on, if every one of them fails a check; else none. */
+  /** Returns the nodes that serve the address if all of them fail a check, or else none. */
   private static List<FailedNode> failedServers(
       Service service, IpAddress address, Outlook cluster, Speakers speakers) {
     Set<String> servers = servers(service, address, cluster, speakers);
@@ -263,7 +261,7 @@ public record Diagnosis(String cause, String message, String fix) {
     return failed.size() == servers.size() ? failed : List.of();
   }
 
-  /** The nodes that announce an address at layer 2 or over BGP; if none does, those that could. */
+  /** Returns the nodes that announce an address, or else the nodes that could. */
   private static Set<String> servers(
       Service service, IpAddress address, Outlook cluster, Speakers speakers) {
     Set<String> servers =
@@ -276,7 +274,7 @@ public record Diagnosis(String cause, String message, String fix) {
       speakers.reports().forEach(report -> possible.add(report.node()));
       Map<String, Refusal> refusals = cluster.refusals(address);
       possible.removeAll(refusals.keySet());
-      // A failed node is refused for the failure itself, or has no report.
+      // A failed node is rejected because of the failure itself, or has no report.
       speakers.failedNodes().keySet().stream()
           .filter(node -> refusals.get(node) != Refusal.NOT_SELECTED)
           .forEach(possible::add);
@@ -300,7 +298,7 @@ public record Diagnosis(String cause, String message, String fix) {
         failed.stream().map(FailedNode::fix).distinct().collect(Collectors.joining("; ")));
   }
 
-  /** If all nodes are refused for the same reason, that is the cause. */
+  /** If all nodes are rejected for the same reason, reports that reason as the cause. */
   private static Diagnosis unannounced(
       Service service, String about, Outlook cluster, Unannounced why) {
     String cause = why.cause().toString();
@@ -319,7 +317,7 @@ public record Diagnosis(String cause, String message, String fix) {
         fix = "remove the label from a node: drain NODE --undo";
       }
     }
-    // With one address there is no doubt which one is meant.
+    // A single address does not need to be named.
     String message =
         service.ingress().size() == 1
             ? why.message().replaceFirst("^nobody announces IP \"\\S+\": ", "")

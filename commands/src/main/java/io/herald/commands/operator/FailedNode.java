@@ -11,11 +11,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * An entry of {@code failedNodes} in {@code /state}. It stays text, so that a check of a newer
- * release is shown too.
+ * An entry of {@code failedNodes} in {@code /state}. The fields are strings, so that a check of a
+ * newer release is shown too.
  *
- * @param families the IP families whose addresses the node cannot serve
- * @param fix what to look at
+ * @param families the IP families that the node cannot serve
  */
 public record FailedNode(
     String node, String check, List<String> families, String message, String fix) {
@@ -33,12 +32,12 @@ public record FailedNode(
     return families.contains(address.family().toString());
   }
 
-  /** Message and fix in one line. */
+  /** Returns the message and the fix in one line. */
   public String line() {
     return message + "; " + fix;
   }
 
-  /** The failure as placement takes it; empty for a check that this release does not know. */
+  /** Converts the entry for placement; returns empty if this release does not know the check. */
   Optional<NodeFailure> failure() {
     Set<IpFamily> affected =
         Stream.of(IpFamily.values())

@@ -8,19 +8,18 @@ import java.util.Comparator;
 import java.util.Optional;
 
 /**
- * How an address came to its node. What is not known is empty.
+ * The last move of an address. Unknown fields are empty.
  *
- * @param since when its node began to announce it, as the API writes times
- * @param from the node before
- * @param reason why it moved
+ * @param since when the current node began to announce it, in RFC 3339 format
+ * @param from the previous node
  */
 public record History(String since, String from, String reason) {
 
   private static final History UNKNOWN = new History("", "", "");
 
   /**
-   * The allocator knows the moves of its term. Before these, the creation of the Service's status
-   * object tells the time.
+   * Uses the allocator's record of the moves in its term, or else the creation time of the
+   * Service's status object.
    */
   public static History of(String address, ServiceKey service, Survey survey, Speakers speakers)
       throws AccessException {

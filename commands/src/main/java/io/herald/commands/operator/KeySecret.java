@@ -23,9 +23,9 @@ final class KeySecret {
   }
 
   /**
-   * The Secret's name; the default if the pod does not tell.
+   * Returns the Secret's name, or the default if the pod does not set one.
    *
-   * @throws IOException when the key is in a folder that is not mounted from a Secret
+   * @throws IOException if the key is in a folder that is not mounted from a Secret
    */
   static String name(ClusterAccess cluster, Tree pod) throws IOException {
     return new KeySecret(cluster, pod).name();
@@ -58,7 +58,7 @@ final class KeySecret {
     return path.endsWith("/") ? path : path + "/";
   }
 
-  /** As for the kubelet, {@code env} overrides {@code envFrom}, where the last source wins. */
+  /** Resolves a variable like the kubelet: {@code env} first, then the last {@code envFrom}. */
   private String variable(String name) {
     Optional<Tree> own = named(container.objects("env"), name);
     if (own.isPresent()) {

@@ -6,21 +6,12 @@ import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/**
- * A speaker's metrics.
- *
- * @param text Prometheus' text format
- */
+/** A speaker's metrics in the Prometheus text format. */
 public record Metrics(String text) {
 
   private static final Pattern LABEL = Pattern.compile("(\\w+)=\"((?:[^\"\\\\]|\\\\.)*)\"");
 
-  /**
-   * One series.
-   *
-   * @param labels by name
-   * @param value the number
-   */
+  /** The value of one series. */
   record Sample(Map<String, String> labels, double value) {
 
     String label(String name) {
@@ -28,7 +19,7 @@ public record Metrics(String text) {
     }
   }
 
-  /** The series of one metric. */
+  /** Returns all series of a metric. */
   List<Sample> of(String name) {
     return text.lines()
         .filter(line -> line.startsWith(name + "{") || line.startsWith(name + " "))

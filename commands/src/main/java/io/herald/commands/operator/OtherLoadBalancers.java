@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 /** Recognises other load balancers by the images of their containers. Pure. */
 final class OtherLoadBalancers {
 
-  /** Programs by a part of their image's name. */
+  /** Maps a part of an image name to the product. */
   private static final Map<String, String> IMAGES =
       Map.of(
           "metallb", "MetalLB",
@@ -22,7 +22,7 @@ final class OtherLoadBalancers {
 
   private OtherLoadBalancers() {}
 
-  /** Finds them among DaemonSets, Deployments and pods; names each program once. */
+  /** Searches DaemonSets, Deployments and pods, and reports each product once. */
   static List<Trouble> in(List<Tree> workloads) {
     Map<String, String> found = new LinkedHashMap<>();
     for (Tree workload : workloads) {
@@ -39,7 +39,8 @@ final class OtherLoadBalancers {
             entry ->
                 Trouble.warning(
                     entry.getValue(),
-                    entry.getKey() + " runs as well: two would give addresses to the same Services",
+                    entry.getKey()
+                        + " runs as well: both would assign addresses to the same Services",
                     fix(entry.getKey())))
         .toList();
   }
@@ -61,7 +62,7 @@ final class OtherLoadBalancers {
         .findFirst();
   }
 
-  /** Of a pod, or of a workload's template. */
+  /** Returns the containers of a pod or of a workload's template. */
   private static Stream<Tree> containers(Tree workload) {
     return Stream.concat(
         workload.at("spec").objects("containers").stream(),

@@ -14,7 +14,7 @@ import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 
-/** Serves the speakers' page, to browsers on this machine only. */
+/** Serves the speakers' status page to local browsers only. */
 public final class PageServer implements AutoCloseable {
   private static final int AT_ONCE = 4;
 
@@ -27,11 +27,7 @@ public final class PageServer implements AutoCloseable {
     this.pages = pages;
   }
 
-  /**
-   * Begins to serve.
-   *
-   * @param port on the loopback interface; 0 for any that is free
-   */
+  /** Starts the server on a loopback port; 0 selects a free one. */
   public static PageServer open(int port, Pages pages) throws IOException {
     try {
       InetSocketAddress here = new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
@@ -42,11 +38,10 @@ public final class PageServer implements AutoCloseable {
       return server;
     } catch (BindException e) {
       throw new IOException(
-          "port %d of this machine is taken: choose another with --port".formatted(port), e);
+          "port %d of this machine is in use: choose another with --port".formatted(port), e);
     }
   }
 
-  /** What to open in the browser. */
   public String url() {
     return "http://" + host();
   }
@@ -76,9 +71,7 @@ public final class PageServer implements AutoCloseable {
     }
   }
 
-  /**
-   * Refuses requests for other names, with which a web site could read the page (DNS rebinding).
-   */
+  /** Checks the Host header to prevent DNS rebinding attacks. */
   private boolean isFromHere(HttpExchange exchange) {
     String host = String.valueOf(exchange.getRequestHeaders().getFirst("Host"));
     return Set.of(host(), "localhost:" + server.getAddress().getPort()).contains(host);
@@ -108,10 +101,10 @@ public final class PageServer implements AutoCloseable {
     threads.shutdownNow();
   }
 
-  /** Where the page comes from. */
+  /** The source of the page's files. */
   @FunctionalInterface
   public interface Pages {
-    /** The text at a path, from the page's folder on. */
+    /** Returns the file at a path relative to the page. */
     String read(String path) throws IOException;
   }
 }

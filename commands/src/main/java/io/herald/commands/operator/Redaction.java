@@ -17,17 +17,15 @@ import java.util.regex.Pattern;
 /**
  * Removes private data from a problem report: passwords and tokens, values of environment
  * variables, other programs' annotations, e-mail addresses, and in logs the addresses of hosts that
- * are neither nodes nor Services. Of a very long object only the beginning stays. Pure.
+ * are neither nodes nor Services. Very long objects are truncated. Pure.
  */
 public final class Redaction {
 
-  /** Replaces what was removed. */
   static final String LEFT_OUT = SecretText.LEFT_OUT;
 
-  /** In characters. */
   static final int LONGEST_OBJECT = 100_000;
 
-  /** The fields of references to objects and files, which are no secrets. */
+  /** These fields refer to objects and files, so they are not secret. */
   private static final Set<String> REFERENCE = Set.of("name", "namespace", "key", "kind", "path");
 
   /** A ConfigMap with text for FRR, in which passwords cannot be recognised. */
@@ -45,7 +43,7 @@ public final class Redaction {
 
   private final Set<IpAddress> known = new HashSet<>();
 
-  /** Keeps the addresses in this text, which are those of nodes and Services, in logs. */
+  /** Records the addresses of nodes and Services in this text, so that logs keep them. */
   public void learn(String text) {
     ADDRESS
         .matcher(text)
@@ -68,7 +66,7 @@ public final class Redaction {
     return copy;
   }
 
-  /** Text without passwords and e-mail addresses. */
+  /** Removes passwords and e-mail addresses. */
   public String text(String text) {
     return EMAIL
         .matcher(SecretText.without(text))
@@ -79,7 +77,7 @@ public final class Redaction {
     return DOMAIN.matcher(found.substring(found.indexOf('@') + 1)).matches() ? LEFT_OUT : found;
   }
 
-  /** A log; only the addresses that were learnt stay. */
+  /** Also removes all IP addresses that {@link #learn} has not seen. */
   public String log(String text) {
     return ADDRESS.matcher(text(text)).replaceAll(this::host);
   }
@@ -99,18 +97,14 @@ public final class Redaction {
   /** Copies one object. */
   private final class Copy {
 
-    /** The characters that may still be copied. */
+    /** The number of characters that may still be copied. */
     private int left;
 
     Copy(int longest) {
       left = longest;
     }
 
-    /**
-     * Copies a map.
-     *
-     * @param secret whether the map's own name is that of a secret
-     */
+    /** Copies a map; {@code secret} means that the map's own field name indicates a secret. */
     Map<String, Object> fields(Map<?, ?> map, boolean secret) {
       Map<String, Object> fields = new LinkedHashMap<>();
       for (Map.Entry<?, ?> field : map.entrySet()) {
@@ -195,7 +189,7 @@ public final class Redaction {
       return LEFT_OUT;
     }
 
-    /** The value of a one-letter option, or a script, may contain anything. */
+    /** Redacts values of one-letter options and scripts, which may contain anything. */
     private String argument(String before, String word) {
       boolean unknown = before.length() == 2 && before.startsWith("-") && !word.startsWith("-");
       boolean secret =

@@ -15,8 +15,8 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
- * Asks many at once without waiting for the dead: once some have answered, the others have a short
- * time left. So everybody on a slow line can answer, and a dead node costs little time.
+ * Runs requests in parallel. After each response, the others get only a short time to follow. So a
+ * slow network causes no timeouts, and a dead node causes little delay.
  */
 final class RollCall {
 
@@ -24,12 +24,7 @@ final class RollCall {
   private final Duration timeout;
   private final Duration linger;
 
-  /**
-   * Prepares questions.
-   *
-   * @param timeout how long to wait for the first answer
-   * @param linger how long to wait for the next one
-   */
+  /** Waits {@code timeout} for the first response and {@code linger} for each further one. */
   RollCall(ExecutorService threads, Duration timeout, Duration linger) {
     this.threads = threads;
     this.timeout = timeout;
@@ -37,10 +32,9 @@ final class RollCall {
   }
 
   /**
-   * Asks all, and returns the result of each that was not given up.
+   * Sends all requests, and returns the results that arrived in time.
    *
-   * @param isAnswer whether a result is an answer; a refusal comes at once, and says nothing about
-   *     how fast the others are
+   * @param isAnswer false for errors, which arrive at once and must not shorten the wait
    */
   <A, B> Map<A, B> ask(Collection<A> subjects, Function<A, B> question, Predicate<B> isAnswer)
       throws IOException {

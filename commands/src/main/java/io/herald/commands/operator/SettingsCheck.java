@@ -14,18 +14,18 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Finds settings that are wrong, have no effect, or need a change of the manifests. Pure. */
+/** Finds settings that are invalid, have no effect, or need a change of the manifests. Pure. */
 public final class SettingsCheck {
 
   private static final String PORT = "HERALD_NETWORK_MANAGEMENT_PORT";
 
-  /** Settings that name an object, with its resource. The Role has to name it too. */
+  /** Maps settings that name an object to its resource type. The Role must name the object too. */
   private static final Map<String, String> OBJECTS =
       Map.of(
           "HERALD_ALLOCATOR_LEASE_NAME", "leases",
           "HERALD_SERVICES_CONFIG_MAP", "configmaps");
 
-  /** Variables that each pod sets. The other settings can only be read with some value for them. */
+  /** Placeholders for the variables that each pod sets, which the loader requires. */
   private static final Map<String, String> FROM_THE_POD =
       Map.of("HERALD_NODE_NAME", "node", "HERALD_NETWORK_HOST", "192.0.2.1");
 
@@ -43,13 +43,7 @@ public final class SettingsCheck {
     about = "ConfigMap " + configMap.at("metadata").text("name");
   }
 
-  /**
-   * Everything found.
-   *
-   * @param daemonSet the speakers'
-   * @param configMap the source of their variables
-   * @param roles of their namespace
-   */
+  /** Checks the speakers' DaemonSet against its settings ConfigMap and the namespace's Roles. */
   public static List<Trouble> troubles(Tree daemonSet, Tree configMap, List<Tree> roles) {
     SettingsCheck check = new SettingsCheck(daemonSet, configMap, roles);
     check.names();
@@ -71,7 +65,7 @@ public final class SettingsCheck {
         .orElse(Tree.EMPTY);
   }
 
-  /** The ConfigMap that the speakers of a DaemonSet take variables from. */
+  /** Returns the name of the ConfigMap that a DaemonSet's speakers take variables from. */
   public static Optional<String> source(Tree daemonSet) {
     return container(daemonSet).objects("envFrom").stream()
         .map(from -> from.at("configMapRef").text("name"))
@@ -107,7 +101,7 @@ public final class SettingsCheck {
         .forEach(
             name ->
                 error(
-                    name + " is no variable of Herald's",
+                    name + " is not a Herald variable",
                     "docs/settings.md has the variable of each setting"));
   }
 
@@ -129,7 +123,7 @@ public final class SettingsCheck {
         .forEach(
             name ->
                 error(
-                    name + " has no effect: the DaemonSet sets it as well, and wins",
+                    name + " has no effect: the DaemonSet sets it as well, which takes precedence",
                     "change it there, and remove it here"));
   }
 
@@ -142,7 +136,7 @@ public final class SettingsCheck {
         .forEach(
             port ->
                 error(
-                    "%s is %s, but the kubelet asks port %s whether a speaker is alive"
+                    "%s is %s, but the kubelet's liveness probe uses port %s"
                         .formatted(PORT, wanted, port),
                     "set the containerPort \"management\" of the DaemonSet to " + wanted));
   }
@@ -153,7 +147,7 @@ public final class SettingsCheck {
           @Nullable String name = settings.get(variable);
           if (name != null && !roles.isEmpty() && !isGranted(resource, name)) {
             error(
-                "%s is %s, which the speakers have no right to read".formatted(variable, name),
+                "%s is %s, which the speakers have no permission to read".formatted(variable, name),
                 "add %s to the resourceNames of %s in the Role herald-speaker"
                     .formatted(name, resource));
           }

@@ -18,12 +18,12 @@ import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Asks speakers over HTTP through the API server: no port of a node has to be open, but the user
- * needs the right to {@code get pods/proxy}.
+ * Queries speakers through the API server's proxy, so that users need no access to the nodes. They
+ * need the permission to {@code get pods/proxy}.
  */
 final class SpeakerClient {
 
-  /** Enough for a slow line; {@link RollCall} gives up on a dead node sooner. */
+  /** This suits a slow network; {@link RollCall} gives up on a dead node sooner. */
   static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(10);
 
   private static final String ACCEPTED = "application/json, text/*";
@@ -32,14 +32,14 @@ final class SpeakerClient {
   private final Map<String, Token> tokens = new ConcurrentHashMap<>();
   private final Map<String, Tree> podOfNamespace = new ConcurrentHashMap<>();
 
-  /** A token, or why there is none. */
+  /** A token, or the reason why there is none. */
   private record Token(String value, String problem) {}
 
   SpeakerClient(ClusterAccess cluster) {
     this.cluster = cluster;
   }
 
-  /** Remembers a speaker's pod, whose spec tells where the key is. */
+  /** Caches a speaker's pod, whose spec names the key's Secret. */
   void remember(Tree pod) {
     podOfNamespace.putIfAbsent(pod.at("metadata").text("namespace"), pod);
   }
@@ -48,7 +48,7 @@ final class SpeakerClient {
     return Tree.parse(get(pod, "/state"));
   }
 
-  /** How many connections its node forwards to what it announces; empty if nobody can tell. */
+  /** Returns the number of connections to the node's addresses, or empty if it is unknown. */
   OptionalLong connections(SpeakerPod pod) throws AccessException {
     Tree answer = Tree.parse(get(pod, "/state?section=connections"));
     return answer.has("connections")
@@ -56,17 +56,17 @@ final class SpeakerClient {
         : OptionalLong.empty();
   }
 
-  /** The Akka cluster as this speaker sees it. */
+  /** Returns the Akka cluster as this speaker sees it. */
   Tree members(SpeakerPod pod) throws AccessException {
     return Tree.parse(get(pod, "/cluster/members"));
   }
 
-  /** Its metrics, in Prometheus' text format. */
+  /** Returns the metrics in the Prometheus text format. */
   String metrics(SpeakerPod pod) throws AccessException {
     return get(pod, "/metrics");
   }
 
-  /** A file of its page. */
+  /** Returns a file of the status page. */
   String page(SpeakerPod pod, String path) throws AccessException {
     return get(pod, "/herald/ui/" + path);
   }
@@ -97,12 +97,12 @@ final class SpeakerClient {
     return !token(namespace).value().isEmpty();
   }
 
-  /** Whether a request failed for this reason because the API server or the speaker forbids it. */
+  /** Returns whether the API server or the speaker responded with 403. */
   static boolean isRefusal(String reason) {
     return reason.startsWith("403 ");
   }
 
-  /** What the user lacks, and the remedy, for a reason that {@link #isRefusal}. */
+  /** Explains a 403 response and how to fix it. */
   String explainRefusal(String namespace, String reason) {
     if (reason.contains("pods/proxy")) {
       return "you lack the permission to get pods/proxy in namespace %s; ask for the Role herald-viewer"
@@ -116,10 +116,8 @@ final class SpeakerClient {
   }
 
   /**
-   * The token for the speakers' pages. The speakers' key is tried first: it is never out of date,
-   * whereas the published token is missing or stale while an older release runs.
-   *
-   * @throws IOException saying why there is none
+   * Reads the token for the management port. The speakers' key is tried first, because the
+   * published token is missing or stale while an older release runs.
    */
   String readToken(String namespace) throws IOException {
     try {
@@ -152,7 +150,7 @@ final class SpeakerClient {
       for (String file : data.fields().keySet()) {
         files.put(file, Base64.getDecoder().decode(data.text(file)));
       }
-      // Speakers that have not read the newest key yet know this one.
+      // Speakers that have not loaded the newest key yet also know the current one.
       return Keyring.read(files).current(Instant.now()).token();
     } catch (IOException | IllegalArgumentException e) {
       throw new IOException("Secret " + namespace + "/" + secret + ": " + e.getMessage(), e);

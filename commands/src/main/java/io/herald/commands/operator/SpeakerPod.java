@@ -6,9 +6,9 @@ import java.util.stream.Stream;
 /**
  * A speaker's pod.
  *
- * @param node where it runs; empty while it has no node
+ * @param node empty until the pod is scheduled
  * @param port the management port
- * @param trouble why it does not run, such as {@code CrashLoopBackOff}; empty when it runs
+ * @param trouble why it is not running, such as {@code CrashLoopBackOff}; empty if it is
  */
 public record SpeakerPod(
     String namespace,
@@ -26,7 +26,7 @@ public record SpeakerPod(
   private static final long MANAGEMENT_PORT = 8558;
   private static final String CONTAINER = "speaker";
 
-  /** Reads an object of the API. */
+  /** Parses a Pod object. */
   public static SpeakerPod of(Tree pod) {
     Tree status = pod.at("status");
     Tree container = named(pod.at("spec").objects("containers").stream(), CONTAINER);
@@ -60,14 +60,14 @@ public record SpeakerPod(
         .orElse("not started");
   }
 
-  /** The tag of its image: the version of a release. */
+  /** Returns the image tag, which is the version for a release. */
   String tag() {
     String file = image.substring(image.lastIndexOf('/') + 1).replaceAll("@.*", "");
     int colon = file.indexOf(':');
     return colon < 0 ? "" : file.substring(colon + 1);
   }
 
-  /** The path below which the API server passes requests on to the speaker. */
+  /** Returns the API server's proxy path for this pod. */
   String proxyPath() {
     return "/api/v1/namespaces/%s/pods/%s:%d/proxy".formatted(namespace, name, port);
   }

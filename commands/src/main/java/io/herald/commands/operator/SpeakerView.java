@@ -4,10 +4,10 @@ import io.herald.kubernetes.access.Tree;
 import java.util.List;
 
 /**
- * A speaker and its answer.
+ * A speaker and its response.
  *
- * @param state the content of {@code /state}; empty when it did not answer
- * @param silence why it did not answer; empty when it did
+ * @param state the content of {@code /state}; empty if the request failed
+ * @param silence why the request failed, or an empty string
  */
 public record SpeakerView(SpeakerPod pod, Tree state, String silence) {
 
@@ -19,23 +19,23 @@ public record SpeakerView(SpeakerPod pod, Tree state, String silence) {
     return pod.node();
   }
 
-  /** Its version, or its image's tag if it does not say. */
+  /** Returns the reported version, or else the image tag. */
   public String version() {
     String version = state.at("speaker").text("version");
     return version.isEmpty() ? pod.tag() : version;
   }
 
-  /** Whether its allocator holds the Lease. */
+  /** Returns whether the speaker's allocator holds the Lease. */
   boolean allocates() {
     return state.at("allocator").flag("holding");
   }
 
-  /** The addresses that the node announces at layer 2. */
+  /** Returns the addresses that the node announces at layer 2. */
   public List<String> announced() {
     return state.objects("announced").stream().map(one -> one.text("address")).toList();
   }
 
-  /** The prefixes that its router announces. */
+  /** Returns the prefixes that the node announces over BGP. */
   public List<String> routes() {
     return state.at("bgp").objects("routes").stream().map(one -> one.text("prefix")).toList();
   }

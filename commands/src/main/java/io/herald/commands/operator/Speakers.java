@@ -26,14 +26,11 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * All speakers of a cluster with their answers of one moment. What a speaker of an older release
- * does not report counts as absent.
- *
- * @param all in the order of their nodes
+ * The responses of all speakers, sorted by node. Fields that an older release does not report are
+ * treated as absent.
  */
 public record Speakers(List<SpeakerView> all) {
 
-  /** Sorts them. */
   public Speakers {
     all =
         all.stream()
@@ -46,17 +43,13 @@ public record Speakers(List<SpeakerView> all) {
     return all.stream().filter(SpeakerView::answers).toList();
   }
 
-  /**
-   * The same, if anybody tells what is announced where.
-   *
-   * @throws IOException saying why nobody does
-   */
+  /** Returns this object, or throws if no speaker responded. */
   public Speakers orNoAnswer() throws IOException {
     if (answering().isEmpty()) {
       throw new IOException(
           all.stream()
               .findFirst()
-              .map(view -> "no speaker answers; of " + view.node() + ": " + view.silence())
+              .map(view -> "no speaker answers; " + view.node() + ": " + view.silence())
               .orElse("no speaker runs in this cluster"));
     }
     return this;
@@ -66,19 +59,19 @@ public record Speakers(List<SpeakerView> all) {
     return all.stream().filter(view -> view.node().equals(node)).findFirst();
   }
 
-  /** The speaker whose allocator holds the Lease; if two believe so, the one of the later term. */
+  /** Returns the speaker that holds the Lease. If two claim it, the later term wins. */
   public Optional<SpeakerView> allocator() {
     return answering().stream()
         .filter(SpeakerView::allocates)
         .max(Comparator.comparingLong(view -> view.state().at("allocator").number("term")));
   }
 
-  /** The allocator's part of the state; empty when no speaker allocates. */
+  /** Returns the allocator's section of the state, which is empty if there is no allocator. */
   public Tree allocation() {
     return allocator().map(view -> view.state().at("allocator")).orElse(Tree.EMPTY);
   }
 
-  /** For each dead node a sentence about what was done with its pods. */
+  /** Returns a message for each dead node about what was done with its pods. */
   public SortedMap<String, String> deadNodes() {
     SortedMap<String, String> dead = new TreeMap<>();
     for (SpeakerView view : answering()) {
@@ -89,7 +82,7 @@ public record Speakers(List<SpeakerView> all) {
     return dead;
   }
 
-  /** The nodes that fail a health check according to any speaker: their own may not answer. */
+  /** Returns the nodes that any speaker reports as failing, since their own may not respond. */
   public SortedMap<String, FailedNode> failedNodes() {
     SortedMap<String, FailedNode> failed = new TreeMap<>();
     for (SpeakerView view : answering()) {
@@ -100,7 +93,7 @@ public record Speakers(List<SpeakerView> all) {
     return failed;
   }
 
-  /** Who answers for each node whose speaker is away. */
+  /** Returns the nodes that stand in for each node whose speaker is down. */
   public SortedMap<String, Set<String>> standIns() {
     SortedMap<String, Set<String>> standIns = new TreeMap<>();
     for (SpeakerView view : answering()) {
@@ -111,7 +104,7 @@ public record Speakers(List<SpeakerView> all) {
     return standIns;
   }
 
-  /** Why the allocator gives a Service no address, in its words. */
+  /** Returns the allocator's reason why a Service has no address. */
   public Optional<String> unassigned(ServiceKey service) {
     return allocation().objects("unassigned").stream()
         .filter(one -> one.text("service").equals(service.toString()))
@@ -119,7 +112,7 @@ public record Speakers(List<SpeakerView> all) {
         .findFirst();
   }
 
-  /** The nodes that answer for each address. */
+  /** Returns the nodes that announce each address. */
   public SortedMap<String, Set<String>> answerers() {
     SortedMap<String, Set<String>> answerers = new TreeMap<>();
     for (SpeakerView view : answering()) {
@@ -130,7 +123,7 @@ public record Speakers(List<SpeakerView> all) {
     return answerers;
   }
 
-  /** The nodes with a BGP router. */
+  /** Returns the nodes that have a BGP router. */
   public Set<String> routers() {
     return answering().stream()
         .filter(view -> view.state().has("bgp"))
@@ -138,14 +131,14 @@ public record Speakers(List<SpeakerView> all) {
         .collect(Collectors.toSet());
   }
 
-  /** Addresses that other hosts on the network have. */
+  /** Returns the addresses that other hosts on the network use. */
   public Set<IpAddress> quarantined() {
     return allocation().texts("quarantined").stream()
         .flatMap(text -> IpAddress.tryParse(text).stream())
         .collect(Collectors.toSet());
   }
 
-  /** The newest plan that any speaker follows. */
+  /** Returns the newest plan that any speaker follows. */
   public Plan plan() {
     return answering().stream()
         .map(view -> plan(view.state().at("plan")))
@@ -185,7 +178,7 @@ public record Speakers(List<SpeakerView> all) {
         : LinkSelection.of(List.of(text.split(",")));
   }
 
-  /** The speakers' interfaces: as the allocator knows them, else as each speaker reports them. */
+  /** Returns the speakers' reports, preferring the allocator's copies. */
   public List<SpeakerReport> reports() {
     Map<String, SpeakerReport> reports = new TreeMap<>();
     for (SpeakerView view : answering()) {
@@ -201,7 +194,7 @@ public record Speakers(List<SpeakerView> all) {
                 view.state().objects("speakers").stream()
                     .flatMap(report -> report(report).stream())
                     .forEach(one -> reports.put(one.node(), one)));
-    // Otherwise drain, move and rebalance would choose a node that the allocator refuses.
+    // Otherwise drain, move and rebalance would choose a node that the allocator rejects.
     failedNodes()
         .forEach(
             (node, failed) ->

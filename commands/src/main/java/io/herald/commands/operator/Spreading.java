@@ -12,18 +12,14 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** What the speakers and the Services say about spread addresses. Pure. */
+/** Reads the state of spread addresses from speakers and Services. Pure. */
 public final class Spreading {
   private Spreading() {}
 
-  /**
-   * One node's part of an address.
-   *
-   * @param percent its share of new connections
-   */
+  /** One node's share of an address; {@code percent} refers to new connections. */
   public record Share(String address, String node, long percent, long packets, long bytes) {}
 
-  /** The addresses of which the speaker's node may have connections. */
+  /** Returns the spread addresses for which the speaker's node may have connections. */
   public static List<Share> shares(SpeakerView view) {
     return view.state().at("spread").objects("addresses").stream()
         .map(
@@ -37,7 +33,7 @@ public final class Spreading {
         .toList();
   }
 
-  /** The shares of all nodes in the addresses of a Service. */
+  /** Returns the shares of all nodes in the addresses of a Service. */
   public static List<Share> shares(Service service, Speakers speakers) {
     List<Share> all = speakers.answering().stream().flatMap(view -> shares(view).stream()).toList();
     return service.ingress().stream()
@@ -46,7 +42,7 @@ public final class Spreading {
         .toList();
   }
 
-  /** Why a Service, given as its API object, is not spread although it asks for it. */
+  /** Returns why a Service that requests spreading is not spread. */
   public static Optional<String> fallback(Tree service) {
     return service.at("status").objects("conditions").stream()
         .filter(
@@ -57,7 +53,7 @@ public final class Spreading {
         .findFirst();
   }
 
-  /** The nodes that cannot spread, and the Services that are not spread, once for each cause. */
+  /** Reports nodes that cannot spread, and Services that are not spread, grouped by cause. */
   public static List<Trouble> troubles(List<Tree> services, Speakers speakers) {
     List<Trouble> troubles = new ArrayList<>();
     for (SpeakerView view : speakers.answering()) {

@@ -29,22 +29,22 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Finds Herald in a cluster, and asks its speakers and the API server. */
+/** Finds Herald in a cluster, and queries its speakers and the API server. */
 public final class Survey implements AutoCloseable {
 
-  /** Where the manifests install Herald, for users who may not list the pods of all namespaces. */
+  /** These namespaces are searched if the user may not list the pods of all namespaces. */
   private static final List<String> USUAL = List.of("herald-system", "metallb-system");
 
-  /** Each dead speaker occupies a thread until it is given up. */
+  /** Each dead speaker occupies a thread until its request is cancelled. */
   private static final int THREADS = 64;
 
-  /** Users wait for the result, and a dead node never answers. */
+  /** This is short because users wait for the result and a dead node never responds. */
   private static final Duration LINGER = Duration.ofSeconds(1);
 
   private static final Pattern DIAL =
       Pattern.compile("dial tcp (\\S+): (?:connect: )?([^\"]+?)\"?$");
 
-  private static final String LATE = "no answer, while others answer at once";
+  private static final String LATE = "no answer, although other speakers answered";
 
   private final Kubeconfig kubeconfig;
   private final ClusterAccess cluster;
@@ -68,11 +68,7 @@ public final class Survey implements AutoCloseable {
     rollCall = new RollCall(threads, SpeakerClient.REQUEST_TIMEOUT, LINGER);
   }
 
-  /**
-   * Finds Herald.
-   *
-   * @param namespace where it is installed; searched for when empty
-   */
+  /** Connects to the cluster, and searches for Herald's namespace unless it is given. */
   public static Survey open(Kubeconfig kubeconfig, Optional<String> namespace) throws IOException {
     ClusterAccess cluster = ClusterAccess.open(kubeconfig);
     try {
@@ -98,7 +94,7 @@ public final class Survey implements AutoCloseable {
     }
   }
 
-  /** Where most speakers are. */
+  /** Returns the namespace with the most speakers. */
   private static String namespaceOf(List<SpeakerPod> pods) {
     return pods.stream()
         .collect(Collectors.groupingBy(SpeakerPod::namespace, Collectors.counting()))
@@ -119,15 +115,14 @@ public final class Survey implements AutoCloseable {
     return pods.stream().map(SpeakerPod::of).toList();
   }
 
-  /** Herald's namespace. */
   public String namespace() {
     return namespace;
   }
 
   /**
-   * The token for requests to a speaker's management port.
+   * Returns the token for requests to a speaker's management port.
    *
-   * @throws IOException saying why there is none, or why this user may not have it
+   * @throws IOException if there is none, or if the user may not read it
    */
   public String token() throws IOException {
     try {
@@ -135,7 +130,7 @@ public final class Survey implements AutoCloseable {
         pods();
       }
     } catch (AccessException e) {
-      // The pods only tell the Secret's name, and there is a default for it.
+      // The pods are only needed for the Secret's name, which has a default.
       if (!e.isForbidden()) {
         throw e;
       }
@@ -143,15 +138,15 @@ public final class Survey implements AutoCloseable {
     return client.readToken(namespace);
   }
 
-  /** The API server. */
   public ClusterAccess cluster() {
     return cluster;
   }
 
   /**
-   * Asks every speaker for its state.
+   * Requests every speaker's state.
    *
-   * @throws IOException when the user may not ask them, which says nothing about their health
+   * @throws IOException if the user lacks the permission, so that this is not mistaken for an
+   *     outage
    */
   public Speakers speakers() throws IOException {
     Speakers speakers = speakersEvenIfForbidden();
@@ -167,7 +162,7 @@ public final class Survey implements AutoCloseable {
     return speakers;
   }
 
-  /** The same, but a speaker that the user may not ask counts as silent. */
+  /** Works like {@link #speakers}, but treats a forbidden request as no response. */
   Speakers speakersEvenIfForbidden() throws IOException {
     List<SpeakerPod> pods =
         found.isEmpty()
@@ -181,7 +176,7 @@ public final class Survey implements AutoCloseable {
             .toList());
   }
 
-  /** How many connections go through a speaker's node; empty when nobody can tell. */
+  /** Returns the number of connections through a speaker's node, or empty if it is unknown. */
   public OptionalLong connections(SpeakerPod pod) {
     try {
       return client.connections(pod);
@@ -190,7 +185,7 @@ public final class Survey implements AutoCloseable {
     }
   }
 
-  /** Asks one speaker for its state. */
+  /** Requests one speaker's state. */
   public SpeakerView view(SpeakerPod pod) {
     if (!pod.trouble().isEmpty()) {
       return new SpeakerView(pod, Tree.EMPTY, pod.trouble());
@@ -204,7 +199,7 @@ public final class Survey implements AutoCloseable {
     }
   }
 
-  /** Why the API server cannot reach a speaker, without what its libraries add. */
+  /** Extracts the cause from the API server's dial error. */
   static String silence(String reason) {
     Matcher dial = DIAL.matcher(reason);
     return dial.find()
@@ -213,12 +208,12 @@ public final class Survey implements AutoCloseable {
         : reason;
   }
 
-  /** The metrics of each speaker that answers, by node. */
+  /** Returns the metrics of each responding speaker, by node. */
   public Map<String, Metrics> metrics(Speakers speakers) throws IOException {
     return answers(speakers, pod -> new Metrics(client.metrics(pod)));
   }
 
-  /** The Akka cluster as each speaker sees it, by node. */
+  /** Returns the Akka cluster as each speaker sees it, by node. */
   public Map<String, Tree> members(Speakers speakers) throws IOException {
     return answers(speakers, client::members);
   }
@@ -240,7 +235,7 @@ public final class Survey implements AutoCloseable {
     return byNode;
   }
 
-  /** A file of the page that speakers serve, from the first one that answers. */
+  /** Returns a file of the status page from the first speaker that responds. */
   public String page(String path) throws IOException {
     List<SpeakerPod> pods = new ArrayList<>(pods());
     pods.sort(Comparator.comparing(SpeakerPod::ready).reversed());
@@ -260,7 +255,7 @@ public final class Survey implements AutoCloseable {
     throw failure;
   }
 
-  /** What the allocator decides at present, from what the API server and the speakers say. */
+  /** Computes the allocator's decisions for the current state of the cluster. */
   public Outlook outlook(Speakers speakers) throws IOException {
     Tree own =
         speakers
@@ -283,7 +278,7 @@ public final class Survey implements AutoCloseable {
                 own.flag("honourExcludeLabelStrictly"))));
   }
 
-  /** Begins to read what {@link #outlook} needs, while the speakers are asked. */
+  /** Starts reading the objects that {@link #outlook} needs in the background. */
   public void readAhead() {
     ahead = threads.submit(() -> read(ConfigurationReader.CONFIG_MAP));
   }
@@ -305,7 +300,7 @@ public final class Survey implements AutoCloseable {
     }
   }
 
-  /** On a connection of its own, so that a long list does not delay the speakers' answers. */
+  /** Uses a separate connection, so that a long list does not delay the speakers' responses. */
   private Documents read(String configMap) throws IOException {
     return LiveCluster.read(kubeconfig, namespace, configMap).documents();
   }

@@ -18,21 +18,13 @@ public final class TarGz implements AutoCloseable {
   private final OutputStream out;
   private final long seconds;
 
-  /**
-   * Begins an archive.
-   *
-   * @param time the modification time of all files
-   */
+  /** Starts an archive in which all files have the modification time {@code time}. */
   public TarGz(OutputStream out, Instant time) throws IOException {
     this.out = new GZIPOutputStream(out);
     this.seconds = time.getEpochSecond();
   }
 
-  /**
-   * Adds a file.
-   *
-   * @param name with its folders; of a longer name the last 100 characters stay
-   */
+  /** Adds a file. Only the last 100 characters of its path are kept. */
   public void add(String name, String text) throws IOException {
     byte[] content = text.getBytes(StandardCharsets.UTF_8);
     out.write(header(name, content.length));

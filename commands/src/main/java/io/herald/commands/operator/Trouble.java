@@ -1,10 +1,10 @@
 package io.herald.commands.operator;
 
 /**
- * Something that {@code doctor} found.
+ * A problem that {@code doctor} found.
  *
- * @param error whether it can keep an address from being announced; otherwise it may be intended
- * @param about the node, pod or other object
+ * @param error true if it can prevent an announcement; a warning may be intended
+ * @param about the affected node, pod or other object
  */
 public record Trouble(boolean error, String about, String reason, String fix) {
 

@@ -1,6 +1,6 @@
 /**
- * What an operator's commands know: the speakers as they were asked through the API server, and
- * pure functions that say what is wrong, what would move, and what leaves the cluster in a report.
+ * Supports the operator commands with a client for the speakers, and with pure functions that
+ * diagnose problems, plan moves and redact reports.
  */
 @NullMarked
 package io.herald.commands.operator;

@@ -41,7 +41,7 @@ import java.util.SortedMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** What the allocator decides about a cluster, computed by its own functions. Pure. */
+/** The allocator's decisions for a cluster, computed with the allocator's own functions. Pure. */
 public final class Outlook {
 
   private static final String NODE = "herald";
@@ -60,14 +60,12 @@ public final class Outlook {
   private final Map<ServiceKey, List<Event>> events;
 
   /**
-   * What is known of the cluster.
+   * The known state of the cluster.
    *
-   * @param snapshot what the Kubernetes API says
-   * @param speakers what the live speakers report
-   * @param plan the plan in force
-   * @param quarantined addresses that other hosts on the network have
-   * @param routers the nodes that have a BGP router; empty when that is not known
-   * @param settings the speakers' settings that decide
+   * @param speakers the reports of the live speakers
+   * @param plan the active plan
+   * @param quarantined the addresses that other hosts on the network use
+   * @param routers the nodes that have a BGP router; empty if that is unknown
    */
   public record Facts(
       ClusterSnapshot snapshot,
@@ -77,7 +75,7 @@ public final class Outlook {
       Optional<Set<String>> routers,
       PreviewSettings settings) {}
 
-  /** Decides everything once. */
+  /** Runs allocation, placement and routing once. */
   public Outlook(Facts facts) {
     this.facts = facts;
     PreviewSettings settings = facts.settings();
@@ -114,12 +112,11 @@ public final class Outlook {
                         new ServiceKey(event.regarding().namespace(), event.regarding().name())));
   }
 
-  /** What it is based on. */
   public Facts facts() {
     return facts;
   }
 
-  /** Whether {@code node} would send the Service's traffic on, although it prefers not to. */
+  /** Returns whether the Service prefers same-node traffic but has ready pods only elsewhere. */
   public boolean isFarFromPods(Service service, String node) {
     Set<String> ready = facts.snapshot().endpointsOf(service.key()).readyNodes();
     return service.prefersSameNode()
@@ -128,22 +125,22 @@ public final class Outlook {
         && !ready.contains(node);
   }
 
-  /** Whether Herald gives this Service its addresses. */
+  /** Returns whether Herald allocates this Service's addresses. */
   public boolean isOurs(Service service) {
     return Allocation.isOurs(service, allocating.loadBalancerClass());
   }
 
-  /** The addresses that Herald gives a Service. */
+  /** Returns the addresses that Herald allocates to a Service. */
   public List<IpAddress> held(ServiceKey service) {
     return allocation.held().getOrDefault(service, List.of());
   }
 
-  /** What the allocator's events would say about a Service. */
+  /** Returns the messages of the events that the allocator would publish for a Service. */
   List<String> remarks(ServiceKey service) {
     return events(service).map(Event::message).toList();
   }
 
-  /** What the Service asks for and does not get, although it has an address. */
+  /** Returns warnings about requests of the Service that are only partly met. */
   public List<String> unmet(ServiceKey service) {
     return events(service)
         .filter(event -> event.type() == Event.Type.WARNING)
@@ -157,82 +154,80 @@ public final class Outlook {
   }
 
   /**
-   * The Service with the addresses at which Herald announces it. Another controller may have given
-   * it these.
+   * Returns the Service with its announced addresses, which another controller may have assigned.
    */
   public Service asAnnounced(Service service) {
     List<IpAddress> addresses = allocation.foreign().getOrDefault(service.key(), List.of());
     return isOurs(service) || addresses.isEmpty() ? service : service.withIngress(addresses);
   }
 
-  /** Why Herald does not announce an address that another controller gave the Service. */
+  /** Returns why Herald does not announce an address that another controller assigned. */
   public Optional<String> foreignRefused(ServiceKey service) {
     return Optional.ofNullable(allocation.foreignRefused().get(service));
   }
 
-  /** Whether Herald announces an address that another controller gave the Service. */
+  /** Returns whether Herald announces an address that another controller assigned. */
   public boolean announcesForeign(ServiceKey service) {
     return allocation.foreign().containsKey(service);
   }
 
-  /** Why a Service can have no address. */
+  /** Returns why a Service cannot get an address. */
   public Optional<Unassigned> unassigned(ServiceKey service) {
     return Optional.ofNullable(allocation.unassigned().get(service));
   }
 
-  /** Why a Service is not announced at one of its addresses. */
+  /** Returns why one of a Service's addresses is not announced. */
   public Optional<Unannounced> unannounced(ServiceKey service) {
     return Optional.ofNullable(unannounced.get(service));
   }
 
-  /** Why no node announces an address at layer 2. */
+  /** Returns why no node announces an address at layer 2. */
   public Optional<Unannounced> unannounced(IpAddress address) {
     return Optional.ofNullable(placement.unannounced().get(address));
   }
 
-  /** Whether a Service is announced over BGP. */
+  /** Returns whether a Service is announced over BGP. */
   public boolean isRouted(ServiceKey service) {
     return routing.services().contains(service);
   }
 
-  /** Whether an address is announced over BGP. */
   boolean isRouted(IpAddress address) {
     return routed.contains(address);
   }
 
-  /** Whether each pool could serve the Service. */
+  /** Returns for each pool whether it could serve the Service. */
   public List<PoolVerdict> pools(Service service) {
     return Allocation.judgePools(service, facts.snapshot(), allocation.announced(), allocating);
   }
 
-  /** Why nodes may not announce {@code address} at layer 2; the others may. */
+  /** Returns the nodes that may not announce {@code address} at layer 2, with the reason. */
   public SortedMap<String, Refusal> refusals(IpAddress address) {
     return Placement.refusals(input, placing, address);
   }
 
-  /** For each address the nodes among which no other is a better owner. */
+  /** Returns the best-ranked nodes for each address. */
   public SortedMap<IpAddress, Set<String>> fittest() {
     return Placement.fittest(input, placing);
   }
 
-  /** The node that owns an address at layer 2. */
+  /** Returns the node that owns an address at layer 2. */
   Optional<String> owner(IpAddress address) {
     return placement.plan().assignment(address).flatMap(Assignment::owner).map(Candidate::node);
   }
 
-  /** Why that node owns an address, or why none does. */
+  /** Returns why the owner was chosen, or why there is none. */
   Optional<String> explanation(IpAddress address) {
     return Optional.ofNullable(placement.explanations().get(address));
   }
 
-  /** The addresses that {@code node} owns at layer 2. */
+  /** Returns the addresses that {@code node} owns at layer 2. */
   public List<IpAddress> ownedBy(String node) {
     return placement.plan().assignments().keySet().stream()
         .filter(address -> owner(address).equals(Optional.of(node)))
         .toList();
   }
 
-  /** The same cluster with the label that excludes a node from external load balancers. */
+  /** Returns the decisions that would result if {@code node} had the exclude label. */
   public Outlook without(String node) {
     ClusterSnapshot now = facts.snapshot();
     Map<String, Node> nodes = new HashMap<>(now.nodes());
@@ -264,7 +259,7 @@ public final class Outlook {
         .withReadyUnknown(node.readyUnknown());
   }
 
-  /** The cluster with the checks that nodes fail, as the allocator sees it. */
+  /** Adds the nodes' failed checks to the snapshot, as the allocator does. */
   private static ClusterSnapshot observed(Facts facts) {
     Map<String, NodeFailure> failures = new HashMap<>();
     Map<String, List<Link>> links = new HashMap<>();

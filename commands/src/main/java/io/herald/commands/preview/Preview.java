@@ -29,9 +29,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Decides about a cluster whose speakers are not asked. It assumes that every Node has a live
- * speaker whose interfaces reach every address, and that a cluster without any EndpointSlice has
- * endpoints everywhere. Pure.
+ * Predicts the allocator's decisions without querying the speakers. It assumes that every Node has
+ * a live speaker whose interfaces reach every address, and that a cluster without any EndpointSlice
+ * has endpoints everywhere. Pure.
  */
 public final class Preview {
 
@@ -41,17 +41,13 @@ public final class Preview {
   private final PreviewSettings settings;
   private final Map<ServiceKey, String> announcers;
 
-  /**
-   * Prepares previews of one cluster.
-   *
-   * @param announcers the node that announces each Service now, where known
-   */
+  /** Takes the node that currently announces each Service, where that is known. */
   public Preview(PreviewSettings settings, Map<ServiceKey, String> announcers) {
     this.settings = settings;
     this.announcers = announcers;
   }
 
-  /** What the allocator would decide about {@code snapshot}. */
+  /** Returns the allocator's decisions for {@code snapshot}. */
   public Outlook outlook(ClusterSnapshot snapshot) {
     List<Link> links = new ArrayList<>();
     Stream.concat(
@@ -113,12 +109,7 @@ public final class Preview {
     return Plan.of(new PlanVersion(1, 1), assignments.values(), List.of());
   }
 
-  /**
-   * What would change for the cluster's Services, by name.
-   *
-   * @param now the cluster as it is
-   * @param then the cluster as it would be
-   */
+  /** Returns the changes to Services between two snapshots, sorted by name. */
   public List<ServiceChange> changes(ClusterSnapshot now, ClusterSnapshot then) {
     Outlook present = outlook(now);
     Outlook future = outlook(then);

@@ -3,11 +3,10 @@ package io.herald.commands.preview;
 import java.util.Optional;
 
 /**
- * The speakers' settings that decide about addresses.
+ * The speakers' settings that affect allocation and placement.
  *
- * @param loadBalancerClass the class of the Services that Herald serves; empty for those without
- * @param honourExcludeLabelStrictly whether the label that excludes nodes holds even if no other
- *     node is left
+ * @param loadBalancerClass the class that Herald serves; empty for Services without a class
+ * @param honourExcludeLabelStrictly whether the exclude label applies even if no other node is left
  */
 public record PreviewSettings(
     Optional<String> loadBalancerClass,

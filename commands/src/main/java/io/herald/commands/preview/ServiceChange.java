@@ -5,13 +5,10 @@ import io.herald.actors.snapshot.ServiceKey;
 import java.util.List;
 
 /**
- * What would change for one Service.
+ * The predicted change of one Service's addresses and node.
  *
- * @param before its addresses now
- * @param after its addresses then
- * @param nodeBefore the node that announces them, {@link #NOBODY}, {@link #NODES_WITH_BGP} or
- *     {@link #SOME_NODE}
- * @param reason why, in the words of the events
+ * @param nodeBefore a node name, {@link #NOBODY}, {@link #NODES_WITH_BGP} or {@link #SOME_NODE}
+ * @param reason the explanation that the events would give
  */
 public record ServiceChange(
     ServiceKey service,
@@ -21,13 +18,13 @@ public record ServiceChange(
     String nodeAfter,
     String reason) {
 
-  /** No node announces it. */
+  /** No node announces the Service. */
   public static final String NOBODY = "-";
 
-  /** An unknown node. */
+  /** The node is unknown. */
   public static final String SOME_NODE = "?";
 
-  /** All eligible nodes, over BGP. */
+  /** All eligible nodes announce the Service over BGP. */
   public static final String NODES_WITH_BGP = "BGP";
 
   boolean isChange() {

@@ -1,4 +1,4 @@
-/** What the allocator would decide about a cluster: pure functions for commands. */
+/** Pure functions that predict the allocator's decisions for the commands. */
 @NullMarked
 package io.herald.commands.preview;
 

@@ -66,7 +66,7 @@ class CheckupTest {
     Tree unreachable =
         Tree.parse("{\"unreachable\": [{\"node\": \"akka://herald@192.168.1.2:7946\"}]}");
     return List.of(
-        Arguments.of(evidence(), "no speaker runs", "install Herald"),
+        Arguments.of(evidence(), "no speaker is running", "install Herald"),
         Arguments.of(evidence(N1, crashing), "CrashLoopBackOff", "describe pod speaker-n2"),
         Arguments.of(evidence(N1, silent), "502 refused", "TCP 8558"),
         Arguments.of(evidence(N2), "no speaker allocates", "Lease|API server"),
@@ -97,7 +97,7 @@ class CheckupTest {
                 Map.of(),
                 Map.of("n1", unreachable),
                 List.of()),
-            "cluster does not reach it, says n1",
+            "cluster cannot reach it, according to n1",
             "TCP 7946"),
         Arguments.of(
             evidence(
@@ -110,7 +110,8 @@ class CheckupTest {
             evidence(N1, new SpeakerView(old, N2.state(), "")),
             "several versions: 0.9 on n2; 1.0 on n1",
             "rollout"),
-        Arguments.of(heard(0, 500), "eth0 has heard no ARP or NDP, that of n2 has", "promiscuous"),
+        Arguments.of(
+            heard(0, 500), "eth0 has received no ARP or NDP, unlike that of n2", "promiscuous"),
         Arguments.of(beside("quay.io/metallb/speaker:v0.14", ""), "MetalLB runs as well", "remove"),
         Arguments.of(beside("rancher/klipper-lb:v1", ""), "ServiceLB", "--disable=servicelb"),
         Arguments.of(
@@ -209,7 +210,7 @@ class CheckupTest {
                     Map.of(),
                     List.of())))
         .extracting(Trouble::reason)
-        .contains("n2 answered for 192.168.1.210 as well, some moments ago");
+        .contains("n2 answered for 192.168.1.210 as well, a moment ago");
   }
 
   @Test

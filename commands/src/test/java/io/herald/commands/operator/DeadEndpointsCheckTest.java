@@ -56,11 +56,11 @@ class DeadEndpointsCheckTest {
 
   @ParameterizedTest
   @CsvSource({
-    "herald-system, true, other, herald-dead-endpoints, have no right, right",
-    "herald-system, true, herald-system, view, have no right, right",
-    "herald-system, false, other, view, have no right, right",
+    "herald-system, true, other, herald-dead-endpoints, have no permission, right",
+    "herald-system, true, herald-system, view, have no permission, right",
+    "herald-system, false, other, view, have no permission, right",
     "herald-system, false, herald-system, herald-dead-endpoints, policy herald-dead-endpoints is missing, right",
-    "metallb-system, true, herald-system, herald-dead-endpoints, have no right, right-in-metallb-system",
+    "metallb-system, true, herald-system, herald-dead-endpoints, have no permission, right-in-metallb-system",
   })
   void anyOfThemMissing_isNamedWithTheCommandsThatMendIt(
       String namespace, boolean policy, String boundTo, String role, String reason, String folder) {

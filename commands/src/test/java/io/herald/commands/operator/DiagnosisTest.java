@@ -229,7 +229,7 @@ class DiagnosisTest {
     SpeakerView silent = new SpeakerView(Scene.pod("n1", ""), Tree.EMPTY, "connection refused");
 
     assertThatThrownBy(() -> new Speakers(List.of(silent)).orNoAnswer())
-        .hasMessage("no speaker answers; of n1: connection refused");
+        .hasMessage("no speaker answers; n1: connection refused");
     assertThatThrownBy(() -> new Speakers(List.of()).orNoAnswer())
         .hasMessage("no speaker runs in this cluster");
     Speakers one = new Speakers(List.of(silent, Scene.view("n2", "")));

@@ -46,13 +46,13 @@ class SettingsCheckTest {
   @ParameterizedTest
   @CsvSource({
     "HERALD_LOG_LEVL, debug, HERALD_LOG_LEVL is not a setting, mean HERALD_LOG_LEVEL",
-    "log-level, debug, log-level is no variable, docs/settings.md",
+    "log-level, debug, log-level is not a Herald variable, docs/settings.md",
     "METALLB_BGP_TYPE, frr, has no effect here, remove it",
     "HERALD_LOG_LEVEL, loud, \"loud\", no speaker starts",
     "HERALD_NODE_NAMESPACE, other, has no effect, change it there",
-    "HERALD_NETWORK_MANAGEMENT_PORT, 9000, the kubelet asks port 8558, containerPort",
-    "HERALD_ALLOCATOR_LEASE_NAME, mine, no right to read, resourceNames of leases",
-    "HERALD_SERVICES_CONFIG_MAP, pools, no right to read, resourceNames of configmaps"
+    "HERALD_NETWORK_MANAGEMENT_PORT, 9000, liveness probe uses port 8558, containerPort",
+    "HERALD_ALLOCATOR_LEASE_NAME, mine, no permission to read, resourceNames of leases",
+    "HERALD_SERVICES_CONFIG_MAP, pools, no permission to read, resourceNames of configmaps"
   })
   void setting_thatMisleads_isNamedWithItsFix(
       String variable, String value, String reason, String fix) {
