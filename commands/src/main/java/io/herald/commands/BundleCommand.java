@@ -1,7 +1,7 @@
 package io.herald.commands;
 
 import io.herald.commands.operator.Bundle;
-import io.herald.commands.operator.Survey;
+import io.herald.commands.operator.HeraldClient;
 import io.herald.commands.operator.TarGz;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -27,7 +27,7 @@ import picocli.CommandLine.Option;
           + " nor Services. It contains names of Services, nodes and namespaces: check it"
           + " before you publish it."
     },
-    exitCodeList = {"0:written", OperatorCommand.NO_ANSWER, Subcommand.FAULT})
+    exitCodeList = {"0:written", OperatorCommand.NO_ANSWER, Subcommand.INTERNAL_ERROR})
 final class BundleCommand extends OperatorCommand {
 
   private static final DateTimeFormatter TIME =
@@ -40,11 +40,11 @@ final class BundleCommand extends OperatorCommand {
   private @Nullable Path file;
 
   @Override
-  int run(Survey survey, Progress progress) throws IOException {
+  int run(HeraldClient client, Progress progress) throws IOException {
     Instant now = Instant.now();
     String name = "herald-" + TIME.format(now);
     Path target = file == null ? Path.of(name + ".tar.gz") : file;
-    Map<String, String> files = Bundle.gather(survey, progress::say);
+    Map<String, String> files = Bundle.gather(client, progress::update);
     try (OutputStream out = Files.newOutputStream(target);
         TarGz archive = new TarGz(out, now)) {
       for (Map.Entry<String, String> entry : files.entrySet()) {
@@ -55,6 +55,6 @@ final class BundleCommand extends OperatorCommand {
     }
     long size = (Files.size(target) + 1023) / 1024;
     say("%s: %s, %d KB".formatted(target, count(files.size(), "file"), size));
-    return FINE;
+    return SUCCESS;
   }
 }

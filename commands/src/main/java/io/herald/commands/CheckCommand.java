@@ -29,7 +29,7 @@ import picocli.CommandLine.Option;
       "0:no errors; there may be warnings",
       "1:errors were found",
       "2:invalid arguments, an unreadable file, or no answer from the cluster",
-      Subcommand.FAULT
+      Subcommand.INTERNAL_ERROR
     })
 final class CheckCommand extends Subcommand {
 
@@ -58,12 +58,14 @@ final class CheckCommand extends Subcommand {
     }
     Documents checked = documents.placedIn(namespace);
     List<ConfigurationProblem> problems =
-        Checks.of(checked, namespace, cluster.configMap(), cluster.preview());
+        ConfigurationChecks.of(checked, namespace, cluster.configMap(), cluster.preview());
     if (problems.isEmpty() && output.isTable()) {
       say("No problems found in " + count(checked.all().size(), "object") + ".");
     }
     output.print(
-        out(), "problems", problems.stream().map(one -> Checks.row(one, checked)).toList());
-    return problems.stream().anyMatch(ConfigurationProblem::isError) ? PROBLEMS : FINE;
+        out(),
+        "problems",
+        problems.stream().map(one -> ConfigurationChecks.row(one, checked)).toList());
+    return problems.stream().anyMatch(ConfigurationProblem::isError) ? PROBLEMS : SUCCESS;
   }
 }

@@ -43,6 +43,6 @@ final class CompleteCommand implements Callable<Integer> {
     endings.stream().map(ending -> last + ending).sorted().distinct().forEach(out::println);
     out.println(endings.isEmpty() ? FILES : NO_FILES);
     out.flush();
-    return Subcommand.FINE;
+    return Subcommand.SUCCESS;
   }
 }

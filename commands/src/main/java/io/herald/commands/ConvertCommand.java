@@ -31,7 +31,7 @@ import picocli.CommandLine.Option;
       "0:converted; standard error names the parts that no Service can use, which were left out",
       "1:the ConfigMap is invalid, or custom resources cannot express it; each problem is listed",
       "2:invalid arguments, an unreadable file, no ConfigMap, or no answer from the cluster",
-      Subcommand.FAULT
+      Subcommand.INTERNAL_ERROR
     })
 final class ConvertCommand extends Subcommand {
 
@@ -101,7 +101,7 @@ final class ConvertCommand extends Subcommand {
                     Output.row("apiVersion", "v1", "kind", "List", "items", conversion.resources()))
                 : TreeWriter.yamlDocuments(conversion.resources()));
     out().flush();
-    return FINE;
+    return SUCCESS;
   }
 
   /** Returns the ConfigMap that has a configuration, or else the one with the given name. */
@@ -144,7 +144,7 @@ final class ConvertCommand extends Subcommand {
 
   private void print(List<ConfigurationProblem> problems, Documents documents) {
     for (ConfigurationProblem problem : problems) {
-      Map<String, Object> row = Checks.row(problem, documents);
+      Map<String, Object> row = ConfigurationChecks.row(problem, documents);
       String field = problem.field().isEmpty() ? "" : ": " + problem.field();
       String source = row.get("source").equals("") ? "" : row.get("source") + ": ";
       err()

@@ -1,12 +1,12 @@
 package io.herald.commands;
 
-import io.herald.commands.operator.Checkup;
 import io.herald.commands.operator.DeadEndpointsCheck;
+import io.herald.commands.operator.DoctorChecks;
+import io.herald.commands.operator.Finding;
+import io.herald.commands.operator.HeraldClient;
 import io.herald.commands.operator.SettingsCheck;
 import io.herald.commands.operator.Speakers;
-import io.herald.commands.operator.Spreading;
-import io.herald.commands.operator.Survey;
-import io.herald.commands.operator.Trouble;
+import io.herald.commands.operator.SpreadStatus;
 import io.herald.kubernetes.access.AccessException;
 import io.herald.kubernetes.access.Tree;
 import java.io.IOException;
@@ -35,7 +35,7 @@ import picocli.CommandLine.Mixin;
       "0:no errors; there may be warnings",
       "1:errors were found",
       OperatorCommand.NO_ANSWER,
-      Subcommand.FAULT
+      Subcommand.INTERNAL_ERROR
     })
 final class DoctorCommand extends OperatorCommand {
 
@@ -49,83 +49,83 @@ final class DoctorCommand extends OperatorCommand {
   @Mixin private Output output = new Output();
 
   @Override
-  int run(Survey survey, Progress progress) throws IOException {
-    Speakers speakers = survey.speakers();
+  int run(HeraldClient client, Progress progress) throws IOException {
+    Speakers speakers = client.speakers();
     Set<String> nodes =
-        list(survey, progress, "/api/v1/nodes").stream()
+        list(client, progress, "/api/v1/nodes").stream()
             .map(node -> node.at("metadata").text("name"))
             .collect(Collectors.toSet());
     List<Tree> workloads = new ArrayList<>();
     for (String path : WORKLOADS) {
-      workloads.addAll(list(survey, progress, path));
+      workloads.addAll(list(client, progress, path));
     }
-    List<Trouble> troubles = new ArrayList<>(settings(survey, progress, workloads));
-    troubles.addAll(
-        Checkup.troubles(
-            new Checkup.Evidence(
-                speakers, nodes, survey.metrics(speakers), survey.members(speakers), workloads)));
-    deadEndpointRights(survey, progress, workloads)
+    List<Finding> findings = new ArrayList<>(settings(client, progress, workloads));
+    findings.addAll(
+        DoctorChecks.findings(
+            new DoctorChecks.Evidence(
+                speakers, nodes, client.metrics(speakers), client.members(speakers), workloads)));
+    deadEndpointPermissions(client, progress, workloads)
         .flatMap(
-            DeadEndpointsCheck.isWanted(speakers)
-                ? DeadEndpointsCheck::trouble
+            DeadEndpointsCheck.isEnabled(speakers)
+                ? DeadEndpointsCheck::finding
                 : DeadEndpointsCheck::leftover)
-        .ifPresent(troubles::add);
-    troubles.addAll(Spreading.troubles(list(survey, progress, "/api/v1/services"), speakers));
-    troubles.sort(Comparator.comparing(trouble -> !trouble.error()));
-    if (troubles.isEmpty() && output.isTable()) {
+        .ifPresent(findings::add);
+    findings.addAll(SpreadStatus.findings(list(client, progress, "/api/v1/services"), speakers));
+    findings.sort(Comparator.comparing(finding -> !finding.error()));
+    if (findings.isEmpty() && output.isTable()) {
       say("No problems found with " + count(speakers.all().size(), "speaker") + ".");
     }
     if (output.isTable()) {
       // A table of whole sentences would be wider than any terminal.
-      troubles.forEach(this::say);
+      findings.forEach(this::say);
     } else {
-      output.print(out(), "problems", troubles.stream().map(DoctorCommand::row).toList());
+      output.print(out(), "problems", findings.stream().map(DoctorCommand::row).toList());
     }
-    return troubles.stream().anyMatch(Trouble::error) ? PROBLEMS : FINE;
+    return findings.stream().anyMatch(Finding::error) ? PROBLEMS : SUCCESS;
   }
 
   /** Checks the settings that the speakers' DaemonSet takes from a ConfigMap. */
-  private static List<Trouble> settings(Survey survey, Progress progress, List<Tree> workloads)
-      throws IOException {
-    String here = "/namespaces/" + survey.namespace();
-    Optional<Tree> daemonSet = daemonSet(survey, workloads);
+  private static List<Finding> settings(
+      HeraldClient client, Progress progress, List<Tree> workloads) throws IOException {
+    String here = "/namespaces/" + client.namespace();
+    Optional<Tree> daemonSet = daemonSet(client, workloads);
     if (daemonSet.isEmpty()) {
       return List.of();
     }
     String name = SettingsCheck.source(daemonSet.get()).orElseThrow();
     List<Tree> roles =
-        list(survey, progress, "/apis/rbac.authorization.k8s.io/v1" + here + "/roles");
+        list(client, progress, "/apis/rbac.authorization.k8s.io/v1" + here + "/roles");
     // With the selector, a permission for this one ConfigMap is enough.
     Map<String, String> byName = Map.of("fieldSelector", "metadata.name=" + name);
-    return list(survey, progress, "/api/v1" + here + "/configmaps", byName).stream()
+    return list(client, progress, "/api/v1" + here + "/configmaps", byName).stream()
         .filter(one -> one.at("metadata").text("name").equals(name))
-        .flatMap(one -> SettingsCheck.troubles(daemonSet.get(), one, roles).stream())
+        .flatMap(one -> SettingsCheck.findings(daemonSet.get(), one, roles).stream())
         .toList();
   }
 
-  private static Optional<Tree> daemonSet(Survey survey, List<Tree> workloads) {
+  private static Optional<Tree> daemonSet(HeraldClient client, List<Tree> workloads) {
     return workloads.stream()
-        .filter(one -> one.at("metadata").text("namespace").equals(survey.namespace()))
+        .filter(one -> one.at("metadata").text("namespace").equals(client.namespace()))
         .filter(one -> SettingsCheck.source(one).isPresent())
         .findFirst();
   }
 
   /** Reads the RBAC objects and policy bindings; returns empty if that is forbidden. */
-  private static Optional<DeadEndpointsCheck.Rights> deadEndpointRights(
-      Survey survey, Progress progress, List<Tree> workloads) throws IOException {
+  private static Optional<DeadEndpointsCheck.Permissions> deadEndpointPermissions(
+      HeraldClient client, Progress progress, List<Tree> workloads) throws IOException {
     String account =
-        daemonSet(survey, workloads)
+        daemonSet(client, workloads)
             .map(one -> one.at("spec", "template", "spec").text("serviceAccountName"))
             .orElse("speaker");
     try {
       String roles = "/apis/rbac.authorization.k8s.io/v1/clusterrole";
       return Optional.of(
-          new DeadEndpointsCheck.Rights(
-              survey.namespace(),
+          new DeadEndpointsCheck.Permissions(
+              client.namespace(),
               account,
-              policyBindings(survey),
-              survey.cluster().list(roles + "s"),
-              survey.cluster().list(roles + "bindings")));
+              policyBindings(client),
+              client.cluster().list(roles + "s"),
+              client.cluster().list(roles + "bindings")));
     } catch (AccessException e) {
       if (!e.isForbidden()) {
         throw e;
@@ -136,10 +136,10 @@ final class DoctorCommand extends OperatorCommand {
   }
 
   /** Returns empty if the API server does not support admission policies. */
-  private static Optional<List<Tree>> policyBindings(Survey survey) throws AccessException {
+  private static Optional<List<Tree>> policyBindings(HeraldClient client) throws AccessException {
     String path = "/apis/admissionregistration.k8s.io/v1/validatingadmissionpolicybindings";
     try {
-      return Optional.of(survey.cluster().list(path));
+      return Optional.of(client.cluster().list(path));
     } catch (AccessException e) {
       if (e.isNotFound()) {
         return Optional.empty();
@@ -148,15 +148,17 @@ final class DoctorCommand extends OperatorCommand {
     }
   }
 
-  private static List<Tree> list(Survey survey, Progress progress, String path) throws IOException {
-    return list(survey, progress, path, Map.of());
+  private static List<Tree> list(HeraldClient client, Progress progress, String path)
+      throws IOException {
+    return list(client, progress, path, Map.of());
   }
 
   /** Skips a forbidden list with a note, because the other checks are still useful. */
   private static List<Tree> list(
-      Survey survey, Progress progress, String path, Map<String, String> query) throws IOException {
+      HeraldClient client, Progress progress, String path, Map<String, String> query)
+      throws IOException {
     try {
-      return survey.cluster().list(path, query);
+      return client.cluster().list(path, query);
     } catch (AccessException e) {
       if (!e.isForbidden()) {
         throw e;
@@ -166,16 +168,16 @@ final class DoctorCommand extends OperatorCommand {
     }
   }
 
-  private void say(Trouble trouble) {
-    say((trouble.error() ? "ERROR    " : "WARNING  ") + trouble.about() + ": " + trouble.reason());
-    say("         Fix: " + trouble.fix());
+  private void say(Finding finding) {
+    say((finding.error() ? "ERROR    " : "WARNING  ") + finding.about() + ": " + finding.reason());
+    say("         Fix: " + finding.fix());
   }
 
-  private static Map<String, Object> row(Trouble trouble) {
+  private static Map<String, Object> row(Finding finding) {
     return Output.row(
-        "severity", trouble.error() ? "error" : "warning",
-        "about", trouble.about(),
-        "reason", trouble.reason(),
-        "fix", trouble.fix());
+        "severity", finding.error() ? "error" : "warning",
+        "about", finding.about(),
+        "reason", finding.reason(),
+        "fix", finding.fix());
   }
 }

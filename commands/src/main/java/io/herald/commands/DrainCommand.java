@@ -4,13 +4,13 @@ import io.herald.actors.net.IpAddress;
 import io.herald.actors.snapshot.Node;
 import io.herald.allocator.allocation.Annotations;
 import io.herald.allocator.placement.Unannounced;
-import io.herald.commands.operator.Balance;
-import io.herald.commands.operator.Balance.Shift;
+import io.herald.commands.operator.HeraldClient;
+import io.herald.commands.operator.Rebalancer;
+import io.herald.commands.operator.Rebalancer.Move;
 import io.herald.commands.operator.SpeakerView;
 import io.herald.commands.operator.Speakers;
-import io.herald.commands.operator.Spreading;
-import io.herald.commands.operator.Survey;
-import io.herald.commands.preview.Outlook;
+import io.herald.commands.operator.SpreadStatus;
+import io.herald.commands.preview.AllocatorDecisions;
 import io.herald.kubernetes.access.Tree;
 import java.io.IOException;
 import java.time.Duration;
@@ -49,7 +49,7 @@ import picocli.CommandLine.Parameters;
       "0:the node announces nothing, or the drain is undone",
       "1:the node still announces something, or the label has no effect",
       OperatorCommand.NO_ANSWER,
-      Subcommand.FAULT
+      Subcommand.INTERNAL_ERROR
     })
 final class DrainCommand extends OperatorCommand {
 
@@ -63,9 +63,9 @@ final class DrainCommand extends OperatorCommand {
       names = "--wait",
       arity = "0..1",
       paramLabel = "DURATION",
-      fallbackValue = Span.TEN_MINUTES,
-      preprocessor = Span.Attached.class,
-      converter = Span.class,
+      fallbackValue = DurationConverter.TEN_MINUTES,
+      preprocessor = DurationConverter.AttachedValue.class,
+      converter = DurationConverter.class,
       description =
           "How long connections may continue before the addresses move, as in --wait=1h30m"
               + " (without a value: ${FALLBACK-VALUE}).")
@@ -79,82 +79,82 @@ final class DrainCommand extends OperatorCommand {
   private int seconds = 60;
 
   @Override
-  int run(Survey survey, Progress progress) throws IOException {
+  int run(HeraldClient client, Progress progress) throws IOException {
     if (undo && retireTimeout != null) {
       throw new IOException("--undo cannot be used with --wait");
     }
-    Map<String, DrainMarks> nodes = new HashMap<>();
-    for (Tree one : survey.cluster().list("/api/v1/nodes")) {
-      nodes.put(one.at("metadata").text("name"), new DrainMarks(one));
+    Map<String, DrainLabels> nodes = new HashMap<>();
+    for (Tree one : client.cluster().list("/api/v1/nodes")) {
+      nodes.put(one.at("metadata").text("name"), new DrainLabels(one));
     }
-    DrainMarks marks = nodes.get(node);
-    if (marks == null) {
+    DrainLabels labels = nodes.get(node);
+    if (labels == null) {
       throw new IOException("there is no node \"" + node + "\"; see 'kubectl get nodes'");
     }
     if (undo) {
-      patch(survey, marks.undo());
+      patch(client, labels.undo());
       say(
-          marks.keepsLabel()
+          labels.keepsLabel()
               ? "%s is not drained, and keeps the label that it had before. To remove that too: kubectl label node %s %s-"
                   .formatted(node, node, Node.EXCLUDE_LABEL)
               : "%s may announce addresses again. To give it some, use '%s rebalance'."
                   .formatted(node, program()));
-      return FINE;
+      return SUCCESS;
     }
-    Speakers before = survey.speakers();
-    Outlook cluster = survey.outlook(before);
+    Speakers before = client.speakers();
+    AllocatorDecisions cluster = client.decisions(before);
     if (cluster.facts().settings().ignoreExcludeLabel()) {
       say(
           "The label has no effect in this cluster: herald.services.ignore-exclude-label is set."
               + " Cordon the node and delete its speaker's pod instead: the speaker then hands its addresses over.");
       return PROBLEMS;
     }
-    Outlook without = cluster.without(node);
+    AllocatorDecisions without = cluster.without(node);
     Map<String, String> staying = staying(without);
-    List<Shift> shifts = Balance.away(node, before.plan(), targets(without, nodes));
-    shifts.forEach(shift -> shift.addresses().forEach(at -> staying.remove(at.toString())));
+    List<Move> moves = Rebalancer.away(node, before.plan(), targets(without, nodes));
+    moves.forEach(move -> move.addresses().forEach(at -> staying.remove(at.toString())));
     if (retireTimeout != null) {
-      patch(survey, marks.retire());
-      retire(survey, before, staying.keySet(), retireTimeout, progress);
+      patch(client, labels.retire());
+      retire(client, before, staying.keySet(), retireTimeout, progress);
     }
     // The node's speaker may have been replaced during the wait.
-    Speakers speakers = retireTimeout == null ? before : survey.speakers();
-    patch(survey, marks.drain());
-    move(shifts, speakers, new Mover(survey, progress, seconds));
+    Speakers speakers = retireTimeout == null ? before : client.speakers();
+    patch(client, labels.drain());
+    move(moves, speakers, new Mover(client, progress, seconds));
     boolean done =
-        progress.until(
+        progress.await(
             "the addresses to leave " + node,
             seconds,
             () -> {
-              Optional<List<String>> left = left(survey, speakers);
-              left.ifPresent(all -> progress.say(node + " still announces " + all.size()));
-              return left.filter(staying.keySet()::containsAll).isPresent();
+              Optional<List<String>> remaining = remaining(client, speakers);
+              remaining.ifPresent(all -> progress.update(node + " still announces " + all.size()));
+              return remaining.filter(staying.keySet()::containsAll).isPresent();
             });
-    Optional<List<String>> last = left(survey, speakers);
+    Optional<List<String>> last = remaining(client, speakers);
     if (last.isEmpty()) {
       say(
           "The speaker of %s does not answer, so what it announces is unknown. The label stays."
               .formatted(node));
       return PROBLEMS;
     }
-    List<String> left = last.get();
-    if (left.isEmpty()) {
+    List<String> remaining = last.get();
+    if (remaining.isEmpty()) {
       say(node + " announces nothing. Afterwards: " + program() + " drain " + node + " --undo");
-      if (!shifts.isEmpty()) {
+      if (!moves.isEmpty()) {
         say(
             "The other nodes have the exclude label too, so "
                 + node
                 + " can still get new addresses.");
       }
-      return FINE;
+      return SUCCESS;
     }
     say(
         "%s still announces %s%s:"
             .formatted(
-                node, count(left.size(), "address"), done ? "" : " after " + seconds + " s"));
+                node, count(remaining.size(), "address"), done ? "" : " after " + seconds + " s"));
     Output.table(
         out(),
-        left.stream()
+        remaining.stream()
             .map(
                 at ->
                     Output.row(
@@ -165,32 +165,37 @@ final class DrainCommand extends OperatorCommand {
 
   /** Waits for connections to close, unless no address can leave the node. */
   private void retire(
-      Survey survey, Speakers speakers, Set<String> staying, Duration limit, Progress progress)
+      HeraldClient client,
+      Speakers speakers,
+      Set<String> staying,
+      Duration limit,
+      Progress progress)
       throws IOException {
     long end = System.nanoTime() + limit.toNanos();
-    Ending ending = new Ending();
-    progress.until(
+    ConnectionDrain connectionDrain = new ConnectionDrain();
+    progress.await(
         "connections to end",
         (int) Math.min(limit.toSeconds(), Integer.MAX_VALUE),
         () -> {
           OptionalLong open =
               speakers.on(node).map(SpeakerView::pod).stream()
-                  .map(survey::connections)
+                  .map(client::connections)
                   .findFirst()
                   .orElse(OptionalLong.empty());
-          progress.say(
+          progress.update(
               "%s keeps its clients for another %s%s"
                   .formatted(
                       node,
-                      Span.text(Duration.ofNanos(Math.max(0, end - System.nanoTime()))),
+                      DurationConverter.text(
+                          Duration.ofNanos(Math.max(0, end - System.nanoTime()))),
                       open.isPresent() ? ", connections: " + open.getAsLong() : ""));
-          List<Spreading.Share> shares =
-              speakers.on(node).map(SpeakerView::pod).map(survey::view).stream()
-                  .flatMap(view -> Spreading.shares(view).stream())
+          List<SpreadStatus.Share> shares =
+              speakers.on(node).map(SpeakerView::pod).map(client::view).stream()
+                  .flatMap(view -> SpreadStatus.shares(view).stream())
                   .filter(share -> !staying.contains(share.address()))
                   .toList();
-          return ending.isOver(
-              open, shares, left(survey, speakers).filter(staying::containsAll).isPresent());
+          return connectionDrain.isComplete(
+              open, shares, remaining(client, speakers).filter(staying::containsAll).isPresent());
         });
   }
 
@@ -198,10 +203,12 @@ final class DrainCommand extends OperatorCommand {
    * Returns what the node announces at layer 2 and over BGP, or empty if its speaker runs but does
    * not respond. If no speaker runs there, the plan is used, because others stand in for the node.
    */
-  private Optional<List<String>> left(Survey survey, Speakers speakers) throws IOException {
-    Optional<SpeakerView> found = speakers.on(node).filter(view -> view.pod().trouble().isEmpty());
+  private Optional<List<String>> remaining(HeraldClient client, Speakers speakers)
+      throws IOException {
+    Optional<SpeakerView> found =
+        speakers.on(node).filter(view -> view.pod().notRunningReason().isEmpty());
     if (found.isEmpty()) {
-      Speakers others = survey.speakers();
+      Speakers others = client.speakers();
       return others.answering().isEmpty()
           ? Optional.empty()
           : Optional.of(
@@ -210,14 +217,14 @@ final class DrainCommand extends OperatorCommand {
                   .map(assignment -> assignment.address().toString())
                   .toList());
     }
-    SpeakerView now = survey.view(found.get().pod());
+    SpeakerView now = client.view(found.get().pod());
     return now.answers()
         ? Optional.of(Stream.concat(now.announced().stream(), now.routes().stream()).toList())
         : Optional.empty();
   }
 
   /** Returns the addresses that no other node may announce, with the reason. */
-  private Map<String, String> staying(Outlook without) {
+  private Map<String, String> staying(AllocatorDecisions without) {
     Map<String, String> staying = new HashMap<>();
     without.ownedBy(node).forEach(at -> staying.put(at.toString(), reason(without, at)));
     return staying;
@@ -227,11 +234,12 @@ final class DrainCommand extends OperatorCommand {
    * Returns target nodes for the addresses that the label does not move because the other nodes
    * have it too. Only control plane nodes qualify, because a drained node is about to go down.
    */
-  private Map<IpAddress, Set<String>> targets(Outlook without, Map<String, DrainMarks> nodes) {
+  private Map<IpAddress, Set<String>> targets(
+      AllocatorDecisions without, Map<String, DrainLabels> nodes) {
     Set<String> others = new HashSet<>();
     nodes.forEach(
-        (name, marks) -> {
-          if (marks.isExcludedByPlatform() && !name.equals(node)) {
+        (name, labels) -> {
+          if (labels.isExcludedByPlatform() && !name.equals(node)) {
             others.add(name);
           }
         });
@@ -248,7 +256,7 @@ final class DrainCommand extends OperatorCommand {
   }
 
   /** A move would overwrite the annotation with which a user chose a node. */
-  private static boolean isPinned(Outlook cluster, IpAddress address) {
+  private static boolean isPinned(AllocatorDecisions cluster, IpAddress address) {
     return cluster.facts().plan().assignment(address).stream()
         .flatMap(assignment -> assignment.services().stream())
         .flatMap(key -> Stream.ofNullable(cluster.facts().snapshot().services().get(key)))
@@ -256,16 +264,16 @@ final class DrainCommand extends OperatorCommand {
   }
 
   /** Moves addresses. Those that stay are reported later, with all that the node announces. */
-  private static void move(List<Shift> shifts, Speakers speakers, Mover mover) throws IOException {
-    for (Shift shift : shifts) {
-      Optional<SpeakerView> target = speakers.on(shift.to()).filter(SpeakerView::answers);
+  private static void move(List<Move> moves, Speakers speakers, Mover mover) throws IOException {
+    for (Move move : moves) {
+      Optional<SpeakerView> target = speakers.on(move.to()).filter(SpeakerView::answers);
       if (target.isPresent()) {
-        mover.move(shift.services(), shift.addresses(), target.get().pod(), false);
+        mover.move(move.services(), move.addresses(), target.get().pod(), false);
       }
     }
   }
 
-  private static String reason(Outlook cluster, IpAddress address) {
+  private static String reason(AllocatorDecisions cluster, IpAddress address) {
     if (isPinned(cluster, address)) {
       return "no other node is better, and its Service has the annotation "
           + Annotations.PREFERRED_NODE;
@@ -274,7 +282,7 @@ final class DrainCommand extends OperatorCommand {
     return "no other node is better" + (why.isEmpty() ? "" : ": " + why);
   }
 
-  private void patch(Survey survey, Map<String, ?> change) throws IOException {
-    survey.cluster().patch("/api/v1/nodes/" + node, change);
+  private void patch(HeraldClient client, Map<String, ?> change) throws IOException {
+    client.cluster().patch("/api/v1/nodes/" + node, change);
   }
 }

@@ -7,13 +7,13 @@ import io.herald.actors.snapshot.Service;
 import io.herald.actors.snapshot.ServiceKey;
 import io.herald.allocator.allocation.Annotations;
 import io.herald.allocator.allocation.PoolVerdict;
-import io.herald.commands.operator.Candidacy;
+import io.herald.commands.operator.AddressHistory;
 import io.herald.commands.operator.Diagnosis;
-import io.herald.commands.operator.History;
+import io.herald.commands.operator.HeraldClient;
+import io.herald.commands.operator.NodeEligibility;
 import io.herald.commands.operator.Speakers;
-import io.herald.commands.operator.Spreading;
-import io.herald.commands.operator.Survey;
-import io.herald.commands.preview.Outlook;
+import io.herald.commands.operator.SpreadStatus;
+import io.herald.commands.preview.AllocatorDecisions;
 import io.herald.kubernetes.access.Tree;
 import io.herald.kubernetes.client.ApiConnection;
 import java.io.IOException;
@@ -43,7 +43,7 @@ import picocli.CommandLine.Parameters;
       "0:it is announced",
       "1:it is not",
       OperatorCommand.NO_ANSWER,
-      Subcommand.FAULT
+      Subcommand.INTERNAL_ERROR
     })
 final class ExplainCommand extends OperatorCommand {
 
@@ -64,11 +64,11 @@ final class ExplainCommand extends OperatorCommand {
   @Mixin private Output output = new Output();
 
   @Override
-  int run(Survey survey, Progress progress) throws IOException {
+  int run(HeraldClient client, Progress progress) throws IOException {
     ServiceKey key = key();
-    survey.readAhead();
-    Speakers speakers = survey.speakers();
-    Outlook cluster = survey.outlook(speakers);
+    client.prefetch();
+    Speakers speakers = client.speakers();
+    AllocatorDecisions cluster = client.decisions(speakers);
     Service written = cluster.facts().snapshot().services().get(key);
     if (written == null) {
       throw new IOException("there is no Service " + key + "; name its namespace with -n");
@@ -77,25 +77,27 @@ final class ExplainCommand extends OperatorCommand {
     Service found = cluster.asAnnounced(written);
     List<Map<String, Object>> addresses = new ArrayList<>();
     for (IpAddress address : found.ingress()) {
-      addresses.add(address(address, found, survey, speakers));
+      addresses.add(address(address, found, client, speakers));
     }
     String path = "/api/v1/namespaces/%s/services/%s".formatted(key.namespace(), key.name());
-    Tree object = survey.cluster().get(path);
+    Tree object = client.cluster().get(path);
     Optional<String> externalIps = Diagnosis.ofExternalIps(object);
     boolean ours = cluster.isOurs(found);
     List<Map<String, Object>> nodes =
         ours || cluster.announcesForeign(key)
-            ? Candidacy.of(found, cluster, speakers).stream().map(ExplainCommand::node).toList()
+            ? NodeEligibility.of(found, cluster, speakers).stream()
+                .map(ExplainCommand::node)
+                .toList()
             : List.of();
     List<Map<String, Object>> pools =
         ours && found.ingress().isEmpty()
             ? cluster.pools(found).stream().map(ExplainCommand::pool).toList()
             : List.of();
     List<Map<String, Object>> shares =
-        Spreading.shares(found, speakers).stream().map(ExplainCommand::share).toList();
+        SpreadStatus.shares(found, speakers).stream().map(ExplainCommand::share).toList();
     if (output.isTable()) {
       say(diagnosis.line());
-      Spreading.fallback(object).ifPresent(cause -> say("It is not spread: " + cause));
+      SpreadStatus.fallback(object).ifPresent(cause -> say("It is not spread: " + cause));
       List.of(pools, addresses, shares, nodes).forEach(rows -> Output.section(out(), rows));
       externalIps.ifPresent(this::say);
     } else {
@@ -119,9 +121,9 @@ final class ExplainCommand extends OperatorCommand {
               "shares",
               shares,
               "notSpread",
-              Spreading.fallback(object).orElse("")));
+              SpreadStatus.fallback(object).orElse("")));
     }
-    return diagnosis.isWell() ? FINE : PROBLEMS;
+    return diagnosis.isAnnounced() ? SUCCESS : PROBLEMS;
   }
 
   private ServiceKey key() throws IOException {
@@ -140,9 +142,10 @@ final class ExplainCommand extends OperatorCommand {
   }
 
   private static Map<String, Object> address(
-      IpAddress address, Service service, Survey survey, Speakers speakers) throws IOException {
+      IpAddress address, Service service, HeraldClient client, Speakers speakers)
+      throws IOException {
     Optional<Assignment> assignment = speakers.plan().assignment(address);
-    History history = History.of(address.toString(), service.key(), survey, speakers);
+    AddressHistory history = AddressHistory.of(address.toString(), service.key(), client, speakers);
     return Output.row(
         "address", address.toString(),
         "pool", Annotations.allocatedFrom(service).orElse(""),
@@ -157,7 +160,7 @@ final class ExplainCommand extends OperatorCommand {
         "because", history.reason());
   }
 
-  private static Map<String, Object> share(Spreading.Share one) {
+  private static Map<String, Object> share(SpreadStatus.Share one) {
     return Output.row(
         "address",
         one.address(),
@@ -171,7 +174,7 @@ final class ExplainCommand extends OperatorCommand {
         one.bytes());
   }
 
-  private static Map<String, Object> node(Candidacy one) {
+  private static Map<String, Object> node(NodeEligibility one) {
     return Output.row("node", one.node(), "mayAnnounce", one.may(), "reason", one.reason());
   }
 

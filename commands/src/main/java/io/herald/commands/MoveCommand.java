@@ -4,9 +4,9 @@ import io.herald.actors.net.IpAddress;
 import io.herald.actors.plan.Assignment;
 import io.herald.allocator.allocation.Annotations;
 import io.herald.allocator.placement.Refusal;
+import io.herald.commands.operator.HeraldClient;
 import io.herald.commands.operator.SpeakerView;
 import io.herald.commands.operator.Speakers;
-import io.herald.commands.operator.Survey;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -29,7 +29,7 @@ import picocli.CommandLine.Parameters;
       "0:the node announces the address",
       "1:the node may not announce it, or did not in time",
       OperatorCommand.NO_ANSWER,
-      Subcommand.FAULT
+      Subcommand.INTERNAL_ERROR
     })
 final class MoveCommand extends OperatorCommand {
 
@@ -53,8 +53,8 @@ final class MoveCommand extends OperatorCommand {
   private int seconds = 30;
 
   @Override
-  int run(Survey survey, Progress progress) throws IOException {
-    Speakers speakers = survey.speakers().orNoAnswer();
+  int run(HeraldClient client, Progress progress) throws IOException {
+    Speakers speakers = client.speakers().requireAnswer();
     Optional<Assignment> assignment =
         IpAddress.tryParse(address).flatMap(at -> speakers.plan().assignment(at));
     if (assignment.isEmpty()) {
@@ -65,17 +65,17 @@ final class MoveCommand extends OperatorCommand {
       throw new IOException("no speaker answers on node \"" + node + "\"");
     }
     IpAddress moving = assignment.get().address();
-    Refusal refusal = survey.outlook(speakers).refusals(moving).get(node);
+    Refusal refusal = client.decisions(speakers).refusals(moving).get(node);
     if (refusal != null) {
       say(node + " may not announce " + moving + ": " + refusal);
       return PROBLEMS;
     }
     boolean moved =
-        new Mover(survey, progress, seconds)
+        new Mover(client, progress, seconds)
             .move(assignment.get().services(), List.of(moving), target.get().pod(), keep);
     if (moved) {
       say(node + " announces " + moving + ".");
-      return FINE;
+      return SUCCESS;
     }
     say(
         ("%s has not moved to %s within %d s: another node is a better owner, or the allocator is not running; see '%s explain %s'")

@@ -3,8 +3,8 @@ package io.herald.commands;
 import io.herald.actors.net.IpAddress;
 import io.herald.actors.snapshot.ServiceKey;
 import io.herald.allocator.allocation.Annotations;
+import io.herald.commands.operator.HeraldClient;
 import io.herald.commands.operator.SpeakerPod;
-import io.herald.commands.operator.Survey;
 import io.herald.kubernetes.access.AccessException;
 import java.io.IOException;
 import java.util.Collection;
@@ -19,13 +19,13 @@ import org.jspecify.annotations.Nullable;
  */
 final class Mover {
 
-  private final Survey survey;
+  private final HeraldClient client;
   private final Progress progress;
   private final int seconds;
 
   /** Creates a mover that waits at most {@code seconds} for each move. */
-  Mover(Survey survey, Progress progress, int seconds) {
-    this.survey = survey;
+  Mover(HeraldClient client, Progress progress, int seconds) {
+    this.client = client;
     this.progress = progress;
     this.seconds = seconds;
   }
@@ -48,10 +48,10 @@ final class Mover {
       }
       List<String> wanted = addresses.stream().map(IpAddress::toString).toList();
       moved =
-          progress.until(
+          progress.await(
               String.join(", ", wanted) + " to be announced by " + to.node(),
               seconds,
-              () -> survey.view(to).announced().containsAll(wanted));
+              () -> client.view(to).announced().containsAll(wanted));
     } finally {
       if (!moved || !keep) {
         removeAnnotation(services);
@@ -78,7 +78,7 @@ final class Mover {
   private void annotate(ServiceKey service, @Nullable String node) throws AccessException {
     Map<String, Object> annotation = new HashMap<>();
     annotation.put(Annotations.PREFERRED_NODE, node);
-    survey
+    client
         .cluster()
         .patch(
             "/api/v1/namespaces/%s/services/%s".formatted(service.namespace(), service.name()),

@@ -1,6 +1,6 @@
 package io.herald.commands;
 
-import io.herald.commands.operator.Survey;
+import io.herald.commands.operator.HeraldClient;
 import io.herald.kubernetes.client.Kubeconfig;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -30,15 +30,16 @@ abstract class OperatorCommand extends Subcommand {
   final int run() throws IOException {
     try (Progress begun = new Progress(this)) {
       progress = begun;
-      begun.say("asking the cluster");
-      try (Survey survey = Survey.open(kubeconfig(), Optional.ofNullable(heraldNamespace))) {
-        return run(survey, begun);
+      begun.update("asking the cluster");
+      try (HeraldClient client =
+          HeraldClient.open(kubeconfig(), Optional.ofNullable(heraldNamespace))) {
+        return run(client, begun);
       }
     }
   }
 
   /** Runs the command and returns the exit status. */
-  abstract int run(Survey survey, Progress progress) throws IOException;
+  abstract int run(HeraldClient client, Progress progress) throws IOException;
 
   /** Clears the progress line before the result is printed. */
   @Override

@@ -36,7 +36,7 @@ import picocli.CommandLine.Option;
       "0:nothing would change",
       "1:something would change",
       "2:the new configuration is invalid, the arguments are invalid, a file is unreadable, or the cluster does not answer",
-      Subcommand.FAULT
+      Subcommand.INTERNAL_ERROR
     })
 final class PlanCommand extends Subcommand {
 
@@ -97,14 +97,15 @@ final class PlanCommand extends Subcommand {
     ClusterReading.Moment before = reading.read(now);
     ClusterReading.Moment after = reading.read(then);
     List<ConfigurationProblem> problems =
-        Checks.ofConfiguration(
+        ConfigurationChecks.ofConfiguration(
                 given.without("Service"), then, after.snapshot(), namespace, cluster.configMap())
             .stream()
             .filter(ConfigurationProblem::isError)
             .toList();
     boolean isInvalid = problems.stream().anyMatch(ConfigurationProblem::isInvalidating);
     Documents all = then.with(given);
-    List<Map<String, Object>> found = problems.stream().map(one -> Checks.row(one, all)).toList();
+    List<Map<String, Object>> found =
+        problems.stream().map(one -> ConfigurationChecks.row(one, all)).toList();
     List<Map<String, Object>> changes =
         new Preview(cluster.preview(), before.announcers())
             .changes(before.snapshot(), after.snapshot()).stream().map(PlanCommand::row).toList();
@@ -114,9 +115,9 @@ final class PlanCommand extends Subcommand {
       output.print(out(), Output.row("problems", found, "changes", changes));
     }
     if (isInvalid) {
-      return UNREADABLE;
+      return INVALID_INPUT;
     }
-    return changes.isEmpty() ? FINE : PROBLEMS;
+    return changes.isEmpty() ? SUCCESS : PROBLEMS;
   }
 
   private void print(

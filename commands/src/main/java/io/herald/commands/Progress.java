@@ -10,14 +10,14 @@ import java.util.concurrent.TimeUnit;
 /** Shows a progress line on standard error after one second, if that is a terminal. */
 final class Progress implements AutoCloseable {
   private static final long DISPLAY_DELAY_MILLIS = 1000;
-  private static final long PAUSE_MILLIS = 300;
-  private static final long LONGEST_PAUSE_MILLIS = 5000;
+  private static final long MIN_POLL_MILLIS = 300;
+  private static final long MAX_POLL_MILLIS = 5000;
   private static final String CLEAR_LINE = "\r\033[K";
 
   private final Subcommand command;
-  private final Timer clock = new Timer("progress", true);
+  private final Timer timer = new Timer("progress", true);
   private String text = "";
-  private boolean due;
+  private boolean visible;
 
   /** A condition to poll. */
   @FunctionalInterface
@@ -28,7 +28,7 @@ final class Progress implements AutoCloseable {
   Progress(Subcommand command) {
     this.command = command;
     if (isTerminal()) {
-      clock.schedule(
+      timer.schedule(
           new TimerTask() {
             @Override
             public void run() {
@@ -53,16 +53,16 @@ final class Progress implements AutoCloseable {
   }
 
   /** Sets the text, for example "reading the log of speaker-x". */
-  synchronized void say(String now) {
+  synchronized void update(String now) {
     text = now;
-    if (due) {
+    if (visible) {
       print(text + " …");
     }
   }
 
   private synchronized void show() {
-    due = true;
-    say(text);
+    visible = true;
+    update(text);
   }
 
   private void print(String line) {
@@ -75,11 +75,11 @@ final class Progress implements AutoCloseable {
    *
    * @param what completes "waiting for" in the progress line
    */
-  boolean until(String what, int seconds, Condition condition) throws IOException {
-    say("waiting for " + what);
+  boolean await(String what, int seconds, Condition condition) throws IOException {
+    update("waiting for " + what);
     long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
     // A long wait polls less often.
-    long pauseMillis = Math.max(PAUSE_MILLIS, Math.min(LONGEST_PAUSE_MILLIS, seconds * 3L));
+    long pauseMillis = Math.max(MIN_POLL_MILLIS, Math.min(MAX_POLL_MILLIS, seconds * 3L));
     while (!condition.holds()) {
       if (System.nanoTime() - end > 0) {
         return false;
@@ -96,7 +96,7 @@ final class Progress implements AutoCloseable {
 
   /** Clears the progress line and prints a note. */
   synchronized void note(String text) {
-    if (due) {
+    if (visible) {
       print("");
     }
     command.note(text);
@@ -105,10 +105,10 @@ final class Progress implements AutoCloseable {
   /** Clears the line for the command's result. */
   @Override
   public synchronized void close() {
-    clock.cancel();
-    if (due) {
+    timer.cancel();
+    if (visible) {
       print("");
-      due = false;
+      visible = false;
     }
   }
 }

@@ -1,11 +1,11 @@
 package io.herald.commands;
 
 import io.herald.actors.net.IpAddress;
-import io.herald.commands.operator.Balance;
-import io.herald.commands.operator.Balance.Shift;
+import io.herald.commands.operator.HeraldClient;
+import io.herald.commands.operator.Rebalancer;
+import io.herald.commands.operator.Rebalancer.Move;
 import io.herald.commands.operator.SpeakerView;
 import io.herald.commands.operator.Speakers;
-import io.herald.commands.operator.Survey;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,7 +28,7 @@ import picocli.CommandLine.Option;
       "0:nothing has to move, or everything has moved",
       "1:something would move (--dry-run), or did not move in time",
       OperatorCommand.NO_ANSWER,
-      Subcommand.FAULT
+      Subcommand.INTERNAL_ERROR
     })
 final class RebalanceCommand extends OperatorCommand {
 
@@ -45,36 +45,36 @@ final class RebalanceCommand extends OperatorCommand {
   @Mixin private Output output = new Output();
 
   @Override
-  int run(Survey survey, Progress progress) throws IOException {
-    Speakers speakers = survey.speakers().orNoAnswer();
-    List<Shift> shifts = Balance.shifts(speakers.plan(), survey.outlook(speakers).fittest());
+  int run(HeraldClient client, Progress progress) throws IOException {
+    Speakers speakers = client.speakers().requireAnswer();
+    List<Move> moves = Rebalancer.moves(speakers.plan(), client.decisions(speakers).fittest());
     List<Map<String, Object>> rows = new ArrayList<>();
     boolean complete = !dryRun;
-    Mover mover = new Mover(survey, progress, seconds);
-    for (Shift shift : shifts) {
-      boolean moved = !dryRun && move(mover, shift, speakers);
+    Mover mover = new Mover(client, progress, seconds);
+    for (Move move : moves) {
+      boolean moved = !dryRun && move(mover, move, speakers);
       complete &= moved;
-      rows.add(row(shift, dryRun ? "would move" : moved ? "moved" : "did not move in time"));
+      rows.add(row(move, dryRun ? "would move" : moved ? "moved" : "did not move in time"));
     }
-    if (shifts.isEmpty() && output.isTable()) {
+    if (moves.isEmpty() && output.isTable()) {
       say("Nothing has to move.");
     }
     output.print(out(), "moves", rows);
-    return shifts.isEmpty() || complete ? FINE : PROBLEMS;
+    return moves.isEmpty() || complete ? SUCCESS : PROBLEMS;
   }
 
-  private static boolean move(Mover mover, Shift shift, Speakers speakers) throws IOException {
-    Optional<SpeakerView> target = speakers.on(shift.to()).filter(SpeakerView::answers);
+  private static boolean move(Mover mover, Move move, Speakers speakers) throws IOException {
+    Optional<SpeakerView> target = speakers.on(move.to()).filter(SpeakerView::answers);
     return target.isPresent()
-        && mover.move(shift.services(), shift.addresses(), target.get().pod(), false);
+        && mover.move(move.services(), move.addresses(), target.get().pod(), false);
   }
 
-  private static Map<String, Object> row(Shift shift, String result) {
+  private static Map<String, Object> row(Move move, String result) {
     return Output.row(
-        "address", shift.addresses().stream().map(IpAddress::toString).toList(),
-        "service", shift.services().stream().map(Object::toString).toList(),
-        "from", shift.from(),
-        "to", shift.to(),
+        "address", move.addresses().stream().map(IpAddress::toString).toList(),
+        "service", move.services().stream().map(Object::toString).toList(),
+        "from", move.from(),
+        "to", move.to(),
         "result", result);
   }
 }

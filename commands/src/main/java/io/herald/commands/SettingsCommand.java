@@ -7,13 +7,13 @@ import picocli.CommandLine.Command;
 @Command(
     name = "settings",
     description = "Prints the reference of all settings, in Markdown.",
-    exitCodeList = {"0:printed", Subcommand.FAULT})
+    exitCodeList = {"0:printed", Subcommand.INTERNAL_ERROR})
 final class SettingsCommand extends Subcommand {
 
   @Override
   int run() {
     out().print(SettingsReference.markdown());
     out().flush();
-    return FINE;
+    return SUCCESS;
   }
 }

@@ -1,10 +1,10 @@
 package io.herald.commands;
 
-import io.herald.commands.operator.Departures;
+import io.herald.commands.operator.DepartingNodes;
 import io.herald.commands.operator.FailedNode;
+import io.herald.commands.operator.HeraldClient;
 import io.herald.commands.operator.SpeakerView;
 import io.herald.commands.operator.Speakers;
-import io.herald.commands.operator.Survey;
 import io.herald.kubernetes.access.Tree;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -26,22 +26,22 @@ import picocli.CommandLine.Mixin;
       OperatorCommand.OK,
       "1:something is wrong",
       OperatorCommand.NO_ANSWER,
-      Subcommand.FAULT
+      Subcommand.INTERNAL_ERROR
     })
 final class StatusCommand extends OperatorCommand {
 
   @Mixin private Output output = new Output();
 
   @Override
-  int run(Survey survey, Progress progress) throws IOException {
-    Speakers speakers = survey.speakers();
+  int run(HeraldClient client, Progress progress) throws IOException {
+    Speakers speakers = client.speakers();
     Map<String, FailedNode> failed = speakers.failedNodes();
     List<Map<String, Object>> nodes =
         speakers.all().stream().map(view -> node(view, failed.containsKey(view.node()))).toList();
     List<Map<String, Object>> pools =
         speakers.allocation().objects("pools").stream().map(StatusCommand::pool).toList();
     List<Map<String, Object>> retiring =
-        Departures.retiring(speakers).stream().map(StatusCommand::retiring).toList();
+        DepartingNodes.retiring(speakers).stream().map(StatusCommand::retiring).toList();
     List<Map<String, Object>> problems = problems(speakers);
     String allocator = speakers.allocator().map(SpeakerView::node).orElse("");
     int addresses = speakers.plan().assignments().size();
@@ -49,7 +49,7 @@ final class StatusCommand extends OperatorCommand {
       output.print(
           out(),
           Output.row(
-              "namespace", survey.namespace(),
+              "namespace", client.namespace(),
               "allocator", allocator,
               "addresses", addresses,
               "nodes", nodes,
@@ -62,12 +62,12 @@ final class StatusCommand extends OperatorCommand {
           "%s in namespace %s, %s; %s"
               .formatted(
                   count(speakers.all().size(), "speaker"),
-                  survey.namespace(),
+                  client.namespace(),
                   count(addresses, "address"),
                   allocator.isEmpty() ? "no speaker allocates" : allocator + " allocates"));
       List.of(nodes, pools, retiring, problems).forEach(rows -> Output.section(out(), rows));
     }
-    return problems.isEmpty() ? FINE : PROBLEMS;
+    return problems.isEmpty() ? SUCCESS : PROBLEMS;
   }
 
   private static Map<String, Object> node(SpeakerView view, boolean failsCheck) {
@@ -93,7 +93,7 @@ final class StatusCommand extends OperatorCommand {
         "fix", one.fix());
   }
 
-  private static Map<String, Object> retiring(Departures.Retiring one) {
+  private static Map<String, Object> retiring(DepartingNodes.Retiring one) {
     return Output.row(
         "retiringNode", one.node(),
         "addresses", one.addresses(),
@@ -119,13 +119,13 @@ final class StatusCommand extends OperatorCommand {
     speakers.failedNodes().forEach((node, failed) -> problems.add(problem(node, failed.line())));
     for (SpeakerView view : speakers.all()) {
       if (!view.answers()) {
-        problems.add(problem(view.node(), "its speaker does not answer: " + view.silence()));
+        problems.add(problem(view.node(), "its speaker does not answer: " + view.error()));
       }
       for (Tree one : view.state().objects("wire")) {
         problems.add(problem(view.node(), one.text("message") + "; " + one.text("fix")));
       }
     }
-    Departures.away(speakers).forEach((node, text) -> problems.add(problem(node, text)));
+    DepartingNodes.away(speakers).forEach((node, text) -> problems.add(problem(node, text)));
     speakers.deadNodes().forEach((node, text) -> problems.add(problem(node, text)));
     Tree allocator = speakers.allocation();
     for (Tree one : allocator.objects("problems")) {

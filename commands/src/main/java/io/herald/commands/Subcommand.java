@@ -18,15 +18,15 @@ import picocli.CommandLine.Spec;
 abstract class Subcommand implements Callable<Integer> {
 
   /** The exit status if there are no problems or changes. */
-  static final int FINE = 0;
+  static final int SUCCESS = 0;
 
   /** The exit status if there are problems or changes, or the command did not complete. */
   static final int PROBLEMS = 1;
 
   /** The exit status for bad arguments or files, or an unreachable cluster. */
-  static final int UNREADABLE = 2;
+  static final int INVALID_INPUT = 2;
 
-  static final String FAULT = "70:internal error";
+  static final String INTERNAL_ERROR = "70:internal error";
 
   @Spec private CommandSpec spec;
 
@@ -37,7 +37,7 @@ abstract class Subcommand implements Callable<Integer> {
       return run();
     } catch (IOException e) {
       err(String.valueOf(e.getMessage()));
-      return UNREADABLE;
+      return INVALID_INPUT;
     }
   }
 
@@ -69,8 +69,8 @@ abstract class Subcommand implements Callable<Integer> {
 
   /** Formats a number with its noun, as in "2 addresses". */
   static String count(int number, String noun) {
-    String many = noun.endsWith("s") ? noun + "es" : noun + "s";
-    return number + " " + (number == 1 ? noun : many);
+    String plural = noun.endsWith("s") ? noun + "es" : noun + "s";
+    return number + " " + (number == 1 ? noun : plural);
   }
 
   /** Returns the program's name, for hints that mention other commands. */

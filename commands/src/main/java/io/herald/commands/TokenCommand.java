@@ -1,6 +1,6 @@
 package io.herald.commands;
 
-import io.herald.commands.operator.Survey;
+import io.herald.commands.operator.HeraldClient;
 import java.io.IOException;
 import picocli.CommandLine.Command;
 
@@ -15,13 +15,13 @@ import picocli.CommandLine.Command;
     exitCodeList = {
       "0:printed",
       "2:invalid arguments, no answer from the cluster, or there is no key",
-      Subcommand.FAULT
+      Subcommand.INTERNAL_ERROR
     })
 final class TokenCommand extends OperatorCommand {
 
   @Override
-  int run(Survey survey, Progress progress) throws IOException {
-    say(survey.token());
-    return FINE;
+  int run(HeraldClient client, Progress progress) throws IOException {
+    say(client.token());
+    return SUCCESS;
   }
 }

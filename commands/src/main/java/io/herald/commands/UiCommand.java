@@ -1,7 +1,7 @@
 package io.herald.commands;
 
+import io.herald.commands.operator.HeraldClient;
 import io.herald.commands.operator.PageServer;
-import io.herald.commands.operator.Survey;
 import java.io.IOException;
 import java.util.concurrent.CountDownLatch;
 import picocli.CommandLine.Command;
@@ -20,7 +20,7 @@ import picocli.CommandLine.Option;
     exitCodeList = {
       "0:stopped by the user",
       "2:invalid arguments, the port is in use, or no answer from the cluster",
-      Subcommand.FAULT
+      Subcommand.INTERNAL_ERROR
     })
 final class UiCommand extends OperatorCommand {
 
@@ -32,14 +32,14 @@ final class UiCommand extends OperatorCommand {
   private int port;
 
   @Override
-  int run(Survey survey, Progress progress) throws IOException {
-    try (PageServer server = PageServer.open(port, survey::page)) {
-      survey.page("");
+  int run(HeraldClient client, Progress progress) throws IOException {
+    try (PageServer server = PageServer.open(port, client::page)) {
+      client.page("");
       say(server.url() + " shows the cluster. Press Ctrl-C to stop.");
       new CountDownLatch(1).await();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
-    return FINE;
+    return SUCCESS;
   }
 }

@@ -3,7 +3,7 @@ package io.herald.commands;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.herald.commands.operator.Spreading;
+import io.herald.commands.operator.SpreadStatus;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -44,25 +44,26 @@ class DrainCommandTest {
 
   @Test
   void connectionsHaveEnded_whenThereWereSome() {
-    var ending = new Ending();
-    assertThat(ending.isOver(OptionalLong.of(0))).as("perhaps they are not counted").isFalse();
-    assertThat(ending.isOver(OptionalLong.of(3))).isFalse();
-    assertThat(ending.isOver(OptionalLong.empty())).as("the speaker is away").isFalse();
-    assertThat(ending.isOver(OptionalLong.of(0))).isTrue();
+    var ending = new ConnectionDrain();
+    assertThat(ending.isComplete(OptionalLong.of(0))).as("perhaps they are not counted").isFalse();
+    assertThat(ending.isComplete(OptionalLong.of(3))).isFalse();
+    assertThat(ending.isComplete(OptionalLong.empty())).as("the speaker is away").isFalse();
+    assertThat(ending.isComplete(OptionalLong.of(0))).isTrue();
   }
 
   @Test
   void spans_areWrittenAsTheyAreRead() {
-    assertThat(Span.text(Duration.ofMillis(5_430_900))).isEqualTo("1h30m30s");
-    assertThat(Span.text(Duration.ZERO)).isEqualTo("0s");
+    assertThat(DurationConverter.text(Duration.ofMillis(5_430_900))).isEqualTo("1h30m30s");
+    assertThat(DurationConverter.text(Duration.ZERO)).isEqualTo("0s");
   }
 
   @ParameterizedTest
   @CsvSource({"0, 3, false", "0, 0, true", "33, 0, false"})
   void wait_nodeThatAnnouncesNothing_stillWaitsForItsSpreadConnections(
       long percent, long open, boolean over) {
-    var shares = List.of(new Spreading.Share("10.0.0.1", "n1", percent, 0, 0));
+    var shares = List.of(new SpreadStatus.Share("10.0.0.1", "n1", percent, 0, 0));
 
-    assertThat(new Ending().isOver(OptionalLong.of(open), shares, true)).isEqualTo(over);
+    assertThat(new ConnectionDrain().isComplete(OptionalLong.of(open), shares, true))
+        .isEqualTo(over);
   }
 }

@@ -18,30 +18,30 @@ import java.util.function.Predicate;
 public final class Bundle {
 
   /** The query for the tail of a log. */
-  private static final Map<String, String> LOG =
+  private static final Map<String, String> LOG_QUERY =
       Map.of("container", "speaker", "limitBytes", "10000000", "tailLines", "50000");
 
   private static final Duration LOG_TIMEOUT = Duration.ofSeconds(30);
   private static final String RESOURCES = "/apis/metallb.io/";
 
   /** Files are limited because tenants may fill a cluster with objects. */
-  private static final int LONGEST_FILE = 20_000_000;
+  private static final int MAX_FILE_CHARACTERS = 20_000_000;
 
-  private final Survey survey;
+  private final HeraldClient client;
   private final Redaction redaction = new Redaction();
   private final Map<String, String> files = new LinkedHashMap<>();
 
-  private Bundle(Survey survey) {
-    this.survey = survey;
+  private Bundle(HeraldClient client) {
+    this.client = client;
   }
 
   /** Reads everything, and returns the redacted files by name. */
-  public static Map<String, String> gather(Survey survey, Consumer<String> progress)
+  public static Map<String, String> gather(HeraldClient client, Consumer<String> progress)
       throws IOException {
-    Bundle bundle = new Bundle(survey);
+    Bundle bundle = new Bundle(client);
     progress.accept("reading the speakers' state");
     // Logs and objects are useful even without the permission to query the speakers.
-    Speakers speakers = survey.speakersEvenIfForbidden();
+    Speakers speakers = client.speakersEvenIfForbidden();
     bundle.speakers(speakers);
     progress.accept("reading objects");
     bundle.objects();
@@ -53,12 +53,12 @@ public final class Bundle {
   }
 
   private void speakers(Speakers speakers) throws IOException {
-    Map<String, Metrics> metrics = survey.metrics(speakers);
-    Map<String, Tree> members = survey.members(speakers);
+    Map<String, Metrics> metrics = client.metrics(speakers);
+    Map<String, Tree> members = client.members(speakers);
     for (SpeakerView view : speakers.all()) {
       String folder = folder(view.pod());
       if (!view.answers()) {
-        files.put(folder + "silent.txt", redaction.text(view.silence()) + "\n");
+        files.put(folder + "silent.txt", redaction.text(view.error()) + "\n");
         continue;
       }
       add(folder + "state.json", TreeWriter.json(redaction.state(view.state())));
@@ -81,7 +81,7 @@ public final class Bundle {
   }
 
   private void objects() {
-    String own = "/namespaces/" + survey.namespace() + "/";
+    String own = "/namespaces/" + client.namespace() + "/";
     object("versions/kubernetes", "/version");
     list("objects/nodes", "/api/v1/nodes", node -> true);
     list("objects/services", "/api/v1/services", Bundle::isLoadBalancer);
@@ -121,7 +121,7 @@ public final class Bundle {
 
   private void object(String name, String path) {
     try {
-      add(name + ".yaml", TreeWriter.yaml(redaction.object(survey.cluster().get(path))));
+      add(name + ".yaml", TreeWriter.yaml(redaction.object(client.cluster().get(path))));
     } catch (AccessException e) {
       files.put(name + ".txt", e.getMessage() + "\n");
     }
@@ -131,14 +131,14 @@ public final class Bundle {
     try {
       StringBuilder file = new StringBuilder();
       AtomicInteger more = new AtomicInteger();
-      survey
+      client
           .cluster()
           .each(
               path,
               Map.of(),
               json -> {
                 Tree object = Tree.of(json);
-                if (filter.test(object) && file.length() >= LONGEST_FILE) {
+                if (filter.test(object) && file.length() >= MAX_FILE_CHARACTERS) {
                   more.incrementAndGet();
                 } else if (filter.test(object)) {
                   file.append(TreeWriter.yamlDocuments(List.of(redaction.object(object))));
@@ -159,12 +159,12 @@ public final class Bundle {
 
   /** Also reads the log of the previous container, if there was one. */
   private void log(SpeakerPod pod) {
-    ClusterAccess cluster = survey.cluster();
+    ClusterAccess cluster = client.cluster();
     String path = "/api/v1/namespaces/%s/pods/%s/log".formatted(pod.namespace(), pod.name());
     String name = folder(pod) + "log";
     try {
-      files.put(name + ".txt", redaction.log(cluster.text(path, LOG, Map.of(), LOG_TIMEOUT)));
-      Map<String, String> previous = new HashMap<>(LOG);
+      files.put(name + ".txt", redaction.log(cluster.text(path, LOG_QUERY, Map.of(), LOG_TIMEOUT)));
+      Map<String, String> previous = new HashMap<>(LOG_QUERY);
       previous.put("previous", "true");
       String before = cluster.text(path, previous, Map.of(), LOG_TIMEOUT);
       files.put(name + "-before.txt", redaction.log(before));

@@ -11,7 +11,7 @@ public final class DeadEndpointsCheck {
 
   private static final String POLICY = "herald-dead-endpoints";
   private static final String FOLDER = "kubectl apply -k manifests/dead-endpoints/";
-  private static final String HARM =
+  private static final String CONSEQUENCE =
       ": when a node dies, Services send connections to its pods for about 50 s";
 
   private static final String UNRESTRICTED =
@@ -29,7 +29,7 @@ public final class DeadEndpointsCheck {
    * @param roles all ClusterRoles
    * @param roleBindings all ClusterRoleBindings
    */
-  public record Rights(
+  public record Permissions(
       String namespace,
       String account,
       Optional<List<Tree>> policyBindings,
@@ -44,7 +44,8 @@ public final class DeadEndpointsCheck {
     private boolean mayPatch() {
       Set<String> able =
           roles.stream()
-              .filter(role -> role.objects("rules").stream().anyMatch(Rights::isTheRight))
+              .filter(
+                  role -> role.objects("rules").stream().anyMatch(Permissions::allowsStatusPatch))
               .map(role -> role.at("metadata").text("name"))
               .collect(Collectors.toSet());
       return roleBindings.stream()
@@ -57,25 +58,25 @@ public final class DeadEndpointsCheck {
                       && subject.text("namespace").equals(namespace));
     }
 
-    private static boolean isTheRight(Tree rule) {
+    private static boolean allowsStatusPatch(Tree rule) {
       return rule.texts("resources").stream().anyMatch(Set.of("pods/status", "*")::contains)
           && rule.texts("verbs").stream().anyMatch(Set.of("patch", "*")::contains);
     }
   }
 
   /** Returns whether the feature is enabled on any speaker. */
-  public static boolean isWanted(Speakers speakers) {
+  public static boolean isEnabled(Speakers speakers) {
     return speakers.answering().stream()
         .anyMatch(view -> view.state().at("speaker").flag("withdrawDeadEndpoints"));
   }
 
   /** Checks that disabling the feature has not left the permission without its policy. */
-  public static Optional<Trouble> leftover(Rights rights) {
-    if (!rights.mayPatch() || rights.hasPolicy()) {
+  public static Optional<Finding> leftover(Permissions permissions) {
+    if (!permissions.mayPatch() || permissions.hasPolicy()) {
       return Optional.empty();
     }
     return Optional.of(
-        Trouble.warning(
+        Finding.warning(
             "cluster",
             UNRESTRICTED,
             "kubectl delete clusterrolebinding "
@@ -84,22 +85,24 @@ public final class DeadEndpointsCheck {
   }
 
   /** Checks that the permission and its policy are both installed. */
-  public static Optional<Trouble> trouble(Rights rights) {
-    if (rights.policyBindings().isEmpty()) {
+  public static Optional<Finding> finding(Permissions permissions) {
+    if (permissions.policyBindings().isEmpty()) {
       return Optional.of(
-          Trouble.warning(
+          Finding.warning(
               "cluster",
-              "withdrawing dead endpoints needs Kubernetes 1.30 or newer" + HARM,
+              "withdrawing dead endpoints needs Kubernetes 1.30 or newer" + CONSEQUENCE,
               "update Kubernetes, or set HERALD_KUBERNETES_WITHDRAW_DEAD_ENDPOINTS to false"));
     }
-    boolean right = rights.mayPatch();
-    if (right && rights.hasPolicy()) {
+    boolean permitted = permissions.mayPatch();
+    if (permitted && permissions.hasPolicy()) {
       return Optional.empty();
     }
     String reason =
-        right ? UNRESTRICTED : "the speakers have no permission to withdraw dead endpoints" + HARM;
+        permitted
+            ? UNRESTRICTED
+            : "the speakers have no permission to withdraw dead endpoints" + CONSEQUENCE;
     String folder =
-        rights.namespace().equals("metallb-system") ? "right-in-metallb-system" : "right";
-    return Optional.of(Trouble.warning("cluster", reason, FOLDER + "policy && " + FOLDER + folder));
+        permissions.namespace().equals("metallb-system") ? "right-in-metallb-system" : "right";
+    return Optional.of(Finding.warning("cluster", reason, FOLDER + "policy && " + FOLDER + folder));
   }
 }

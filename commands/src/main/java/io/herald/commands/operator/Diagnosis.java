@@ -12,7 +12,7 @@ import io.herald.allocator.allocation.Annotations;
 import io.herald.allocator.allocation.Unassigned;
 import io.herald.allocator.placement.Refusal;
 import io.herald.allocator.placement.Unannounced;
-import io.herald.commands.preview.Outlook;
+import io.herald.commands.preview.AllocatorDecisions;
 import io.herald.kubernetes.access.Tree;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,7 +32,7 @@ public record Diagnosis(String cause, String message, String fix) {
 
   public static final String ANNOUNCED = "Announced";
 
-  public boolean isWell() {
+  public boolean isAnnounced() {
     return cause.equals(ANNOUNCED);
   }
 
@@ -41,9 +41,9 @@ public record Diagnosis(String cause, String message, String fix) {
     return fix.isEmpty() ? message : message + "; " + fix;
   }
 
-  public static Diagnosis of(Service service, Outlook cluster, Speakers speakers) {
+  public static Diagnosis of(Service service, AllocatorDecisions cluster, Speakers speakers) {
     Diagnosis diagnosis = ofKnown(service, cluster, speakers);
-    return diagnosis.isWell() || !cluster.isOurs(service)
+    return diagnosis.isAnnounced() || !cluster.isOurs(service)
         ? cluster
             .foreignRefused(service.key())
             .map(
@@ -56,7 +56,7 @@ public record Diagnosis(String cause, String message, String fix) {
         : diagnosis;
   }
 
-  private static Diagnosis ofKnown(Service service, Outlook cluster, Speakers speakers) {
+  private static Diagnosis ofKnown(Service service, AllocatorDecisions cluster, Speakers speakers) {
     String name = service.key().toString();
     if (cluster.announcesForeign(service.key())) {
       return announced(cluster.asAnnounced(service), cluster, speakers);
@@ -73,22 +73,23 @@ public record Diagnosis(String cause, String message, String fix) {
     return announced(service, cluster, speakers);
   }
 
-  private static Diagnosis announced(Service service, Outlook cluster, Speakers speakers) {
+  private static Diagnosis announced(
+      Service service, AllocatorDecisions cluster, Speakers speakers) {
     String name = service.key().toString();
-    String lack = service.ingress().isEmpty() ? " has no address: " : " is not announced: ";
+    String summary = service.ingress().isEmpty() ? " has no address: " : " is not announced: ";
     if (speakers.answering().isEmpty()) {
-      return noSpeaker(name + lack, speakers);
+      return noSpeaker(name + summary, speakers);
     }
     return service.ingress().isEmpty()
-        ? unassigned(service, name + lack, cluster, speakers)
-        : unannounced(service, name + lack, cluster, speakers);
+        ? unassigned(service, name + summary, cluster, speakers)
+        : unannounced(service, name + summary, cluster, speakers);
   }
 
   /** Returns a hint if the Service has spec.externalIPs that Herald does not announce. */
   public static Optional<String> ofExternalIps(Tree service) {
     List<String> own = service.at("spec").texts("externalIPs");
-    String wish = service.at("metadata").at("annotations").text(Annotations.ANNOUNCE_FOREIGN);
-    return own.isEmpty() || wish.equalsIgnoreCase("true")
+    String annotation = service.at("metadata").at("annotations").text(Annotations.ANNOUNCE_FOREIGN);
+    return own.isEmpty() || annotation.equalsIgnoreCase("true")
         ? Optional.empty()
         : Optional.of(
             ("Nobody announces its spec.externalIPs %s: put them into a pool, and ask for them with"
@@ -123,7 +124,7 @@ public record Diagnosis(String cause, String message, String fix) {
     }
     String pods =
         speakers.all().stream()
-            .map(view -> view.pod().name() + " (" + view.silence() + ")")
+            .map(view -> view.pod().name() + " (" + view.error() + ")")
             .limit(3)
             .collect(Collectors.joining(", "));
     return new Diagnosis(
@@ -131,7 +132,7 @@ public record Diagnosis(String cause, String message, String fix) {
   }
 
   private static Diagnosis unassigned(
-      Service service, String about, Outlook cluster, Speakers speakers) {
+      Service service, String about, AllocatorDecisions cluster, Speakers speakers) {
     if (speakers.allocator().isEmpty()) {
       return new Diagnosis(
           "NoAllocator",
@@ -158,9 +159,9 @@ public record Diagnosis(String cause, String message, String fix) {
       return new Diagnosis(
           name(reason.get().cause()), about + reason.get().reason(), reason.get().fix());
     }
-    Optional<String> said = speakers.unassigned(service.key());
-    if (said.isPresent()) {
-      return new Diagnosis("Unassigned", about + said.get(), "");
+    Optional<String> reported = speakers.unassigned(service.key());
+    if (reported.isPresent()) {
+      return new Diagnosis("Unassigned", about + reported.get(), "");
     }
     return speakers.allocation().flag("apiReachable")
         ? new Diagnosis(
@@ -195,7 +196,7 @@ public record Diagnosis(String cause, String message, String fix) {
   }
 
   private static Diagnosis unannounced(
-      Service service, String about, Outlook cluster, Speakers speakers) {
+      Service service, String about, AllocatorDecisions cluster, Speakers speakers) {
     Optional<Unannounced> why = cluster.unannounced(service.key());
     if (why.isPresent()
         && !Set.of(Unannounced.Cause.NO_ELIGIBLE_NODE, Unannounced.Cause.NODE_CHECK_FAILED)
@@ -208,23 +209,23 @@ public record Diagnosis(String cause, String message, String fix) {
         return checkFailed(about, address, failed);
       }
     }
-    Map<String, Set<String>> answerers = speakers.answerers();
-    Map<String, String> away = Departures.away(speakers);
+    Map<String, Set<String>> announcers = speakers.announcers();
+    Map<String, String> away = DepartingNodes.away(speakers);
     Plan plan = speakers.plan();
     Set<String> awayOwners = new TreeSet<>();
-    List<String> silent = new ArrayList<>();
+    List<String> unanswered = new ArrayList<>();
     for (IpAddress address : service.ingress()) {
-      if (!answerers.containsKey(address.toString())) {
+      if (!announcers.containsKey(address.toString())) {
         owner(plan, address)
             .filter(away::containsKey)
-            .ifPresentOrElse(awayOwners::add, () -> silent.add(address.toString()));
+            .ifPresentOrElse(awayOwners::add, () -> unanswered.add(address.toString()));
       }
     }
     // An owner whose speaker is down may have no report, and then only appears ineligible.
-    if (why.isPresent() && (awayOwners.isEmpty() || !silent.isEmpty())) {
+    if (why.isPresent() && (awayOwners.isEmpty() || !unanswered.isEmpty())) {
       return unannounced(service, about, cluster, why.get());
     }
-    if (!silent.isEmpty() && !cluster.isRouted(service.key())) {
+    if (!unanswered.isEmpty() && !cluster.isRouted(service.key())) {
       return speakers.allocator().isEmpty()
           ? new Diagnosis(
               "NoAllocator",
@@ -232,7 +233,7 @@ public record Diagnosis(String cause, String message, String fix) {
               "see in the speakers' logs whether they reach the API server")
           : new Diagnosis(
               "NobodyAnswers",
-              about + "no speaker answers for " + String.join(", ", silent),
+              about + "no speaker answers for " + String.join(", ", unanswered),
               "if that lasts longer than a few seconds, \"doctor\" finds the reason");
     }
     return new Diagnosis(
@@ -252,7 +253,7 @@ public record Diagnosis(String cause, String message, String fix) {
 
   /** Returns the nodes that serve the address if all of them fail a check, or else none. */
   private static List<FailedNode> failedServers(
-      Service service, IpAddress address, Outlook cluster, Speakers speakers) {
+      Service service, IpAddress address, AllocatorDecisions cluster, Speakers speakers) {
     Set<String> servers = servers(service, address, cluster, speakers);
     List<FailedNode> failed =
         speakers.failedNodes().values().stream()
@@ -263,9 +264,9 @@ public record Diagnosis(String cause, String message, String fix) {
 
   /** Returns the nodes that announce an address, or else the nodes that could. */
   private static Set<String> servers(
-      Service service, IpAddress address, Outlook cluster, Speakers speakers) {
+      Service service, IpAddress address, AllocatorDecisions cluster, Speakers speakers) {
     Set<String> servers =
-        new TreeSet<>(speakers.answerers().getOrDefault(address.toString(), Set.of()));
+        new TreeSet<>(speakers.announcers().getOrDefault(address.toString(), Set.of()));
     owner(speakers.plan(), address).ifPresent(servers::add);
     Set<String> possible = new TreeSet<>();
     if (cluster.isRouted(service.key())) {
@@ -300,7 +301,7 @@ public record Diagnosis(String cause, String message, String fix) {
 
   /** If all nodes are rejected for the same reason, reports that reason as the cause. */
   private static Diagnosis unannounced(
-      Service service, String about, Outlook cluster, Unannounced why) {
+      Service service, String about, AllocatorDecisions cluster, Unannounced why) {
     String cause = why.cause().toString();
     String fix = why.cause().fix();
     if (why.cause() == Unannounced.Cause.NO_ELIGIBLE_NODE) {

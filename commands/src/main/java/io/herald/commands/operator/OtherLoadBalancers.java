@@ -23,7 +23,7 @@ final class OtherLoadBalancers {
   private OtherLoadBalancers() {}
 
   /** Searches DaemonSets, Deployments and pods, and reports each product once. */
-  static List<Trouble> in(List<Tree> workloads) {
+  static List<Finding> in(List<Tree> workloads) {
     Map<String, String> found = new LinkedHashMap<>();
     for (Tree workload : workloads) {
       program(workload)
@@ -37,7 +37,7 @@ final class OtherLoadBalancers {
     return found.entrySet().stream()
         .map(
             entry ->
-                Trouble.warning(
+                Finding.warning(
                     entry.getValue(),
                     entry.getKey()
                         + " runs as well: both would assign addresses to the same Services",

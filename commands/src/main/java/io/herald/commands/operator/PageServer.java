@@ -16,11 +16,11 @@ import java.util.concurrent.Executors;
 
 /** Serves the speakers' status page to local browsers only. */
 public final class PageServer implements AutoCloseable {
-  private static final int AT_ONCE = 4;
+  private static final int THREADS = 4;
 
   private final HttpServer server;
   private final Pages pages;
-  private final ExecutorService threads = Executors.newFixedThreadPool(AT_ONCE);
+  private final ExecutorService threads = Executors.newFixedThreadPool(THREADS);
 
   private PageServer(HttpServer server, Pages pages) {
     this.server = server;
@@ -33,7 +33,7 @@ public final class PageServer implements AutoCloseable {
       InetSocketAddress here = new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
       PageServer server = new PageServer(HttpServer.create(here, 0), pages);
       server.server.setExecutor(server.threads);
-      server.server.createContext("/", server::answer);
+      server.server.createContext("/", server::handle);
       server.server.start();
       return server;
     } catch (BindException e) {
@@ -50,11 +50,11 @@ public final class PageServer implements AutoCloseable {
     return server.getAddress().getHostString() + ":" + server.getAddress().getPort();
   }
 
-  private void answer(HttpExchange exchange) throws IOException {
+  private void handle(HttpExchange exchange) throws IOException {
     try (exchange) {
       String path = exchange.getRequestURI().getPath().substring(1);
       Optional<String> type = type(path);
-      if (!isFromHere(exchange) || !exchange.getRequestMethod().equals("GET")) {
+      if (!hasLocalHostHeader(exchange) || !exchange.getRequestMethod().equals("GET")) {
         send(exchange, 403, "text/plain", "Only for a browser on this machine.\n");
       } else if (type.isEmpty()) {
         send(exchange, 404, "text/plain", "There is no such page.\n");
@@ -72,7 +72,7 @@ public final class PageServer implements AutoCloseable {
   }
 
   /** Checks the Host header to prevent DNS rebinding attacks. */
-  private boolean isFromHere(HttpExchange exchange) {
+  private boolean hasLocalHostHeader(HttpExchange exchange) {
     String host = String.valueOf(exchange.getRequestHeaders().getFirst("Host"));
     return Set.of(host(), "localhost:" + server.getAddress().getPort()).contains(host);
   }

@@ -23,7 +23,7 @@ public final class Redaction {
 
   static final String LEFT_OUT = SecretText.LEFT_OUT;
 
-  static final int LONGEST_OBJECT = 100_000;
+  static final int MAX_OBJECT_CHARACTERS = 100_000;
 
   /** These fields refer to objects and files, so they are not secret. */
   private static final Set<String> REFERENCE = Set.of("name", "namespace", "key", "kind", "path");
@@ -57,7 +57,7 @@ public final class Redaction {
   }
 
   public Map<String, Object> object(Tree object) {
-    Map<String, Object> copy = new Copy(LONGEST_OBJECT).fields(object.fields(), false);
+    Map<String, Object> copy = new Copy(MAX_OBJECT_CHARACTERS).fields(object.fields(), false);
     if (object.at("metadata").text("name").equals(EXTRAS)) {
       object.at("data").fields().values().stream()
           .map(text -> "%s, %d characters".formatted(LEFT_OUT, text.toString().length()))
@@ -85,12 +85,12 @@ public final class Redaction {
   private String host(MatchResult match) {
     boolean stays =
         IpAddress.tryParse(match.group())
-            .map(address -> known.contains(address) || isNoHost(address))
+            .map(address -> known.contains(address) || isWildcardOrLoopback(address))
             .orElse(true);
     return stays ? match.group() : LEFT_OUT;
   }
 
-  private static boolean isNoHost(IpAddress address) {
+  private static boolean isWildcardOrLoopback(IpAddress address) {
     return Set.of("0.0.0.0", "127.0.0.1", "::", "::1").contains(address.toString());
   }
 
@@ -98,10 +98,10 @@ public final class Redaction {
   private final class Copy {
 
     /** The number of characters that may still be copied. */
-    private int left;
+    private int remaining;
 
-    Copy(int longest) {
-      left = longest;
+    Copy(int maxCharacters) {
+      remaining = maxCharacters;
     }
 
     /** Copies a map; {@code secret} means that the map's own field name indicates a secret. */
@@ -110,11 +110,11 @@ public final class Redaction {
       for (Map.Entry<?, ?> field : map.entrySet()) {
         String name = field.getKey().toString();
         Object value = field.getValue();
-        if (left <= 0) {
+        if (remaining <= 0) {
           fields.put("…", "too long");
           break;
         }
-        left -= name.length();
+        remaining -= name.length();
         if (name.equals("annotations") && value instanceof Map<?, ?> annotations) {
           fields.put(name, fields(ours(annotations), secret));
         } else if (name.equals("binaryData")) {
@@ -152,8 +152,8 @@ public final class Redaction {
     }
 
     private String shortened(String text) {
-      int kept = Math.min(text.length(), Math.max(0, left));
-      left -= text.length();
+      int kept = Math.min(text.length(), Math.max(0, remaining));
+      remaining -= text.length();
       return kept == text.length()
           ? text
           : text.substring(0, kept) + "… (%d characters)".formatted(text.length());
@@ -163,11 +163,11 @@ public final class Redaction {
       List<Object> items = new ArrayList<>();
       String before = "";
       for (Object item : list) {
-        if (left <= 0) {
+        if (remaining <= 0) {
           items.add("…");
           break;
         }
-        left--;
+        remaining--;
         if (name.equals("env")) {
           items.add(variable(item));
         } else if (COMMAND.contains(name) && item instanceof String word) {

@@ -26,14 +26,14 @@ public final class SettingsCheck {
           "HERALD_SERVICES_CONFIG_MAP", "configmaps");
 
   /** Placeholders for the variables that each pod sets, which the loader requires. */
-  private static final Map<String, String> FROM_THE_POD =
+  private static final Map<String, String> POD_VARIABLES =
       Map.of("HERALD_NODE_NAME", "node", "HERALD_NETWORK_HOST", "192.0.2.1");
 
   private final Tree container;
   private final Map<String, String> settings;
   private final List<Tree> roles;
   private final String about;
-  private final List<Trouble> troubles = new ArrayList<>();
+  private final List<Finding> findings = new ArrayList<>();
 
   private SettingsCheck(Tree daemonSet, Tree configMap, List<Tree> roles) {
     container = container(daemonSet);
@@ -44,18 +44,18 @@ public final class SettingsCheck {
   }
 
   /** Checks the speakers' DaemonSet against its settings ConfigMap and the namespace's Roles. */
-  public static List<Trouble> troubles(Tree daemonSet, Tree configMap, List<Tree> roles) {
+  public static List<Finding> findings(Tree daemonSet, Tree configMap, List<Tree> roles) {
     SettingsCheck check = new SettingsCheck(daemonSet, configMap, roles);
     check.names();
     check.values();
     check.overridden();
     check.port();
     check.objects();
-    return check.troubles;
+    return check.findings;
   }
 
   private void error(String reason, String fix) {
-    troubles.add(Trouble.error(about, reason, fix));
+    findings.add(Finding.error(about, reason, fix));
   }
 
   private static Tree container(Tree daemonSet) {
@@ -89,8 +89,8 @@ public final class SettingsCheck {
         .filter(settings::containsKey)
         .forEach(
             name ->
-                troubles.add(
-                    Trouble.warning(
+                findings.add(
+                    Finding.warning(
                         about,
                         name + " is MetalLB's, and has no effect here",
                         "remove it; docs/settings.md lists the settings")));
@@ -107,7 +107,7 @@ public final class SettingsCheck {
 
   private void values() {
     Map<String, String> all = new HashMap<>(settings);
-    all.putAll(FROM_THE_POD);
+    all.putAll(POD_VARIABLES);
     try {
       loader(all).load();
     } catch (SettingsException e) {
@@ -128,17 +128,17 @@ public final class SettingsCheck {
   }
 
   private void port() {
-    @Nullable String wanted = settings.get(PORT);
+    @Nullable String configured = settings.get(PORT);
     container.objects("ports").stream()
         .filter(port -> port.text("name").equals("management"))
         .map(port -> String.valueOf(port.number("containerPort")))
-        .filter(port -> wanted != null && !port.equals(wanted))
+        .filter(port -> configured != null && !port.equals(configured))
         .forEach(
             port ->
                 error(
                     "%s is %s, but the kubelet's liveness probe uses port %s"
-                        .formatted(PORT, wanted, port),
-                    "set the containerPort \"management\" of the DaemonSet to " + wanted));
+                        .formatted(PORT, configured, port),
+                    "set the containerPort \"management\" of the DaemonSet to " + configured));
   }
 
   private void objects() {

@@ -23,7 +23,7 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 final class SpeakerClient {
 
-  /** This suits a slow network; {@link RollCall} gives up on a dead node sooner. */
+  /** This suits a slow network; {@link ScatterGather} gives up on a dead node sooner. */
   static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(10);
 
   private static final String ACCEPTED = "application/json, text/*";
@@ -98,12 +98,12 @@ final class SpeakerClient {
   }
 
   /** Returns whether the API server or the speaker responded with 403. */
-  static boolean isRefusal(String reason) {
+  static boolean isForbidden(String reason) {
     return reason.startsWith("403 ");
   }
 
   /** Explains a 403 response and how to fix it. */
-  String explainRefusal(String namespace, String reason) {
+  String explainForbidden(String namespace, String reason) {
     if (reason.contains("pods/proxy")) {
       return "you lack the permission to get pods/proxy in namespace %s; ask for the Role herald-viewer"
           .formatted(namespace);
@@ -161,7 +161,7 @@ final class SpeakerClient {
     try {
       return cluster.get("/api/v1/namespaces/" + namespace + "/secrets/" + name);
     } catch (AccessException e) {
-      if (isRefusal(e.reason())) {
+      if (isForbidden(e.reason())) {
         throw new IOException(
             ("you cannot read the Secret %1$s/%2$s; ask for the Role and the ClusterRole herald-viewer"
                     + " (docs/security.md). Speakers before version 0.1.0 do not create that Secret; with"

@@ -8,7 +8,7 @@ import java.util.stream.Stream;
  *
  * @param node empty until the pod is scheduled
  * @param port the management port
- * @param trouble why it is not running, such as {@code CrashLoopBackOff}; empty if it is
+ * @param notRunningReason why it is not running, such as {@code CrashLoopBackOff}; empty if it is
  */
 public record SpeakerPod(
     String namespace,
@@ -16,7 +16,7 @@ public record SpeakerPod(
     String node,
     long port,
     boolean ready,
-    String trouble,
+    String notRunningReason,
     String image) {
 
   /** Selects the speakers' pods. */
@@ -41,7 +41,7 @@ public record SpeakerPod(
         pod.at("spec").text("nodeName"),
         port == 0 ? MANAGEMENT_PORT : port,
         ready,
-        running.at("state").has("running") ? "" : trouble(status, running),
+        running.at("state").has("running") ? "" : notRunningReason(status, running),
         container.text("image"));
   }
 
@@ -49,7 +49,7 @@ public record SpeakerPod(
     return objects.filter(one -> one.text("name").equals(name)).findFirst().orElse(Tree.EMPTY);
   }
 
-  private static String trouble(Tree status, Tree container) {
+  private static String notRunningReason(Tree status, Tree container) {
     return Stream.of(
             container.at("state", "waiting").text("reason"),
             container.at("state", "terminated").text("reason"),

@@ -7,12 +7,12 @@ import java.util.List;
  * A speaker and its response.
  *
  * @param state the content of {@code /state}; empty if the request failed
- * @param silence why the request failed, or an empty string
+ * @param error why the request failed, or an empty string
  */
-public record SpeakerView(SpeakerPod pod, Tree state, String silence) {
+public record SpeakerView(SpeakerPod pod, Tree state, String error) {
 
   public boolean answers() {
-    return silence.isEmpty();
+    return error.isEmpty();
   }
 
   public String node() {

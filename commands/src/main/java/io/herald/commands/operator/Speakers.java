@@ -44,12 +44,12 @@ public record Speakers(List<SpeakerView> all) {
   }
 
   /** Returns this object, or throws if no speaker responded. */
-  public Speakers orNoAnswer() throws IOException {
+  public Speakers requireAnswer() throws IOException {
     if (answering().isEmpty()) {
       throw new IOException(
           all.stream()
               .findFirst()
-              .map(view -> "no speaker answers; " + view.node() + ": " + view.silence())
+              .map(view -> "no speaker answers; " + view.node() + ": " + view.error())
               .orElse("no speaker runs in this cluster"));
     }
     return this;
@@ -113,14 +113,14 @@ public record Speakers(List<SpeakerView> all) {
   }
 
   /** Returns the nodes that announce each address. */
-  public SortedMap<String, Set<String>> answerers() {
-    SortedMap<String, Set<String>> answerers = new TreeMap<>();
+  public SortedMap<String, Set<String>> announcers() {
+    SortedMap<String, Set<String>> announcers = new TreeMap<>();
     for (SpeakerView view : answering()) {
       for (String address : view.announced()) {
-        answerers.computeIfAbsent(address, unused -> new TreeSet<>()).add(view.node());
+        announcers.computeIfAbsent(address, unused -> new TreeSet<>()).add(view.node());
       }
     }
-    return answerers;
+    return announcers;
   }
 
   /** Returns the nodes that have a BGP router. */

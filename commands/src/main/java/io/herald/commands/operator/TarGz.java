@@ -13,7 +13,7 @@ import java.util.zip.GZIPOutputStream;
  */
 public final class TarGz implements AutoCloseable {
   private static final int BLOCK = 512;
-  private static final int LONGEST_NAME = 100;
+  private static final int MAX_NAME_LENGTH = 100;
 
   private final OutputStream out;
   private final long seconds;
@@ -35,7 +35,7 @@ public final class TarGz implements AutoCloseable {
   private byte[] header(String name, int length) {
     byte[] header = new byte[BLOCK];
     String ascii = name.replaceAll("[^\\x21-\\x7e]", "_");
-    put(header, 0, ascii.substring(Math.max(0, ascii.length() - LONGEST_NAME)));
+    put(header, 0, ascii.substring(Math.max(0, ascii.length() - MAX_NAME_LENGTH)));
     put(header, 100, "0000644");
     put(header, 108, "0000000");
     put(header, 116, "0000000");

@@ -48,7 +48,7 @@ public final class Preview {
   }
 
   /** Returns the allocator's decisions for {@code snapshot}. */
-  public Outlook outlook(ClusterSnapshot snapshot) {
+  public AllocatorDecisions decisions(ClusterSnapshot snapshot) {
     List<Link> links = new ArrayList<>();
     Stream.concat(
             Stream.of("eth0"),
@@ -63,8 +63,8 @@ public final class Preview {
             .sorted()
             .map(node -> new SpeakerReport(node, new Lane(node + ":0#0"), links, false))
             .toList();
-    return new Outlook(
-        new Outlook.Facts(
+    return new AllocatorDecisions(
+        new AllocatorDecisions.Facts(
             withEndpoints(snapshot),
             speakers,
             presentPlan(snapshot),
@@ -111,8 +111,8 @@ public final class Preview {
 
   /** Returns the changes to Services between two snapshots, sorted by name. */
   public List<ServiceChange> changes(ClusterSnapshot now, ClusterSnapshot then) {
-    Outlook present = outlook(now);
-    Outlook future = outlook(then);
+    AllocatorDecisions present = decisions(now);
+    AllocatorDecisions future = decisions(then);
     return then.services().values().stream()
         .filter(future::isOurs)
         .map(service -> change(service, present, future))
@@ -121,61 +121,64 @@ public final class Preview {
         .toList();
   }
 
-  private ServiceChange change(Service service, Outlook present, Outlook future) {
+  private ServiceChange change(
+      Service service, AllocatorDecisions present, AllocatorDecisions future) {
     ServiceKey key = service.key();
     List<IpAddress> before = service.ingress();
     List<IpAddress> after = future.held(key);
-    String nodeBefore = ServiceChange.NOBODY;
-    String nodeAfter = ServiceChange.NOBODY;
+    String nodeBefore = ServiceChange.NO_NODE;
+    String nodeAfter = ServiceChange.NO_NODE;
     if (!future.facts().snapshot().nodes().isEmpty()) {
-      nodeBefore = before.isEmpty() ? ServiceChange.NOBODY : announcer(key, before, present);
+      nodeBefore = before.isEmpty() ? ServiceChange.NO_NODE : announcer(key, before, present);
       nodeAfter = owner(after, future);
       boolean nameable = announcers.containsKey(key) && before.equals(after);
-      if (!nodeAfter.equals(ServiceChange.NOBODY) && !nameable) {
-        nodeAfter = ServiceChange.SOME_NODE;
+      if (!nodeAfter.equals(ServiceChange.NO_NODE) && !nameable) {
+        nodeAfter = ServiceChange.UNKNOWN_NODE;
       }
     }
     return new ServiceChange(
         key, before, after, nodeBefore, nodeAfter, reason(key, before, after, future));
   }
 
-  private String announcer(ServiceKey key, List<IpAddress> addresses, Outlook present) {
+  private String announcer(ServiceKey key, List<IpAddress> addresses, AllocatorDecisions present) {
     boolean nobody =
         present.facts().snapshot().configuration().isPresent()
-            && owner(addresses, present).equals(ServiceChange.NOBODY);
-    return announcers.getOrDefault(key, nobody ? ServiceChange.NOBODY : ServiceChange.SOME_NODE);
+            && owner(addresses, present).equals(ServiceChange.NO_NODE);
+    return announcers.getOrDefault(
+        key, nobody ? ServiceChange.NO_NODE : ServiceChange.UNKNOWN_NODE);
   }
 
-  private static String owner(List<IpAddress> addresses, Outlook outlook) {
+  private static String owner(List<IpAddress> addresses, AllocatorDecisions decisions) {
     return addresses.stream()
-        .flatMap(address -> owner(address, outlook).stream())
+        .flatMap(address -> owner(address, decisions).stream())
         .findFirst()
-        .orElse(ServiceChange.NOBODY);
+        .orElse(ServiceChange.NO_NODE);
   }
 
-  private static Optional<String> owner(IpAddress address, Outlook outlook) {
-    return outlook
+  private static Optional<String> owner(IpAddress address, AllocatorDecisions decisions) {
+    return decisions
         .owner(address)
         .or(
             () ->
-                Optional.of(ServiceChange.NODES_WITH_BGP).filter(bgp -> outlook.isRouted(address)));
+                Optional.of(ServiceChange.NODES_WITH_BGP)
+                    .filter(bgp -> decisions.isRouted(address)));
   }
 
   private static String reason(
-      ServiceKey key, List<IpAddress> before, List<IpAddress> after, Outlook future) {
+      ServiceKey key, List<IpAddress> before, List<IpAddress> after, AllocatorDecisions future) {
     if (before.equals(after)) {
       return after.stream()
           .flatMap(address -> explanation(address, future).stream())
           .distinct()
           .collect(Collectors.joining("; "));
     }
-    List<String> remarks = future.remarks(key);
-    return remarks.isEmpty()
+    List<String> eventMessages = future.eventMessages(key);
+    return eventMessages.isEmpty()
         ? future.unassigned(key).map(Object::toString).orElse("")
-        : String.join("; ", remarks);
+        : String.join("; ", eventMessages);
   }
 
-  private static Optional<String> explanation(IpAddress address, Outlook future) {
+  private static Optional<String> explanation(IpAddress address, AllocatorDecisions future) {
     return future.owner(address).isEmpty() && future.isRouted(address)
         ? Optional.of("announced over BGP")
         : future.explanation(address);

@@ -7,7 +7,7 @@ import java.util.List;
 /**
  * The predicted change of one Service's addresses and node.
  *
- * @param nodeBefore a node name, {@link #NOBODY}, {@link #NODES_WITH_BGP} or {@link #SOME_NODE}
+ * @param nodeBefore a node name, {@link #NO_NODE}, {@link #NODES_WITH_BGP} or {@link #UNKNOWN_NODE}
  * @param reason the explanation that the events would give
  */
 public record ServiceChange(
@@ -19,10 +19,10 @@ public record ServiceChange(
     String reason) {
 
   /** No node announces the Service. */
-  public static final String NOBODY = "-";
+  public static final String NO_NODE = "-";
 
   /** The node is unknown. */
-  public static final String SOME_NODE = "?";
+  public static final String UNKNOWN_NODE = "?";
 
   /** All eligible nodes announce the Service over BGP. */
   public static final String NODES_WITH_BGP = "BGP";

@@ -19,12 +19,12 @@ class DeadEndpointsCheckTest {
            "rules": [{"resources": ["pods/status"], "verbs": ["patch"]}]}
           """);
 
-  private static Optional<Trouble> trouble(
+  private static Optional<Finding> finding(
       String namespace, boolean policy, String boundTo, String role) {
-    return DeadEndpointsCheck.trouble(rights(namespace, policy, boundTo, role));
+    return DeadEndpointsCheck.finding(permissions(namespace, policy, boundTo, role));
   }
 
-  private static DeadEndpointsCheck.Rights rights(
+  private static DeadEndpointsCheck.Permissions permissions(
       String namespace, boolean policy, String boundTo, String role) {
     Tree binding =
         Tree.parse(
@@ -33,7 +33,7 @@ class DeadEndpointsCheckTest {
              "subjects": [{"kind": "ServiceAccount", "name": "speaker", "namespace": "%s"}]}
             """
                 .formatted(role, boundTo));
-    return new DeadEndpointsCheck.Rights(
+    return new DeadEndpointsCheck.Permissions(
         namespace,
         "speaker",
         Optional.of(policy ? List.of(POLICY) : List.of()),
@@ -45,13 +45,13 @@ class DeadEndpointsCheckTest {
   @CsvSource({"false, herald-system, true", "true, herald-system, false", "false, other, false"})
   void featureOff_onlyAnUnrestrictedPermissionIsReported(
       boolean policy, String boundTo, boolean reported) {
-    var rights = rights("herald-system", policy, boundTo, "herald-dead-endpoints");
-    assertThat(DeadEndpointsCheck.leftover(rights).isPresent()).isEqualTo(reported);
+    var permissions = permissions("herald-system", policy, boundTo, "herald-dead-endpoints");
+    assertThat(DeadEndpointsCheck.leftover(permissions).isPresent()).isEqualTo(reported);
   }
 
   @Test
   void policyAndRight_areNoTrouble() {
-    assertThat(trouble("herald-system", true, "herald-system", "herald-dead-endpoints")).isEmpty();
+    assertThat(finding("herald-system", true, "herald-system", "herald-dead-endpoints")).isEmpty();
   }
 
   @ParameterizedTest
@@ -64,11 +64,11 @@ class DeadEndpointsCheckTest {
   })
   void anyOfThemMissing_isNamedWithTheCommandsThatMendIt(
       String namespace, boolean policy, String boundTo, String role, String reason, String folder) {
-    assertThat(trouble(namespace, policy, boundTo, role))
+    assertThat(finding(namespace, policy, boundTo, role))
         .hasValueSatisfying(
-            trouble -> {
-              assertThat(trouble.reason()).contains(reason);
-              assertThat(trouble.fix())
+            finding -> {
+              assertThat(finding.reason()).contains(reason);
+              assertThat(finding.fix())
                   .isEqualTo(
                       "kubectl apply -k manifests/dead-endpoints/policy"
                           + " && kubectl apply -k manifests/dead-endpoints/"
@@ -79,21 +79,21 @@ class DeadEndpointsCheckTest {
   @Test
   void kubernetesWithoutPolicies_saysWhichVersionHasThem() {
     assertThat(
-            DeadEndpointsCheck.trouble(
-                new DeadEndpointsCheck.Rights(
+            DeadEndpointsCheck.finding(
+                new DeadEndpointsCheck.Permissions(
                     "herald-system", "speaker", Optional.empty(), List.of(), List.of())))
         .hasValueSatisfying(
-            trouble ->
-                assertThat(trouble.reason() + trouble.fix())
+            finding ->
+                assertThat(finding.reason() + finding.fix())
                     .contains("1.30 or newer", "WITHDRAW_DEAD_ENDPOINTS to false"));
   }
 
   /** Speakers of earlier releases do not say it, and do not do it. */
   @Test
   void wanted_isWhatASpeakerSays() {
-    assertThat(DeadEndpointsCheck.isWanted(new Scene().speaker("n1", "").asked())).isFalse();
+    assertThat(DeadEndpointsCheck.isEnabled(new Scene().speaker("n1", "").asked())).isFalse();
     assertThat(
-            DeadEndpointsCheck.isWanted(
+            DeadEndpointsCheck.isEnabled(
                 new Scene()
                     .speaker("n1", "")
                     .speaker("n2", "\"speaker\": {\"withdrawDeadEndpoints\": true}")

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.herald.actors.snapshot.Service;
-import io.herald.commands.preview.Outlook;
+import io.herald.commands.preview.AllocatorDecisions;
 import io.herald.kubernetes.access.Tree;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -89,7 +89,7 @@ class DiagnosisTest {
     assertThat(diagnosis.cause()).as(diagnosis.line()).isEqualTo(cause);
     assertThat(diagnosis.message()).startsWith("default/web ");
     assertThat(diagnosis.fix()).isNotEmpty();
-    assertThat(diagnosis.isWell()).isFalse();
+    assertThat(diagnosis.isAnnounced()).isFalse();
   }
 
   static List<Arguments> unanswered() {
@@ -188,13 +188,13 @@ class DiagnosisTest {
   @MethodSource("againstNodes")
   void everyNode_hasTheTrueReason(String reason, List<String> objects) {
     Scene scene = new Scene().speaker("n1", "").with(objects.toArray(String[]::new));
-    Outlook cluster = scene.cluster();
+    AllocatorDecisions cluster = scene.cluster();
     Service web = cluster.facts().snapshot().services().values().iterator().next();
 
-    assertThat(Candidacy.of(web, cluster, scene.asked()))
+    assertThat(NodeEligibility.of(web, cluster, scene.asked()))
         .containsExactly(
-            new Candidacy("n1", reason.isEmpty() ? "yes" : "no", reason),
-            new Candidacy("n2", "no", "it has no speaker"));
+            new NodeEligibility("n1", reason.isEmpty() ? "yes" : "no", reason),
+            new NodeEligibility("n2", "no", "it has no speaker"));
   }
 
   /** The pod is on n1. */
@@ -206,11 +206,11 @@ class DiagnosisTest {
     "'trafficDistribution: PreferClose', n2, false",
   })
   void nodeWithoutAPod_isFar_whereTheSameNodeIsPreferred(String wish, String node, boolean far) {
-    Outlook cluster =
+    AllocatorDecisions cluster =
         scene(POOL, ADVERTISEMENT, web("", TYPE + ", " + wish, ADDRESS), ON_N1).cluster();
     Service web = cluster.facts().snapshot().services().values().iterator().next();
 
-    assertThat(cluster.isFarFromPods(web, node)).isEqualTo(far);
+    assertThat(cluster.lacksLocalPods(web, node)).isEqualTo(far);
   }
 
   @Test
@@ -219,7 +219,7 @@ class DiagnosisTest {
         scene(POOL, ADVERTISEMENT, web("", TYPE, ADDRESS), ON_N1)
             .speaker("n3", "\"announced\": [{\"address\": \"192.168.1.210\"}]");
 
-    assertThat(scene.diagnosis().isWell()).as(scene.diagnosis().line()).isTrue();
+    assertThat(scene.diagnosis().isAnnounced()).as(scene.diagnosis().line()).isTrue();
     assertThat(scene.diagnosis().line()).isEqualTo("default/web is announced at 192.168.1.210");
   }
 
@@ -228,12 +228,12 @@ class DiagnosisTest {
   void speakersThatDoNotAnswer_sayWhy() throws Exception {
     SpeakerView silent = new SpeakerView(Scene.pod("n1", ""), Tree.EMPTY, "connection refused");
 
-    assertThatThrownBy(() -> new Speakers(List.of(silent)).orNoAnswer())
+    assertThatThrownBy(() -> new Speakers(List.of(silent)).requireAnswer())
         .hasMessage("no speaker answers; n1: connection refused");
-    assertThatThrownBy(() -> new Speakers(List.of()).orNoAnswer())
+    assertThatThrownBy(() -> new Speakers(List.of()).requireAnswer())
         .hasMessage("no speaker runs in this cluster");
     Speakers one = new Speakers(List.of(silent, Scene.view("n2", "")));
-    assertThat(one.orNoAnswer()).isSameAs(one);
+    assertThat(one.requireAnswer()).isSameAs(one);
   }
 
   /** A speaker that knows none of today's fields, or says something else there. */
@@ -251,8 +251,8 @@ class DiagnosisTest {
     assertThat(speakers.reports()).isEmpty();
     assertThat(speakers.allocator()).isEmpty();
     assertThat(odd.version()).isEqualTo("1.0");
-    assertThat(Checkup.troubles(CheckupTest.evidence(odd)))
-        .extracting(Trouble::reason)
+    assertThat(DoctorChecks.findings(DoctorChecksTest.evidence(odd)))
+        .extracting(Finding::reason)
         .containsExactly("no speaker allocates: new Services get no address");
   }
 }

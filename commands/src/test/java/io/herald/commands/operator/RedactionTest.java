@@ -83,7 +83,7 @@ class RedactionTest {
         new Tree(Map.of("metadata", Map.of("labels", labels), "metadata2", Map.of("text", text)));
 
     assertThat(redaction.object(object).toString().length())
-        .isLessThan(3 * Redaction.LONGEST_OBJECT);
+        .isLessThan(3 * Redaction.MAX_OBJECT_CHARACTERS);
     assertThat(redaction.state(object).toString()).contains(text, "label-49999");
   }
 

@@ -3,7 +3,7 @@ package io.herald.commands.operator;
 import io.herald.actors.snapshot.ClusterSnapshot;
 import io.herald.actors.snapshot.Service;
 import io.herald.actors.snapshot.ServiceKey;
-import io.herald.commands.preview.Outlook;
+import io.herald.commands.preview.AllocatorDecisions;
 import io.herald.commands.preview.PreviewSettings;
 import io.herald.kubernetes.access.Tree;
 import io.herald.kubernetes.documents.ClusterReading;
@@ -81,8 +81,8 @@ final class Scene {
     return new SpeakerView(pod(node, ""), Tree.parse(own), "");
   }
 
-  static SpeakerPod pod(String node, String trouble) {
-    return new SpeakerPod(NAMESPACE, "speaker-" + node, node, 8558, true, trouble, "herald:1.0");
+  static SpeakerPod pod(String node, String finding) {
+    return new SpeakerPod(NAMESPACE, "speaker-" + node, node, 8558, true, finding, "herald:1.0");
   }
 
   /** A speaker that allocates, and one that does not. */
@@ -95,7 +95,7 @@ final class Scene {
     return new Speakers(speakers);
   }
 
-  Outlook cluster() {
+  AllocatorDecisions cluster() {
     List<String> all = new ArrayList<>(objects);
     all.add(NODE.formatted("n1", labels));
     all.add(NODE.formatted("n2", labels));
@@ -105,8 +105,8 @@ final class Scene {
               .read(Documents.of(DocumentReader.read("scene", String.join("---\n", all))).held())
               .snapshot();
       Speakers asked = asked();
-      return new Outlook(
-          new Outlook.Facts(
+      return new AllocatorDecisions(
+          new AllocatorDecisions.Facts(
               snapshot,
               asked.reports(),
               asked.plan(),
@@ -119,7 +119,7 @@ final class Scene {
   }
 
   Diagnosis diagnosis() {
-    Outlook cluster = cluster();
+    AllocatorDecisions cluster = cluster();
     Service web =
         Optional.ofNullable(
                 cluster.facts().snapshot().services().get(new ServiceKey("default", "web")))

@@ -28,8 +28,8 @@ class SettingsCheckTest {
             {"resources": ["leases"], "resourceNames": ["herald-allocator"], "verbs": ["get"]}]}
           """);
 
-  private static List<Trouble> troubles(String variable, String value) {
-    return SettingsCheck.troubles(
+  private static List<Finding> findings(String variable, String value) {
+    return SettingsCheck.findings(
         DAEMON_SET,
         Tree.parse(
             "{\"metadata\": {\"name\": \"herald-settings\"}, \"data\": {\"%s\": \"%s\"}}"
@@ -56,13 +56,13 @@ class SettingsCheckTest {
   })
   void setting_thatMisleads_isNamedWithItsFix(
       String variable, String value, String reason, String fix) {
-    assertThat(troubles(variable, value))
+    assertThat(findings(variable, value))
         .singleElement()
         .satisfies(
-            trouble -> {
-              assertThat(trouble.about()).isEqualTo("ConfigMap herald-settings");
-              assertThat(trouble.reason()).contains(reason);
-              assertThat(trouble.fix()).contains(fix);
+            finding -> {
+              assertThat(finding.about()).isEqualTo("ConfigMap herald-settings");
+              assertThat(finding.reason()).contains(reason);
+              assertThat(finding.fix()).contains(fix);
             });
   }
 
@@ -73,6 +73,6 @@ class SettingsCheckTest {
     "HERALD_ALLOCATOR_LEASE_NAME, herald-allocator"
   })
   void setting_thatIsRight_isNoTrouble(String variable, String value) {
-    assertThat(troubles(variable, value)).isEmpty();
+    assertThat(findings(variable, value)).isEmpty();
   }
 }

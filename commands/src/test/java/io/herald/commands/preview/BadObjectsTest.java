@@ -162,15 +162,15 @@ class BadObjectsTest {
               assertThat(problem.field()).isEqualTo(bad.fields.get("field"));
             });
 
-    Outlook outlook =
+    AllocatorDecisions decisions =
         new Preview(new PreviewSettings(Optional.empty(), false, false), Map.of())
-            .outlook(snapshot);
+            .decisions(snapshot);
     IpAddress held = IpAddress.parse("10.0.0.5");
     IpAddress given = IpAddress.parse("10.0.0.0");
-    assertThat(outlook.held(new ServiceKey("default", "held"))).containsExactly(held);
-    assertThat(outlook.held(new ServiceKey("default", "newcomer"))).containsExactly(given);
-    assertThat(outlook.owner(held)).contains("n1");
-    assertThat(outlook.owner(given)).contains("n1");
+    assertThat(decisions.held(new ServiceKey("default", "held"))).containsExactly(held);
+    assertThat(decisions.held(new ServiceKey("default", "newcomer"))).containsExactly(given);
+    assertThat(decisions.owner(held)).contains("n1");
+    assertThat(decisions.owner(given)).contains("n1");
 
     ClusterSnapshot healed = reading.read(list(SERVICES + NEWCOMER + good)).snapshot();
     assertThat(healed.problems()).noneMatch(ConfigurationProblem::isError);

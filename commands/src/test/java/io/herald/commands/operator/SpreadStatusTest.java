@@ -6,7 +6,7 @@ import io.herald.kubernetes.access.Tree;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-class SpreadingTest {
+class SpreadStatusTest {
   private static Tree service(String name, String status) {
     return Tree.parse(
         """
@@ -25,10 +25,10 @@ class SpreadingTest {
             .asked();
 
     assertThat(
-            Spreading.troubles(
+            SpreadStatus.findings(
                 List.of(service("b", "False"), service("a", "False"), service("c", "True")),
                 speakers))
-        .extracting(trouble -> trouble.about() + ": " + trouble.reason())
+        .extracting(finding -> finding.about() + ": " + finding.reason())
         .containsExactly(
             "n1: it cannot spread addresses: IPVS mode",
             "Service shop/a and 1 more: not spread: no probes");
@@ -41,7 +41,7 @@ class SpreadingTest {
             "n1",
             "\"spread\": {\"addresses\": [{\"address\": \"10.0.0.1\", \"percent\": 33, \"packets\": 5, \"bytes\": 600}]}");
 
-    assertThat(Spreading.shares(view))
-        .containsExactly(new Spreading.Share("10.0.0.1", "n1", 33, 5, 600));
+    assertThat(SpreadStatus.shares(view))
+        .containsExactly(new SpreadStatus.Share("10.0.0.1", "n1", 33, 5, 600));
   }
 }

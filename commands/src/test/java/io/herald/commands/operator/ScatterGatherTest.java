@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Timeout;
 
 @Timeout(60)
 @Tag("io")
-class RollCallTest {
+class ScatterGatherTest {
   private static final Duration LONG = Duration.ofMinutes(5);
   private static final Duration SHORT = Duration.ofMillis(200);
 
@@ -29,8 +29,8 @@ class RollCallTest {
 
   private Map<String, String> ask(Duration timeout, Duration linger, String... nodes)
       throws IOException {
-    return new RollCall(threads, timeout, linger)
-        .ask(List.of(nodes), RollCallTest::answer, text -> !text.equals("refused"));
+    return new ScatterGather(threads, timeout, linger)
+        .ask(List.of(nodes), ScatterGatherTest::answer, text -> !text.equals("refused"));
   }
 
   private static String answer(String node) {

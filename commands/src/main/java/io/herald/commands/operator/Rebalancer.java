@@ -19,16 +19,15 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /** Computes the moves that distribute addresses evenly over the nodes. Pure. */
-public final class Balance {
+public final class Rebalancer {
 
-  private Balance() {}
+  private Rebalancer() {}
 
   /**
    * A move to another node. The addresses of a Service move together, and so do those of Services
    * that share an address.
    */
-  public record Shift(
-      List<IpAddress> addresses, Set<ServiceKey> services, String from, String to) {}
+  public record Move(List<IpAddress> addresses, Set<ServiceKey> services, String from, String to) {}
 
   private record Group(
       Set<IpAddress> addresses, Set<ServiceKey> services, String owner, Set<String> nodes) {}
@@ -38,22 +37,22 @@ public final class Balance {
    *
    * @param fittest the best-ranked nodes for each address
    */
-  public static List<Shift> shifts(Plan plan, SortedMap<IpAddress, Set<String>> fittest) {
+  public static List<Move> moves(Plan plan, SortedMap<IpAddress, Set<String>> fittest) {
     List<Group> groups = new ArrayList<>(groups(plan.assignments().values(), fittest));
     SortedMap<String, Integer> load = new TreeMap<>();
     fittest.values().forEach(nodes -> nodes.forEach(node -> load.putIfAbsent(node, 0)));
     plan.assignments().values().stream()
         .flatMap(assignment -> assignment.owner().stream())
         .forEach(owner -> load.merge(owner.node(), 1, Integer::sum));
-    List<Shift> shifts = new ArrayList<>();
-    for (Optional<Shift> next = next(groups, load); next.isPresent(); next = next(groups, load)) {
-      Shift shift = next.get();
-      shifts.add(shift);
-      load.merge(shift.from(), -shift.addresses().size(), Integer::sum);
-      load.merge(shift.to(), shift.addresses().size(), Integer::sum);
-      groups.removeIf(group -> group.addresses().contains(shift.addresses().get(0)));
+    List<Move> moves = new ArrayList<>();
+    for (Optional<Move> next = next(groups, load); next.isPresent(); next = next(groups, load)) {
+      Move move = next.get();
+      moves.add(move);
+      load.merge(move.from(), -move.addresses().size(), Integer::sum);
+      load.merge(move.to(), move.addresses().size(), Integer::sum);
+      groups.removeIf(group -> group.addresses().contains(move.addresses().get(0)));
     }
-    return shifts;
+    return moves;
   }
 
   /**
@@ -61,32 +60,32 @@ public final class Balance {
    *
    * @param targets the eligible nodes for each address that has to move
    */
-  public static List<Shift> away(String node, Plan plan, Map<IpAddress, Set<String>> targets) {
+  public static List<Move> away(String node, Plan plan, Map<IpAddress, Set<String>> targets) {
     List<Assignment> owned =
         plan.assignments().values().stream().filter(one -> one.isOwnedBy(node)).toList();
     Map<String, Integer> load = new HashMap<>();
     plan.assignments().values().stream()
         .flatMap(assignment -> assignment.owner().stream())
         .forEach(owner -> load.merge(owner.node(), 1, Integer::sum));
-    SortedMap<String, Shift> byTarget = new TreeMap<>();
+    SortedMap<String, Move> byTarget = new TreeMap<>();
     for (Group group : groups(owned, targets)) {
       Optional<String> target =
           group.nodes().stream().min(Comparator.comparing(one -> load.getOrDefault(one, 0)));
       if (target.isPresent()) {
         load.merge(target.get(), group.addresses().size(), Integer::sum);
-        Shift shift =
+        Move move =
             byTarget.computeIfAbsent(
-                target.get(), to -> new Shift(new ArrayList<>(), new TreeSet<>(), node, to));
-        shift.addresses().addAll(group.addresses());
-        shift.services().addAll(group.services());
+                target.get(), to -> new Move(new ArrayList<>(), new TreeSet<>(), node, to));
+        move.addresses().addAll(group.addresses());
+        move.services().addAll(group.services());
       }
     }
     return List.copyOf(byTarget.values());
   }
 
   /** Returns the move that most reduces the difference between two nodes. */
-  private static Optional<Shift> next(List<Group> groups, Map<String, Integer> load) {
-    Optional<Shift> best = Optional.empty();
+  private static Optional<Move> next(List<Group> groups, Map<String, Integer> load) {
+    Optional<Move> best = Optional.empty();
     int gained = 0;
     for (Group group : groups) {
       int size = group.addresses().size();
@@ -96,7 +95,7 @@ public final class Balance {
           gained = gain;
           best =
               Optional.of(
-                  new Shift(List.copyOf(group.addresses()), group.services(), group.owner(), node));
+                  new Move(List.copyOf(group.addresses()), group.services(), group.owner(), node));
         }
       }
     }
@@ -111,16 +110,16 @@ public final class Balance {
     List<Group> groups = new ArrayList<>();
     while (!left.isEmpty()) {
       Set<ServiceKey> services = new TreeSet<>(left.get(0).services());
-      Set<Assignment> together = new HashSet<>();
+      Set<Assignment> linked = new HashSet<>();
       while (left.removeIf(
-          one -> one.services().stream().anyMatch(services::contains) && together.add(one))) {
-        together.forEach(one -> services.addAll(one.services()));
+          one -> one.services().stream().anyMatch(services::contains) && linked.add(one))) {
+        linked.forEach(one -> services.addAll(one.services()));
       }
       Set<IpAddress> addresses = new TreeSet<>();
       Set<String> owners = new TreeSet<>();
       Set<String> nodes = new TreeSet<>();
-      together.forEach(one -> nodes.addAll(fittest.getOrDefault(one.address(), Set.of())));
-      for (Assignment one : together) {
+      linked.forEach(one -> nodes.addAll(fittest.getOrDefault(one.address(), Set.of())));
+      for (Assignment one : linked) {
         addresses.add(one.address());
         owners.add(one.owner().map(Candidate::node).orElse(""));
         nodes.retainAll(fittest.getOrDefault(one.address(), Set.of()));

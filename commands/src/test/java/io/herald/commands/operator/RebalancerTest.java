@@ -16,12 +16,12 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
-class BalanceTest {
+class RebalancerTest {
 
   private final List<Assignment> assignments = new ArrayList<>();
   private final TreeMap<IpAddress, Set<String>> fittest = new TreeMap<>();
 
-  private BalanceTest has(String address, String owner, String service, String... nodes) {
+  private RebalancerTest has(String address, String owner, String service, String... nodes) {
     IpAddress at = IpAddress.parse(address);
     assignments.add(
         new Assignment(
@@ -33,9 +33,10 @@ class BalanceTest {
     return this;
   }
 
-  private List<String> shifts() {
-    return Balance.shifts(Plan.of(new PlanVersion(1, 1), assignments, List.of()), fittest).stream()
-        .map(shift -> shift.addresses() + " " + shift.from() + " " + shift.to())
+  private List<String> moves() {
+    return Rebalancer.moves(Plan.of(new PlanVersion(1, 1), assignments, List.of()), fittest)
+        .stream()
+        .map(move -> move.addresses() + " " + move.from() + " " + move.to())
         .toList();
   }
 
@@ -44,28 +45,28 @@ class BalanceTest {
     for (int i = 1; i <= 6; i++) {
       has("10.0.0." + i, i <= 4 ? "a" : "b", "s" + i, "a", "b", "c");
     }
-    assertThat(shifts()).containsExactly("[10.0.0.1] a c", "[10.0.0.2] a c");
+    assertThat(moves()).containsExactly("[10.0.0.1] a c", "[10.0.0.2] a c");
   }
 
   @Test
   void differenceOfOne_isBalance() {
     has("10.0.0.1", "a", "s1", "a", "b");
-    assertThat(shifts()).isEmpty();
+    assertThat(moves()).isEmpty();
   }
 
   @Test
   void nodeThatMayNot_getsNothing() {
     has("10.0.0.1", "a", "s1", "a").has("10.0.0.2", "a", "s2", "a").has("10.0.0.3", "b", "s3", "b");
     has("10.0.0.4", "a", "s4", "a");
-    assertThat(shifts()).isEmpty();
+    assertThat(moves()).isEmpty();
   }
 
   /** The annotation is the Service's, so both of its addresses follow. */
   @Test
   void addressesOfOneService_moveTogether_orNotAtAll() {
     has("10.0.0.1", "a", "dual", "a", "b").has("fd00::1", "a", "dual", "a", "b");
-    assertThat(shifts()).as("b would have two then").isEmpty();
+    assertThat(moves()).as("b would have two then").isEmpty();
     has("10.0.0.2", "a", "s2", "a").has("10.0.0.3", "a", "s3", "a");
-    assertThat(shifts()).containsExactly("[10.0.0.1, fd00::1] a b");
+    assertThat(moves()).containsExactly("[10.0.0.1, fd00::1] a b");
   }
 }

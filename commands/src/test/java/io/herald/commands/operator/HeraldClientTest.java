@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-class SurveyTest {
+class HeraldClientTest {
 
   @ParameterizedTest
   @CsvSource(
@@ -16,7 +16,7 @@ class SurveyTest {
           503 error trying to reach service: dial tcp [fd00::1]:8558: i/o timeout | the API server cannot reach [fd00::1]:8558: no answer
           403 show a token | 403 show a token
           """)
-  void silence_isSaidWithoutWhatLibrariesAdd(String reason, String said) {
-    assertThat(Survey.silence(reason)).isEqualTo(said);
+  void describeError_isSaidWithoutWhatLibrariesAdd(String reason, String said) {
+    assertThat(HeraldClient.describeError(reason)).isEqualTo(said);
   }
 }

@@ -42,7 +42,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The allocator's decisions for a cluster, computed with the allocator's own functions. Pure. */
-public final class Outlook {
+public final class AllocatorDecisions {
 
   private static final String NODE = "herald";
   private static final Set<String> UNMET =
@@ -76,7 +76,7 @@ public final class Outlook {
       PreviewSettings settings) {}
 
   /** Runs allocation, placement and routing once. */
-  public Outlook(Facts facts) {
+  public AllocatorDecisions(Facts facts) {
     this.facts = facts;
     PreviewSettings settings = facts.settings();
     AddressHolders holders = new AddressHolders(facts.snapshot().nodes(), facts.speakers());
@@ -117,7 +117,7 @@ public final class Outlook {
   }
 
   /** Returns whether the Service prefers same-node traffic but has ready pods only elsewhere. */
-  public boolean isFarFromPods(Service service, String node) {
+  public boolean lacksLocalPods(Service service, String node) {
     Set<String> ready = facts.snapshot().endpointsOf(service.key()).readyNodes();
     return service.prefersSameNode()
         && !service.localTrafficOnly()
@@ -136,7 +136,7 @@ public final class Outlook {
   }
 
   /** Returns the messages of the events that the allocator would publish for a Service. */
-  List<String> remarks(ServiceKey service) {
+  List<String> eventMessages(ServiceKey service) {
     return events(service).map(Event::message).toList();
   }
 
@@ -228,7 +228,7 @@ public final class Outlook {
   }
 
   /** Returns the decisions that would result if {@code node} had the exclude label. */
-  public Outlook without(String node) {
+  public AllocatorDecisions without(String node) {
     ClusterSnapshot now = facts.snapshot();
     Map<String, Node> nodes = new HashMap<>(now.nodes());
     nodes.computeIfPresent(node, (name, known) -> excluded(known));
@@ -241,7 +241,7 @@ public final class Outlook {
             now.configuration(),
             now.problems(),
             now.pending());
-    return new Outlook(
+    return new AllocatorDecisions(
         new Facts(
             then,
             facts.speakers(),

@@ -14,10 +14,10 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /** The checks of {@code doctor} for speakers, nodes and the network. Pure. */
-public final class Checkup {
+public final class DoctorChecks {
 
   /** A node on a LAN receives more frames than this within minutes. */
-  private static final int FEW_FRAMES = 20;
+  private static final int MIN_FRAMES = 20;
 
   /** The supported size, as docs/limits.md states it. */
   static final int MAX_SPEAKERS = 50;
@@ -26,7 +26,7 @@ public final class Checkup {
 
   private final Evidence evidence;
   private final Speakers speakers;
-  private final List<Trouble> troubles = new ArrayList<>();
+  private final List<Finding> findings = new ArrayList<>();
 
   /**
    * The input of the checks.
@@ -43,14 +43,14 @@ public final class Checkup {
       Map<String, Tree> members,
       List<Tree> workloads) {}
 
-  private Checkup(Evidence evidence) {
+  private DoctorChecks(Evidence evidence) {
     this.evidence = evidence;
     speakers = evidence.speakers();
   }
 
   /** Runs all checks. */
-  public static List<Trouble> troubles(Evidence evidence) {
-    Checkup checkup = new Checkup(evidence);
+  public static List<Finding> findings(Evidence evidence) {
+    DoctorChecks checkup = new DoctorChecks(evidence);
     checkup.nodeChecks();
     checkup.pods();
     checkup.allocators();
@@ -62,16 +62,16 @@ public final class Checkup {
     checkup.hardwareAddresses();
     checkup.interfaces();
     checkup.conflicts();
-    checkup.troubles.addAll(OtherLoadBalancers.in(evidence.workloads()));
-    return checkup.troubles;
+    checkup.findings.addAll(OtherLoadBalancers.in(evidence.workloads()));
+    return checkup.findings;
   }
 
   private void error(String about, String reason, String fix) {
-    troubles.add(Trouble.error(about, reason, fix));
+    findings.add(Finding.error(about, reason, fix));
   }
 
   private void warning(String about, String reason, String fix) {
-    troubles.add(Trouble.warning(about, reason, fix));
+    findings.add(Finding.warning(about, reason, fix));
   }
 
   private void nodeChecks() {
@@ -86,16 +86,16 @@ public final class Checkup {
           "install Herald, or look at its DaemonSet \"speaker\"");
     }
     for (SpeakerView view : speakers.all()) {
-      if (!view.pod().trouble().isEmpty()) {
+      if (!view.pod().notRunningReason().isEmpty()) {
         error(
             view.node(),
-            "its speaker is not running: " + view.silence(),
+            "its speaker is not running: " + view.error(),
             "kubectl -n %s describe pod %s, and its logs"
                 .formatted(view.pod().namespace(), view.pod().name()));
       } else if (!view.answers()) {
         error(
             view.node(),
-            "its speaker does not answer: " + view.silence(),
+            "its speaker does not answer: " + view.error(),
             "check that the node is up, and let the API server reach its port TCP "
                 + view.pod().port());
       }
@@ -141,7 +141,7 @@ public final class Checkup {
     for (SpeakerView view : speakers.answering()) {
       for (Tree peer : view.state().objects("peers")) {
         Optional<SpeakerView> other = speakers.on(peer.text("node")).filter(SpeakerView::answers);
-        if (other.isPresent() && isMissed(peer)) {
+        if (other.isPresent() && isUnreachable(peer)) {
           boolean heard =
               other.get().state().objects("peers").stream()
                   .filter(back -> back.text("node").equals(view.node()))
@@ -156,7 +156,7 @@ public final class Checkup {
     }
   }
 
-  private static boolean isMissed(Tree peer) {
+  private static boolean isUnreachable(Tree peer) {
     return peer.flag("watched")
         && peer.flag("listed")
         && Set.of("suspected", "unknown").contains(peer.text("status"));
@@ -271,7 +271,7 @@ public final class Checkup {
         if (link.carrier() && received(report.node(), link).equals(Optional.of(0.0))) {
           speakers.reports().stream()
               .filter(other -> !other.node().equals(report.node()))
-              .filter(other -> hearsMuch(other, link))
+              .filter(other -> receivesFrames(other, link))
               .findFirst()
               .ifPresent(
                   other ->
@@ -296,10 +296,10 @@ public final class Checkup {
         .anyMatch(subnet -> own.isOnLink(subnet.address()));
   }
 
-  private boolean hearsMuch(SpeakerReport other, Link link) {
+  private boolean receivesFrames(SpeakerReport other, Link link) {
     return other.links().stream()
         .filter(theirs -> isSameNetwork(link, theirs))
-        .anyMatch(theirs -> received(other.node(), theirs).orElse(0.0) >= FEW_FRAMES);
+        .anyMatch(theirs -> received(other.node(), theirs).orElse(0.0) >= MIN_FRAMES);
   }
 
   private Optional<Double> received(String node, Link link) {

@@ -13,30 +13,31 @@ import java.util.Optional;
  * @param since when the current node began to announce it, in RFC 3339 format
  * @param from the previous node
  */
-public record History(String since, String from, String reason) {
+public record AddressHistory(String since, String from, String reason) {
 
-  private static final History UNKNOWN = new History("", "", "");
+  private static final AddressHistory UNKNOWN = new AddressHistory("", "", "");
 
   /**
    * Uses the allocator's record of the moves in its term, or else the creation time of the
    * Service's status object.
    */
-  public static History of(String address, ServiceKey service, Survey survey, Speakers speakers)
+  public static AddressHistory of(
+      String address, ServiceKey service, HeraldClient client, Speakers speakers)
       throws AccessException {
     Optional<Tree> move =
         speakers.allocation().objects("moves").stream()
             .filter(one -> one.text("address").equals(address))
             .findFirst();
     return move.isPresent()
-        ? new History(
+        ? new AddressHistory(
             move.get().text("at").replaceAll("\\.\\d+Z$", "Z"),
             move.get().text("from"),
             move.get().text("reason"))
-        : announced(service, survey.cluster(), survey.namespace());
+        : announced(service, client.cluster(), client.namespace());
   }
 
-  private static History announced(ServiceKey service, ClusterAccess cluster, String namespace)
-      throws AccessException {
+  private static AddressHistory announced(
+      ServiceKey service, ClusterAccess cluster, String namespace) throws AccessException {
     try {
       String path = "/apis/metallb.io/v1beta1/namespaces/" + namespace + "/servicel2statuses";
       return cluster.list(path).stream()
@@ -44,7 +45,7 @@ public record History(String since, String from, String reason) {
           .filter(one -> one.at("status").text("serviceNamespace").equals(service.namespace()))
           .map(one -> one.at("metadata").text("creationTimestamp"))
           .max(Comparator.naturalOrder())
-          .map(time -> new History(time, "", ""))
+          .map(time -> new AddressHistory(time, "", ""))
           .orElse(UNKNOWN);
     } catch (AccessException e) {
       if (e.isNotFound() || e.isForbidden()) {

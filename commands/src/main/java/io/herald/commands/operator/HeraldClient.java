@@ -1,7 +1,7 @@
 package io.herald.commands.operator;
 
 import io.herald.actors.watchdog.Threads;
-import io.herald.commands.preview.Outlook;
+import io.herald.commands.preview.AllocatorDecisions;
 import io.herald.commands.preview.PreviewSettings;
 import io.herald.kubernetes.access.AccessException;
 import io.herald.kubernetes.access.ClusterAccess;
@@ -30,10 +30,10 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Finds Herald in a cluster, and queries its speakers and the API server. */
-public final class Survey implements AutoCloseable {
+public final class HeraldClient implements AutoCloseable {
 
   /** These namespaces are searched if the user may not list the pods of all namespaces. */
-  private static final List<String> USUAL = List.of("herald-system", "metallb-system");
+  private static final List<String> DEFAULT_NAMESPACES = List.of("herald-system", "metallb-system");
 
   /** Each dead speaker occupies a thread until its request is cancelled. */
   private static final int THREADS = 64;
@@ -44,42 +44,43 @@ public final class Survey implements AutoCloseable {
   private static final Pattern DIAL =
       Pattern.compile("dial tcp (\\S+): (?:connect: )?([^\"]+?)\"?$");
 
-  private static final String LATE = "no answer, although other speakers answered";
+  private static final String TIMED_OUT = "no answer, although other speakers answered";
 
   private final Kubeconfig kubeconfig;
   private final ClusterAccess cluster;
   private final SpeakerClient client;
   private final ExecutorService threads;
-  private final RollCall rollCall;
+  private final ScatterGather scatterGather;
   private final String namespace;
-  private @Nullable Future<Documents> ahead;
+  private @Nullable Future<Documents> prefetched;
 
   /** The speakers' pods, if the search for the namespace has just listed them. */
   private List<SpeakerPod> found;
 
-  private Survey(Kubeconfig kubeconfig, ClusterAccess cluster, Optional<String> given)
+  private HeraldClient(Kubeconfig kubeconfig, ClusterAccess cluster, Optional<String> given)
       throws IOException {
     this.kubeconfig = kubeconfig;
     this.cluster = cluster;
     client = new SpeakerClient(cluster);
-    found = given.isPresent() ? List.of() : everywhere();
+    found = given.isPresent() ? List.of() : podsInAllNamespaces();
     namespace = given.orElseGet(() -> namespaceOf(found));
     threads = Executors.newFixedThreadPool(THREADS, task -> Threads.daemon("survey", task));
-    rollCall = new RollCall(threads, SpeakerClient.REQUEST_TIMEOUT, LINGER);
+    scatterGather = new ScatterGather(threads, SpeakerClient.REQUEST_TIMEOUT, LINGER);
   }
 
   /** Connects to the cluster, and searches for Herald's namespace unless it is given. */
-  public static Survey open(Kubeconfig kubeconfig, Optional<String> namespace) throws IOException {
+  public static HeraldClient open(Kubeconfig kubeconfig, Optional<String> namespace)
+      throws IOException {
     ClusterAccess cluster = ClusterAccess.open(kubeconfig);
     try {
-      return new Survey(kubeconfig, cluster, namespace);
+      return new HeraldClient(kubeconfig, cluster, namespace);
     } catch (IOException | RuntimeException e) {
       cluster.close();
       throw e;
     }
   }
 
-  private List<SpeakerPod> everywhere() throws AccessException {
+  private List<SpeakerPod> podsInAllNamespaces() throws AccessException {
     try {
       return pods("/api/v1/pods");
     } catch (AccessException e) {
@@ -87,7 +88,7 @@ public final class Survey implements AutoCloseable {
         throw e;
       }
       List<SpeakerPod> pods = new ArrayList<>();
-      for (String usual : USUAL) {
+      for (String usual : DEFAULT_NAMESPACES) {
         pods.addAll(pods("/api/v1/namespaces/" + usual + "/pods"));
       }
       return pods;
@@ -102,7 +103,7 @@ public final class Survey implements AutoCloseable {
         .stream()
         .max(Map.Entry.<String, Long>comparingByValue().thenComparing(Map.Entry.comparingByKey()))
         .map(Map.Entry::getKey)
-        .orElse(USUAL.get(0));
+        .orElse(DEFAULT_NAMESPACES.get(0));
   }
 
   private List<SpeakerPod> pods() throws AccessException {
@@ -152,12 +153,12 @@ public final class Survey implements AutoCloseable {
     Speakers speakers = speakersEvenIfForbidden();
     Optional<String> refusal =
         speakers.all().stream()
-            .map(SpeakerView::silence)
-            .filter(SpeakerClient::isRefusal)
+            .map(SpeakerView::error)
+            .filter(SpeakerClient::isForbidden)
             .findFirst();
     // A single speaker that rejects a token which the others accept is a fault of that speaker.
     if (refusal.isPresent() && (speakers.answering().isEmpty() || !client.hasToken(namespace))) {
-      throw new IOException(client.explainRefusal(namespace, refusal.get()));
+      throw new IOException(client.explainForbidden(namespace, refusal.get()));
     }
     return speakers;
   }
@@ -169,10 +170,10 @@ public final class Survey implements AutoCloseable {
             ? pods()
             : found.stream().filter(pod -> pod.namespace().equals(namespace)).toList();
     found = List.of();
-    Map<SpeakerPod, SpeakerView> views = rollCall.ask(pods, this::view, SpeakerView::answers);
+    Map<SpeakerPod, SpeakerView> views = scatterGather.ask(pods, this::view, SpeakerView::answers);
     return new Speakers(
         pods.stream()
-            .map(pod -> views.getOrDefault(pod, new SpeakerView(pod, Tree.EMPTY, LATE)))
+            .map(pod -> views.getOrDefault(pod, new SpeakerView(pod, Tree.EMPTY, TIMED_OUT)))
             .toList());
   }
 
@@ -187,20 +188,20 @@ public final class Survey implements AutoCloseable {
 
   /** Requests one speaker's state. */
   public SpeakerView view(SpeakerPod pod) {
-    if (!pod.trouble().isEmpty()) {
-      return new SpeakerView(pod, Tree.EMPTY, pod.trouble());
+    if (!pod.notRunningReason().isEmpty()) {
+      return new SpeakerView(pod, Tree.EMPTY, pod.notRunningReason());
     }
     try {
       return new SpeakerView(pod, client.state(pod), "");
     } catch (AccessException e) {
-      return new SpeakerView(pod, Tree.EMPTY, silence(e.reason()));
+      return new SpeakerView(pod, Tree.EMPTY, describeError(e.reason()));
     } catch (IllegalArgumentException e) {
       return new SpeakerView(pod, Tree.EMPTY, "its answer is " + e.getMessage());
     }
   }
 
   /** Extracts the cause from the API server's dial error. */
-  static String silence(String reason) {
+  static String describeError(String reason) {
     Matcher dial = DIAL.matcher(reason);
     return dial.find()
         ? "the API server cannot reach %s: %s"
@@ -210,22 +211,22 @@ public final class Survey implements AutoCloseable {
 
   /** Returns the metrics of each responding speaker, by node. */
   public Map<String, Metrics> metrics(Speakers speakers) throws IOException {
-    return answers(speakers, pod -> new Metrics(client.metrics(pod)));
+    return queryAll(speakers, pod -> new Metrics(client.metrics(pod)));
   }
 
   /** Returns the Akka cluster as each speaker sees it, by node. */
   public Map<String, Tree> members(Speakers speakers) throws IOException {
-    return answers(speakers, client::members);
+    return queryAll(speakers, client::members);
   }
 
-  private <T> Map<String, T> answers(Speakers speakers, Question<T> question) throws IOException {
+  private <T> Map<String, T> queryAll(Speakers speakers, Query<T> query) throws IOException {
     Map<String, T> byNode = new TreeMap<>();
-    rollCall
+    scatterGather
         .ask(
             speakers.answering().stream().map(SpeakerView::pod).toList(),
             pod -> {
               try {
-                return Optional.of(question.ask(pod));
+                return Optional.of(query.ask(pod));
               } catch (AccessException | IllegalArgumentException e) {
                 return Optional.<T>empty();
               }
@@ -246,9 +247,9 @@ public final class Survey implements AutoCloseable {
       } catch (AccessException e) {
         failure =
             new IOException(
-                SpeakerClient.isRefusal(e.reason())
-                    ? client.explainRefusal(namespace, e.reason())
-                    : "no speaker answers: " + silence(e.reason()),
+                SpeakerClient.isForbidden(e.reason())
+                    ? client.explainForbidden(namespace, e.reason())
+                    : "no speaker answers: " + describeError(e.reason()),
                 e);
       }
     }
@@ -256,7 +257,7 @@ public final class Survey implements AutoCloseable {
   }
 
   /** Computes the allocator's decisions for the current state of the cluster. */
-  public Outlook outlook(Speakers speakers) throws IOException {
+  public AllocatorDecisions decisions(Speakers speakers) throws IOException {
     Tree own =
         speakers
             .allocator()
@@ -265,8 +266,8 @@ public final class Survey implements AutoCloseable {
             .orElse(Tree.EMPTY);
     String configMap =
         own.text("configMap").isEmpty() ? ConfigurationReader.CONFIG_MAP : own.text("configMap");
-    return new Outlook(
-        new Outlook.Facts(
+    return new AllocatorDecisions(
+        new AllocatorDecisions.Facts(
             new ClusterReading(namespace, configMap).read(documents(configMap)).snapshot(),
             speakers.reports(),
             speakers.plan(),
@@ -278,17 +279,17 @@ public final class Survey implements AutoCloseable {
                 own.flag("honourExcludeLabelStrictly"))));
   }
 
-  /** Starts reading the objects that {@link #outlook} needs in the background. */
-  public void readAhead() {
-    ahead = threads.submit(() -> read(ConfigurationReader.CONFIG_MAP));
+  /** Starts reading the objects that {@link #decisions} needs in the background. */
+  public void prefetch() {
+    prefetched = threads.submit(() -> read(ConfigurationReader.CONFIG_MAP));
   }
 
   private Documents documents(String configMap) throws IOException {
-    if (ahead == null || !configMap.equals(ConfigurationReader.CONFIG_MAP)) {
+    if (prefetched == null || !configMap.equals(ConfigurationReader.CONFIG_MAP)) {
       return read(configMap);
     }
     try {
-      return ahead.get();
+      return prefetched.get();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new IOException("interrupted", e);
@@ -312,7 +313,7 @@ public final class Survey implements AutoCloseable {
   }
 
   @FunctionalInterface
-  private interface Question<T> {
+  private interface Query<T> {
     T ask(SpeakerPod pod) throws AccessException;
   }
 }

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * The labels and the annotation that {@code drain} puts on a Node. kubeadm and Talos put the
  * exclude label on control plane nodes themselves, so the annotation records who added it. Pure.
  */
-final class DrainMarks {
+final class DrainLabels {
 
   static final String ANNOTATION = "herald.io/drained";
 
@@ -21,7 +21,7 @@ final class DrainMarks {
   private final Tree labels;
   private final String drained;
 
-  DrainMarks(Tree node) {
+  DrainLabels(Tree node) {
     labels = node.at("metadata", "labels");
     drained = node.at("metadata", "annotations").text(ANNOTATION);
   }

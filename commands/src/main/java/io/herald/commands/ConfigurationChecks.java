@@ -4,7 +4,7 @@ import io.herald.actors.config.ConfigurationProblem;
 import io.herald.actors.snapshot.ClusterSnapshot;
 import io.herald.actors.snapshot.ObjectRef;
 import io.herald.actors.snapshot.ServiceKey;
-import io.herald.commands.preview.Outlook;
+import io.herald.commands.preview.AllocatorDecisions;
 import io.herald.commands.preview.Preview;
 import io.herald.commands.preview.PreviewSettings;
 import io.herald.kubernetes.configuration.ConfigurationReader;
@@ -26,14 +26,14 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Finds the problems of a cluster that was read from documents. */
-final class Checks {
+final class ConfigurationChecks {
 
   /** Matches the field, reason and fix in the message of an event. */
   private static final Pattern UNMET = Pattern.compile("(?:(metadata\\.\\S+) )?(.*?); (.*)");
 
   private static final Pattern LINE_OF_TEXT = Pattern.compile("line ([0-9]{1,9}): (.*)");
 
-  private Checks() {}
+  private ConfigurationChecks() {}
 
   /**
    * Returns all problems, errors first.
@@ -48,15 +48,15 @@ final class Checks {
     List<ConfigurationProblem> problems =
         ofConfiguration(documents, documents, snapshot, namespace, configMap);
     if (snapshot.problems().stream().anyMatch(ConfigurationReader::isLackOfPools)) {
-      problems = ofPart(problems, documents);
+      problems = ofPartialConfiguration(problems, documents);
     }
-    problems.replaceAll(problem -> withHintAtFiles(problem, documents));
-    problems.addAll(beyondTheReaders(documents.seenBy(namespace, configMap)));
+    problems.replaceAll(problem -> withFileHint(problem, documents));
+    problems.addAll(likelyMistakes(documents.seenBy(namespace, configMap)));
     problems.addAll(LabelChecks.of(snapshot));
     if (snapshot.configuration().isPresent()) {
-      Outlook outlook = new Preview(settings, moment.announcers()).outlook(snapshot);
+      AllocatorDecisions decisions = new Preview(settings, moment.announcers()).decisions(snapshot);
       for (ServiceKey service : new TreeSet<>(snapshot.services().keySet())) {
-        problems.addAll(ofService(service, outlook));
+        problems.addAll(ofService(service, decisions));
       }
     }
     problems.sort(Comparator.comparing(problem -> !problem.isError()));
@@ -67,34 +67,34 @@ final class Checks {
    * Downgrades errors to warnings for files without pools. Such files are only part of a
    * configuration, and the objects that they refer to may be in other files.
    */
-  private static List<ConfigurationProblem> ofPart(
+  private static List<ConfigurationProblem> ofPartialConfiguration(
       List<ConfigurationProblem> problems, Documents documents) {
     Optional<Document> first =
         documents.needingPools().stream().filter(Document::asWritten).findFirst();
     if (first.isEmpty()) {
       return problems;
     }
-    List<ConfigurationProblem> milder = new ArrayList<>();
+    List<ConfigurationProblem> downgraded = new ArrayList<>();
     for (ConfigurationProblem problem : problems) {
       if (ConfigurationReader.isLackOfPools(problem)) {
-        milder.add(
+        downgraded.add(
             ConfigurationProblem.warning(
                 first.get().ref(),
                 "",
                 "the files have no IPAddressPool, so they were checked as part of a configuration",
                 "to check addresses and references too, add the other files with -f"));
       } else if (ConfigurationReader.isMissingReference(problem)) {
-        milder.add(
+        downgraded.add(
             ConfigurationProblem.warning(
                 problem.object(), problem.field(), problem.message(), problem.fix()));
       } else {
-        milder.add(problem);
+        downgraded.add(problem);
       }
     }
-    return milder;
+    return downgraded;
   }
 
-  private static ConfigurationProblem withHintAtFiles(
+  private static ConfigurationProblem withFileHint(
       ConfigurationProblem problem, Documents documents) {
     if (!ConfigurationReader.isMissingReference(problem)
         || documents.find(problem.object()).filter(Document::asWritten).isEmpty()) {
@@ -109,7 +109,7 @@ final class Checks {
   }
 
   /** Finds configuration that the speakers accept, but that will not work as intended. */
-  private static List<ConfigurationProblem> beyondTheReaders(Documents seen) {
+  private static List<ConfigurationProblem> likelyMistakes(Documents seen) {
     List<ResourceSource> pools = seen.resources("IPAddressPool");
     List<ConfigurationProblem> problems = new ArrayList<>(PeerChecks.of(seen));
     pools.forEach(pool -> problems.addAll(HostBits.of(pool)));
@@ -139,12 +139,12 @@ final class Checks {
     snapshot.problems().stream()
         .filter(problem -> !isExplained || all.find(problem.object()).isPresent())
         .forEach(problems::add);
-    problems.addAll(elsewhere(given, namespace, configMap));
+    problems.addAll(inOtherNamespaces(given, namespace, configMap));
     return problems;
   }
 
   /** Returns the errors in objects that are also in the wrong namespace. */
-  private static List<ConfigurationProblem> elsewhere(
+  private static List<ConfigurationProblem> inOtherNamespaces(
       Documents documents, String namespace, String configMap) throws DocumentException {
     List<ConfigurationProblem> problems = new ArrayList<>();
     for (String other : new TreeSet<>(documents.configurationNamespaces(configMap))) {
@@ -162,11 +162,12 @@ final class Checks {
   }
 
   /** Returns the problems that the allocator would report for a Service. */
-  private static List<ConfigurationProblem> ofService(ServiceKey key, Outlook outlook) {
+  private static List<ConfigurationProblem> ofService(
+      ServiceKey key, AllocatorDecisions decisions) {
     ObjectRef service = new ObjectRef("v1", "Service", key.namespace(), key.name(), "");
     List<ConfigurationProblem> problems = new ArrayList<>();
-    ClusterSnapshot snapshot = outlook.facts().snapshot();
-    outlook
+    ClusterSnapshot snapshot = decisions.facts().snapshot();
+    decisions
         .unassigned(key)
         .map(
             why ->
@@ -180,7 +181,7 @@ final class Checks {
                                 "has no address: " + why.reason(),
                                 why.fix())))
         .ifPresent(problems::add);
-    outlook
+    decisions
         .unannounced(key)
         .filter(why -> !snapshot.nodes().isEmpty())
         .map(
@@ -188,7 +189,7 @@ final class Checks {
                 ConfigurationProblem.warning(
                     service, why.cause().field(), why.message(), why.cause().fix()))
         .ifPresent(problems::add);
-    outlook.unmet(key).stream()
+    decisions.unmet(key).stream()
         .map(UNMET::matcher)
         .filter(Matcher::matches)
         .map(

@@ -13,8 +13,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /** Reads the state of spread addresses from speakers and Services. Pure. */
-public final class Spreading {
-  private Spreading() {}
+public final class SpreadStatus {
+  private SpreadStatus() {}
 
   /** One node's share of an address; {@code percent} refers to new connections. */
   public record Share(String address, String node, long percent, long packets, long bytes) {}
@@ -54,13 +54,13 @@ public final class Spreading {
   }
 
   /** Reports nodes that cannot spread, and Services that are not spread, grouped by cause. */
-  public static List<Trouble> troubles(List<Tree> services, Speakers speakers) {
-    List<Trouble> troubles = new ArrayList<>();
+  public static List<Finding> findings(List<Tree> services, Speakers speakers) {
+    List<Finding> findings = new ArrayList<>();
     for (SpeakerView view : speakers.answering()) {
       String problem = view.state().at("spread").text("problem");
       if (!problem.isEmpty()) {
-        troubles.add(
-            Trouble.warning(
+        findings.add(
+            Finding.warning(
                 view.node(),
                 "it cannot spread addresses: " + problem,
                 "see docs/spreading.md for the requirements"));
@@ -75,13 +75,13 @@ public final class Spreading {
     }
     byCause.forEach(
         (cause, keys) ->
-            troubles.add(
-                Trouble.warning(
+            findings.add(
+                Finding.warning(
                     "Service "
                         + keys.first()
                         + (keys.size() > 1 ? " and " + (keys.size() - 1) + " more" : ""),
                     "not spread: " + cause,
                     "remove the cause, or the annotation " + Annotations.SPREAD)));
-    return troubles;
+    return findings;
   }
 }

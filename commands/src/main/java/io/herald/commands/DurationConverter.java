@@ -13,12 +13,12 @@ import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.TypeConversionException;
 
 /** Parses and formats durations as kubectl does (90s, 1h30m). A bare number means seconds. */
-final class Span implements ITypeConverter<Duration> {
+final class DurationConverter implements ITypeConverter<Duration> {
 
   static final String TEN_MINUTES = "10m";
 
   /** Accepts an optional value only after "=", so that the next argument is not consumed. */
-  static final class Attached implements IParameterPreprocessor {
+  static final class AttachedValue implements IParameterPreprocessor {
 
     @Override
     public boolean preprocess(
@@ -33,9 +33,9 @@ final class Span implements ITypeConverter<Duration> {
   @Override
   public Duration convert(String text) {
     try {
-      Duration span = Duration.parse("PT" + (text.matches("\\d+") ? text + "s" : text));
-      if (!span.isNegative()) {
-        return span;
+      Duration duration = Duration.parse("PT" + (text.matches("\\d+") ? text + "s" : text));
+      if (!duration.isNegative()) {
+        return duration;
       }
     } catch (DateTimeParseException e) {
       // The error is reported below.
@@ -44,7 +44,10 @@ final class Span implements ITypeConverter<Duration> {
   }
 
   /** Formats a duration in whole seconds. */
-  static String text(Duration span) {
-    return Duration.ofSeconds(span.toSeconds()).toString().substring(2).toLowerCase(Locale.ROOT);
+  static String text(Duration duration) {
+    return Duration.ofSeconds(duration.toSeconds())
+        .toString()
+        .substring(2)
+        .toLowerCase(Locale.ROOT);
   }
 }

@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** What {@code doctor} finds. */
-class CheckupTest {
+class DoctorChecksTest {
 
   private static final String ALLOCATES = "\"allocator\": {\"holding\": true}";
   private static final String HEARS =
@@ -22,14 +22,14 @@ class CheckupTest {
   private static final SpeakerView N1 = Scene.view("n1", ALLOCATES);
   private static final SpeakerView N2 = Scene.view("n2", "\"wire\": []");
 
-  static Checkup.Evidence evidence(SpeakerView... views) {
-    return new Checkup.Evidence(
+  static DoctorChecks.Evidence evidence(SpeakerView... views) {
+    return new DoctorChecks.Evidence(
         new Speakers(List.of(views)), Set.of(), Map.of(), Map.of(), List.of());
   }
 
-  private static Checkup.Evidence heard(double one, double other) {
+  private static DoctorChecks.Evidence heard(double one, double other) {
     String text = "herald_link_received_frames_total{interface=\"eth0\"} ";
-    return new Checkup.Evidence(
+    return new DoctorChecks.Evidence(
         new Speakers(List.of(N1, N2)),
         Set.of("n1", "n2"),
         Map.of("n1", new Metrics(text + one), "n2", new Metrics(text + other)),
@@ -37,7 +37,7 @@ class CheckupTest {
         List.of());
   }
 
-  private static Checkup.Evidence beside(String image, String rest) {
+  private static DoctorChecks.Evidence beside(String image, String rest) {
     Tree workload =
         Tree.parse(
             """
@@ -45,7 +45,7 @@ class CheckupTest {
              "spec": {"template": {"spec": {"containers": [{"image": "%s"%s}]}}}}
             """
                 .formatted(image, rest));
-    return new Checkup.Evidence(
+    return new DoctorChecks.Evidence(
         new Speakers(List.of(N1, N2)), Set.of(), Map.of(), Map.of(), List.of(workload));
   }
 
@@ -71,12 +71,12 @@ class CheckupTest {
         Arguments.of(evidence(N1, silent), "502 refused", "TCP 8558"),
         Arguments.of(evidence(N2), "no speaker allocates", "Lease|API server"),
         Arguments.of(
-            new Checkup.Evidence(
+            new DoctorChecks.Evidence(
                 new Speakers(List.of(N1)), Set.of("n1", "n7"), Map.of(), Map.of(), List.of()),
             "it has no speaker",
             "toleration"),
         Arguments.of(
-            new Checkup.Evidence(
+            new DoctorChecks.Evidence(
                 new Speakers(List.of(N1)), Set.of("n1", "n7", "n8"), Map.of(), Map.of(), List.of()),
             "^2 nodes have no speaker.*Local",
             "TCP 7946"),
@@ -91,7 +91,7 @@ class CheckupTest {
             "does not hear the speaker of n2, which hears it",
             "UDP 7946 through from n2 to n1"),
         Arguments.of(
-            new Checkup.Evidence(
+            new DoctorChecks.Evidence(
                 new Speakers(List.of(N1, N2)),
                 Set.of(),
                 Map.of(),
@@ -122,13 +122,13 @@ class CheckupTest {
 
   @ParameterizedTest(name = "{1}")
   @MethodSource("findings")
-  void finding_saysWhatAndHowToMendIt(Checkup.Evidence evidence, String reason, String fix) {
-    assertThat(Checkup.troubles(evidence))
+  void finding_saysWhatAndHowToMendIt(DoctorChecks.Evidence evidence, String reason, String fix) {
+    assertThat(DoctorChecks.findings(evidence))
         .singleElement()
         .satisfies(
-            trouble -> {
-              assertThat(trouble.reason()).containsPattern(reason);
-              assertThat(trouble.fix()).containsPattern(fix);
+            finding -> {
+              assertThat(finding.reason()).containsPattern(reason);
+              assertThat(finding.fix()).containsPattern(fix);
             });
   }
 
@@ -145,12 +145,13 @@ class CheckupTest {
             .limit(speakers)
             .map(name -> new SpeakerView(Scene.pod(name, ""), Tree.EMPTY, ""))
             .toList();
-    Checkup.Evidence evidence =
-        new Checkup.Evidence(new Speakers(views), Set.copyOf(names), Map.of(), Map.of(), List.of());
+    DoctorChecks.Evidence evidence =
+        new DoctorChecks.Evidence(
+            new Speakers(views), Set.copyOf(names), Map.of(), Map.of(), List.of());
 
-    assertThat(Checkup.troubles(evidence))
-        .filteredOn(trouble -> !trouble.error() && trouble.reason().contains("Herald supports"))
-        .map(Trouble::reason)
+    assertThat(DoctorChecks.findings(evidence))
+        .filteredOn(finding -> !finding.error() && finding.reason().contains("Herald supports"))
+        .map(Finding::reason)
         .isEqualTo(warning.isEmpty() ? List.of() : List.of(warning));
   }
 
@@ -166,7 +167,7 @@ class CheckupTest {
     var lan = Tree.parse(report.formatted(2, "eth0", "192.168.1.2/24"));
     String frames = "herald_link_received_frames_total{interface=\"%s\"} %d";
     var evidence =
-        new Checkup.Evidence(
+        new DoctorChecks.Evidence(
             new Speakers(
                 List.of(new SpeakerView(N1.pod(), bridge, ""), new SpeakerView(N2.pod(), lan, ""))),
             Set.of("n1", "n2"),
@@ -178,15 +179,15 @@ class CheckupTest {
             Map.of(),
             List.of());
 
-    assertThat(Checkup.troubles(evidence))
+    assertThat(DoctorChecks.findings(evidence))
         .noneMatch(trouble -> trouble.reason().contains("no ARP"));
   }
 
   @Test
   void soundCluster_hasNoFindings() {
-    assertThat(Checkup.troubles(heard(400, 500))).isEmpty();
-    assertThat(Checkup.troubles(heard(0, 3))).as("a young cluster").isEmpty();
-    assertThat(Checkup.troubles(beside("kube-vip", ""))).as("for the control plane").isEmpty();
+    assertThat(DoctorChecks.findings(heard(400, 500))).isEmpty();
+    assertThat(DoctorChecks.findings(heard(0, 3))).as("a young cluster").isEmpty();
+    assertThat(DoctorChecks.findings(beside("kube-vip", ""))).as("for the control plane").isEmpty();
   }
 
   @Test
@@ -202,14 +203,14 @@ class CheckupTest {
             "");
     String text = "herald_address_conflict{ip=\"192.168.1.210\",mac=\"02:00:00:00:00:77\"} 1.0";
     assertThat(
-            Checkup.troubles(
-                new Checkup.Evidence(
+            DoctorChecks.findings(
+                new DoctorChecks.Evidence(
                     new Speakers(List.of(N1, twin)),
                     Set.of(),
                     Map.of("n1", new Metrics(text)),
                     Map.of(),
                     List.of())))
-        .extracting(Trouble::reason)
+        .extracting(Finding::reason)
         .contains("n2 answered for 192.168.1.210 as well, a moment ago");
   }
 
@@ -221,15 +222,15 @@ class CheckupTest {
         herald_address_conflict{ip="192.168.1.210",mac="02:00:00:00:00:77"} 1.0
         herald_address_conflict{ip="192.168.1.211",mac="02:00:00:00:00:78"} 0.0
         """;
-    Checkup.Evidence evidence =
-        new Checkup.Evidence(
+    DoctorChecks.Evidence evidence =
+        new DoctorChecks.Evidence(
             new Speakers(List.of(N1)),
             Set.of(),
             Map.of("n1", new Metrics(text)),
             Map.of(),
             List.of());
-    assertThat(Checkup.troubles(evidence))
-        .extracting(Trouble::reason)
+    assertThat(DoctorChecks.findings(evidence))
+        .extracting(Finding::reason)
         .containsExactly(
             "another host, with MAC 02:00:00:00:00:77, answers for 192.168.1.210 as well");
   }

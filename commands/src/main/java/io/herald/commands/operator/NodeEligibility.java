@@ -4,7 +4,7 @@ import io.herald.actors.snapshot.Node;
 import io.herald.actors.snapshot.Service;
 import io.herald.allocator.placement.Refusal;
 import io.herald.allocator.placement.Unannounced;
-import io.herald.commands.preview.Outlook;
+import io.herald.commands.preview.AllocatorDecisions;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
@@ -18,10 +18,10 @@ import java.util.TreeMap;
  * @param may "yes", "no" or "if no other can"
  * @param reason empty if the answer is "yes"
  */
-public record Candidacy(String node, String may, String reason) {
+public record NodeEligibility(String node, String may, String reason) {
 
   /** These causes concern nodes; the others concern the Service. */
-  private static final Set<Unannounced.Cause> OF_NODES =
+  private static final Set<Unannounced.Cause> NODE_CAUSES =
       EnumSet.of(
           Unannounced.Cause.NO_SUCH_INTERFACE,
           Unannounced.Cause.NO_USABLE_INTERFACE,
@@ -29,55 +29,56 @@ public record Candidacy(String node, String may, String reason) {
           Unannounced.Cause.NODE_CHECK_FAILED,
           Unannounced.Cause.NO_NODE_IN_SUBNET);
 
-  private static final String LAST = "if no other can";
+  private static final String LAST_RESORT = "if no other can";
 
   /** Returns one entry per node, or none if the Service has no address. */
-  public static List<Candidacy> of(Service service, Outlook cluster, Speakers speakers) {
+  public static List<NodeEligibility> of(
+      Service service, AllocatorDecisions cluster, Speakers speakers) {
     if (service.ingress().isEmpty()) {
       return List.of();
     }
-    Map<String, String> troubles = new TreeMap<>();
+    Map<String, String> problems = new TreeMap<>();
     cluster
         .facts()
         .snapshot()
         .nodes()
         .keySet()
-        .forEach(node -> troubles.put(node, "it has no speaker"));
+        .forEach(node -> problems.put(node, "it has no speaker"));
     speakers
         .all()
         .forEach(
-            view -> troubles.put(view.node(), view.answers() ? "" : "its speaker does not answer"));
-    troubles.putAll(Departures.away(speakers));
-    troubles.putAll(speakers.deadNodes());
+            view -> problems.put(view.node(), view.answers() ? "" : "its speaker does not answer"));
+    problems.putAll(DepartingNodes.away(speakers));
+    problems.putAll(speakers.deadNodes());
     speakers.failedNodes().values().stream()
         .filter(failed -> service.ingress().stream().anyMatch(failed::affects))
-        .forEach(failed -> troubles.put(failed.node(), failed.line()));
+        .forEach(failed -> problems.put(failed.node(), failed.line()));
     Optional<String> ofService =
         cluster
             .unannounced(service.key())
-            .filter(why -> !OF_NODES.contains(why.cause()))
+            .filter(why -> !NODE_CAUSES.contains(why.cause()))
             .map(why -> reason(why, service, cluster));
     Map<String, Refusal> refusals = new TreeMap<>();
     service.ingress().forEach(address -> refusals.putAll(cluster.refusals(address)));
-    return troubles.entrySet().stream()
+    return problems.entrySet().stream()
         .map(
             entry -> {
               String node = entry.getKey();
               if (!entry.getValue().isEmpty()) {
-                return new Candidacy(node, "no", entry.getValue());
+                return new NodeEligibility(node, "no", entry.getValue());
               }
               if (ofService.isPresent()) {
-                return new Candidacy(node, "no", ofService.get());
+                return new NodeEligibility(node, "no", ofService.get());
               }
               return refusals.containsKey(node)
-                  ? new Candidacy(node, "no", refusals.get(node).toString())
-                  : willing(node, service, cluster);
+                  ? new NodeEligibility(node, "no", refusals.get(node).toString())
+                  : eligible(node, service, cluster);
             })
         .toList();
   }
 
   /** Prefers the message for an address, which is shorter. */
-  private static String reason(Unannounced why, Service service, Outlook cluster) {
+  private static String reason(Unannounced why, Service service, AllocatorDecisions cluster) {
     return service.ingress().stream()
         .flatMap(address -> cluster.unannounced(address).stream())
         .findFirst()
@@ -85,17 +86,18 @@ public record Candidacy(String node, String may, String reason) {
         .message();
   }
 
-  private static Candidacy willing(String node, Service service, Outlook cluster) {
+  private static NodeEligibility eligible(
+      String node, Service service, AllocatorDecisions cluster) {
     Node known = cluster.facts().snapshot().nodes().get(node);
     if (known != null && known.isExcluded() && !cluster.facts().settings().ignoreExcludeLabel()) {
-      return new Candidacy(node, LAST, Refusal.EXCLUDED.toString());
+      return new NodeEligibility(node, LAST_RESORT, Refusal.EXCLUDED.toString());
     }
     if (known != null && known.isRetiring()) {
-      return new Candidacy(node, LAST, "it has the label " + Node.RETIRING_LABEL);
+      return new NodeEligibility(node, LAST_RESORT, "it has the label " + Node.RETIRING_LABEL);
     }
-    return cluster.isFarFromPods(service, node)
-        ? new Candidacy(
-            node, LAST, "trafficDistribution is PreferSameNode, and no pod is ready there")
-        : new Candidacy(node, "yes", "");
+    return cluster.lacksLocalPods(service, node)
+        ? new NodeEligibility(
+            node, LAST_RESORT, "trafficDistribution is PreferSameNode, and no pod is ready there")
+        : new NodeEligibility(node, "yes", "");
   }
 }

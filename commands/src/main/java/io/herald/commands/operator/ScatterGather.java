@@ -18,14 +18,14 @@ import java.util.function.Predicate;
  * Runs requests in parallel. After each response, the others get only a short time to follow. So a
  * slow network causes no timeouts, and a dead node causes little delay.
  */
-final class RollCall {
+final class ScatterGather {
 
   private final ExecutorService threads;
   private final Duration timeout;
   private final Duration linger;
 
   /** Waits {@code timeout} for the first response and {@code linger} for each further one. */
-  RollCall(ExecutorService threads, Duration timeout, Duration linger) {
+  ScatterGather(ExecutorService threads, Duration timeout, Duration linger) {
     this.threads = threads;
     this.timeout = timeout;
     this.linger = linger;
@@ -36,12 +36,12 @@ final class RollCall {
    *
    * @param isAnswer false for errors, which arrive at once and must not shorten the wait
    */
-  <A, B> Map<A, B> ask(Collection<A> subjects, Function<A, B> question, Predicate<B> isAnswer)
+  <A, B> Map<A, B> ask(Collection<A> targets, Function<A, B> request, Predicate<B> isAnswer)
       throws IOException {
     var running = new ExecutorCompletionService<Map.Entry<A, B>>(threads);
     List<Future<Map.Entry<A, B>>> all =
-        subjects.stream()
-            .map(one -> running.submit(() -> Map.entry(one, question.apply(one))))
+        targets.stream()
+            .map(one -> running.submit(() -> Map.entry(one, request.apply(one))))
             .toList();
     Map<A, B> results = new HashMap<>();
     long deadline = System.nanoTime() + timeout.toNanos();

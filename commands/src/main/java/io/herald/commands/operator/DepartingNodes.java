@@ -11,9 +11,9 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /** Describes nodes that are being drained or whose speaker is down. Pure. */
-public final class Departures {
+public final class DepartingNodes {
 
-  private Departures() {}
+  private DepartingNodes() {}
 
   /**
    * A node that keeps its clients until their connections close.
@@ -28,7 +28,8 @@ public final class Departures {
     SortedMap<String, List<Assignment>> byOwner =
         speakers.plan().assignments().values().stream()
             .filter(planned -> planned.successor().isPresent())
-            .collect(Collectors.groupingBy(Departures::owner, TreeMap::new, Collectors.toList()));
+            .collect(
+                Collectors.groupingBy(DepartingNodes::owner, TreeMap::new, Collectors.toList()));
     return byOwner.entrySet().stream()
         .map(
             of ->

@@ -6,7 +6,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
-class DeparturesTest {
+class DepartingNodesTest {
   private static final String PLAN =
       """
       "plan": {"version": {"term": 1, "sequence": 1}, "assignments": [
@@ -18,9 +18,9 @@ class DeparturesTest {
 
   @Test
   void nodeIsDrainedInPeace_isNamedWithWhoGetsItsNewClients() {
-    assertThat(Departures.retiring(new Scene().speaker("n2", PLAN.formatted(true)).asked()))
-        .containsExactly(new Departures.Retiring("n1", 1, new TreeSet<>(Set.of("n2"))));
-    assertThat(Departures.retiring(new Scene().speaker("n2", PLAN.formatted(false)).asked()))
+    assertThat(DepartingNodes.retiring(new Scene().speaker("n2", PLAN.formatted(true)).asked()))
+        .containsExactly(new DepartingNodes.Retiring("n1", 1, new TreeSet<>(Set.of("n2"))));
+    assertThat(DepartingNodes.retiring(new Scene().speaker("n2", PLAN.formatted(false)).asked()))
         .isEmpty();
   }
 
@@ -28,7 +28,7 @@ class DeparturesTest {
   void speakerIsAway_saysWhoAnswersAndWhatCannotMove() {
     String state = PLAN.formatted(false) + ", \"standsInFor\": [\"n1\"]";
 
-    assertThat(Departures.away(new Scene().speaker("n2", state).asked()))
+    assertThat(DepartingNodes.away(new Scene().speaker("n2", state).asked()))
         .containsOnlyKeys("n1")
         .hasValueSatisfying(
             new org.assertj.core.api.Condition<>(
