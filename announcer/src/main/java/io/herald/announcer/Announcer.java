@@ -37,50 +37,33 @@ public final class Announcer {
 
   private static final Logger log = LoggerFactory.getLogger(Announcer.class);
 
-  /**
-   * This node is to announce the address.
-   *
-   * @param epoch the epoch to answer with: the assignment's, or the next one in a takeover
-   * @param provisional whether this is a takeover
-   * @param reason why, for the log
-   */
+  /** Tells the announcer to announce the address.
+ * @param epoch the assignment's epoch, or the next one in a takeover
+ * @param provisional whether this is a takeover
+ * @param reason the explanation for the log */
   record Announce(Assignment assignment, long epoch, boolean provisional, String reason)
       implements AnnouncerCommand {}
 
-  /**
-   * Another node is to announce the address. This node goes on answering until the other has
-   * confirmed.
-   *
-   * @param assignment has the epoch that the other node is to answer with
-   * @param to the lane of the other node
-   */
+  /** Tells the announcer to hand the address over, and to answer until the other node confirms.
+ * @param assignment has the epoch that the other node will use
+ * @param to the lane (the own shard) of the other node's speaker */
   record HandOver(Assignment assignment, Lane to) implements AnnouncerCommand {}
 
-  /**
-   * This node is to stop at once.
-   *
-   * @param epoch of the claim that was judged; a later claim is not withdrawn
-   * @param reason why, for the log
-   */
+  /** Tells the announcer to withdraw the address at once.
+ * @param epoch the epoch that the decision was based on; a later claim is not withdrawn
+ * @param reason the explanation for the log */
   record StopAnswering(long epoch, String reason) implements AnnouncerCommand {}
 
-  /**
-   * Starts the announcer ahead of a likely order, which then need not wait for the sharding.
-   *
-   * @param ready called with the announcer, on its thread
-   */
+  /** Starts the announcer in advance, so that a likely command does not wait for the sharding.
+ * @param ready called with the announcer, on its thread */
   record StandBy(Consumer<ActorRef<AnnouncerCommand>> ready) implements AnnouncerCommand {}
 
-  /** The entity's lane is shut down; the wire stays as it is. */
+  /** Stops the entity without withdrawing its address. */
   enum Stop implements AnnouncerCommand {
-    /** The only one. */
     INSTANCE
   }
 
-  /**
-   * How long to wait for a node that was asked to take an address before another node is asked. The
-   * first in line may change at any moment, and two nodes that are asked would both take it.
-   */
+  /** How long to wait for a node that was asked to take an address before another node is asked. The first standby may change at any moment, and two nodes that are asked would both take it. */
   private static final Duration ASKED_ALONE = Duration.ofMillis(400);
 
   private record Asked(Lane lane, long at) {}
@@ -96,12 +79,12 @@ public final class Announcer {
     this.address = address;
   }
 
-  /** The behaviour of the entity {@code entityId}. */
   static Behavior<AnnouncerCommand> create(AnnouncerContext speaker, String entityId) {
     LaneEntityId id = LaneEntityId.parse(entityId);
     return Behaviors.setup(
         context ->
-            // A message for the lane of a speaker that is gone: see LaneAllocationStrategy.
+            // This drops a message for the lane of a speaker that is gone. See
+            // LaneAllocationStrategy.
             id.lane().equals(speaker.lane())
                 ? new Announcer(context.getSelf(), speaker, id.address()).receive()
                 : Behaviors.stopped());
@@ -136,13 +119,13 @@ public final class Announcer {
     boolean takesOver = order.provisional() && own().isEmpty();
     announce(order.assignment(), order.epoch(), order.provisional(), order.reason());
     if (takesOver) {
-      // The wire comes first: until it knows, nobody answers for the address.
+      // The listener is called last, because nobody answers until the wire has the address.
       speaker.listener().tookOver(address);
     }
     return Behaviors.same();
   }
 
-  /** Returns the claim. Its epoch never falls. */
+  /** Announces the address and returns the claim, whose epoch never decreases. */
   private Claim announce(Assignment assignment, long epoch, boolean provisional, String reason) {
     Optional<AnnouncedAddress> before = own();
     long highest = Math.max(epoch, before.map(own -> own.claim().epoch()).orElse(0L));
@@ -203,7 +186,7 @@ public final class Announcer {
     return whileAnswering();
   }
 
-  /** If this node is to announce again by now, the claims settle it. */
+  /** Withdraws the address, unless this node has resumed announcing or has the higher claim. */
   private Behavior<AnnouncerCommand> onHandOk(HandOk handOk) {
     own()
         .filter(AnnouncedAddress::quiet)

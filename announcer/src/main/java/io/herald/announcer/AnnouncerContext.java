@@ -18,18 +18,15 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * What all announcers of one speaker share.
- *
- * @param node the name of this Node
- * @param lane this process's
- * @param wire keeps what this node answers for
+/** The dependencies that all announcers of one speaker share.
+ * @param node the name of this node
+ * @param lane the shard of this process
+ * @param wire holds the addresses that this node answers for
  * @param courier carries claims to speakers that the cluster does not reach
  * @param allocator the allocator, wherever it runs
  * @param announcers the actor that starts the announcers
- * @param links what this node could answer for now
- * @param send sends a message to an announcer in any lane
- */
+ * @param links supplies this node's currently usable interfaces
+ * @param send sends a message to an announcer in any lane */
 record AnnouncerContext(
     String node,
     Lane lane,
@@ -43,7 +40,7 @@ record AnnouncerContext(
 
   private static final Logger log = LoggerFactory.getLogger(Announcer.class);
 
-  /** What this node answers for at {@code address}. */
+  /** Returns the wire's entry for the address, if this node answers for it. */
   Optional<AnnouncedAddress> own(IpAddress address) {
     return Optional.ofNullable(wire.announced().get(address));
   }

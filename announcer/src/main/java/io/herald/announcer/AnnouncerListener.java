@@ -3,10 +3,7 @@ package io.herald.announcer;
 import io.herald.actors.net.IpAddress;
 import io.herald.actors.net.MacAddress;
 
-/**
- * Hears what this node's announcers do, for metrics and {@code /state}. Called on the actors'
- * threads, so it must return at once.
- */
+/** Receives the events of this node's announcers, for metrics and {@code /state}. It is called on the actors' threads and must not block. */
 public interface AnnouncerListener {
 
   /** A listener that ignores everything. */

@@ -11,12 +11,12 @@ import io.herald.announcer.lane.LaneAllocationStrategy;
 import io.herald.announcer.lane.LaneEntityId;
 import io.herald.announcer.lane.LaneMessageExtractor;
 
-/** The sharding of announcers on this node, through which it reaches those of every node. */
+/** Sets up and addresses the cluster sharding of the announcers. */
 final class AnnouncerSharding {
 
   private AnnouncerSharding() {}
 
-  /** Starts this node's part, with what its announcers share. */
+  /** Starts this node's shard region. */
   static void start(ActorSystem<?> system, AnnouncerContext speaker) {
     ClusterSharding.get(system)
         .init(

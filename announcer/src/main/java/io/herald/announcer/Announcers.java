@@ -48,31 +48,26 @@ import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Has this node announce the right addresses: one actor for each speaker. It collects facts about
- * the plan and the other nodes, has {@link Takeover} decide for each address that they concern, and
- * tells the address's announcer. Every half second it decides again for addresses that wait for
- * something.
- */
+/** The actor, one per speaker, that makes this node announce the right addresses. It collects facts about the plan and the other nodes, lets {@link Takeover} decide for each affected address, and instructs the address's {@link Announcer}. Pending addresses are reconciled every half second. */
 public final class Announcers {
 
   private static final Logger log = LoggerFactory.getLogger(Announcers.class);
 
-  /** The entity that starts the lane and stops again. */
+  /** The address of a dummy entity, whose only purpose is to start this speaker's lane (shard). */
   private static final IpAddress NO_ADDRESS = IpAddress.first(IpFamily.IPV4);
 
   private static final Duration TICK = Duration.ofMillis(500);
 
-  /** By then a node that is back has heard the claims, and the one with the lower epoch yielded. */
+  /** By then a returning node has received the claims, and the lower epoch has yielded. */
   private static final Duration REANNOUNCE_AFTER = Duration.ofMillis(200);
 
-  /** For how long claims are repeated to speakers that have just joined: the first may be lost. */
+  /** How long claims are repeated to speakers that have just joined, in case the first is lost. */
   private static final Duration NEWCOMERS = Duration.ofSeconds(5);
 
   /** Messages to this node's announcers actor. */
   public interface Command {}
 
-  /** The plan that an earlier actor system of this process obeyed; comes before any other. */
+  /** The last plan of this process's previous actor system. It arrives before any other plan. */
   public record Resume(Plan plan) implements Command {}
 
   /** A newer plan, or the first one. */
@@ -81,7 +76,7 @@ public final class Announcers {
   /** The reports of all speakers, this one included, by node name. */
   public record ReportsChanged(Map<String, SpeakerReport> reports) implements Command {}
 
-  /** The hello has news about another node's speaker; {@code process} is the one that is heard. */
+  /** The hello status of another speaker has changed. {@code process} is its incarnation. */
   public record HelloChanged(String node, HelloStatus status, long process) implements Command {}
 
   /** The candidates that the cluster's failure detector does not reach. */
@@ -90,10 +85,10 @@ public final class Announcers {
   /** The results of this speaker's forwarding probes, by node. */
   public record ForwardingChanged(Map<String, Forwarding> results) implements Command {}
 
-  /** The kernel of a node whose speaker is away answers, or no longer does. */
+  /** The kernel of a node whose speaker is down has started or stopped answering probes. */
   public record NodeAnswers(String node, boolean answers) implements Command {}
 
-  /** The nodes whose hello is watched; the silence of others shows late or never. */
+  /** The nodes whose hello is watched. A failure of other nodes is noticed late or never. */
   public record WatchChanged(Set<String> nodes) implements Command {}
 
   /** This node's usable interfaces. */
@@ -106,32 +101,21 @@ public final class Announcers {
    */
   public record Drain(ActorRef<Done> replyTo) implements Command {}
 
-  /**
-   * This speaker's pod is about to end, and its node goes on: others will answer in its name, and
-   * no address moves.
-   *
-   * @param since when this speaker told the others that it leaves, as {@link System#nanoTime}
-   * @param leaving tells the others whether this speaker is leaving
-   * @param replyTo is told when another speaker answers in this node's name
-   */
+  /** This speaker's pod is stopping but its node stays up, so other speakers will stand in for it and no address moves.
+ * @param since when this speaker told the others that it is leaving, as {@link System#nanoTime}
+ * @param leaving tells the others whether this speaker is leaving
+ * @param replyTo is told when another speaker stands in for this node */
   public record StepAside(long since, Consumer<Boolean> leaving, ActorRef<Done> replyTo)
       implements Command {}
 
-  /** This node has begun to answer with this claim, or stopped. */
+  /** This node has started or stopped answering with this claim. */
   record ClaimChanged(Claim claim) implements Command {}
 
-  /**
-   * Claims of another speaker.
-   *
-   * @param beside whether they came through the hello's sockets, so that the answer has to go there
-   *     too
-   */
+  /** Claims of another speaker.
+ * @param beside whether they came through the hello's sockets, so that the reply must use them too */
   public record ClaimsHeard(List<Claim> claims, boolean beside) implements Command {}
 
-  /**
-   * This process stood still for so long that others may have taken over its addresses: the wire
-   * has withdrawn these.
-   */
+  /** The wire has withdrawn these addresses, because this process was paused for so long that other nodes may have taken them over. */
   public record Silenced(Set<IpAddress> addresses) implements Command {}
 
   /** Another speaker, with this hardware address, announces an address that this node announces. */
@@ -140,7 +124,7 @@ public final class Announcers {
   /** Another speaker hands an address over to this node. */
   record HandReceived(Hand hand) implements Command {}
 
-  /** The cluster reaches other speakers than before. */
+  /** The set of speakers that the cluster reaches has changed. */
   record SpeakersListed(Receptionist.Listing listing) implements Command {}
 
   private record KubeletListens(String node, boolean isUp) implements Command {}
@@ -150,13 +134,12 @@ public final class Announcers {
   private record Probed(IpAddress address, ProbeResult result) implements Command {}
 
   private enum Event implements Command {
-    /** Comes every half second. */
     TICK,
-    /** Claims have changed, and the others are to be told. */
+    /** Claims have changed and have to be sent to the other speakers. */
     TELL_CHANGED,
-    /** A node is back, and both of us may have announced the same addresses meanwhile. */
+    /** A node is back, and may have announced the same addresses as this node meanwhile. */
     REANNOUNCE,
-    /** The first entity of this node's lane runs. */
+    /** The first entity of this node's lane is running. */
     LANE_STARTED
   }
 
@@ -207,14 +190,12 @@ public final class Announcers {
     others.join(context);
   }
 
-  /**
-   * @param wire keeps what this node answers for, and outlives this actor
-   * @param courier carries claims to speakers that the cluster does not reach
-   * @param allocator the allocator, wherever it runs
-   * @param kubelets probes nodes whose speakers are down
-   * @param onReady called once when this node's lane has started, on the actor's thread: only then
-   *     may the plan name this node
-   */
+  /** Creates the actor.
+ * @param wire holds the addresses that this node answers for, and outlives this actor
+ * @param courier carries claims to speakers that the cluster does not reach
+ * @param allocator the allocator, wherever it runs
+ * @param kubelets probes nodes whose speakers are down
+ * @param onReady called once when this node's lane has started, on the actor's thread: only then may the plan name this node */
   public static Behavior<Command> create(
       String node,
       AddressWire wire,
@@ -432,7 +413,7 @@ public final class Announcers {
   }
 
   private Behavior<Command> onTellChanged() {
-    // It goes through the whole plan: once for all claims, of which there may be thousands.
+    // This scans the whole plan, so it runs once per batch and not for each of thousands of claims.
     standIn();
     claims.tellChanged();
     return Behaviors.same();
@@ -459,7 +440,7 @@ public final class Announcers {
   }
 
   private Behavior<Command> onRivalSeen(RivalSeen seen) {
-    // The next tick has the wire follow: of thousands of addresses many are seen at once.
+    // The stand-in targets are updated on the next tick, as thousands of these can arrive at once.
     claims.seen(seen.address(), seen.mac());
     return Behaviors.same();
   }
@@ -512,7 +493,7 @@ public final class Announcers {
     return Behaviors.same();
   }
 
-  // ---- again and again
+  // ---- periodic work
 
   private Behavior<Command> onTick() {
     if (!ready) {
@@ -540,7 +521,7 @@ public final class Announcers {
     return Behaviors.same();
   }
 
-  // ---- leaving
+  // ---- shutdown
 
   private Behavior<Command> onStepAside(StepAside order) {
     podShutdown.begin(order);

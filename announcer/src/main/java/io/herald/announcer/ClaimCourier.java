@@ -10,9 +10,9 @@ import java.util.List;
  */
 public interface ClaimCourier {
 
-  /** For a speaker without a hello: carries nothing. */
+  /** A courier that drops everything, for a speaker without a hello. */
   ClaimCourier NONE = (node, claims) -> {};
 
-  /** Tells {@code node} of claims of this node. */
+  /** Sends claims of this node to {@code node}. */
   void tell(String node, List<Claim> claims);
 }

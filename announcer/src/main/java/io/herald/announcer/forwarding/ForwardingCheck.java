@@ -29,10 +29,10 @@ public final class ForwardingCheck {
 
   private static final Duration INTERVAL = Duration.ofSeconds(1);
 
-  /** Between ticks, and between probes on a path that has lost some. */
+  /** The tick and probe interval while a path is losing probes. */
   public static final Duration FAST_INTERVAL = Duration.ofMillis(100);
 
-  /** The timeout of a probe, and the time between ticks at rest. */
+  /** The timeout of a probe, and the tick interval while no probes are lost. */
   public static final Duration TIMEOUT = Duration.ofMillis(500);
 
   /** A reply that a congested link has delayed this long still shows that the node forwards. */
@@ -89,7 +89,7 @@ public final class ForwardingCheck {
     update(topology, now);
   }
 
-  /** Takes the current nodes and targets. */
+  /** Sets the current nodes and targets. */
   public void update(Topology next, long now) {
     topology = next;
     paths = next.paths();
@@ -102,7 +102,7 @@ public final class ForwardingCheck {
     wanted.forEach(path -> probed.computeIfAbsent(path, unused -> new Probed()));
   }
 
-  /** Takes a reply from the wire. */
+  /** Records a reply from the wire. */
   public void replied(Reply reply, long now) {
     Sent onTime = pending.get(reply.id());
     Sent sent = onTime == null ? overdue.get(reply.id()) : onTime;

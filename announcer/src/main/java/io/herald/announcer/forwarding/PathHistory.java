@@ -52,7 +52,7 @@ final class PathHistory {
     compared |= silent && isGood(references);
   }
 
-  /** Takes the result of the same probe through another node. */
+  /** Records the result of the same probe through another node. */
   void reference(boolean answered) {
     references = references << 1 | (answered ? 0 : 1);
   }

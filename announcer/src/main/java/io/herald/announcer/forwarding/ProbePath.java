@@ -8,19 +8,16 @@ import io.herald.actors.net.MacAddress;
 import io.herald.actors.plan.SpeakerReport;
 import java.util.Optional;
 
-/**
- * The way from this node to one interface of another node, for one IP family.
- *
+/** The path from this node to one interface of another node, for one IP family.
  * @param link the other node's interface, which has the MAC address {@code via}
- * @param ownLink this node's interface on the same subnet, which has the address {@code source}
- */
+ * @param ownLink this node's interface on the same subnet, which has the address {@code source} */
 record ProbePath(String node, String link, MacAddress via, String ownLink, IpAddress source) {
 
   IpFamily family() {
     return source.family();
   }
 
-  /** Nothing unless the two share a subnet. An address that both have does not count. */
+  /** Returns a path if both nodes share a subnet. An address that both have does not count. */
   static Optional<ProbePath> between(SpeakerReport from, String node, Link link, IpFamily family) {
     for (Link own : from.links()) {
       for (Cidr subnet : own.subnets()) {

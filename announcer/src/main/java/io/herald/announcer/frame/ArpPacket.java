@@ -55,26 +55,23 @@ public record ArpPacket(
     }
   }
 
-  /** Whether this asks who uses an address without claiming it (RFC 5227, 1.1). */
+  /** Returns whether this asks who uses an address without claiming it (RFC 5227, 1.1). */
   public boolean isProbe() {
     return operation == Operation.REQUEST && senderProtocol.equals(UNSPECIFIED);
   }
 
-  /** Whether this announces an address, unasked: sender and target are the same. */
+  /** Returns whether this is an announcement: sender and target address are the same. */
   public boolean isGratuitous() {
     return senderProtocol.equals(targetProtocol);
   }
 
-  /** "Who has {@code target}? Tell {@code senderProtocol}", to everybody. */
+  /** Builds the broadcast "Who has {@code target}? Tell {@code senderProtocol}". */
   public static EthernetFrame request(
       MacAddress sender, IpAddress senderProtocol, IpAddress target) {
     return unicastRequest(sender, senderProtocol, MacAddress.BROADCAST, target);
   }
 
-  /**
-   * The same question to one host. The host enters the sender into its cache, even without an
-   * earlier entry, and its answer confirms that.
-   */
+  /** Builds a request to one host. The host adds the sender to its cache, even without an earlier entry, and its reply confirms that. */
   public static EthernetFrame unicastRequest(
       MacAddress sender, IpAddress senderProtocol, MacAddress destination, IpAddress target) {
     return new ArpPacket(Operation.REQUEST, sender, senderProtocol, MacAddress.ZERO, target)
@@ -86,11 +83,7 @@ public record ArpPacket(
     return request(sender, UNSPECIFIED, target);
   }
 
-  /**
-   * The same probe from a speaker that takes the address only if no host answers, not even a
-   * speaker that is giving it away. It names itself as the target's hardware address, which other
-   * hosts ignore.
-   */
+  /** Builds the probe of a speaker that takes the address only if no host answers, not even a speaker that is giving it up. The marker is the sender's MAC address in the target field, which other hosts ignore. */
   public static EthernetFrame lastResortProbe(MacAddress sender, IpAddress target) {
     return new ArpPacket(Operation.REQUEST, sender, UNSPECIFIED, sender, target)
         .to(MacAddress.BROADCAST);
@@ -100,7 +93,7 @@ public record ArpPacket(
     return isProbe() && targetHardware.equals(senderHardware);
   }
 
-  /** The answer to {@code request}: the address it asks for is at {@code sender}. */
+  /** Builds the reply to {@code request}: the requested address is at {@code sender}. */
   public static EthernetFrame reply(MacAddress sender, ArpPacket request) {
     return new ArpPacket(
             Operation.REPLY,
@@ -111,10 +104,7 @@ public record ArpPacket(
         .to(request.senderHardware);
   }
 
-  /**
-   * The ARP Announcement of RFC 5227, section 3: a request for the sender's own address, to
-   * everybody.
-   */
+  /** Builds the ARP Announcement of RFC 5227, section 3: a broadcast request for the own address. */
   public static EthernetFrame gratuitousRequest(MacAddress sender, IpAddress address) {
     return request(sender, address, address);
   }
@@ -152,9 +142,7 @@ public record ArpPacket(
     Octets.put(out, targetProtocol);
   }
 
-  /**
-   * Reads a packet at the buffer's position; {@code null} if it is malformed or no ARP for IPv4.
-   */
+  /** Reads a packet; returns {@code null} if it is malformed or not ARP for IPv4. */
   static @Nullable ArpPacket decode(ByteBuffer in) {
     if (in.remaining() < LENGTH) {
       return null;

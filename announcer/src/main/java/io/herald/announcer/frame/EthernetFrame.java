@@ -36,15 +36,12 @@ public record EthernetFrame(MacAddress destination, MacAddress source, Payload p
   static final int HEADER_LENGTH = 14;
   private static final int TAG_LENGTH = 4;
 
-  /**
-   * The same frame to a single host. A multicast packet may have the hardware address of the only
-   * member that it is meant for (RFC 6085).
-   */
+  /** Returns this frame addressed to one host. RFC 6085 allows that for multicast packets too. */
   public EthernetFrame to(MacAddress station) {
     return new EthernetFrame(station, source, payload);
   }
 
-  /** The same from another station, whatever hardware address the payload names. */
+  /** Returns this frame with another Ethernet source. The payload does not change. */
   public EthernetFrame from(MacAddress station) {
     return new EthernetFrame(destination, station, payload);
   }
@@ -77,7 +74,7 @@ public record EthernetFrame(MacAddress destination, MacAddress source, Payload p
     MacAddress destination = Octets.mac(in);
     MacAddress source = Octets.mac(in);
     int type = etherType(in);
-    // A group can send nothing (IEEE 802.3, 3.2.3).
+    // A multicast address is not a valid source (IEEE 802.3, 3.2.3).
     Payload payload = source.isMulticast() ? null : decode(type, in);
     return payload == null ? null : new EthernetFrame(destination, source, payload);
   }

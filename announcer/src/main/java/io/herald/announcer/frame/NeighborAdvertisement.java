@@ -48,9 +48,7 @@ public record NeighborAdvertisement(
             source, solicitation.source(), false, true, true, solicitation.target(), sender));
   }
 
-  /**
-   * Tells all nodes that {@code target} is at {@code sender} now (RFC 4861, 7.2.6): O without S.
-   */
+  /** Announces to all nodes that {@code target} is at {@code sender} (RFC 4861, 7.2.6). */
   public static EthernetFrame unsolicited(MacAddress sender, IpAddress source, IpAddress target) {
     return new EthernetFrame(
         NeighborDiscovery.multicastMac(NeighborDiscovery.ALL_NODES),

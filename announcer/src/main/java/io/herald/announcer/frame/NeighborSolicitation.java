@@ -21,9 +21,7 @@ public record NeighborSolicitation(
     return source.equals(NeighborDiscovery.UNSPECIFIED);
   }
 
-  /**
-   * Asks whether anybody uses {@code target}, without claiming it: the probe of RFC 4862, 5.4.2.
-   */
+  /** Builds the probe of RFC 4862, 5.4.2, which asks for {@code target} without claiming it. */
   public static EthernetFrame probe(MacAddress sender, IpAddress target) {
     IpAddress group = NeighborDiscovery.solicitedNodeGroup(target);
     return new EthernetFrame(

@@ -37,10 +37,9 @@ public record TcpSegment(
   private static final int DEFAULT_HOP_LIMIT = 64;
   private static final int WINDOW = 64240;
 
-  /** Kind 2, length 4, 1220 bytes, which fit every IPv6 link. Firewalls may drop a SYN without. */
+  /** The MSS option: 1220 bytes fit every IPv6 link. Firewalls may drop a SYN without one. */
   private static final int MSS_OPTION = 0x0204_0000 | 1220;
 
-  /** Checks that both ends have the same address family. */
   public TcpSegment {
     if (source.address().family() != destination.address().family()) {
       throw new IllegalArgumentException(source + " cannot reach " + destination);

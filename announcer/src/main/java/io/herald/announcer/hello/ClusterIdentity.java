@@ -2,20 +2,16 @@ package io.herald.announcer.hello;
 
 import java.util.UUID;
 
-/**
- * The cluster a speaker belongs to, so that two clusters on one network notice each other. 128 bits
- * that all members of a cluster agree on; {@link #NONE} before a speaker has joined one.
- */
+/** Identifies a speaker's cluster, so that two clusters on one network notice each other. All members agree on these 128 bits. */
 public record ClusterIdentity(long high, long low) {
-  /** Not (yet) in a cluster; never foreign to anyone. */
+  /** The identity of a speaker that has not joined a cluster. It is never foreign. */
   public static final ClusterIdentity NONE = new ClusterIdentity(0, 0);
 
-  /** The identity with the bits of {@code id}. */
   public static ClusterIdentity of(UUID id) {
     return new ClusterIdentity(id.getMostSignificantBits(), id.getLeastSignificantBits());
   }
 
-  /** Whether both are in a cluster and not in the same one. */
+  /** Returns whether both speakers are in a cluster, but not in the same one. */
   public boolean isForeignTo(ClusterIdentity other) {
     return !equals(NONE) && !other.equals(NONE) && !equals(other);
   }

@@ -1,7 +1,4 @@
 package io.herald.announcer.hello;
 
-/**
- * A datagram that was read: an authentic {@link Hello} or {@link Note}, or the reason why it is
- * dropped.
- */
+/** The result of decoding a datagram: a {@link Hello}, a {@link Note} or a {@link Rejection}. */
 public sealed interface Decoded permits Hello, Note, Rejection {}

@@ -75,7 +75,7 @@ final class HelloCodec {
     return refused == null ? fields(in, start) : refused;
   }
 
-  /** Version 1 has exactly its length, a later one may be longer. */
+  /** Version 1 has a fixed length; later versions may be longer. */
   private static boolean plausible(byte version, int length) {
     return version == VERSION ? length == LENGTH : version > VERSION;
   }

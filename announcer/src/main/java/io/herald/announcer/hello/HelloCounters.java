@@ -4,7 +4,7 @@ import java.util.EnumMap;
 import java.util.Map;
 import java.util.concurrent.atomic.LongAdder;
 
-/** What a service counts. Thread-safe. */
+/** The counters of a {@link HelloService}. Thread-safe. */
 final class HelloCounters {
   final LongAdder sent = new LongAdder();
   final LongAdder sendErrors = new LongAdder();
@@ -23,7 +23,7 @@ final class HelloCounters {
     rejected.get(reason).increment();
   }
 
-  /** All of them now, with what {@code probes} counts. */
+  /** Returns a snapshot that includes the counters of {@code probes}. */
   HelloStats stats(HostProbes probes) {
     Map<Rejection, Long> reasons = new EnumMap<>(Rejection.class);
     rejected.forEach((reason, count) -> reasons.put(reason, count.sum()));

@@ -21,27 +21,20 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * The hello on the wire: a thin loop around {@link PeerTable}. One thread of its own receives,
- * sends and judges, so that nothing is judged while unread datagrams wait.
- *
- * <p>All methods may be called from any thread and return at once (except {@link #close}); they
- * take effect on the service's thread, in order. The listener is called on that thread: it must
- * hand the observation on and return.
- */
+/** Runs the hello protocol: an I/O loop around {@link PeerTable}. A single thread receives, sends and checks deadlines, so no peer is suspected while its datagrams are unread. <p>All methods may be called from any thread, and only {@link #close} blocks. They take effect in order on the service's thread. The listener is called on that thread and must not block. */
 public final class HelloService implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(HelloService.class);
 
-  /** The most bytes that {@link #tell} takes. */
+  /** The maximum size of a note's content. */
   public static final int MAX_NOTE_BYTES = NoteCodec.MAX_CONTENT;
 
-  /** Datagrams read from one socket in a round, so that a flood on one starves nothing else. */
+  /** The most datagrams read from one socket per round, so that a flood starves no other socket. */
   private static final int BATCH = 64;
 
-  /** After a round that failed, so that a lasting fault does not spin. */
+  /** The pause after a failed round, which keeps a persistent fault from spinning the thread. */
   private static final long PAUSE_NANOS = 10_000_000;
 
-  /** A round takes one interval at most: five seconds. */
+  /** Far longer than a round, which takes at most one interval of up to five seconds. */
   private static final Duration STUCK = Duration.ofSeconds(30);
 
   private static final long LONGEST_BACK_OFF_NANOS = 5_000_000_000L;
@@ -86,15 +79,11 @@ public final class HelloService implements AutoCloseable {
     this.progress = new Progress(thread);
   }
 
-  /**
-   * Binds the port and starts the thread; without peers until {@link #updatePeers}.
-   *
-   * @param local this node's address and the mesh's port, as the peers know them; no wildcard
-   * @param incarnation this process; random, not 0. The uid of the own cluster member serves well:
-   *     then an observation names the same process as the membership does
-   * @throws IOException if the port cannot be bound; the message names the fix
-   * @throws IllegalArgumentException if {@code local} is no single address
-   */
+  /** Binds the port and starts the thread. There are no peers until {@link #updatePeers} is called.
+ * @param local this node's address and port as the peers know them, not a wildcard address
+ * @param incarnation a random number, not 0, that identifies this process
+ * @throws IOException if the port cannot be bound; the message names the fix
+ * @throws IllegalArgumentException if {@code local} is not a single address */
   public static HelloService start(
       InetSocketAddress local,
       long incarnation,
@@ -121,7 +110,6 @@ public final class HelloService implements AutoCloseable {
     return service;
   }
 
-  /** Sets the peers. */
   public void updatePeers(PeerSet next) {
     command(
         () -> {
@@ -136,7 +124,6 @@ public final class HelloService implements AutoCloseable {
     connectAgainAt = all ? Long.MAX_VALUE : now() + CONNECT_AGAIN_NANOS;
   }
 
-  /** Sets the keys that sign and are accepted. */
   public void updateKeys(MeshKeys keys) {
     command(
         () -> {
@@ -145,7 +132,6 @@ public final class HelloService implements AutoCloseable {
         });
   }
 
-  /** Sets the cluster that this node belongs to. */
   public void updateCluster(ClusterIdentity cluster) {
     command(() -> table.cluster(cluster, now()));
   }
@@ -157,22 +143,13 @@ public final class HelloService implements AutoCloseable {
     command(() -> table.leaving(leaving, now()));
   }
 
-  /**
-   * Runs {@code beat} on the service's thread at least once an interval, before anything else is
-   * done: as long as it runs in time, the peers hear of this node in time. It must return at once.
-   * It does not run while the peers cannot hear of this node: after a round that failed.
-   */
+  /** Runs {@code beat} on the service's thread at the start of each round, at least once an interval. If it runs on time, hellos are sent on time. It is skipped after a failed round, when the peers may not hear this node. It must not block. */
   public void everyRound(Runnable beat) {
     everyRound = beat;
   }
 
-  /**
-   * Sends {@code content} to the process at {@code peer}, authenticated and not replayable; it
-   * hears {@link Observation.Noted}. Lost without a trace when no process has proved itself there,
-   * and whenever the network loses it: a sender that needs an answer repeats it.
-   *
-   * @param content at most {@link #MAX_NOTE_BYTES} bytes, not to be changed afterwards
-   */
+  /** Sends an authenticated, replay-protected note, which the peer reports as {@link Observation.Noted}. The note is dropped silently if no process has been verified at {@code peer}, and the network may lose it, so a sender that needs an answer must repeat it.
+ * @param content at most {@link #MAX_NOTE_BYTES} bytes, which must not be changed afterwards */
   public void tell(InetSocketAddress peer, byte[] content) {
     if (content.length > MAX_NOTE_BYTES) {
       throw new IllegalArgumentException("a note of %d bytes".formatted(content.length));
@@ -187,17 +164,14 @@ public final class HelloService implements AutoCloseable {
     transmit(peer);
   }
 
-  /** All peers as they are now; never completes once the service is closed. */
+  /** Returns a snapshot of all peers. The stage never completes once the service is closed. */
   public CompletionStage<List<PeerView>> peers() {
     CompletableFuture<List<PeerView>> answer = new CompletableFuture<>();
     show(answer::complete);
     return answer;
   }
 
-  /**
-   * Shows {@code viewer} all peers as they are, on the service's thread: after all that was
-   * observed before, and before all that is observed later.
-   */
+  /** Passes a snapshot of all peers to {@code viewer} on the service's thread, in order with the observations. */
   public void show(Consumer<List<PeerView>> viewer) {
     command(() -> viewer.accept(table.peers(now())));
   }
@@ -206,15 +180,12 @@ public final class HelloService implements AutoCloseable {
     return counters.stats(probes);
   }
 
-  /**
-   * Why peers no longer hear this node: the thread has ended or fails every time. Empty while it
-   * works, whether or not there are peers.
-   */
+  /** Returns why the thread has stopped working, or an empty string while it works. */
   public String stuck() {
     return progress.problem(STUCK);
   }
 
-  /** Stops the thread and closes the sockets, so that peers are told by ICMP. Waits for that. */
+  /** Stops the thread and waits until the sockets are closed. Peers then get ICMP errors. */
   @Override
   public void close() {
     running = false;
@@ -291,10 +262,7 @@ public final class HelloService implements AutoCloseable {
     }
   }
 
-  /**
-   * Waits until something is due, reads what has arrived, and only then judges, with the time from
-   * before it read.
-   */
+  /** Waits until something is due, reads all pending datagrams, and then checks the deadlines against the time from before the reads. */
   private void round() throws IOException {
     if (!failed) {
       attempt(everyRound);
@@ -330,9 +298,7 @@ public final class HelloService implements AutoCloseable {
     }
   }
 
-  /**
-   * A failure on one socket must not keep the others from being read, nor this node from sending.
-   */
+  /** A failure on one socket must not stop the other reads, or the sending. */
   private void read(SelectionKey key) {
     attempt(() -> readAll(key));
   }
@@ -406,16 +372,16 @@ public final class HelloService implements AutoCloseable {
       int bytes = sockets.isOpen(channel) ? channel.send(out, peer) : channel.write(out);
       (bytes > 0 ? counters.sent : counters.sendErrors).increment();
     } catch (PortUnreachableException e) {
-      // This answers the last hello; the new one was not sent.
+      // The error belongs to the previous datagram. This one was not sent.
       counters.refusals.increment();
       refusedOnSend.add(peer);
     } catch (IOException e) {
-      // No route or interface down: a problem of this node, not of the peer.
+      // A missing route or an interface that is down is this node's fault, not the peer's.
       counters.sendErrors.increment();
     }
   }
 
-  /** Where the table's results go. */
+  /** Carries out the table's output. */
   private final class Wire implements PeerTable.Output {
     @Override
     public void send(InetSocketAddress peer, Hello hello) {

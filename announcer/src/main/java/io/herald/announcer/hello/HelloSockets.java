@@ -13,20 +13,7 @@ import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * The sockets of one speaker, all on one port: an unconnected one which hears everybody, and one
- * connected to each watched peer. The kernel gives a datagram to the socket that matches best, so a
- * watched peer's hellos and its ICMP errors come to its own socket (an unconnected socket is told
- * of no ICMP error).
- *
- * <p>SO_REUSEADDR lets them share the port. The unconnected socket binds without it, so that a
- * second speaker, or anyone else on the port, is noticed; it gets the option afterwards.
- * SO_REUSEPORT would do as well, but older kernels spread datagrams wrongly when some sockets of
- * such a group are connected. Between bind and connect a new socket may catch somebody else's
- * hello; connecting drops it, and the next one comes 50 ms later.
- *
- * <p>For the service's thread only, except {@link #selector}.
- */
+/** The sockets of one speaker, all on one port: an unconnected socket that receives from anyone, and a connected socket for each watched peer. The kernel delivers a datagram to the best match, so a watched peer's hellos and ICMP errors arrive at its own socket. An unconnected socket gets no ICMP errors. <p>SO_REUSEADDR lets them share the port. The unconnected socket gets the option only after it is bound, so that the bind fails if another process has the port. SO_REUSEPORT would also work, but older kernels misdeliver datagrams when some sockets of a group are connected. Between bind and connect a new socket may receive another peer's hello, which is then lost. <p>Only {@link #selector} may be called from other threads than the service's. */
 class HelloSockets implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(HelloSockets.class);
 
@@ -75,12 +62,11 @@ class HelloSockets implements AutoCloseable {
         "hello cannot bind UDP %s:%d: %s".formatted(address, local.getPort(), fix), e);
   }
 
-  /** The selector, which {@link #reopen} replaces. Any thread. */
+  /** Returns the current selector, which {@link #reopen} replaces. */
   Selector selector() {
     return selector;
   }
 
-  /** The socket that sends to {@code peer}. */
   DatagramChannel channelTo(InetSocketAddress peer) {
     return connected.getOrDefault(peer, open);
   }
@@ -89,12 +75,8 @@ class HelloSockets implements AutoCloseable {
     return channel == open;
   }
 
-  /**
-   * Gives exactly these peers a socket of their own. A peer that cannot have one, for want of a
-   * route for example, is reached through the unconnected socket, without ICMP errors.
-   *
-   * @return whether every peer has one
-   */
+  /** Gives exactly these peers a socket of their own. A peer that cannot have one, for example because there is no route, is reached through the unconnected socket, without ICMP errors.
+ * @return whether every peer has one */
   boolean connectTo(Set<InetSocketAddress> peers) {
     connected
         .entrySet()
@@ -137,7 +119,7 @@ class HelloSockets implements AutoCloseable {
     try {
       closeable.close();
     } catch (Exception e) {
-      // There is nothing to do about a socket that does not close.
+      // Nothing can be done about a socket that fails to close.
     }
   }
 }

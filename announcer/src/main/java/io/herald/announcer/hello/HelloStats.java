@@ -2,18 +2,15 @@ package io.herald.announcer.hello;
 
 import java.util.Map;
 
-/**
- * Counters since the service started, for metrics.
- *
- * @param sent datagrams handed to the kernel
+/** Counters since the service started, for metrics.
+ * @param sent datagrams passed to the kernel
  * @param sendErrors datagrams that the kernel refused (no route, interface down, firewall)
  * @param received authentic hellos
- * @param rejected datagrams dropped, by reason
+ * @param rejected dropped datagrams, by reason
  * @param refusals ICMP port-unreachable errors and refused TCP connections
- * @param probes TCP connections tried to the nodes of silent peers
- * @param probesAnswered how many of them the nodes completed: the peer stood still, no more
- * @param stalls how often our own tick came too late to judge anybody
- */
+ * @param probes TCP connection attempts to the nodes of silent peers
+ * @param probesAnswered the attempts that succeeded, which means that the peer was only paused
+ * @param stalls how often this node's own tick was too late to check the deadlines */
 public record HelloStats(
     long sent,
     long sendErrors,

@@ -1,35 +1,25 @@
 package io.herald.announcer.hello;
 
-/**
- * Whether the node of a silent peer is alive. While a peer is silent we connect to the TCP port
- * that its process listens on. The connection is completed by the node's kernel, whether or not the
- * process runs at the moment: it tells a process that stands still (collecting garbage, starved,
- * stopped) from a node that is gone. A refusal counts as the hello's port being unreachable: the
- * process is gone. It comes sooner where the kernel is slow to close what a dead process has open,
- * and where ICMP is filtered or sent too seldom.
- *
- * @param firstAt when this silence's first probe was sent, {@link PeerState#NEVER} if none was
- * @param lastAt when the last one was
- * @param answeredAt when the node last completed a connection, {@link PeerState#NEVER} if it did
- *     not
- */
+/** The TCP probes of a silent peer's node. The kernel completes a connection to the peer's port even while the process is paused, which distinguishes a stalled process from a dead node. <p>A refused connection counts like an ICMP port-unreachable error: the process is gone. It arrives sooner if ICMP is filtered or rate-limited, or the kernel is slow to close the UDP socket.
+ * @param firstAt when the first probe of this silence was sent, or {@link PeerState#NEVER}
+ * @param lastAt when the latest probe was sent
+ * @param answeredAt when the node last completed a connection, or {@link PeerState#NEVER} */
 record HostProbe(long firstAt, long lastAt, long answeredAt) {
-  /** How many of our intervals before the deadline the first probe is sent. */
+  /** The first probe is sent this many intervals before the deadline. */
   private static final int BEFORE_DEADLINE = 3;
 
   /** Intervals to wait for an answer if the first probe was late: busy kernels are slow. */
   private static final int ANSWER_TAKES = 2;
 
-  /** Nothing was asked yet. */
   static final HostProbe NONE = new HostProbe(PeerState.NEVER, PeerState.NEVER, PeerState.NEVER);
 
-  /** Whether the next probe is due, {@code heardAt} being the last sign of the peer itself. */
+  /** Returns whether the next probe is due. {@code heardAt} is the time of the last hello. */
   boolean isDue(long now, long heardAt, long deadlineNanos, long intervalNanos) {
     if (now < beginAt(heardAt, deadlineNanos, intervalNanos)) {
       return false;
     }
-    // On each tick until the node answers, then rarely: a process that stands still leaves every
-    // connection in its queue.
+    // Probe on each tick until the node answers, then less often: every connection stays in the
+    // accept queue of a paused process.
     return answeredAt == PeerState.NEVER
         ? now - lastAt >= intervalNanos / 2
         : now - answeredAt >= deadlineNanos / 2 && now - lastAt >= intervalNanos / 2;
@@ -47,14 +37,7 @@ record HostProbe(long firstAt, long lastAt, long answeredAt) {
     return new HostProbe(firstAt, lastAt, now);
   }
 
-  /**
-   * When to look at the peer again. First that is when to probe its node: waiting for the next tick
-   * would delay the judgement. Then it is when silence becomes a suspicion: after the deadline and
-   * two intervals without an answer to a probe or, while the node answers, after the longer
-   * deadline of a process that stands still.
-   *
-   * @param heardAt the last sign of the peer itself
-   */
+  /** Returns when to check the peer again. Before the first probe, that is the time to send it, since waiting for the next tick would delay the verdict. Afterwards it is the time to suspect the peer: after the deadline and two intervals without an answer to a probe or, while the node answers, after the longer deadline for a stalled process. */
   long judgeAt(long heardAt, long deadlineNanos, long stalledNanos, long intervalNanos) {
     if (firstAt == PeerState.NEVER) {
       return beginAt(heardAt, deadlineNanos, intervalNanos);

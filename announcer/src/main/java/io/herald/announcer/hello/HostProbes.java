@@ -9,17 +9,10 @@ import java.util.Queue;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
 
-/**
- * Connects to the TCP port of silent peers, which is open between nodes anyway. This needs no
- * privilege, no raw socket and no answer of the process: the kernel completes a connection for a
- * process that listens, until its queue (some 50 connections) is full. The connection is closed at
- * once. Not thread-safe; never blocks.
- */
+/** Connects to the TCP port of silent peers, which is open between nodes anyway. This needs no privileges and no help from the process: the kernel completes connections until the accept queue (about 50 entries) is full. Each connection is closed at once. Not thread-safe; never blocks. */
 final class HostProbes implements AutoCloseable {
-  /** A node that has not answered by then will not. */
   private static final long CONNECT_TIMEOUT_NANOS = 500_000_000;
 
-  /** The most connections tried at once. */
   private static final int MAX_ATTEMPTS = 256;
 
   private final InetSocketAddress local;
@@ -28,7 +21,7 @@ final class HostProbes implements AutoCloseable {
   private final LongAdder tried = new LongAdder();
   private final LongAdder answered = new LongAdder();
 
-  /** A connection under way; what the selection key carries. */
+  /** A connection attempt in progress, attached to its selection key. */
   record Attempt(InetSocketAddress peer, TcpProbe probe, long since) {}
 
   HostProbes(InetSocketAddress local, Supplier<Selector> selector) {
@@ -36,7 +29,7 @@ final class HostProbes implements AutoCloseable {
     this.selector = selector;
   }
 
-  /** Begins to connect, and returns the answer if the node has given it already. */
+  /** Starts to connect, and returns the result if it is already known. */
   Result begin(InetSocketAddress peer, long now) {
     forgetOlderThan(now - CONNECT_TIMEOUT_NANOS);
     if (attempts.size() >= MAX_ATTEMPTS) {
@@ -58,7 +51,7 @@ final class HostProbes implements AutoCloseable {
     }
   }
 
-  /** Ends an attempt that the selector named. */
+  /** Ends an attempt that the selector has reported as ready. */
   Result end(Attempt attempt) {
     attempts.remove(attempt);
     return ended(attempt.probe(), attempt.probe().result());
@@ -72,12 +65,12 @@ final class HostProbes implements AutoCloseable {
     return answer;
   }
 
-  /** How many connections were tried. From any thread. */
+  /** Returns the number of attempts. Thread-safe. */
   long tried() {
     return tried.sum();
   }
 
-  /** How many of them were completed. From any thread. */
+  /** Returns the number of completed connections. Thread-safe. */
   long answered() {
     return answered.sum();
   }
@@ -90,7 +83,7 @@ final class HostProbes implements AutoCloseable {
     }
   }
 
-  /** Gives up every attempt under way; new ones may follow. */
+  /** Abandons all attempts in progress. New ones may still be started. */
   @Override
   public void close() {
     forgetOlderThan(Long.MAX_VALUE / 2);

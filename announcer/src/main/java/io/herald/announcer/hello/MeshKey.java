@@ -7,13 +7,8 @@ import java.util.Objects;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
-/**
- * A key for hellos, derived from the mesh's secret so that the secret can serve other protocols
- * too. The {@link #id} travels in the datagram and selects the key while two are accepted; it tells
- * nothing about the key.
- */
+/** A key for hellos, derived from the mesh secret so that other protocols can use the secret too. Each datagram carries the {@link #id}, which selects the key and reveals nothing about it. */
 public final class MeshKey {
-  /** Bytes a mesh secret must have at least. */
   public static final int MINIMUM_SECRET_BYTES = 16;
 
   static final String ALGORITHM = "HmacSHA256";
@@ -43,12 +38,12 @@ public final class MeshKey {
     return new MeshKey(new SecretKeySpec(key, ALGORITHM), id);
   }
 
-  /** Names the key in a datagram; 32 bits, not secret. */
+  /** Returns the number that identifies the key in a datagram. It is not secret. */
   public int id() {
     return id;
   }
 
-  /** A new MAC with this key; not thread-safe. */
+  /** Creates a MAC with this key. The MAC is not thread-safe. */
   Mac mac() {
     try {
       Mac mac = Mac.getInstance(ALGORITHM);

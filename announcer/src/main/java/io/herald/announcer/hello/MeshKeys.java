@@ -2,15 +2,7 @@ package io.herald.announcer.hello;
 
 import java.util.List;
 
-/**
- * The key that signs, and others that are accepted beside it while keys rotate.
- *
- * <p>Rotating without a lost hello takes three steps, each finished everywhere before the next:
- * accept the new key as well; sign with the new one and accept the old as well; drop the old.
- *
- * @param signing signs what we send, and is accepted
- * @param others accepted too
- */
+/** The signing key, and other keys that are accepted during a key rotation. <p>A rotation without lost hellos has three steps, each completed on all nodes before the next: accept the new key too; sign with the new key and still accept the old one; remove the old key. */
 public record MeshKeys(MeshKey signing, List<MeshKey> others) {
 
   public MeshKeys {
@@ -22,7 +14,7 @@ public record MeshKeys(MeshKey signing, List<MeshKey> others) {
     return new MeshKeys(signing, List.of(others));
   }
 
-  /** Signs with the first and accepts all; there is at least one. */
+  /** Signs with the first key and accepts all. The list must not be empty. */
   public static MeshKeys of(List<MeshKey> keys) {
     return new MeshKeys(keys.get(0), keys.subList(1, keys.size()));
   }

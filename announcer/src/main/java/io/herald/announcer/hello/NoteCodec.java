@@ -34,7 +34,7 @@ final class NoteCodec {
     signatures = new Signatures(keys);
   }
 
-  /** Whether the datagram between the buffer's position and limit begins as a note does. */
+  /** Returns whether the datagram in the buffer starts like a note. */
   static boolean isNote(ByteBuffer in) {
     return in.remaining() >= HEADER + Signatures.BYTES && in.getShort(in.position()) == MAGIC;
   }

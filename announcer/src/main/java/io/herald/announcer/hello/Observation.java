@@ -2,25 +2,15 @@ package io.herald.announcer.hello;
 
 import java.net.InetSocketAddress;
 
-/** A change in what we know of a peer. Told once per change, in the order in which it happened. */
+/** A change in a peer's state. Each change is reported once, in order. */
 public sealed interface Observation {
   /** Address and port of the peer's hello. */
   InetSocketAddress peer();
 
-  /**
-   * The peer is alive: heard for the first time, again after a suspicion, after it took "leaving"
-   * back, or as a new process (then {@link Suspected} with {@link Suspicion#NEW_INCARNATION} came
-   * just before).
-   *
-   * @param incarnation which process; the sender chose it
-   */
+  /** The peer is alive: it is new, no longer suspected, no longer leaving, or restarted. A restart is preceded by {@link Suspected} with {@link Suspicion#NEW_INCARNATION}. */
   record Alive(InetSocketAddress peer, long incarnation) implements Observation {}
 
-  /**
-   * The peer is considered dead.
-   *
-   * @param incarnation the process that is gone
-   */
+  /** The peer's process with this incarnation is considered dead. */
   record Suspected(InetSocketAddress peer, long incarnation, Suspicion reason)
       implements Observation {}
 
@@ -30,16 +20,12 @@ public sealed interface Observation {
   /** A peer that is not watched was not heard for a while, and may be dead. */
   record Forgotten(InetSocketAddress peer) implements Observation {}
 
-  /** A holder of the mesh key that is not among our peers says hello. */
+  /** A speaker that has the mesh key but is not a listed peer sends hellos. */
   record Unknown(InetSocketAddress peer, long incarnation) implements Observation {}
 
-  /** A holder of the mesh key, peer or not, belongs to another cluster. */
+  /** A speaker that has the mesh key belongs to another cluster. */
   record ForeignCluster(InetSocketAddress peer, ClusterIdentity identity) implements Observation {}
 
-  /**
-   * A process that proved itself by its hellos sent us a note ({@link HelloService#tell}).
-   *
-   * @param content what it sent; not copied
-   */
+  /** A verified peer has sent a note. The content is not copied. */
   record Noted(InetSocketAddress peer, byte[] content) implements Observation {}
 }

@@ -1,11 +1,11 @@
 package io.herald.announcer.hello;
 
-/** What can happen to a {@link PeerState}. */
+/** The inputs of a {@link PeerState}. */
 sealed interface PeerEvent {
-  /** Time went by. */
+  /** Time has passed. */
   record Tick() implements PeerEvent {}
 
-  /** We ourselves were not running for a while, so silence proves nothing. */
+  /** This process was paused, so the peer's silence proves nothing. */
   record OwnStall() implements PeerEvent {}
 
   /** An authentic hello came from the peer's address. */
@@ -14,10 +14,10 @@ sealed interface PeerEvent {
   /** ICMP says that nothing listens on the peer's port. */
   record PortUnreachable() implements PeerEvent {}
 
-  /** The kernel of the peer's node completed a TCP connection for it. */
+  /** The peer's kernel has completed a TCP connection to the peer's port. */
   record HostAnswered() implements PeerEvent {}
 
-  /** We begin or cease to judge the peer. */
+  /** This node starts or stops watching the peer. */
   record Watch(boolean watched) implements PeerEvent {}
 
   Tick TICK = new Tick();

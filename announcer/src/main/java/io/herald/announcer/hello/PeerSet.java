@@ -7,15 +7,11 @@ import java.util.Comparator;
 import java.util.Set;
 import java.util.TreeSet;
 
-/**
- * The peers of a node.
- *
- * @param listed all that are known, members of the cluster or merely discovered, without the node
- *     itself; those on no link are greeted now and then
- * @param watched those that the node judges; they are listed too
- */
+/** The peers of a node.
+ * @param listed all other known speakers, whether cluster members or only discovered; each gets at least an occasional hello
+ * @param watched the peers whose deadlines this node checks; they are also listed */
 public record PeerSet(Set<InetSocketAddress> listed, Set<InetSocketAddress> watched) {
-  /** By address, then port: iteration is the same in every process. */
+  /** Orders by address and then by port, so that every process iterates in the same order. */
   static final Comparator<InetSocketAddress> ORDER =
       Comparator.comparing(
               (InetSocketAddress peer) -> peer.getAddress().getAddress(), Arrays::compareUnsigned)
@@ -23,7 +19,7 @@ public record PeerSet(Set<InetSocketAddress> listed, Set<InetSocketAddress> watc
 
   public static final PeerSet EMPTY = new PeerSet(Set.of(), Set.of());
 
-  /** Lists the watched peers, too. */
+  /** Adds the watched peers to the listed ones. */
   public PeerSet {
     Set<InetSocketAddress> all = sorted(listed);
     Set<InetSocketAddress> some = sorted(watched);

@@ -9,27 +9,19 @@ import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 
-/**
- * The state of one peer, and {@link #step}, which changes it: pure, so that tables and simulations
- * can test it. Times are nanoseconds since our process started.
- *
- * @param address where its hellos come from and go to
- * @param listed one of our peers; otherwise an unlisted peer who knows the key
- * @param watched we judge it
- * @param status the judgement
- * @param incarnation the process that proved itself here, 0 for none yet
- * @param retired the process before it, never believed again
- * @param newest the highest sequence number heard from {@code incarnation}. A hello says
- *     everything, so one that was overtaken is not needed
- * @param echo which process and sequence number of the peer our next hello echoes
- * @param heardAt when it last spoke, or was given grace
- * @param host what its node has answered since
- * @param peerIntervalNanos its interval, as its hello says
- * @param refusedAt when ICMP first said that the port is closed, {@link #NEVER} if not since it
- *     spoke
- * @param subscribedUntil until when it wants our hellos
- * @param foreign the foreign cluster last told of it, {@link ClusterIdentity#NONE} for none
- */
+/** The state of one peer, changed by the pure function {@link #step}. Times are nanoseconds since this process started.
+ * @param listed whether it is a known peer, rather than an unknown sender that has the key
+ * @param watched whether this node checks its deadline
+ * @param incarnation the verified process at this address, or 0 if there is none yet
+ * @param retired the previous incarnation, which is never accepted again
+ * @param newest the highest sequence number received from {@code incarnation}. Each hello carries the full state, so older ones are ignored
+ * @param echo the peer's incarnation and sequence number to echo in the next hello
+ * @param heardAt when its last hello arrived, or its deadline was restarted
+ * @param host the TCP probes of its node since then
+ * @param peerIntervalNanos the interval in its last hello
+ * @param refusedAt when its port was first reported closed since its last hello, or {@link #NEVER}
+ * @param subscribedUntil when its subscription to this node's hellos expires
+ * @param foreign the foreign cluster last reported for it, or {@link ClusterIdentity#NONE} */
 record PeerState(
     InetSocketAddress address,
     boolean listed,
@@ -46,10 +38,10 @@ record PeerState(
     long subscribedUntil,
     ClusterIdentity foreign) {
 
-  /** Long ago, and safe to subtract from any time. */
+  /** A time in the distant past that can be subtracted from any time without overflow. */
   static final long NEVER = Long.MIN_VALUE / 2;
 
-  /** How old an echo may be to prove that a process is running now. */
+  /** The maximum age of an echo that proves that a process is running now. */
   static final long FRESH_MICROS = 1_000_000;
 
   /** How long a subscription lasts without being repeated. */
@@ -60,14 +52,11 @@ record PeerState(
     static final Echo NONE = new Echo(0, 0);
   }
 
-  /**
-   * The result of a step.
-   *
-   * @param next the peer from now on; the same object if nothing changed
-   * @param observations what to tell, in order
-   * @param send whether the peer is to get a hello at once
-   * @param probe whether its node is to be probed at once
-   */
+  /** The result of a step.
+ * @param next the new state; the same object if nothing changed
+ * @param observations the changes to report, in order
+ * @param send whether to send the peer a hello now
+ * @param probe whether to probe its node now */
   record Step(PeerState next, List<Observation> observations, boolean send, boolean probe) {
     Step(PeerState next, List<Observation> observations, boolean send) {
       this(next, observations, send, false);
@@ -107,7 +96,7 @@ record PeerState(
     return tick(now, self);
   }
 
-  /** When a tick will probe its node, or suspect it, unless it speaks. */
+  /** Returns when to probe the peer's node or suspect the peer, unless a hello arrives first. */
   long judgeAt(Self self) {
     if (!watched || !inService()) {
       return Long.MAX_VALUE;
@@ -125,20 +114,17 @@ record PeerState(
     return Math.max(self.settings().stalled().toNanos(), deadlineNanos(self));
   }
 
-  /** Alive, whether or not it is about to stop. */
+  /** Returns whether the peer is alive, even if it is leaving. */
   boolean inService() {
     return status == ALIVE || status == LEAVING;
   }
 
-  /** Whether one of us watches the other, so that hellos flow. */
+  /** Returns whether either side watches the other, so that hellos are sent every interval. */
   boolean linked(long now) {
     return watched || subscribedUntil > now;
   }
 
-  /**
-   * Whether the peer is to answer at once: its last hello proved nothing, or ICMP says that it is
-   * gone.
-   */
+  /** Returns whether to ask for a reply: the last hello was unverified, or the port is closed. */
   boolean asks() {
     return !echo.equals(new Echo(incarnation, newest)) || refusedAt != NEVER;
   }
@@ -151,7 +137,7 @@ record PeerState(
     if (known && hello.sequence() <= newest) {
       return quietly(this);
     }
-    // Without our incarnation it may be a recording, made for another receiver.
+    // A hello that does not echo our incarnation may be a replay of one for another receiver.
     if (hello.echoIncarnation() != self.incarnation() || !(known || isFresh(hello, now))) {
       return new Step(
           copy().echo(new Echo(hello.incarnation(), hello.sequence())).build(), List.of(), true);
@@ -164,7 +150,7 @@ record PeerState(
         hello, now, self, inService() ? suspicion(Suspicion.NEW_INCARNATION) : List.of());
   }
 
-  /** Only a process that got our hello of the last second can echo its number. */
+  /** Only a process that received one of our hellos in the last second can echo its number. */
   private static boolean isFresh(Hello hello, long now) {
     long age = now / 1000 - hello.echoSequence();
     return age >= -1000 && age <= FRESH_MICROS;
@@ -220,7 +206,7 @@ record PeerState(
     }
     long silence = now - heardAt;
     if (!watched) {
-      // It was not watched, so it is not suspected; but it must not count as alive for ever.
+      // An unwatched peer is never suspected, but it must not count as alive forever.
       boolean forget =
           silence > 3 * HelloSettings.GREETING.toNanos() + self.settings().deadline().toNanos();
       return forget
@@ -269,7 +255,7 @@ record PeerState(
     return List.copyOf(all);
   }
 
-  /** Has its foreign cluster told again. */
+  /** Causes the peer's foreign cluster to be reported again. */
   PeerState forgetForeign() {
     return copy().foreign(ClusterIdentity.NONE).build();
   }
@@ -278,7 +264,7 @@ record PeerState(
     return new Copy(this);
   }
 
-  /** A record with a few components changed. */
+  /** Builds a copy with some components changed. */
   private static final class Copy {
     private final PeerState from;
     private boolean watched;
@@ -329,7 +315,7 @@ record PeerState(
       return this;
     }
 
-    /** Also drops what its node has answered before. */
+    /** Also discards the results of earlier TCP probes. */
     Copy heardAt(long value) {
       heardAt = value;
       host = HostProbe.NONE;

@@ -1,6 +1,6 @@
 package io.herald.announcer.hello;
 
-/** The judgement on a peer. */
+/** A peer's status according to the hello protocol. */
 public enum PeerStatus {
   /** Never heard, or no longer watched. */
   UNKNOWN,

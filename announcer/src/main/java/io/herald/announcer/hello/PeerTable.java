@@ -8,28 +8,19 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/**
- * The speaker's side of the protocol for all its peers: feeds each {@link PeerState} its events,
- * decides who gets a hello when, and notices its own stalls. No I/O, no clock, no thread: the
- * caller gives the time (nanoseconds since its process started, never going back) and the {@link
- * Output}. Not thread-safe.
- */
+/** Runs the hello protocol for all peers: passes events to each {@link PeerState}, schedules the hellos, and detects stalls of this process. It has no I/O, clock or thread. The caller supplies the {@link Output} and a monotonic time in nanoseconds since the process started. Not thread-safe. */
 public final class PeerTable {
-  /** Gets the results, before the method that caused them returns. */
+  /** Receives the results, before the method that caused them returns. */
   public interface Output {
-    /** Send {@code hello} to {@code peer} now. */
     void send(InetSocketAddress peer, Hello hello);
 
-    /**
-     * Find out whether the kernel of the peer's node lives, and tell {@link #hostAnswered} if so.
-     */
+    /** Probes the peer's node, and calls {@link #hostAnswered} later if its kernel answers. */
     void probe(InetSocketAddress peer);
 
-    /** Tell {@code observation}. */
     void observed(Observation observation);
   }
 
-  /** Unlisted peers remembered at once; more are answered and forgotten. */
+  /** The most unlisted peers that are tracked. Further ones are answered but not stored. */
   static final int MAX_UNLISTED = 256;
 
   private static final long GREETING_NANOS = HelloSettings.GREETING.toNanos();
@@ -45,7 +36,7 @@ public final class PeerTable {
   private long nextJudgement = Long.MAX_VALUE;
   private long stalls;
 
-  /** A peer and when to greet it. */
+  /** A peer's state, and the time of the next hello if neither side watches the other. */
   private static final class Entry {
     PeerState state;
     long greetAt;
@@ -59,13 +50,9 @@ public final class PeerTable {
     }
   }
 
-  /**
-   * A table without peers.
-   *
-   * @param address by which the peers know us
-   * @param incarnation our process, random, not 0
-   * @param now the first tick is due now
-   */
+  /** Creates a table without peers, whose first tick is due {@code now}.
+ * @param address this node's address as the peers know it
+ * @param incarnation a random number, not 0, that identifies this process */
   public PeerTable(
       InetSocketAddress address,
       long incarnation,
@@ -81,17 +68,17 @@ public final class PeerTable {
     this.nextTick = now;
   }
 
-  /** When {@link #wake} is due. */
+  /** Returns when {@link #wake} has to be called next. */
   public long wakeAt() {
     return Math.min(nextTick, nextJudgement);
   }
 
-  /** How often we came late and gave every peer grace. */
+  /** Returns how often a tick was so late that all deadlines were restarted. */
   public long stalls() {
     return stalls;
   }
 
-  /** Judges, and sends what is due. Everything that has arrived must be handed in before. */
+  /** Checks the deadlines and sends due hellos. Pass in all received datagrams first. */
   public void wake(long now) {
     if (now < nextTick) {
       judge(now);
@@ -105,11 +92,7 @@ public final class PeerTable {
     nextTick = Math.max(nextTick + self.intervalNanos(), now + self.intervalNanos() / 2);
   }
 
-  /**
-   * Says hello now if it is due within half an interval, as this process is awake anyway. So all
-   * speakers soon send at the same moments, and each wakes once an interval and not once for every
-   * peer. No hello comes later because of this.
-   */
+  /** Moves the next tick forward to now if it is due within half an interval. All speakers thus converge on the same moments, and each wakes up once per interval instead of once per peer. This never delays a hello. */
   private void joinIn(Hello hello, long now) {
     boolean samePace = hello.intervalMillis() == intervalMillis();
     if (samePace && nextTick - now <= self.intervalNanos() / 2) {
@@ -117,7 +100,7 @@ public final class PeerTable {
     }
   }
 
-  /** An authentic hello came from {@code from}. */
+  /** Handles an authentic hello from {@code from}. */
   public Decoded received(InetSocketAddress from, Hello hello, long now) {
     if (!hello.sender().equals(from) || hello.incarnation() == self.incarnation()) {
       return Rejection.WRONG_ADDRESS;
@@ -140,11 +123,7 @@ public final class PeerTable {
     return hello;
   }
 
-  /**
-   * A note for the process at {@code peer}; empty while none has proved itself there.
-   *
-   * @param content at most {@link NoteCodec#MAX_CONTENT} bytes
-   */
+  /** Creates a note for the process at {@code peer}, unless none has been verified there. */
   Optional<Note> noteFor(InetSocketAddress peer, byte[] content, long now) {
     return Optional.ofNullable(peers.get(peer))
         .map(entry -> entry.state.incarnation())
@@ -152,11 +131,7 @@ public final class PeerTable {
         .map(receiver -> new Note(self.incarnation(), receiver, nextSequence(now), content));
   }
 
-  /**
-   * An authentic note came from {@code from}: it is told if it is for us, new, and from the process
-   * that proved itself there and counts as alive. So {@link Observation.Alive} always comes before
-   * the first note of a process.
-   */
+  /** Handles an authentic note. It is reported only if it is new, addressed to this process, and from a verified peer that is alive. So {@link Observation.Alive} always precedes a process's notes. */
   Decoded received(InetSocketAddress from, Note note) {
     Entry entry = peers.get(from);
     if (entry == null
@@ -176,7 +151,7 @@ public final class PeerTable {
     return note;
   }
 
-  /** ICMP says that nothing listens at {@code peer}. */
+  /** Handles an ICMP port-unreachable error or a refused connection. */
   public void unreachable(InetSocketAddress peer, long now) {
     Entry entry = peers.get(peer);
     if (entry != null) {
@@ -184,7 +159,7 @@ public final class PeerTable {
     }
   }
 
-  /** The kernel of the peer's node answered a probe. */
+  /** Handles a successful TCP probe of the peer's node. */
   public void hostAnswered(InetSocketAddress peer, long now) {
     Entry entry = peers.get(peer);
     if (entry != null) {
@@ -213,7 +188,7 @@ public final class PeerTable {
     nextTick = Math.min(nextTick, now + self.intervalNanos());
   }
 
-  /** Tells everyone at once, and from now on, that we are about to stop (or not after all). */
+  /** Tells all peers, now and in every later hello, whether this speaker is about to stop. */
   public void leaving(boolean leaving, long now) {
     this.leaving = leaving;
     for (Entry entry : peers.values()) {
@@ -223,13 +198,13 @@ public final class PeerTable {
     }
   }
 
-  /** Sets the cluster that we belong to. */
+  /** Sets the cluster that this speaker belongs to. */
   public void cluster(ClusterIdentity cluster, long now) {
     updateSelf(cluster, now);
     peers.values().forEach(entry -> entry.state = entry.state.forgetForeign());
   }
 
-  /** All peers, listed or not. */
+  /** Returns all peers, including unlisted ones. */
   public List<PeerView> peers(long now) {
     List<PeerView> views = new ArrayList<>(peers.size());
     for (Entry entry : peers.values()) {
@@ -264,7 +239,7 @@ public final class PeerTable {
     findJudgement();
   }
 
-  /** Between two ticks: a deadline passed, or an ICMP error went unanswered. */
+  /** Checks between ticks whether a deadline has passed or an ICMP error is confirmed. */
   private void judge(long now) {
     if (now >= nextJudgement) {
       peers.values().forEach(entry -> apply(entry, PeerEvent.TICK, now));
@@ -272,10 +247,7 @@ public final class PeerTable {
     }
   }
 
-  /**
-   * Hellos only postpone the next judgement, so the time found at a tick is valid until the next
-   * tick.
-   */
+  /** Hellos only postpone deadlines, so the result stays valid until the next tick. */
   private void findJudgement() {
     nextJudgement = Long.MAX_VALUE;
     for (Entry entry : peers.values()) {

@@ -2,17 +2,12 @@ package io.herald.announcer.hello;
 
 import java.net.InetSocketAddress;
 
-/**
- * One peer as metrics and status routes show it.
- *
- * @param peer where its hellos come from
- * @param listed one of our peers, or an unlisted peer who knows the key
- * @param watched we judge it
- * @param watchesUs it asked for our hellos
- * @param status the judgement
- * @param incarnation its process, 0 if never proven
- * @param cluster the foreign cluster it belongs to, {@link ClusterIdentity#NONE} if it is ours
- */
+/** One peer, as metrics and status routes show it.
+ * @param listed whether it is a known peer, rather than an unknown sender that has the key
+ * @param watched whether this node checks its deadline
+ * @param watchesUs whether it has subscribed to this node's hellos
+ * @param incarnation its verified process, or 0
+ * @param cluster its cluster if that is foreign, otherwise {@link ClusterIdentity#NONE} */
 public record PeerView(
     InetSocketAddress peer,
     boolean listed,

@@ -1,14 +1,14 @@
 package io.herald.announcer.hello;
 
-/** Why a datagram was dropped; counted for the operator, never answered. */
+/** Why a datagram was dropped. Such datagrams are counted and never answered. */
 public enum Rejection implements Decoded {
   /** Too short or too long to be a hello. */
   LENGTH,
-  /** Does not begin as a hello does. */
+  /** The magic number or the version is wrong. */
   NOT_A_HELLO,
-  /** Signed with a key that is neither of ours: another mesh's, or a rotation gone wrong. */
+  /** Signed with an unknown key: that of another mesh, or from a failed rotation. */
   UNKNOWN_KEY,
-  /** Names our key, but the signature is wrong. */
+  /** The key is known, but the signature is wrong. */
   FORGED,
   /** Authentic, with a field out of range. */
   BAD_FIELD,
@@ -16,6 +16,6 @@ public enum Rejection implements Decoded {
   WRONG_ADDRESS,
   /** An authentic note from a process that is considered dead: its hello has to come first. */
   UNHEARD,
-  /** Authentic, and seen before or overtaken by a newer one. */
+  /** Authentic, but a duplicate or older than one that was already received. */
   REPLAYED
 }

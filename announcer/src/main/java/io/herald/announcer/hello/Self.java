@@ -1,10 +1,5 @@
 package io.herald.announcer.hello;
 
-/**
- * What a judgement depends on besides the peer.
- *
- * @param incarnation our own process
- * @param intervalNanos our interval now
- */
+/** The local state that a {@link PeerState} depends on: this process and its current interval. */
 record Self(
     long incarnation, ClusterIdentity cluster, long intervalNanos, HelloSettings settings) {}

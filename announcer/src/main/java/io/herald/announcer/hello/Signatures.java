@@ -7,12 +7,9 @@ import java.util.Map;
 import javax.crypto.Mac;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Signs datagrams and checks their signatures: the leftmost 16 bytes of HMAC-SHA256 (RFC 2104) over
- * all before, at the datagram's end. The key's id stands in bytes 4 to 7. Not thread-safe.
- */
+/** Signs and verifies datagrams. A datagram ends with the leftmost 16 bytes of the HMAC-SHA256 (RFC 2104) of all preceding bytes, and has the key's id in bytes 4 to 7. Not thread-safe. */
 final class Signatures {
-  /** What a signature takes at the end of a datagram. */
+  /** The length of a signature. */
   static final int BYTES = 16;
 
   private static final int KEY_ID_AT = 4;
@@ -30,7 +27,7 @@ final class Signatures {
     accepted.put(signingId, signing);
   }
 
-  /** Names the key that signs. */
+  /** Returns the id of the signing key. */
   int id() {
     return signingId;
   }
@@ -41,7 +38,7 @@ final class Signatures {
     out.put(digest, 0, BYTES);
   }
 
-  /** Why the datagram's signature does not hold; {@code null} when it does. */
+  /** Returns why the datagram's signature is invalid, or {@code null} if it is valid. */
   @Nullable Rejection refuse(ByteBuffer in, int start, int length) {
     Mac mac = accepted.get(in.getInt(start + KEY_ID_AT));
     if (mac == null) {
@@ -50,7 +47,7 @@ final class Signatures {
     int end = start + length - BYTES;
     in.get(end, received);
     digest(mac, in, start, end);
-    int difference = 0; // compared in constant time
+    int difference = 0; // The comparison takes constant time.
     for (int i = 0; i < BYTES; i++) {
       difference |= digest[i] ^ received[i];
     }

@@ -2,12 +2,12 @@ package io.herald.announcer.hello;
 
 /** Why a peer is considered dead. */
 public enum Suspicion {
-  /** No hello within the deadline, nor an answer of its node: power, cable, firewall. */
+  /** Neither the peer nor its node answered within the deadline, as after a power failure. */
   SILENT,
-  /** No hello within the longer deadline, though its node answers: its process stands still. */
+  /** Its node answers, but the process has been paused for longer than the stalled deadline. */
   STALLED,
   /** Its node answers that no process listens on the port. */
   PORT_UNREACHABLE,
-  /** A new process proved itself at the address; the one before it is gone. */
+  /** A new process was verified at the address, so the previous one is gone. */
   NEW_INCARNATION
 }

@@ -7,38 +7,18 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/**
- * Who watches whom.
- *
- * <p>Up to {@code everyoneUpTo} nodes everyone watches everyone: simple, symmetric (a pair pays
- * once for both directions), and right before there is a plan. Beyond, that would be N² links,
- * though only few of them matter: a node must know whether the nodes that stand <i>before it</i> in
- * a candidate list are alive, as it takes over from them. So it watches, for each address in whose
- * list it stands at rank 1 to {@code depth}, all candidates before it. Its {@code ring} successors
- * in the order of addresses are watched besides, so that every node, also one that owns nothing, is
- * watched by somebody.
- *
- * <p>With the standbys of an owner drawn from few nodes this is a handful of links for each node,
- * whatever the size of the cluster. In the worst plan (each pair of nodes shares an address) it is
- * everyone again, and {@link HelloSettings#PACKETS_PER_SECOND} stretches the interval.
- *
- * @param everyoneUpTo cluster size, this node included, up to which everyone watches everyone
- * @param depth how many standbys of an address watch it; later ones rely on the plan being amended
- * @param ring how many successors to watch besides
- */
+/** Decides which peers a node watches. <p>With up to {@code everyoneUpTo} nodes, every node watches every other, which also works before there is a plan. In larger clusters that would take N² links, and a node only needs to watch the nodes that it would take over from. So for each address for which it has rank 1 to {@code depth}, it watches all candidates ahead of it. It also watches the next {@code ring} nodes in address order, so that even a node that owns nothing is watched. <p>If an owner's standbys come from a few nodes, each node has a handful of links whatever the cluster's size. In the worst case each pair of nodes shares an address, and {@link HelloSettings#PACKETS_PER_SECOND} stretches the interval.
+ * @param everyoneUpTo the largest cluster, including this node, in which all nodes watch each other
+ * @param depth how many standbys watch an address's owner; later ones wait for a new plan
+ * @param ring how many successors to watch in addition */
 public record WatchPlan(int everyoneUpTo, int depth, int ring) {
-  /** Everyone up to 12 nodes, then two standbys and two successors. */
   public static final WatchPlan DEFAULTS = new WatchPlan(12, 2, 2);
 
-  /**
-   * The peers of {@code self}.
-   *
-   * @param self this node's hello address
-   * @param members hello addresses of the cluster's members, with or without {@code self}
-   * @param discovered addresses that may hold a speaker, member or not; greeted, not watched
-   * @param candidateLists for each address of the plan its candidates, owner first; lists that
-   *     occur often may be given once
-   */
+  /** Returns the peers of {@code self}.
+ * @param self this node's hello address
+ * @param members the hello addresses of the cluster's members, with or without {@code self}
+ * @param discovered other addresses that may have a speaker; they are listed but not watched
+ * @param candidateLists the candidates of each address, owner first; duplicates may be omitted */
   public PeerSet peersOf(
       InetSocketAddress self,
       Collection<InetSocketAddress> members,

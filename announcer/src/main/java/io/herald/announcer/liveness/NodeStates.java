@@ -19,10 +19,10 @@ import java.util.function.LongSupplier;
 /** Collects the evidence about all other nodes and derives their state. Not thread-safe. */
 public final class NodeStates {
 
-  /** Between kubelet probes of a node whose speaker is down, while they are answered. */
+  /** The time between successful kubelet probes of a node whose speaker is down. */
   private static final Duration KUBELET_INTERVAL = Duration.ofSeconds(1);
 
-  /** Between attempts to see a healthy node's kubelet for the first time. */
+  /** The time between attempts to reach a healthy node's kubelet for the first time. */
   private static final Duration FIRST_CONTACT_INTERVAL = Duration.ofSeconds(30);
 
   /** One failed probe counts for this long at most, in case this process was paused. */
@@ -73,17 +73,13 @@ public final class NodeStates {
     reports = next;
   }
 
-  /** Takes the nodes whose hello is watched. */
+  /** Sets the nodes whose hello is watched. */
   public void watch(Set<String> names) {
     watched = names;
   }
 
-  /**
-   * Takes what the hello says about a node's speaker. A new process is not the owner in the plan
-   * until its report shows that it has joined the cluster.
-   *
-   * @param process the number of the process that is heard
-   */
+  /** Records what the hello says about a node's speaker. A new process is not the owner in the plan until its report shows that it has joined the cluster.
+ * @param process the number of the process that is heard */
   public void hello(String name, HelloStatus status, long process) {
     SpeakerReport report = reports.get(name);
     boolean other = report != null && report.process() != 0 && report.process() != process;
@@ -101,10 +97,7 @@ public final class NodeStates {
     node.kernelAlive |= node.state.answers();
   }
 
-  /**
-   * Takes the nodes that the cluster's slower failure detector does not reach. It counts only for a
-   * node that the hello knows nothing about, which may have died before this speaker started.
-   */
+  /** Sets the nodes that the cluster's slower failure detector does not reach. It counts only for a node that the hello knows nothing about, which may have died before this speaker started. */
   public void unreachable(Set<String> names) {
     names.forEach(this::node);
     nodes.forEach(
@@ -119,10 +112,7 @@ public final class NodeStates {
         });
   }
 
-  /**
-   * Takes the result of the ARP or NDP probes for a node's own address. An answer does not prove
-   * that the node works, since a node without routes answers too.
-   */
+  /** Records the result of the ARP or NDP probes for a node's own address. An answer does not prove that the node works, since a node without routes answers too. */
   public void neighborProbe(String name, boolean answered) {
     Tracked node = node(name);
     node.kernelAlive |= answered;
@@ -137,7 +127,7 @@ public final class NodeStates {
     node.state = node.state.confirmed(nanoTime.getAsLong());
   }
 
-  /** Takes the results of the forwarding check; a missing node has none. */
+  /** Records the results of the forwarding check; a missing node has none. */
   public void forwarding(Map<String, Forwarding> results) {
     nodes.forEach(
         (name, node) -> {
@@ -146,7 +136,7 @@ public final class NodeStates {
         });
   }
 
-  /** Takes the result of a probe that {@link #kubeletsToProbe} asked for. */
+  /** Records the result of a probe that {@link #kubeletsToProbe} asked for. */
   public void kubelet(String name, Kubelet result) {
     long now = nanoTime.getAsLong();
     Tracked node = node(name);

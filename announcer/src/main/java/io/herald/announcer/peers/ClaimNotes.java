@@ -31,12 +31,7 @@ final class ClaimNotes {
 
   private ClaimNotes() {}
 
-  /**
-   * Writes claims of one node, in as many notes as it takes.
-   *
-   * @param claims all of the same node
-   * @param maxBytes what a note holds
-   */
+  /** Encodes the claims of one node in as many notes of at most {@code maxBytes} as needed. */
   static List<byte[]> write(List<Claim> claims, int maxBytes) {
     List<byte[]> notes = new ArrayList<>();
     ByteBuffer note = ByteBuffer.allocate(maxBytes);
@@ -76,11 +71,8 @@ final class ClaimNotes {
     return bytes;
   }
 
-  /**
-   * Reads one note.
-   *
-   * @throws IllegalArgumentException if it is none of this version
-   */
+  /** Decodes one note.
+ * @throws IllegalArgumentException if it is malformed or has another version */
   static List<Claim> read(byte[] content) {
     ByteBuffer note = ByteBuffer.wrap(content);
     try {

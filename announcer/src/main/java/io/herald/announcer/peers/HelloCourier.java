@@ -8,10 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
-/**
- * Sends claims through the hello's sockets, to processes whose hellos have a valid signature. It
- * works as soon as the first datagram gets through, whatever the cluster thinks. Thread-safe.
- */
+/** Sends claims through the hello's sockets to verified peers. This works as soon as datagrams get through, even while the cluster is still partitioned. Thread-safe. */
 public final class HelloCourier implements ClaimCourier {
   private final HelloService hello;
   private final Map<String, InetSocketAddress> learned = new ConcurrentHashMap<>();
@@ -25,10 +22,7 @@ public final class HelloCourier implements ClaimCourier {
     addresses = Map.copyOf(byNode);
   }
 
-  /**
-   * Remembers where a note of this node came from. Its report, which has the address, may be in
-   * another cluster.
-   */
+  /** Records the source of a node's note, since the node's report may be in another cluster. */
   void learn(String node, InetSocketAddress peer) {
     learned.put(node, peer);
   }

@@ -7,25 +7,19 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/**
- * The keys that sign the hello and those that are accepted: the speakers' keys, or without any the
- * secret that the members agreed on. Not thread-safe.
- */
+/** Selects the hello's keys: the speakers' keys if there are any, otherwise the secret that the members agreed on. Not thread-safe. */
 public final class HelloKeys {
   private final Supplier<List<MeshKey>> speakers;
 
   /** The newest secret that was agreed on, and the one before it. */
   private final List<MeshKey> agreed = new ArrayList<>();
 
-  /** Takes the speakers' keys, the one that signs first; none if they have no keys. */
+  /** {@code speakers} supplies the speakers' keys, if any, with the signing key first. */
   public HelloKeys(Supplier<List<MeshKey>> speakers) {
     this.speakers = speakers;
   }
 
-  /**
-   * The members have agreed on a secret. The one before it stays valid, as they do not all hear of
-   * it at once.
-   */
+  /** Adds a new secret. The previous one stays valid, since members switch at different times. */
   void agreed(MeshKey secret) {
     agreed.remove(secret);
     agreed.add(0, secret);

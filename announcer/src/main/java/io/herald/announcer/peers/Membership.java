@@ -20,7 +20,7 @@ final class Membership {
     this.cluster = cluster;
   }
 
-  /** Hosts of the members, the oldest first. */
+  /** Returns the hosts of the members, the oldest first. */
   List<String> byAge() {
     return Members.byAge(cluster.state()).stream()
         .filter(member -> PRESENT.contains(member.status()))
@@ -28,10 +28,7 @@ final class Membership {
         .toList();
   }
 
-  /**
-   * The hosts whose speakers count as dead if they were never heard: the cluster cannot reach them,
-   * or they are no members. Only a member can tell.
-   */
+  /** Returns a test for hosts that are unreachable or not members. Their speakers count as dead if they were never heard. It matches nothing until this speaker is a member itself. */
   Predicate<String> lost() {
     if (!cluster.selfMember().status().equals(MemberStatus.up())) {
       return host -> false;

@@ -53,7 +53,7 @@ public final class PeerLiveness {
 
   public record PlanChanged(Plan plan) implements Command {}
 
-  /** The members have agreed on a secret, as they have no keys. */
+  /** The members have agreed on a secret, which is used if the speakers have no keys. */
   public record SecretChanged(MeshKey secret) implements Command {}
 
   private record Observed(Observation observation) implements Command {}
@@ -114,7 +114,7 @@ public final class PeerLiveness {
     hello.listen(observation -> self.tell(new Observed(observation)));
   }
 
-  /** {@code foreign} is told the hosts of speakers that belong to another cluster. */
+  /** {@code foreign} receives the hosts of speakers that belong to another cluster. */
   public static Behavior<Command> create(
       HelloPort hello,
       HelloCourier courier,
@@ -205,8 +205,8 @@ public final class PeerLiveness {
             .map(list -> list.stream().filter(reports::containsKey).map(address).toList())
             .collect(Collectors.toList());
     candidates.add(seniority);
-    // A member whose report is forgotten is behind a cut. If both sides send hellos, they hear each
-    // other sooner once it heals: each kernel asks for a lost neighbour only once a second.
+    // A member without a report is behind a partition. If both sides send hellos, they find each
+    // other sooner afterwards, as each kernel resolves a lost neighbor only once a second.
     PeerSet peers = watchPlan.peersOf(hello.local(), nodes.keySet(), seniority, candidates);
     hello.service().updatePeers(peers);
     announcers.tell(
@@ -247,7 +247,7 @@ public final class PeerLiveness {
           .addKeyValue("peer", suspected.peer())
           .addKeyValue("reason", suspected.reason())
           .log("peer suspected");
-      // Every other reason is an answer of its node's kernel.
+      // Every other reason implies that the node's kernel has answered.
       boolean silent = suspected.reason() == Suspicion.SILENT;
       tell(observation.peer(), silent ? HelloStatus.SILENT : HelloStatus.NO_PROCESS, 0);
     } else if (observation instanceof Observation.Forgotten forgotten) {
@@ -262,7 +262,7 @@ public final class PeerLiveness {
     return Behaviors.same();
   }
 
-  // ---- where the hello knows nothing
+  // ---- peers that the hello has never heard
 
   /**
    * Akka may update {@code cluster.state()} after this event arrives, so it is read again later.
@@ -324,7 +324,7 @@ public final class PeerLiveness {
         case LEAVING -> tell(peer.peer(), HelloStatus.LEAVING, peer.incarnation());
         case SUSPECTED -> tell(peer.peer(), HelloStatus.SILENT, 0);
         case UNKNOWN -> {
-          // Nothing to tell.
+          // There is nothing to report.
         }
       }
     }

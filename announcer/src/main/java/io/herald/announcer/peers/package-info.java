@@ -1,7 +1,4 @@
-/**
- * Connects the hello, which knows sockets, with the announcers, which know nodes: which speakers
- * are watched, and which node a silent socket belongs to.
- */
+/** Connects the hello, which works with socket addresses, to the announcers, which work with node names. It selects the watched speakers and translates the observations. */
 @NullMarked
 package io.herald.announcer.peers;
 
