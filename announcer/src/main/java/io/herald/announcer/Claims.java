@@ -12,11 +12,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 
-/**
- * Tells other speakers and the allocator what this node claims, and compares their claims with
- * ours. Speakers that the cluster does not reach are told through the hello's sockets. Part of
- * {@link Announcers}, on its thread.
- */
+/** Sends this node's claims to the other speakers and the allocator, and compares their claims with its own. Speakers that the cluster does not reach get them through the hello's sockets. This class is part of {@link Announcers} and runs on its thread. */
 final class Claims {
 
   private final AnnouncerContext speaker;
@@ -36,26 +32,19 @@ final class Claims {
     this.cluster = cluster;
   }
 
-  /**
-   * This node's claim on {@code address} has changed.
-   *
-   * @return whether {@link #tellChanged} is to be called soon; all claims that change until then go
-   *     out together
-   */
+  /** Records that this node's claim on {@code address} has changed.
+ * @return whether this starts a new batch, so that the caller has to schedule {@link #tellChanged} */
   boolean changed(IpAddress address) {
     return changed.add(address) && changed.size() == 1;
   }
 
-  /**
-   * Keeps doubtful claims back: the plan would follow them although the owner may never have
-   * stopped.
-   */
+  /** Holds back doubtful claims, since the plan would follow them even if the owner is alive. */
   private void tellAllocator(List<Claim> claims) {
     OtherSpeakers.messages(claims.stream().filter(knowledge::isCertain).toList())
         .forEach(message -> speaker.allocator().tell(new Announced(message)));
   }
 
-  /** Tells of the changed claims. The other speakers know the confirmed ones from the plan. */
+  /** Sends the changed claims. Other speakers learn the confirmed ones from the plan. */
   void tellChanged() {
     List<Claim> started = changed.stream().flatMap(one -> knowledge.claim(one).stream()).toList();
     List<Claim> provisional = started.stream().filter(Claim::provisional).toList();
@@ -65,12 +54,8 @@ final class Claims {
     changed.clear();
   }
 
-  /**
-   * Another speaker's claim. If this node answers for the address, it decides again at once.
-   *
-   * @param beside whether it came through the hello's sockets, so that the answer has to go there
-   *     too
-   */
+  /** Handles another speaker's claim, and decides again if this node answers for the address.
+ * @param beside whether it came through the hello's sockets, so that the reply must use them too */
   void heard(Claim claim, boolean beside) {
     IpAddress address = claim.address();
     if (claim.node().equals(speaker.node())) {
@@ -98,12 +83,12 @@ final class Claims {
     }
   }
 
-  /** Tells a node that is heard again of every claim: it may answer for the same addresses. */
+  /** Sends all claims to a node that is back, since it may answer for the same addresses. */
   void tellAll(String node) {
     speaker.courier().tell(node, knowledge.claims());
   }
 
-  /** The speaker with this hardware address was seen announcing an address that we announce. */
+  /** Handles a speaker that was seen announcing one of this node's addresses. */
   void seen(IpAddress address, MacAddress mac) {
     knowledge.nodeOf(mac).ifPresent(node -> seen(address, node));
   }
@@ -117,20 +102,14 @@ final class Claims {
     }
   }
 
-  /**
-   * Tells speakers that have just joined the cluster.
-   *
-   * @param away the claims of speakers that are away
-   */
+  /** Sends the claims to speakers that have just joined the cluster.
+ * @param away the claims of speakers that are down */
   void tellNewcomers(List<Claim> away) {
     tellCluster(knowledge.provisional());
     tellCluster(away);
   }
 
-  /**
-   * Repeats the claims that the plan has not confirmed. A claim that is not repeated counts as
-   * given up, and a speaker that comes back after a partition has not heard it.
-   */
+  /** Repeats the claims that the plan has not confirmed. A claim that is not repeated expires, and a speaker that returns after a partition has not received it yet. */
   void repeat() {
     List<Claim> provisional = knowledge.provisional();
     tellCluster(provisional);

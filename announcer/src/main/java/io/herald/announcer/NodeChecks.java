@@ -39,7 +39,7 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Runs the forwarding check: one actor for each speaker. */
+/** The actor, one per speaker, that runs the forwarding check. */
 public final class NodeChecks {
 
   private static final Logger log = LoggerFactory.getLogger(NodeChecks.class);
@@ -62,12 +62,9 @@ public final class NodeChecks {
     INSTANCE
   }
 
-  /**
-   * What belongs into this speaker's report.
-   *
-   * @param failure the verdict on this node
-   * @param failedPaths the findings about other nodes
-   */
+  /** The part of this speaker's report that comes from the check.
+ * @param failure the verdict on this node
+ * @param failedPaths the findings about other nodes */
   public record Findings(Optional<NodeFailure> failure, List<FailedPath> failedPaths) {
     public static final Findings NONE = new Findings(Optional.empty(), List.of());
   }

@@ -7,17 +7,10 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 
-/**
- * Tells when a speaker that hands over its addresses may stop: when it answers for none that
- * another node can take. Part of {@link Announcers}, on its thread.
- */
+/** Decides when a speaker that hands over its addresses may stop: once it has none left that another node can take. This class is part of {@link Announcers} and runs on its thread. */
 final class NodeShutdown {
 
-  /**
-   * How long to wait for a standby that is out of reach. Most are back at once, and can take the
-   * address without having to notice our death. Much less than {@code
-   * herald.cluster.leave-timeout}.
-   */
+  /** How long to wait for an unreachable standby. Most return quickly, and a hand-over is faster than a takeover. This must be much less than {@code herald.cluster.leave-timeout}. */
   private static final Duration HANDOVER_TIMEOUT = Duration.ofSeconds(2);
 
   private final Knowledge knowledge;
@@ -30,13 +23,13 @@ final class NodeShutdown {
     this.nanoTime = nanoTime;
   }
 
-  /** The speaker is to stop; {@code whenDone} runs when it may. */
+  /** Starts the shutdown. {@code whenDone} runs when the speaker may stop. */
   void begin(Runnable whenDone) {
     this.whenDone = Optional.of(whenDone);
     patientSince = nanoTime.getAsLong();
   }
 
-  /** Call it whenever an address is withdrawn, and regularly. */
+  /** Checks whether the speaker may stop. Call it regularly and after each withdrawal. */
   void check() {
     if (whenDone.isPresent() && isDone()) {
       Runnable done = whenDone.get();

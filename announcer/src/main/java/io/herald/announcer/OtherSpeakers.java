@@ -16,12 +16,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/**
- * The speakers that the cluster reaches, as the receptionist lists them. A message for an announcer
- * on another node goes to that node's speaker and not through the sharding, which may have to ask
- * its coordinator first; and that may run on the very node whose addresses have to move.
- * Thread-safe.
- */
+/** The speakers that the cluster reaches, as the receptionist lists them. A message for an announcer on another node goes to that node's speaker and not through the sharding, which may have to ask its coordinator first. The coordinator may run on the very node whose addresses have to move. Thread-safe. */
 final class OtherSpeakers {
 
   private static final ServiceKey<AnnouncerCommand> ANNOUNCERS =
@@ -36,7 +31,7 @@ final class OtherSpeakers {
   private volatile Set<ActorRef<AnnouncerCommand>> announcers = Set.of();
   private volatile Set<ActorRef<TakeoverCommand>> takeovers = Set.of();
 
-  /** Registers this speaker, and has {@code context}'s actor hear of the others. */
+  /** Registers this speaker, and subscribes the actor to the list of speakers. */
   void join(ActorContext<Announcers.Command> context) {
     ActorRef<Receptionist.Command> receptionist = context.getSystem().receptionist();
     ActorRef<Announcers.Command> self = context.getSelf();
@@ -75,7 +70,7 @@ final class OtherSpeakers {
     }
   }
 
-  /** The {@code host:port} of every speaker that can be told of claims. */
+  /** Returns the {@code host:port} of every speaker that can receive claims. */
   Set<String> hostPorts() {
     return takeovers.stream()
         .flatMap(speaker -> hostPort(speaker).stream())
@@ -88,7 +83,7 @@ final class OtherSpeakers {
     return address.getHost().flatMap(host -> address.getPort().map(port -> host + ":" + port));
   }
 
-  /** Tells every speaker, this one included, of claims. */
+  /** Sends claims to every speaker, including this one. */
   void tell(List<Claim> claims) {
     for (List<Claim> part : messages(claims)) {
       TakeoverCommand.Claims message = new TakeoverCommand.Claims(part);

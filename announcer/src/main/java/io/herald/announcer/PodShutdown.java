@@ -7,9 +7,7 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Runs {@link PodShutdownState} for a terminating pod. Part of {@link Announcers}, on its thread.
- */
+/** Runs {@link PodShutdownState} for a terminating pod, on the thread of {@link Announcers}. */
 final class PodShutdown {
 
   private static final Logger log = LoggerFactory.getLogger(PodShutdown.class);
@@ -30,7 +28,7 @@ final class PodShutdown {
     order = Optional.of(next);
   }
 
-  /** Call it regularly. */
+  /** Advances the shutdown. Call it regularly. */
   void check() {
     order.ifPresent(this::check);
   }

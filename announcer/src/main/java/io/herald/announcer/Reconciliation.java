@@ -29,10 +29,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
-/**
- * Carries out what {@link Takeover} decides for an address: tells the announcer in this node's
- * lane, or asks the wire. Part of {@link Announcers}, on its thread.
- */
+/** Carries out the decisions of {@link Takeover}, by instructing the address's announcer or by probing the LAN. This class is part of {@link Announcers} and runs on its thread. */
 final class Reconciliation {
 
   private static final Logger log = LoggerFactory.getLogger(Reconciliation.class);
@@ -42,16 +39,13 @@ final class Reconciliation {
   private final BiConsumer<IpAddress, CompletionStage<ProbeResult>> asked;
   private final BooleanSupplier laneStands;
 
-  /** Addresses that wait for an answer or a confirmation, to be decided again. */
+  /** Addresses that wait for a probe result or a confirmation, and are reconciled on each tick. */
   private final Set<IpAddress> open = new HashSet<>();
 
-  /** Announcers that were started while the LAN is asked. */
+  /** Announcers that were started in advance, during a probe. */
   private final Map<IpAddress, ActorRef<AnnouncerCommand>> ready = new ConcurrentHashMap<>();
 
-  /**
-   * @param asked awaits the answer to each question to the LAN
-   * @param laneStands whether this node's lane has started
-   */
+  /** {@code asked} receives the future result of each probe. */
   Reconciliation(
       AnnouncerContext speaker,
       Knowledge knowledge,
@@ -63,12 +57,11 @@ final class Reconciliation {
     this.laneStands = laneStands;
   }
 
-  /** Decides again for the addresses that wait for something. */
   void ofOpen() {
     List.copyOf(open).forEach(this::of);
   }
 
-  /** Decides for one address, and has it done if necessary. */
+  /** Decides what to do about one address, and does it. */
   void of(IpAddress address) {
     Situation situation = knowledge.situation(address);
     Decision decision = Takeover.decide(situation);
@@ -103,7 +96,7 @@ final class Reconciliation {
     }
   }
 
-  /** Returns whether the address is already announced like this. */
+  /** Announces the address, and returns whether it was already announced in this way. */
   private boolean announce(Situation now, long epoch, boolean provisional, String reason) {
     Assignment planned = Retirement.ownersView(now, now.assignment().orElseThrow());
     Claim claim = new Claim(planned.address(), speaker.node(), epoch, provisional);
@@ -134,13 +127,13 @@ final class Reconciliation {
         .ifPresent(lane -> send(planned.address(), new Announcer.HandOver(handed, lane)));
   }
 
-  /** Needs no announcer: a node that cannot carry traffic may be in no cluster. */
+  /** Bypasses the announcer, because a node that cannot carry traffic may be outside the cluster. */
   private void quieten(IpAddress address, String reason) {
     log.atWarn().addKeyValue("address", address).addKeyValue("reason", reason).log("giving way");
     speaker.wire().quieten(address);
   }
 
-  /** Works before the lane has started, too, so that two nodes never both go on answering. */
+  /** Also works before the lane has started, so that two nodes never both keep answering. */
   private void stop(Claim own, String reason) {
     if (laneStands.getAsBoolean()) {
       send(own.address(), new Announcer.StopAnswering(own.epoch(), reason));
@@ -149,9 +142,7 @@ final class Reconciliation {
     }
   }
 
-  /**
-   * Waits for the first reports: without them another speaker would be taken for a foreign host.
-   */
+  /** Does nothing before the first reports, as other speakers would look like foreign hosts. */
   private void probe(IpAddress address, Situation now, String reason) {
     if (!knowledge.hasReports()) {
       return;
@@ -160,8 +151,8 @@ final class Reconciliation {
     ProbePlan plan = plan(address, now).asking(knowledge.ownersMacs(address));
     boolean urgent = now.better().isEmpty() && !now.isUnheard();
     if (knowledge.asked(address)) {
-      // Not at INFO for a takeover: a dead node may leave thousands of addresses, and each gets a
-      // line when it is announced.
+      // A takeover logs at DEBUG: a dead node may leave thousands of addresses, and each is logged
+      // when it is announced.
       log.atLevel(urgent ? Level.DEBUG : Level.INFO)
           .addKeyValue("address", address)
           .addKeyValue("reason", reason)
@@ -179,12 +170,12 @@ final class Reconciliation {
     if (knowledge.ownerMayLive(address)) {
       return ProbePlan.SECOND_LOOK;
     }
-    // A process that has just started has time to ask twice, and is so busy that it may hear an
-    // answer late.
+    // A process that has just started has time for two probes, and may be too busy to read a reply
+    // in time.
     return now.isUnheard() ? ProbePlan.FIRST_CLAIM : ProbePlan.TAKEOVER;
   }
 
-  /** The LAN's answer to the question who has {@code address}. */
+  /** Handles the result of a probe. */
   void answered(IpAddress address, ProbeResult result) {
     knowledge.probed(address, judge(address, result));
     of(address);
@@ -211,7 +202,7 @@ final class Reconciliation {
       return held.evidence() == Evidence.ANSWER ? WireProbe.PROXY : WireProbe.SPEAKER;
     }
     if (knowledge.nodeOf(held.mac()).isPresent()) {
-      // The wire may not have heard of a new speaker's hardware address yet.
+      // The wire may not know a new speaker's MAC address yet.
       return WireProbe.SPEAKER;
     }
     boolean inUse = !knowledge.situation(address).isNew();
@@ -228,10 +219,7 @@ final class Reconciliation {
     return WireProbe.OTHER_HOST;
   }
 
-  /**
-   * To the announcer of {@code address}. Before the lane has started nothing is sent; a later
-   * decision follows.
-   */
+  /** Sends to the address's announcer. Does nothing until the lane has started. */
   private void send(IpAddress address, AnnouncerCommand message) {
     if (laneStands.getAsBoolean()) {
       speaker.send().accept(new LaneEntityId(speaker.lane(), address), message);

@@ -26,13 +26,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/**
- * This node's side of the replicated data: speeds up the notice of a new plan, and writes this
- * speaker's report.
- */
+/** Actors that write this speaker's report and speed up the delivery of replicated data. */
 public final class Replicas {
 
-  /** Members that have not confirmed a report by then get it by gossip; nobody waits for that. */
+  /** Members that have not confirmed a report by then receive it by gossip. */
   private static final Duration WRITE_TIMEOUT = Duration.ofSeconds(1);
 
   /** A tenth of the time after which a speaker outside the cluster is forgotten. */
@@ -51,20 +48,17 @@ public final class Replicas {
   public record Stored(Map<String, SpeakerReport> reports) implements ReporterCommand {}
 
   private enum Event implements ReporterCommand {
-    /** The replica should have the last report by now. */
+    /** The local replica should have the last report by now. */
     VERIFY,
     /** Members on the other side of a partition may have forgotten this speaker. */
     REPEAT,
-    /** Every member has the report, or the time is over. */
+    /** Every member has the report, or the write has timed out. */
     WRITTEN
   }
 
   private Replicas() {}
 
-  /**
-   * Has the replicator tell its subscribers of a plan or report as soon as the writer announces it,
-   * and not at the end of {@code notify-subscribers-interval}.
-   */
+  /** Makes the replicator notify its subscribers as soon as a writer announces a plan or report, instead of at the end of {@code notify-subscribers-interval}. */
   public static Behavior<PlanPublished> hurryPlan() {
     return Behaviors.setup(
         context -> {

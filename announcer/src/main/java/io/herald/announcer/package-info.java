@@ -1,8 +1,4 @@
-/**
- * Who answers for an address. {@link io.herald.announcer.Announcers}, one actor on each node,
- * follows the plan and the other speakers, and starts an {@link io.herald.announcer.Announcer} for
- * each address that this node announces. The reasons are in {@code DESIGN.md}.
- */
+/** Decides which node answers for an address. {@link io.herald.announcer.Announcers}, one actor on each node, follows the plan and the other speakers, and starts an {@link io.herald.announcer.Announcer} for each address that this node announces. {@code DESIGN.md} explains the design. */
 @NullMarked
 package io.herald.announcer;
 

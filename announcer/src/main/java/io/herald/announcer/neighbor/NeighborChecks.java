@@ -9,10 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiConsumer;
 
-/**
- * Single checks whether a host answers on any of some paths. {@link #start} and {@link #pump} must
- * be called on one thread; replies may arrive on any.
- */
+/** Runs one-time checks of whether a host answers on any of the given paths. {@link #start} and {@link #pump} must be called on one thread; replies may arrive on any. */
 public final class NeighborChecks {
 
   /** The result of a check. */

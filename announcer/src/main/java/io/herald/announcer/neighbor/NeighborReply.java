@@ -16,7 +16,7 @@ import java.util.Optional;
  */
 public record NeighborReply(String link, IpAddress address, MacAddress holder, MacAddress sender) {
 
-  /** Empty for any other frame. */
+  /** Returns the reply in a frame, if it has one. */
   public static Optional<NeighborReply> of(String link, EthernetFrame frame) {
     if (frame.payload() instanceof ArpPacket arp && arp.operation() == ArpPacket.Operation.REPLY) {
       return Optional.of(

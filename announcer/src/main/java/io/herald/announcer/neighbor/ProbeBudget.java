@@ -48,7 +48,7 @@ public final class ProbeBudget {
 
   private final Ceiling ceiling;
 
-  // Both hold the last second, oldest first.
+  // This list and the next cover the last second, oldest first.
   private final List<Long> arpSentAt = new ArrayList<>();
   private final List<Sent> unanswered = new ArrayList<>();
 

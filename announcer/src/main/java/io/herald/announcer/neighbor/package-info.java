@@ -1,7 +1,4 @@
-/**
- * How to probe another host by ARP or NDP, and whose answer counts. The stand-in and the dead-node
- * check share it. It does no I/O.
- */
+/** Probes other hosts by ARP or NDP, and decides which replies count. The stand-in and the dead-node check share this package. It does no I/O. */
 @NullMarked
 package io.herald.announcer.neighbor;
 

@@ -30,7 +30,7 @@ import java.util.function.Predicate;
 final class StandInResponder {
   private static final IpAddress UNSPECIFIED_IPV4 = IpAddress.first(IpFamily.IPV4);
 
-  /** They are sent at once, and count towards the switch's limit. Other clients ask again. */
+  /** These replies are sent at once and count towards the switch's limit. Other clients retry. */
   private static final int MAX_RECENT_REPLIES = 4;
 
   final RecentRequests recent;
@@ -146,7 +146,7 @@ final class StandInResponder {
     return frame.destination().equals(port.mac()) || frame.destination().equals(group);
   }
 
-  /** Tells a speaker's probes from the requests of its node's kernel by their source address. */
+  /** Distinguishes a speaker's probes from the requests of its node's kernel by their source address. */
   private boolean isSpeakerProbe(MacAddress sender, IpAddress source, IpAddress target) {
     return speakers.test(sender)
         && (source.equals(UNSPECIFIED_IPV4)

@@ -6,15 +6,11 @@ import io.herald.actors.plan.Candidate;
 import io.herald.actors.plan.Claim;
 import io.herald.actors.plan.LinkSelection;
 
-/**
- * An address that this node answers for. Only the wire keeps it.
- *
- * @param claim what it is announced with
- * @param assignment what the plan, or the node that handed it over, said of the address when the
- *     claim was made
+/** An address that this node answers for. Only the wire holds this state.
+ * @param claim the claim that it is announced with
+ * @param assignment its assignment when the claim was made, from the plan or from a hand-over
  * @param since when the claim was made, by {@link System#nanoTime}
- * @param quiet whether it is only answered for: another speaker may take it
- */
+ * @param quiet whether announcements have stopped, so that another speaker may take it */
 public record AnnouncedAddress(Claim claim, Assignment assignment, long since, boolean quiet) {
 
   public AnnouncedAddress(Claim claim, Assignment assignment, long since) {
@@ -40,7 +36,7 @@ public record AnnouncedAddress(Claim claim, Assignment assignment, long since, b
     return assignment.isOwnedBy(claim.node()) && assignment.retiring();
   }
 
-  /** The same address, answered for and no longer announced. */
+  /** Returns a copy that is still answered for but no longer announced. */
   public AnnouncedAddress quietened() {
     return new AnnouncedAddress(claim, assignment, since, true);
   }
@@ -54,7 +50,7 @@ public record AnnouncedAddress(Claim claim, Assignment assignment, long since, b
         && links().equals(linksOf(claim.node(), of));
   }
 
-  /** Whether this node took it over by itself; a hand-over gives the assignment the same epoch. */
+  /** Returns whether this node took it over. In a hand-over the assignment has the same epoch. */
   boolean isTakeover() {
     return claim.provisional() && claim.epoch() > assignment.epoch();
   }

@@ -3,10 +3,7 @@ package io.herald.announcer.takeover;
 import io.herald.actors.plan.Claim;
 import java.util.Comparator;
 
-/**
- * Which of two claims on an address wins: the one that is not in doubt, then the higher epoch, then
- * the higher node name.
- */
+/** Orders two claims on an address. A claim that is not in doubt wins, then the higher epoch, then the higher node name. */
 public final class ClaimOrder {
 
   private static final Comparator<Claim> ORDER =
@@ -16,7 +13,6 @@ public final class ClaimOrder {
 
   private ClaimOrder() {}
 
-  /** Whether {@code claim} wins over {@code other}. */
   public static boolean outranks(Claim claim, Claim other) {
     return ORDER.compare(claim, other) > 0;
   }

@@ -2,11 +2,7 @@ package io.herald.announcer.takeover;
 
 import java.time.Duration;
 
-/**
- * The times in which most of the nodes that this one watches seemed dead. More likely this node was
- * cut off and the owners never stopped. They would yield to its takeovers, so it keeps such claims
- * back until it has heard the others again for a while. Not thread-safe.
- */
+/** Tracks the periods in which most watched nodes seemed dead. This node was then probably cut off itself, and the owners never stopped. They would yield to its takeovers, so it holds back such claims until it has heard the others again for a while. Not thread-safe. */
 final class Doubt {
 
   /**
@@ -20,7 +16,7 @@ final class Doubt {
   private long from;
   private long until;
 
-  /** Takes whether most of the others seem dead at {@code now}. */
+  /** Records whether most of the others seem dead at {@code now}. */
   void alone(boolean nowAlone, long now) {
     if (nowAlone && !alone && !lasts(now)) {
       from = now;
@@ -40,7 +36,7 @@ final class Doubt {
     return lasts(now) && isRecent(since, from) && (alone || since - until <= 0);
   }
 
-  /** Whether a takeover at {@code since} may still come into doubt. */
+  /** Returns whether a takeover at {@code since} may still become doubtful. */
   static boolean isRecent(long since, long now) {
     return now - since < LASTS.toNanos();
   }

@@ -26,10 +26,7 @@ import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/**
- * All that this node knows about who should answer for which address. It collects facts and makes
- * the {@link Situation} of an address from them; {@link Takeover} decides. Not thread-safe.
- */
+/** Collects the facts about which node should answer for which address, and builds each address's {@link Situation} for {@link Takeover}. Not thread-safe. */
 public final class Knowledge {
 
   /**
@@ -38,22 +35,16 @@ public final class Knowledge {
    */
   private static final Duration SETTLED = Duration.ofSeconds(15);
 
-  /**
-   * A node that answers ahead of the plan repeats its claim twice a second; without repetition the
-   * claim is void.
-   */
+  /** A provisional claim is repeated twice a second, and expires after this time without a repeat. */
   private static final Duration CLAIM_VALID = Duration.ofSeconds(2);
 
-  /**
-   * A claim that the plan confirms is repeated no more. The plan may be this much later on a busy
-   * node, and whoever stands in for the earlier owner must not answer for the address meanwhile.
-   */
+  /** A claim is no longer repeated once the plan confirms it. That plan may reach a busy node this much later, and a stand-in for the previous owner must not answer for the address meanwhile. */
   private static final Duration PLAN_TAKES = Duration.ofSeconds(10);
 
-  /** The time in which the cluster connects again to a node that was silent. */
+  /** The time that the cluster needs to reconnect to a node that was silent. */
   private static final Duration RECONNECTION = Duration.ofSeconds(3);
 
-  /** No other node can find this one failed sooner after it was cut off. */
+  /** The minimum time after which other nodes can declare an isolated node failed. */
   private static final Duration ISOLATED = Duration.ofMillis(1500);
 
   private record Rival(Claim claim, long at) {}
@@ -75,10 +66,7 @@ public final class Knowledge {
   private final Map<IpAddress, Long> lookFirst = new HashMap<>();
   private Set<String> connected = Set.of();
 
-  /**
-   * @param announced what this node answers for: a live view of the wire
-   * @param nanoTime as {@link System#nanoTime}
-   */
+  /** {@code announced} is a live view of the addresses that this node answers for. */
   public Knowledge(String node, Map<IpAddress, AnnouncedAddress> announced, LongSupplier nanoTime) {
     this.node = node;
     this.announced = announced;
@@ -86,13 +74,10 @@ public final class Knowledge {
     this.reports = new Reports(node);
   }
 
-  // ---- facts come in
+  // ---- updates
 
-  /**
-   * Takes a plan, unless it is not newer than the one in force.
-   *
-   * @return the addresses whose assignments have changed; nothing if the plan was not taken
-   */
+  /** Applies a plan if it is newer than the current one.
+ * @return the addresses whose assignments have changed, or empty if the plan was ignored */
   public Optional<Set<IpAddress>> plan(Plan next) {
     if (!next.version().isAfter(plan.version())) {
       return Optional.empty();
@@ -124,12 +109,7 @@ public final class Knowledge {
             .isPresent();
   }
 
-  /**
-   * Goes on from what an earlier actor system of this process knew; comes before any plan.
-   *
-   * @param last the plan it obeyed. Its epochs stay known, as the cluster's next plan may be based
-   *     on an older one
-   */
+  /** Continues from the last plan of this process's previous actor system. Its epochs stay known, as the cluster's next plan may be based on an older one. Call this before any other plan. */
   public void resume(Plan last) {
     plan(last);
     last.assignments()
@@ -152,25 +132,18 @@ public final class Knowledge {
         .orElse(true);
   }
 
-  /**
-   * Takes the reports of all speakers.
-   *
-   * @return the nodes whose interfaces have changed, this one included
-   */
+  /** Sets the reports of all speakers.
+ * @return the nodes whose interfaces have changed, this one included */
   public Set<String> reports(Map<String, SpeakerReport> next) {
     return reports.update(next, nanoTime.getAsLong());
   }
 
-  /** Takes the state of this node's interfaces. */
   public void links(OwnLinks now) {
     links = now;
   }
 
-  /**
-   * Takes the state of the other nodes.
-   *
-   * @return the nodes whose status or failure has changed, this one included
-   */
+  /** Sets the state of the other nodes.
+ * @return the nodes whose status or failure has changed, this one included */
   public Set<String> nodes(NodeView next) {
     NodeView before = nodes;
     nodes = next;
@@ -202,15 +175,12 @@ public final class Knowledge {
     return status == NodeStatus.NODE_DOWN || status == NodeStatus.SPEAKER_DOWN;
   }
 
-  /** Takes the {@code host:port} of the speakers that the cluster reaches. */
+  /** Sets the {@code host:port} of the speakers that the cluster reaches. */
   public void connected(Set<String> hostPorts) {
     connected = hostPorts;
   }
 
-  /**
-   * This node has begun or stopped answering with this claim. Nothing is remembered of an address
-   * that the plan no longer has, as another Service may get it.
-   */
+  /** Records that this node has started or stopped answering with this claim. Nothing is kept for an address that has left the plan, as another Service may get it. */
   public void claimed(Claim claim) {
     IpAddress address = claim.address();
     if (plan.version().equals(PlanVersion.NONE) || plan.assignment(address).isPresent()) {
@@ -223,10 +193,7 @@ public final class Knowledge {
     }
   }
 
-  /**
-   * Takes another node's claim, unless a known one outranks it: then that node yields as soon as it
-   * hears of it.
-   */
+  /** Records another node's claim, unless a known claim outranks it and that node will yield. */
   public void heard(Claim claim) {
     IpAddress address = claim.address();
     epochsSeen.merge(address, claim.epoch(), Math::max);
@@ -261,13 +228,8 @@ public final class Knowledge {
         && rival(address, PLAN_TAKES).filter(claim -> !planned.isOwnedBy(claim.node())).isEmpty();
   }
 
-  /**
-   * Another speaker was seen announcing an address that this node announces, or answers for in its
-   * owner's name.
-   *
-   * @return the claim that it is assumed to have if it is out of reach and cannot tell, or has not
-   *     told yet
-   */
+  /** Records that another speaker announces an address that this node announces or stands in for.
+ * @return the claim to assume for that speaker if it is unreachable or has not sent one yet */
   public Optional<Claim> seen(IpAddress address, String other) {
     if (own(address).isEmpty()) {
       return plan.assignment(address)
@@ -308,7 +270,7 @@ public final class Knowledge {
             .isPresent();
   }
 
-  /** The candidates that fail a check. They stay in line if no other candidate can take over. */
+  /** Returns the candidates that fail a check, or none if no other candidate can take over. */
   private Set<String> failed(Assignment planned) {
     if (nodes.failures().isEmpty()) {
       return Set.of();
@@ -328,19 +290,12 @@ public final class Knowledge {
     return replaceable ? failed : Set.of();
   }
 
-  /**
-   * The LAN is being asked who has the address.
-   *
-   * @return whether it was not asked a moment ago
-   */
+  /** Records the start of a probe. Returns whether there was no other probe a moment ago. */
   public boolean asked(IpAddress address) {
     return lan.put(address, WireProbe.ASKED, plannedEpoch(address), nanoTime.getAsLong());
   }
 
-  /**
-   * Whether the owner of an address showed life although it does not count as alive: a speaker
-   * answered for the address a moment ago, or a new process of the owner's is heard.
-   */
+  /** Returns whether the owner may be alive although it counts as down: a speaker answered for the address a moment ago, or a new process is heard on the owner's node. */
   public boolean ownerMayLive(IpAddress address) {
     return plan.assignment(address)
         .flatMap(Assignment::owner)
@@ -353,7 +308,7 @@ public final class Knowledge {
         .isPresent();
   }
 
-  /** The LAN's answer. */
+  /** Records the result of a probe. */
   public void probed(IpAddress address, WireProbe answer) {
     lan.put(address, answer, plannedEpoch(address), nanoTime.getAsLong());
   }
@@ -362,7 +317,7 @@ public final class Knowledge {
     return plan.assignment(address).map(Assignment::epoch).orElse(0L);
   }
 
-  // ---- facts go out
+  // ---- queries
 
   public Plan plan() {
     return plan;
@@ -373,20 +328,17 @@ public final class Knowledge {
     return !reports.isEmpty();
   }
 
-  /** What this node answers for at {@code address}. */
+  /** Returns the wire's entry for the address, if this node answers for it. */
   public Optional<AnnouncedAddress> own(IpAddress address) {
     return Optional.ofNullable(announced.get(address));
   }
 
-  /** This node's claim on {@code address}, as others should hear of it. */
+  /** Returns this node's claim on {@code address}, marked if it is in doubt. */
   public Optional<Claim> claim(IpAddress address) {
     return own(address).map(this::asTold);
   }
 
-  /**
-   * Whether a claim of this node is not in doubt and will not be. A recent takeover may be, as a
-   * node that is cut off misses the others one after the other.
-   */
+  /** Returns whether a claim of this node is not in doubt and cannot become so. A recent takeover can, because an isolated node loses its peers one by one. */
   public boolean isCertain(Claim claim) {
     long now = nanoTime.getAsLong();
     return !claim.doubtful()
@@ -395,12 +347,12 @@ public final class Knowledge {
             .isPresent();
   }
 
-  /** This node's claims that the plan has not confirmed, as others should hear of them. */
+  /** Returns this node's claims that the plan has not confirmed. */
   public List<Claim> provisional() {
     return claims().stream().filter(Claim::provisional).toList();
   }
 
-  /** All of this node's claims, as others should hear of them. */
+  /** Returns all of this node's claims, marked if they are in doubt. */
   public List<Claim> claims() {
     return announced.values().stream().map(this::asTold).toList();
   }
@@ -428,10 +380,7 @@ public final class Knowledge {
     return nanoTime.getAsLong() - nodes.entry(other).since() > time.toNanos();
   }
 
-  /**
-   * Whether the hello misses a node, or has never heard it and the cluster does not reach it
-   * either.
-   */
+  /** Returns whether a node is down, or was never heard and is not reachable in the cluster. */
   private boolean isOutOfReach(String other) {
     NodeStatus status = nodes.status(other);
     return isDown(status) || (status == NodeStatus.UNKNOWN && !isConnected(other));
@@ -462,7 +411,7 @@ public final class Knowledge {
     return reports.laneOf(other);
   }
 
-  /** Whether the speaker at {@code host:port} hands {@code address} over too late. */
+  /** Returns whether a hand-over from the speaker at {@code host:port} is outdated. */
   public boolean comesLate(IpAddress address, String hostPort) {
     return reports
         .nodeAt(hostPort)
@@ -487,9 +436,7 @@ public final class Knowledge {
         .toList();
   }
 
-  /**
-   * The addresses of retiring owners for which this node answers new clients, with the interfaces.
-   */
+  /** Returns the addresses of retiring owners for which this node answers new clients. */
   public Map<IpAddress, LinkSelection> welcomed() {
     Map<IpAddress, LinkSelection> welcomed = new HashMap<>();
     for (Assignment planned : plan.assignments().values()) {
@@ -500,11 +447,11 @@ public final class Knowledge {
     return welcomed;
   }
 
-  /** All that a decision about {@code address} depends on. */
+  /** Collects the inputs of the decision about {@code address}. */
   public Situation situation(IpAddress address) {
     // Read once, as an announcer may change it at any time.
     Optional<AnnouncedAddress> own = own(address);
-    // Without a plan, the assignment counts that came with the address.
+    // Without a plan, the assignment that was stored with the address applies.
     Optional<Assignment> assignment =
         plan.version().equals(PlanVersion.NONE)
             ? own.map(AnnouncedAddress::assignment)
@@ -546,7 +493,7 @@ public final class Knowledge {
         .collect(Collectors.toSet());
   }
 
-  /** Judged by this node's own report, which leaves out short losses. */
+  /** Uses this node's published report, which ignores short outages. */
   private boolean isOutdone(Assignment assignment) {
     return assignment
         .candidate(node)

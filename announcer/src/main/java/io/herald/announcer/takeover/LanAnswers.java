@@ -7,43 +7,31 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/**
- * What the LAN answered when it was asked who has an address, as long as the answer is valid. Not
- * thread-safe; all times are of {@link System#nanoTime}.
- */
+/** Caches the results of LAN probes while they are valid. Not thread-safe; times are those of {@link System#nanoTime}. */
 final class LanAnswers {
 
   private static final Duration VALID = Duration.ofSeconds(2);
 
-  /**
-   * Every question gets an answer, but thousands at once take their time, and asking again would
-   * only make it longer.
-   */
+  /** Every probe completes, but thousands at once take a while, and repeating them would only add to the delay. */
   private static final Duration ASKED_VALID = Duration.ofSeconds(30);
 
-  /** Asked again soon: if the speaker has stopped, nobody answers clients. */
+  /** This is short, because nobody answers clients if that speaker has stopped. */
   private static final Duration SPEAKER_VALID = Duration.ofMillis(400);
 
-  /** Another host keeps the address for longer; asking every other second would be noise. */
+  /** A foreign host keeps its address for longer, so frequent probes would only be noise. */
   private static final Duration OTHER_HOST_VALID = Duration.ofSeconds(60);
 
-  /**
-   * A living speaker also asks for the address itself whenever it is probed. If only answers come
-   * for this long, which late or lost frames do not explain, they are a proxy's.
-   */
+  /** A live speaker also sends a request for the address whenever it is probed. If only replies arrive for this long, which lost frames cannot explain, they come from a proxy. */
   private static final Duration PROXY_AFTER = Duration.ofSeconds(2);
 
-  /**
-   * The last answer.
-   *
-   * @param epoch of the plan when the question was asked
-   * @param proxySince since when there have only been answers
-   */
+  /** The last result.
+ * @param epoch the plan's epoch at the time of the probe
+ * @param proxySince since when there have been only replies and no requests */
   private record Answer(WireProbe said, long epoch, long at, Optional<Long> proxySince) {}
 
   private final Map<IpAddress, Answer> answers = new HashMap<>();
 
-  /** Returns whether the LAN was not asked a moment ago. */
+  /** Stores a result, and returns whether there was no recent one. */
   boolean put(IpAddress address, WireProbe said, long epoch, long now) {
     Optional<Answer> before =
         Optional.ofNullable(answers.get(address))
@@ -70,7 +58,7 @@ final class LanAnswers {
     return last.said() == WireProbe.PROXY && mayLive ? WireProbe.SPEAKER : last.said();
   }
 
-  /** Whether a living speaker answered the last question, a moment ago, and none is gone since. */
+  /** Returns whether a live speaker answered the last probe recently and none has failed since. */
   boolean hadSpeaker(IpAddress address, long now) {
     Answer last = answers.get(address);
     return last != null && last.said() == WireProbe.SPEAKER && now - last.at() < VALID.toNanos();
@@ -89,10 +77,7 @@ final class LanAnswers {
     answers.remove(address);
   }
 
-  /**
-   * A speaker is gone, and may have been the one that answered. The time until answers count as a
-   * proxy's goes on.
-   */
+  /** Invalidates the results that name a speaker, because a speaker has failed. The time until replies count as a proxy's keeps running. */
   void askForSpeakersAgain() {
     answers.replaceAll(
         (address, last) ->

@@ -7,12 +7,9 @@ import io.herald.actors.plan.LinkSelection;
 import java.util.List;
 import java.util.Optional;
 
-/**
- * Which addresses this node's interfaces allow it to answer for.
- *
- * @param links its usable interfaces; until they are known every address is possible
- * @param leaving whether the speaker is about to stop and hands over its addresses
- */
+/** Decides which addresses this node's interfaces can answer for.
+ * @param links the usable interfaces; until they are known every address is possible
+ * @param leaving whether the speaker is about to stop and hands over its addresses */
 public record OwnLinks(Optional<List<Link>> links, boolean leaving) {
 
   public static final OwnLinks UNKNOWN = new OwnLinks(Optional.empty(), false);
@@ -39,10 +36,7 @@ public record OwnLinks(Optional<List<Link>> links, boolean leaving) {
     return !leaving && suits(address, selection);
   }
 
-  /**
-   * Whether this node takes the address if another hands it over. It does not ask the plan, whose
-   * next version may not have arrived; a node that is refused goes on answering and asks another.
-   */
+  /** Returns whether this node accepts a hand-over of the address. It ignores the plan, whose next version may not have arrived. A node that is refused keeps answering and asks another. */
   public boolean accepts(IpAddress address, LinkSelection selection) {
     return hasCarrier(address, selection) && mayTake(address, selection);
   }

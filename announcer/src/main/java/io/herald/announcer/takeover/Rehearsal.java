@@ -21,10 +21,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 
-/**
- * Decides the takeover of a made-up address from a made-up node, so that the virtual machine has
- * loaded the code before the first real one: clients would wait for it.
- */
+/** Simulates a takeover at startup, so that the JVM has loaded the code before the first real one. Otherwise clients would wait for class loading. */
 public final class Rehearsal {
   private static final IpAddress ADDRESS = IpAddress.parse("192.0.2.1");
   private static final String DEAD = "dead";
@@ -32,11 +29,7 @@ public final class Rehearsal {
 
   private Rehearsal() {}
 
-  /**
-   * Makes every decision of a takeover, without any effect.
-   *
-   * @return the decision after the LAN was asked in vain
-   */
+  /** Runs the simulation, and returns the decision that follows an unanswered probe. */
   public static Decision run() {
     Map<IpAddress, AnnouncedAddress> wire = new HashMap<>();
     Knowledge knowledge = new Knowledge(STANDBY, wire, System::nanoTime);

@@ -18,10 +18,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/**
- * The reports of all speakers, and how long their interfaces have been as they are. Not
- * thread-safe.
- */
+/** The reports of all speakers, and when their interfaces last changed. Not thread-safe. */
 final class Reports {
   private final String node;
   private Map<String, Reported> reports = Map.of();
@@ -32,11 +29,7 @@ final class Reports {
     this.node = node;
   }
 
-  /**
-   * Takes the reports of all speakers.
-   *
-   * @return the nodes whose interfaces have changed, this one included
-   */
+  /** Replaces the reports, and returns the nodes whose interfaces have changed. */
   Set<String> update(Map<String, SpeakerReport> next, long now) {
     Set<String> changed = new HashSet<>();
     Map<String, Reported> all = new HashMap<>();
@@ -123,7 +116,7 @@ final class Reports {
     return unable;
   }
 
-  /** The other candidates of an address that lack less than {@code own} to carry its traffic. */
+  /** Returns the other candidates that can carry the address's traffic better than {@code own}. */
   Set<String> betterThan(Fitness own, Assignment assignment) {
     if (own.missing().isEmpty()) {
       return Set.of();
@@ -136,7 +129,7 @@ final class Reports {
         .collect(Collectors.toSet());
   }
 
-  /** What a candidate lacks by its own report; without a report it lacks everything. */
+  /** Returns a candidate's fitness according to its report, or the lowest without a report. */
   Fitness fitness(Candidate candidate, IpAddress address) {
     Reported known = reports.get(candidate.node());
     return known == null
@@ -144,7 +137,7 @@ final class Reports {
         : Fitness.of(known.report().links(), candidate.links(), address);
   }
 
-  /** A node without a report is assumed to be able. */
+  /** A node without a report is assumed to have a usable interface. */
   private boolean couldAnswer(Candidate candidate, IpAddress address) {
     Reported known = reports.get(candidate.node());
     return known == null || OwnLinks.carries(known.report().links(), address, candidate.links());

@@ -8,32 +8,20 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/**
- * All that a decision about one address depends on.
- *
- * @param assignment what the plan says of the address; empty when no Service holds it
- * @param peers the state of the other nodes; a node that is missing is {@link NodeStatus#UNKNOWN}.
- *     A restarted speaker is {@link NodeStatus#RESTARTED}, and not the owner, until it has joined
- *     the cluster again
- * @param unable the other candidates that fail a check, or report no interface with a carrier for
- *     the address
- * @param ownerSettled whether the owner has been {@link NodeStatus#UP} and able for long enough to
- *     be given the address back
- * @param own this node's claim, marked if it is in doubt; present while it answers
- * @param resuming whether this node may have answered under the present assignment and is silent
- *     now: it lost its carrier, stood still or has just started. Another may answer by now
- * @param rival the highest claim of another node, by {@link ClaimOrder}. It is dropped when it is
- *     no longer repeated or its process has died: nobody would answer for the address otherwise
- * @param epochSeen the highest epoch known for the address, this node's earlier ones included; 0
- *     for none
- * @param probe what the LAN answered
- * @param carrier whether an interface that the address would be announced on has its carrier
- * @param eligible whether this node may take the address: it passes the checks, has a usable
- *     interface and is not about to stop
- * @param better the other candidates that can carry the address's traffic better than this node as
- *     things stand, by what they last reported ({@link io.herald.actors.plan.Fitness})
- * @param outdone whether that has lasted for longer than is tolerated
- */
+/** The inputs of the decision about one address.
+ * @param assignment the plan's entry for the address; empty if no Service holds it
+ * @param peers the status of the other nodes; a missing node is {@link NodeStatus#UNKNOWN}. A speaker is {@link NodeStatus#RESTARTED}, and not the owner, until it has rejoined the cluster
+ * @param unable the other candidates that fail a check, or report no interface with a carrier for the address
+ * @param ownerSettled whether the owner has been {@link NodeStatus#UP} and usable for long enough to get the address back
+ * @param own this node's claim while it answers, marked if it is in doubt
+ * @param resuming whether this node may have answered under the current assignment before it lost its carrier, was paused or restarted. Another node may have taken over meanwhile
+ * @param rival the highest claim of another node, by {@link ClaimOrder}. It is dropped when it is no longer repeated or its process has died, or else nobody would answer for the address
+ * @param epochSeen the highest known epoch of the address, including this node's; 0 for none
+ * @param probe the result of probing the LAN
+ * @param carrier whether an interface that the address would be announced on has a carrier
+ * @param eligible whether this node may take the address: it passes the checks, has a usable interface and is not about to stop
+ * @param better the other candidates that, by their last reports, can carry the address's traffic better than this node ({@link io.herald.actors.plan.Fitness})
+ * @param outdone whether {@code better} has been non-empty for longer than is tolerated */
 public record Situation(
     String node,
     Optional<Assignment> assignment,
@@ -55,7 +43,7 @@ public record Situation(
     return other.equals(node) ? NodeStatus.UP : peers.getOrDefault(other, NodeStatus.UNKNOWN);
   }
 
-  /** The epoch of this node's claim, 0 without. */
+  /** Returns the epoch of this node's claim, or 0 if it has none. */
   long ownEpoch() {
     return own.map(Claim::epoch).orElse(0L);
   }

@@ -12,12 +12,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/**
- * A node's interfaces as it reports them to others. A gain counts at once; a loss (of the carrier,
- * an address, a route or the whole interface) counts when it has lasted for {@link
- * Fitness#TOLERATED}. Placement follows the reports and does not move addresses back, so a short
- * loss would move them for good. Not thread-safe.
- */
+/** Debounces the interface state that a node reports. A gain counts at once, but the loss of a carrier, address, route or interface only after {@link Fitness#TOLERATED}. Placement follows the reports and does not move addresses back, so a short loss would move them permanently. Not thread-safe. */
 public final class SteadyLinks {
 
   private static final Comparator<Cidr> ORDER =
@@ -33,17 +28,12 @@ public final class SteadyLinks {
 
   private record Route(Cidr to) {}
 
-  /** What is missing but still counts, and since when. */
+  /** The parts that are missing but still reported, and since when. */
   private final Map<Part, Long> missing = new HashMap<>();
 
   private Map<String, Link> counting = Map.of();
 
-  /**
-   * Returns the interfaces to report now.
-   *
-   * @param seen the interfaces as they are
-   * @param now as {@link System#nanoTime}
-   */
+  /** Returns the interfaces to report, given their actual state at {@code now}. */
   public List<Link> update(List<Link> seen, long now) {
     Map<String, Link> next = new TreeMap<>();
     for (Link link : seen) {
@@ -60,10 +50,7 @@ public final class SteadyLinks {
     return List.copyOf(next.values());
   }
 
-  /**
-   * Whether something is missing that still counts, so that {@link #update} will soon answer
-   * differently.
-   */
+  /** Returns whether a loss is pending, so that the result of {@link #update} will soon change. */
   public boolean isWaiting() {
     return !missing.isEmpty();
   }

@@ -13,15 +13,7 @@ import io.herald.announcer.takeover.Decision.Provisional;
 import io.herald.announcer.takeover.Decision.StopAnswering;
 import java.util.Optional;
 
-/**
- * Whether this node is to answer for an address now. {@link #decide} is read from top to bottom:
- * the first rule that applies decides. The table of every combination is in {@code
- * announcer/DESIGN.md}, and a test compares the two.
- *
- * <p>An owner that was never heard may be alive, as a node that has just started judges nobody. A
- * standby before us that was never heard is passed over: waiting for it could leave the address
- * without an answer, and if both answer, epochs and names settle it.
- */
+/** Decides whether this node should answer for an address. In {@link #decide}, the first rule that applies wins. {@code announcer/DESIGN.md} has the full table, and a test compares the two. <p>An owner that was never heard is assumed to be alive, since this node may have just started. An earlier standby that was never heard is skipped: waiting for it could leave the address unanswered, and if both nodes answer, epochs and names settle the conflict. */
 public final class Takeover {
   private final Situation now;
   private final Assignment plan;
@@ -38,12 +30,7 @@ public final class Takeover {
         .orElseGet(() -> new StopAnswering("no Service holds it"));
   }
 
-  /**
-   * Whether an address is handed to this node too late, as another node answers for it by now. The
-   * message waits while the cluster connects again, and its sender has yielded meanwhile.
-   *
-   * @param sender the node that hands it over
-   */
+  /** Returns whether a hand-over from {@code sender} is outdated because another node answers by now. That happens when the message waited for the cluster to reconnect, and its sender has yielded. */
   static boolean comesLate(Situation now, String sender) {
     return now.own().isEmpty()
         && now.rival()
@@ -78,10 +65,7 @@ public final class Takeover {
     return answering() ? answeringUnplanned() : silentUnplanned();
   }
 
-  /**
-   * The claim of another node that this one yields to. A node that answers yields to a suspected
-   * one as well: it was heard after all, and the LAN is to be asked before its claim is outbid.
-   */
+  /** Returns the claim that this node has to yield to. A node that answers also yields to a node that seems down, since its claim did arrive, and the LAN must be probed before overriding it. */
   private Optional<Claim> standingRival() {
     return outranking()
         .filter(rival -> answering() || now.status(rival.node()) != NodeStatus.NODE_DOWN);
@@ -97,12 +81,7 @@ public final class Takeover {
 
   // ---- this node cannot carry the traffic, and another can
 
-  /**
-   * A node that has lost its address or its routes may be heard by nobody. Then its standby
-   * considers it dead and probes for the address, so this node must let it have the address from
-   * the first moment on. If the loss lasts and the node is still heard, it hands over itself. In
-   * any case it answers until another does.
-   */
+  /** A node that has lost its address or routes may be unreachable. Its standby then considers it dead and probes for the address, so this node has to ignore such probes from the start. If the loss lasts and the node is still heard, it hands the address over itself. In both cases it answers until another node does. */
   private Decision stepBack() {
     String reason = "this node lacks an address or a route that others have";
     return plan.candidates().stream()
@@ -114,7 +93,7 @@ public final class Takeover {
         .orElseGet(() -> new AnswerUntilReplaced(reason));
   }
 
-  // ---- the plan says this node
+  // ---- the plan names this node
 
   private Decision planned() {
     long epoch = Math.max(plan.epoch(), now.ownEpoch());
@@ -136,7 +115,7 @@ public final class Takeover {
         : new Announce(epoch, "planned");
   }
 
-  // ---- the plan says another
+  // ---- the plan names another node
 
   private Decision answeringUnplanned() {
     Optional<String> first = firstInLine();
@@ -198,7 +177,7 @@ public final class Takeover {
     return !now.unable().contains(node);
   }
 
-  // ---- asking the LAN
+  // ---- probing the LAN
 
   /**
    * Claims the address unless the LAN shows that it is taken. An address in use is defended against
@@ -218,7 +197,7 @@ public final class Takeover {
     };
   }
 
-  // ---- giving it to another
+  // ---- handing the address over
 
   private Decision passOn(String reason) {
     return plan.candidates().stream()

@@ -6,18 +6,13 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 
-/**
- * Speakers that announce the same address as this node while neither the hello nor the cluster
- * connects the two. They cannot compare epochs, and both would go on. So the one that announces
- * against its own plan gives way. If each has a plan of its own, the lower node name gives way
- * after a while. Not thread-safe; all times are of {@link System#nanoTime}.
- */
+/** Resolves conflicts with speakers that announce the same address while neither the hello nor the cluster connects them, so that epochs cannot be compared. The speaker that announces against its own plan yields. If their plans differ, the lower node name yields after a while. Not thread-safe; times are those of {@link System#nanoTime}. */
 final class UnheardRivals {
 
-  /** If claims do get through, they have settled it by then. */
+  /** If claims do get through, they have resolved the conflict by then. */
   private static final Duration TOLD = Duration.ofMillis(500);
 
-  /** If both have the same plan, one has given way by then. */
+  /** If both speakers have the same plan, one has yielded by then. */
   private static final Duration AT_ODDS = Duration.ofSeconds(3);
 
   /** Two speakers that both announce see each other about once a second. */
@@ -27,13 +22,10 @@ final class UnheardRivals {
 
   private final Map<IpAddress, Seen> seen = new HashMap<>();
 
-  /**
-   * A rival has been seen announcing.
-   *
-   * @param mine this node's claim
-   * @param planned whether this node's plan says that the rival is to announce
-   * @return the claim that the rival is assumed to have
-   */
+  /** Records that a rival was seen announcing.
+ * @param mine this node's claim
+ * @param planned whether this node's plan says that the rival is to announce
+ * @return the claim that the rival is assumed to have */
   Claim claimOf(String rival, Claim mine, boolean planned, long now) {
     Seen before = seen.get(mine.address());
     long first = before == null || now - before.last() > GONE.toNanos() ? now : before.first();

@@ -13,9 +13,7 @@ import java.util.Spliterators;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/**
- * What is announced, as a live view: it is read for each address, so a copy would cost too much.
- */
+/** A live view of the announced addresses. It is read too often to be copied. */
 final class Announced extends AbstractMap<IpAddress, AnnouncedAddress> {
 
   private final Map<IpAddress, Answer> answers;
@@ -57,7 +55,7 @@ final class Announced extends AbstractMap<IpAddress, AnnouncedAddress> {
         return answers.values().stream().map(part).iterator();
       }
 
-      /** The inherited one promises a size, and a stream fails if an announcer changes it. */
+      /** The default reports a size, so a stream would fail if the map changes meanwhile. */
       @Override
       public Spliterator<T> spliterator() {
         return Spliterators.spliteratorUnknownSize(iterator(), Spliterator.CONCURRENT);

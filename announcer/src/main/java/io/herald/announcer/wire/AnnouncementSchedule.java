@@ -3,39 +3,20 @@ package io.herald.announcer.wire;
 import io.herald.actors.net.IpFamily;
 import java.util.List;
 
-/**
- * Which frames announce an address, and when.
- *
- * <p>What: stations replace a cached hardware address on hearing a gratuitous ARP request or, for
- * IPv6, an unsolicited advertisement with the override flag. Some learn from the reply form only;
- * within a second of its last update Linux accepts that only with our own address as its target
- * hardware address. Neither helps a station without an entry, nor an advertisement one whose entry
- * has failed. A unicast request from the address does, and its answer shows which clients need no
- * other; for that we remember who asked.
- *
- * <p>When: the first frame ends the outage, and the next few make up for its loss. With repeats at
- * 20, 50, 100 and 200 ms, losing the first one, two or three frames costs about 20, 50 or 100 ms;
- * with MetalLB's and keepalived's one second, a lost frame costs a second. The 200 ms to 5 s ones
- * are for switches that are still learning or opening a port, and reply forms at 1.1 and 5 s for
- * stations that limit how often an entry may change. After that a slow refresh keeps switches from
- * forgetting the port, which no station's own cache would notice.
- */
+/** Defines which frames announce an address, and when. <p>Hosts replace a cached MAC address when they receive a gratuitous ARP request or an unsolicited neighbor advertisement with the override flag. Some learn only from a gratuitous reply. None of these helps a host without a cache entry, and an advertisement does not repair a failed entry. A unicast request from the address does, so known clients get one until they reply. <p>The first frame ends the outage, and the next few make up for its loss: with repeats at 20, 50 and 100 ms, losing one, two or three frames costs that long, instead of the second that it costs with MetalLB or keepalived. The repeats from 200 ms to 5 s are for switches that are still learning or opening a port, and the replies at 1.1 and 5 s for hosts that limit how often an entry may change. Afterwards a slow refresh keeps the switches from forgetting the port. */
 final class AnnouncementSchedule {
 
-  /**
-   * One step.
-   *
-   * @param atMillis time since the start
-   * @param gratuitous a gratuitous request, or an unsolicited advertisement
-   * @param reply the reply form as well (IPv4 only)
-   * @param clients unicast requests to the clients that have not acknowledged yet
-   */
+  /** One step of the schedule.
+ * @param atMillis the time since the start
+ * @param gratuitous whether to send a gratuitous request or an unsolicited advertisement
+ * @param reply whether to send a gratuitous reply (IPv4 only)
+ * @param clients whether to send unicast requests to the clients that have not replied yet */
   record Step(long atMillis, boolean gratuitous, boolean reply, boolean clients) {}
 
   private static final List<Step> IPV4 =
       List.of(
-          // The first frame is a step of its own: of many addresses, each one's first frame goes
-          // out before anything else.
+          // The first frame is a separate step, so that the first frames of all addresses go out
+          // before anything else.
           new Step(0, true, false, false),
           new Step(0, false, true, true),
           new Step(20, true, false, false),
@@ -58,10 +39,7 @@ final class AnnouncementSchedule {
     return family == IpFamily.IPV4 ? IPV4 : IPV6;
   }
 
-  /**
-   * The step to take after {@code step}: the next one, unless it comes late and the one behind it
-   * is due as well and says the same.
-   */
+  /** Returns the step after {@code step}, skipping overdue ones that a later step makes redundant. */
   static int after(List<Step> steps, int step, long elapsedMillis) {
     int next = step + 1;
     while (next + 1 < steps.size()

@@ -11,10 +11,10 @@ import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 
-/** An address that we answer for. The capture threads read it on every request. */
+/** The state of an address that this node answers for, shared with the capture threads. */
 final class Answer {
 
-  /** Between two reactions to claims of other stations. */
+  /** The minimum time between two reactions to other hosts' claims. */
   private static final long CONFLICT_INTERVAL_NANOS = 1_000_000_000;
 
   final IpAddress address;
@@ -30,10 +30,10 @@ final class Answer {
   private volatile AnnouncedAddress announced;
   private volatile LinkSelection links;
 
-  /** Whether clients were asked and their answers are awaited. */
+  /** Whether replies to unicast requests are expected from clients. */
   volatile boolean asking;
 
-  /** Withdrawn: announcements that are still due are not sent. */
+  /** Whether the address was withdrawn, which cancels its remaining announcements. */
   private volatile boolean ended;
 
   Answer(AnnouncedAddress announced) {
@@ -42,7 +42,7 @@ final class Answer {
     this.links = announced.links();
   }
 
-  /** An answer without a claim, for warming up and for tests. */
+  /** Creates an entry with a placeholder claim, for the warm-up and for tests. */
   Answer(IpAddress address, LinkSelection links) {
     this(
         new AnnouncedAddress(
@@ -64,7 +64,7 @@ final class Answer {
     return !announced.quiet();
   }
 
-  /** Whether it is announced unasked. */
+  /** Returns whether gratuitous announcements are sent for it. */
   boolean makesItselfKnown() {
     return announces() && !announced.retiring();
   }
@@ -86,12 +86,12 @@ final class Answer {
     return links.includes(port.name());
   }
 
-  /** Whether to report a conflict that is seen now: once a second is enough. */
+  /** Returns whether a conflict may be reported now, which is at most once a second. */
   boolean reportsConflictAt(long now) {
     return isDue(nextReport, now);
   }
 
-  /** Whether to show a speaker with the same claim now that we are alive. */
+  /** Returns whether a proof of life may be sent to a rival speaker now. */
   boolean showsLifeAt(long now) {
     return isDue(nextSign, now);
   }

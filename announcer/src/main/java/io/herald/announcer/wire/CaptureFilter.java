@@ -8,39 +8,23 @@ import java.util.List;
 import java.util.StringJoiner;
 import java.util.TreeSet;
 
-/**
- * The kernel's filter for our capture: ARP and Neighbor Discovery frames whose sender or target is
- * in a pool, so that conflicts are seen as well. It follows the pools and not the addresses that we
- * announce: those change in a takeover, and clients would wait for the new filter. Replies to the
- * forwarding check always pass.
- *
- * <p>It may let through more than concerns us, never less; {@link Responder} looks exactly. So an
- * IPv6 range is widened to its common prefix.
- *
- * @param ranges the ranges let through, sorted and without overlaps; if empty, every ARP,
- *     solicitation and advertisement passes
- */
+/** The kernel's capture filter. It passes ARP and Neighbor Discovery frames whose sender or target is in a pool, and replies to the forwarding check. It follows the pools rather than the announced addresses, so that a takeover does not have to wait for a new filter. <p>It may pass too much but never too little, as {@link Responder} checks each frame again. An IPv6 range is widened to its common prefix.
+ * @param ranges sorted ranges without overlaps; if empty, all ARP and Neighbor Discovery passes */
 record CaptureFilter(List<IpRange> ranges) {
 
-  /**
-   * Lets every ARP, solicitation and advertisement through; for unknown pools, and for too many.
-   */
+  /** Passes all ARP and Neighbor Discovery. It is used if the pools are unknown or too many. */
   static final CaptureFilter BROAD = new CaptureFilter(List.of());
 
-  /** A kernel filter has 4,096 instructions at most; beyond it filters in user space. */
+  /** A kernel filter is limited to 4,096 instructions; libpcap runs longer ones in user space. */
   private static final int MAX_RANGES = 128;
 
-  // Offsets: senders and targets in an ARP packet; type and target in an ICMPv6 message behind a
-  // plain IPv6 header.
+  // Fields of an ARP packet, and of an ICMPv6 message behind a plain IPv6 header.
   private static final String ARP_SENDER = "arp[14:4]";
   private static final String ARP_TARGET = "arp[24:4]";
   private static final String IS_NDP = "ip6[6] = 58 and (ip6[40] = 135 or ip6[40] = 136)";
   private static final int IPV6_SOURCE = 8;
 
-  /**
-   * Answers to probes of other hosts, whose addresses are in no pool: ARP replies, and
-   * advertisements to a link-local address.
-   */
+  /** Matches replies to probes of other nodes, whose addresses are not in a pool: ARP replies, and advertisements to a link-local address. */
   private static final String SIGNS_OF_LIFE =
       "(arp[6:2] = 2)" + " or (ip6[6] = 58 and ip6[40] = 136 and ip6[24:2] = 0xfe80)";
 
@@ -73,11 +57,7 @@ record CaptureFilter(List<IpRange> ranges) {
     return ranges.isEmpty() || ranges.stream().anyMatch(range -> range.contains(address));
   }
 
-  /**
-   * The filter in libpcap's language. The handle's direction takes the place of {@code inbound}:
-   * after a change libpcap itself applies the filter to the next frame, cannot tell its direction,
-   * and would drop it.
-   */
+  /** Returns the filter in libpcap's syntax. The handle's direction is used instead of {@code inbound}: after a change, libpcap filters the next frame itself, cannot tell its direction, and would drop it. */
   String expression() {
     if (ranges.isEmpty()) {
       return "arp or (" + IS_NDP + ") or " + PROBE_REPLIES;
@@ -111,11 +91,7 @@ record CaptureFilter(List<IpRange> ranges) {
     return "(%s >= %d and %s <= %d)".formatted(field, first, field, last);
   }
 
-  /**
-   * Compares the address at {@code offset} with the range's common prefix, word by word. With
-   * comparisons and not with a mask: libpcap 1.10's optimizer turns {@code field & 0xffffffff = 0}
-   * followed by another condition into "never".
-   */
+  /** Compares the address at {@code offset} with the range's common prefix, word by word. It avoids masks, because libpcap 1.10's optimizer turns {@code field & 0xffffffff = 0} followed by another condition into "never". */
   private static String inPrefix(int offset, IpRange range) {
     StringJoiner words = new StringJoiner(" and ", "(", ")");
     words.setEmptyValue("ip6");

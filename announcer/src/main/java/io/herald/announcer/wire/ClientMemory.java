@@ -12,21 +12,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/**
- * The clients that asked for an address on one interface, and whose caches must change when it
- * moves. Bounded: the client that asked longest ago is forgotten first, so a flood of false
- * requests can only push out real clients.
- *
- * <p>The capture thread writes it, the announcing thread reads it.
- */
+/** The clients that asked for an address on one interface, whose caches must be updated when it moves. The least recent client is evicted first, so a flood of requests cannot exhaust memory. <p>The capture thread writes it, and the announcing thread reads it. */
 final class ClientMemory {
 
-  /**
-   * A client.
-   *
-   * @param address where its request came from
-   * @param mac its hardware address
-   */
+  /** The source addresses of a client's request. */
   record Client(IpAddress address, MacAddress mac) {}
 
   private record Pair(IpAddress address, Client client) {}
@@ -42,7 +31,7 @@ final class ClientMemory {
     this.capacity = capacity;
   }
 
-  /** {@code client} has just asked for {@code address}. */
+  /** Records that {@code client} has just asked for {@code address}. */
   synchronized void remember(IpAddress address, Client client) {
     Pair pair = new Pair(address, client);
     LinkedHashSet<Client> clients =
@@ -68,7 +57,6 @@ final class ClientMemory {
     }
   }
 
-  /** Forgets every client of {@code address}. */
   synchronized void forget(IpAddress address) {
     Set<Client> clients = byAddress.remove(address);
     if (clients != null) {

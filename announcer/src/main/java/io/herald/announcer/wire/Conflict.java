@@ -3,11 +3,8 @@ package io.herald.announcer.wire;
 import io.herald.actors.net.IpAddress;
 import io.herald.actors.net.MacAddress;
 
-/**
- * Another station claims an address that we announce, or answer for in its owner's name.
- *
- * @param mac the hardware address of the other station
- * @param link the name of our interface that saw it
- * @param speaker whether the other station is a speaker
- */
+/** Another host claims an address that this node announces or stands in for.
+ * @param mac the other host's MAC address
+ * @param link the name of the interface that received the claim
+ * @param speaker whether the other host is a speaker */
 public record Conflict(IpAddress address, MacAddress mac, String link, boolean speaker) {}

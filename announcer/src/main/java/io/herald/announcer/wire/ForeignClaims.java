@@ -5,20 +5,16 @@ import io.herald.actors.net.MacAddress;
 import java.util.Map;
 import java.util.function.Predicate;
 
-/**
- * Decides what it means when another station claims an address or probes for it: the answer to a
- * probe of ours, a conflict, or a speaker that has to see that we are alive. Called on the capture
- * threads.
- */
+/** Classifies another host's claim or probe: it may be the result of this node's probe, a conflict, or come from a speaker that needs proof that this node is alive. Called on the capture threads. */
 final class ForeignClaims {
 
-  /** What follows from a claim. Must not block. */
+  /** Receives the results. Must not block. */
   interface Events {
 
-    /** A station has, or is about to take, an address that we probe for. */
+    /** A host has, or is about to take, an address that this node is probing for. */
     void found(FramePort port, ProbeResult.Held held);
 
-    /** A station claims an address that we answer for. At most once a second for each address. */
+    /** A host claims one of this node's addresses. Called at most once a second per address. */
     void conflict(FramePort port, Answer answer, Conflict conflict);
   }
 
@@ -26,22 +22,14 @@ final class ForeignClaims {
   private final Predicate<IpAddress> probed;
   private final Events events;
 
-  /**
-   * @param answers what we answer for
-   * @param probed whether we are probing for an address
-   */
+  /** {@code probed} tests whether this node is probing for an address. */
   ForeignClaims(Map<IpAddress, Answer> answers, Predicate<IpAddress> probed, Events events) {
     this.answers = answers;
     this.probed = probed;
     this.events = events;
   }
 
-  /**
-   * A station claims an address, or probes for it.
-   *
-   * @param speaker whether the station is a speaker
-   * @param now as {@link System#nanoTime}
-   */
+  /** Handles a claim or probe from {@code mac}. {@code now} is a {@link System#nanoTime}. */
   void claimed(
       FramePort port,
       IpAddress address,
@@ -67,10 +55,7 @@ final class ForeignClaims {
     }
   }
 
-  /**
-   * An answer in a speaker's name may come from the memory of a switch, and the speaker be dead. It
-   * counts only while we are giving the address away, as a sign that another speaker has taken it.
-   */
+  /** A reply in a speaker's name may come from a switch's cache after the speaker has died. It counts only while this node is giving up the address, as a sign that the other speaker has taken it. */
   private static boolean isConflict(Answer answer, boolean speaker, Evidence evidence) {
     return !speaker || evidence == Evidence.QUESTION || !answer.announces();
   }

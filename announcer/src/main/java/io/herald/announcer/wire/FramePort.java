@@ -5,12 +5,9 @@ import io.herald.announcer.standin.Port;
 /** An interface to answer and announce on. */
 interface FramePort extends Port {
 
-  /** The clients that asked here. */
+  /** Returns the clients that have sent requests on this interface. */
   ClientMemory clients();
 
-  /**
-   * Whether another interface of ours on the same segment answers instead, so that the address has
-   * one hardware address there.
-   */
+  /** Returns whether another local interface on the same segment answers instead, so that the address has only one MAC address there. */
   boolean yieldsTo(Answer answer);
 }

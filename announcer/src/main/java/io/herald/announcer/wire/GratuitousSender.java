@@ -21,26 +21,17 @@ import java.util.PriorityQueue;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Sends the announcements of {@link AnnouncementSchedule}, one series for each address and
- * interface, then refreshes for as long as the address is announced.
- *
- * <p>Made for thousands of addresses at once. First frames go out before everything else, as fast
- * as the kernel takes them. Repeats have a budget, and one that is so late that the next is due is
- * left out. The more addresses are on the move, the fewer clients are asked for each.
- *
- * <p>Not thread-safe; the caller tells the time.
- */
+/** Sends the announcements of {@link AnnouncementSchedule}, one series for each address and interface, and then refreshes the address periodically. <p>It handles thousands of addresses at once. First frames are sent before anything else, as fast as the kernel accepts them. Repeats are rate-limited, and skipped if the next one is already due. The more addresses are moving, the fewer clients get a unicast request for each. <p>Not thread-safe; the caller supplies the time. */
 final class GratuitousSender {
 
   private static final long MILLI = 1_000_000;
   private static final int MAX_CLIENTS = 32;
   private static final int CLIENTS_IN_ALL = 2048;
 
-  /** Between two defences of an address (RFC 5227, 2.4). */
+  /** The minimum time between two defenses of an address (RFC 5227, 2.4). */
   private static final long DEFENCE_NANOS = Duration.ofSeconds(10).toNanos();
 
-  /** First announcements are not held back. */
+  /** This limit does not apply to first announcements. */
   private static final int REPEATS_PER_SECOND = 10_000;
 
   private record Key(IpAddress address, FramePort port) {}
@@ -80,21 +71,14 @@ final class GratuitousSender {
   private final PacketCeiling ceiling;
   private int bursting;
 
-  /**
-   * @param refresh mean time between two refreshes, zero for none
-   * @param ceiling shared with the probes
-   */
+  /** {@code refresh} is the mean refresh interval, or zero to disable refreshes. */
   GratuitousSender(Duration refresh, PacketCeiling ceiling, long now) {
     this.ceiling = ceiling;
     refreshNanos = refresh.toNanos();
     budget = new FrameBudget(REPEATS_PER_SECOND, now);
   }
 
-  /**
-   * Starts and ends the series of an address so that they match what is announced now.
-   *
-   * @param answer what is announced, {@code null} for nothing
-   */
+  /** Starts and ends the series of an address to match {@code answer}, which is null if withdrawn. */
   void sync(
       IpAddress address, @Nullable Answer answer, Collection<? extends FramePort> ports, long now) {
     for (FramePort port : ports) {
@@ -152,10 +136,7 @@ final class GratuitousSender {
     }
   }
 
-  /**
-   * Defends an address against another claim: one announcement, at most one in the defence interval
-   * (RFC 5227, 2.4 c).
-   */
+  /** Answers a conflict with one announcement, at most once per interval (RFC 5227, 2.4 c). */
   void defend(Answer answer, FramePort port, long now) {
     Key key = new Key(answer.address, port);
     Long last = defences.get(key);
@@ -165,7 +146,7 @@ final class GratuitousSender {
     }
   }
 
-  /** {@code client} has answered, so it knows the new owner. */
+  /** Records that {@code client} has replied, so it knows the new owner. */
   void acknowledged(Answer answer, FramePort port, IpAddress client) {
     Series running = series.get(new Key(answer.address, port));
     if (running != null && running.silent != null) {
@@ -173,11 +154,7 @@ final class GratuitousSender {
     }
   }
 
-  /**
-   * Sends what is due.
-   *
-   * @return when to call again, {@link Long#MAX_VALUE} for not before something is started
-   */
+  /** Sends what is due. Returns when to call again, or {@link Long#MAX_VALUE} if idle. */
   long pump(long now) {
     while (!first.isEmpty()) {
       if (!first.element().cancelled && ceiling.firstAt(now, 1) > now) {
@@ -229,18 +206,14 @@ final class GratuitousSender {
     }
   }
 
-  /**
-   * An announcement for the switches, and a question that finds a silent station with the same
-   * address. The answer comes to the interface's own address alone. A probe will not do: with IPv6
-   * its answer goes to everybody, and RFC 5227, 2.1 wants no periodic ones.
-   */
+  /** Sends an announcement for the switches, and an ordinary request that finds a silent host with the same address. A probe is not suitable: with IPv6 its reply goes to all hosts, and RFC 5227, 2.1 forbids periodic probes. */
   private static int refresh(Series series) {
     question(series.answer.address, series.port)
         .ifPresent(frame -> series.port.send(frame.encode()));
     return 1 + sendGratuitous(series.answer, series.port);
   }
 
-  /** Empty if the interface has no address to ask from. */
+  /** Builds a request for the address, unless the interface has no source address for it. */
   private static Optional<EthernetFrame> question(IpAddress address, FramePort port) {
     return port.link().subnets().stream()
         .map(Cidr::address)
@@ -290,7 +263,7 @@ final class GratuitousSender {
     return 1;
   }
 
-  /** Clients beyond {@code room} are asked with the next step. */
+  /** Sends unicast requests to at most {@code room} clients. The others wait for the next step. */
   private int askClients(Series series, int room) {
     List<ClientMemory.Client> silent = series.silent;
     if (silent == null) {

@@ -13,13 +13,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * One interface's membership in solicited-node groups. Only joining both opens the interface's own
- * filter and has switches deliver the group here (MLD). The sockets receive nothing.
- *
- * <p>A socket can join a limited number of groups, some 360 with the defaults of older kernels. Not
- * thread-safe.
- */
+/** One interface's membership in solicited-node groups. Joining a group opens the interface's multicast filter and makes switches deliver the group here (MLD). The sockets receive nothing. <p>A socket can join only about 360 groups with the defaults of older kernels. Not thread-safe. */
 final class GroupMembership implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(GroupMembership.class);
@@ -61,7 +55,7 @@ final class GroupMembership implements AutoCloseable {
     return new InetSocketAddress(group.toInetAddress(), 0);
   }
 
-  /** Looked up once, as the platform reads every interface of the node for it. */
+  /** The result is cached, because the JDK reads all of the node's interfaces to find one. */
   private NetworkInterface device() throws IOException {
     NetworkInterface known = device;
     if (known == null) {

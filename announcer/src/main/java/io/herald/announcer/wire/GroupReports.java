@@ -10,14 +10,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 
-/**
- * Repeats the report of an interface's groups after it has come up. The kernel reports only once,
- * when the carrier appears, and the switch may not forward yet. Without repeats no solicitation is
- * delivered until the next query: 10 s behind a Linux bridge. {@link GroupMembership} joins the
- * groups.
- *
- * <p>Not thread-safe; the caller tells the time.
- */
+/** Repeats the report of an interface's groups after it has come up. The kernel reports only once, when the carrier appears, and the switch may not forward yet. Without repeats no solicitation is delivered until the next query: 10 s behind a Linux bridge. {@link GroupMembership} joins the groups. <p>Not thread-safe; the caller supplies the time. */
 final class GroupReports {
 
   private static final long MILLI = 1_000_000;
@@ -39,26 +32,21 @@ final class GroupReports {
   private final Map<FramePort, Repeats> running = new HashMap<>();
   private final Collection<IpAddress> groups;
 
-  /** Reports what is in {@code groups} at that time; other threads may change it. */
+  /** {@code groups} is a live view, which other threads may change. */
   GroupReports(Collection<IpAddress> groups) {
     this.groups = groups;
   }
 
-  /** The interface has come up. */
+  /** Starts the repeats for an interface that has come up. */
   void start(FramePort port, long now) {
     running.put(port, new Repeats(now));
   }
 
-  /** The interface is gone. */
   void forget(FramePort port) {
     running.remove(port);
   }
 
-  /**
-   * Sends what is due.
-   *
-   * @return when to call again, {@link Long#MAX_VALUE} for not before something is started
-   */
+  /** Sends what is due. Returns when to call again, or {@link Long#MAX_VALUE} if idle. */
   long pump(long now) {
     long next = Long.MAX_VALUE;
     Iterator<Map.Entry<FramePort, Repeats>> entries = running.entrySet().iterator();

@@ -10,16 +10,13 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 
-/**
- * Finds kernel settings of this node that get in the way of announcing. They are read on request,
- * as the kernel reports no changes.
- */
+/** Finds kernel settings that interfere with announcing. They are read on request, because the kernel does not report changes. */
 final class KernelChecks {
 
   /** Where kube-proxy puts the address of every Service in IPVS mode. */
   private static final String IPVS = "kube-ipvs0";
 
-  /** An address behind the default route: one for documentation (RFC 5737). */
+  /** A documentation address (RFC 5737), which only the default route covers. */
   private static final IpAddress FAR_AWAY = IpAddress.parse("192.0.2.1");
 
   private static final int STRICT = 1;
@@ -28,10 +25,7 @@ final class KernelChecks {
   private final Path settings;
   private final Routes.Lookup routes;
 
-  /**
-   * @param devices {@code /sys/class/net}
-   * @param settings {@code /proc/sys/net/ipv4/conf}
-   */
+  /** The paths are {@code /sys/class/net} and {@code /proc/sys/net/ipv4/conf}, except in tests. */
   KernelChecks(Path devices, Path settings, Routes.Lookup routes) {
     this.devices = devices;
     this.settings = settings;
@@ -43,12 +37,7 @@ final class KernelChecks {
         Path.of("/sys/class/net"), Path.of("/proc/sys/net/ipv4/conf"), Routes.Lookup.KERNEL);
   }
 
-  /**
-   * What is wrong now.
-   *
-   * @param links the interfaces in use
-   * @param announced the addresses that are answered for
-   */
+  /** Returns the current problems with these interfaces and announced addresses. */
   List<WireProblem> problems(List<Link> links, Collection<IpAddress> announced) {
     List<WireProblem> problems = new ArrayList<>();
     if (Files.exists(devices.resolve(IPVS))) {
@@ -107,12 +96,12 @@ final class KernelChecks {
     }
   }
 
-  /** The value in force on an interface: the higher of its own and that of all. */
+  /** Returns the effective value: the higher of the interface's own and that of {@code all}. */
   private Optional<Integer> setting(Link link, String name) {
     try {
       return Optional.of(Math.max(read("all", name), read(link.name(), name)));
     } catch (IOException | NumberFormatException e) {
-      // Hidden from the container, or the interface has just gone.
+      // The file is hidden from the container, or the interface has just been removed.
       return Optional.empty();
     }
   }

@@ -11,23 +11,16 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * The thread that follows the node's interfaces: it reads their state whenever the kernel reports a
- * change, and passes on differences. It also does slow work on interfaces: opening captures,
- * joining groups.
- */
+/** The thread that follows the node's interfaces: it reads their state whenever the kernel reports a change, and passes on differences. It also does slow work, such as opening captures and joining groups. */
 final class LinkMonitor implements Executor, AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(LinkMonitor.class);
   private static final Duration POLL = Duration.ofSeconds(1);
 
-  /** Events can be lost when thousands come at once. */
+  /** The state is read this often anyway, since events can be lost when thousands come at once. */
   private static final Duration SAFETY = Duration.ofSeconds(30);
 
-  /**
-   * Starting pods causes hundreds of changes: the first is looked at immediately, the others
-   * together.
-   */
+  /** Starting pods causes hundreds of changes. The first is handled at once, the rest in batches. */
   private static final long PAUSE_NANOS = 20_000_000;
 
   private static final long STACK_BYTES = 512 << 10;
@@ -82,7 +75,7 @@ final class LinkMonitor implements Executor, AutoCloseable {
     }
   }
 
-  /** Passes on the state again in a second, even if it is the same, because something failed. */
+  /** Reports the state again in a second even if it is unchanged, to retry after a failure. */
   void retrySoon() {
     impatient = true;
   }

@@ -19,12 +19,7 @@ import org.pcap4j.core.PcapNativeException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * The open interfaces: has a {@link LinkResponder} for each usable interface that {@link
- * LinkMonitor} finds, with its groups and its filter.
- *
- * <p>For the monitor's thread only, except {@link #open} and {@link #groups}.
- */
+/** Keeps a {@link LinkResponder} open for each usable interface that {@link LinkMonitor} finds, and manages its multicast groups and capture filter. <p>Only {@link #open} and {@link #groups} may be called from other threads than the monitor's. */
 final class LinkPorts implements AutoCloseable {
 
   /** Changes of the open interfaces. Called on the monitor's thread. */
@@ -68,21 +63,17 @@ final class LinkPorts implements AutoCloseable {
     this.problems = problems;
   }
 
-  /** The open interfaces. Any thread. */
+  /** Returns the open interfaces. */
   Collection<LinkResponder> open() {
     return open.values();
   }
 
-  /** The groups that are listened to: a live view. Any thread. */
+  /** Returns a live view of the joined groups. */
   Collection<IpAddress> groups() {
     return Collections.unmodifiableSet(groups.keySet());
   }
 
-  /**
-   * Opens and closes interfaces as they were found.
-   *
-   * @return whether every usable interface is open
-   */
+  /** Opens and closes interfaces to match the scan. Returns whether all usable ones are open. */
   boolean follow(LinkScanner.Scan scan) {
     Map<String, LinkResponder> next = new TreeMap<>();
     List<LinkResponder> ready = new ArrayList<>();
@@ -108,7 +99,7 @@ final class LinkPorts implements AutoCloseable {
     return complete;
   }
 
-  /** Takes an interface's new state. Returns whether it has to announce again. */
+  /** Applies an interface's new state. Returns whether it has to announce again. */
   private boolean update(LinkResponder port, Link link) {
     Link old = port.link();
     port.update(link);
@@ -168,9 +159,7 @@ final class LinkPorts implements AutoCloseable {
     }
   }
 
-  /**
-   * Sets the kernel's filter; it takes effect while it covers every address that is listened for.
-   */
+  /** Sets the preferred filter, which is used while it covers every captured address. */
   void prefer(CaptureFilter newFilter) {
     preferred = newFilter;
     uncovered.clear();
@@ -186,7 +175,7 @@ final class LinkPorts implements AutoCloseable {
     }
   }
 
-  /** Captures frames about {@code address}. Each call needs one of {@link #ignore}. */
+  /** Captures frames about {@code address} until a matching call of {@link #ignore}. */
   void listenFor(IpAddress address) {
     if (wanted.merge(address, 1, Integer::sum) > 1) {
       return;
@@ -196,7 +185,7 @@ final class LinkPorts implements AutoCloseable {
       applyFilter();
     }
     if (!address.isIpv4()) {
-      // Addresses may share a group, for it holds their last 24 bits only.
+      // Addresses may share a group, because it contains only their last 24 bits.
       IpAddress group = NeighborDiscovery.solicitedNodeGroup(address);
       if (groups.merge(group, 1, Integer::sum) == 1) {
         open.values().forEach(port -> join(port, group));
@@ -220,7 +209,7 @@ final class LinkPorts implements AutoCloseable {
     }
   }
 
-  /** Returns whether any is left. */
+  /** Returns whether the count is still positive. */
   private static boolean decrement(Map<IpAddress, Integer> counts, IpAddress key) {
     return counts.computeIfPresent(key, (k, count) -> count > 1 ? count - 1 : null) != null;
   }
@@ -237,10 +226,7 @@ final class LinkPorts implements AutoCloseable {
     }
   }
 
-  /**
-   * Joins every group again, then drops the old memberships: the kernel may have forgotten them
-   * with the interface's IPv6 state, and does not tell.
-   */
+  /** Joins every group again and drops the old memberships, which the kernel may have discarded silently with the interface's IPv6 state. */
   private void renewGroups(LinkResponder port) {
     GroupMembership old = memberships.put(port, new GroupMembership(port.link().index()));
     groups.keySet().forEach(group -> join(port, group));

@@ -35,17 +35,13 @@ final class LinkResponder implements FramePort, AutoCloseable {
 
   private static final int REMEMBERED_CLIENTS = 8192;
 
-  /** No frame waits for it. Only a libpcap before 1.10 needs it, to notice that it is to stop. */
+  /** This delays no frame. Only libpcap before 1.10 needs it, to notice a request to stop. */
   private static final int TIMEOUT_MILLIS = 500;
 
   private static final long STACK_BYTES = 512 << 10;
   private static final long JOIN_MILLIS = 2000;
 
-  /**
-   * Frames that waited longer in the kernel's buffer, as after a pause of the whole process, are
-   * dropped. The client has asked again by now (RFC 4861, RETRANS_TIMER) and knows the node that
-   * took over; a late answer would turn it back.
-   */
+  /** Frames that waited longer in the kernel's buffer, as after a pause of the whole process, are dropped. The client has asked again by now (RFC 4861, RETRANS_TIMER) and knows the node that took over; a late reply would point it to this node again. */
   private static final long STALE_MILLIS = 1000;
 
   private final PcapHandle handle;
@@ -137,7 +133,7 @@ final class LinkResponder implements FramePort, AutoCloseable {
     try {
       onFrame.accept(this, frame);
     } catch (RuntimeException e) {
-      // The library would log it, once for every frame.
+      // Otherwise the library would log it for every frame.
       LOG.debug("{}: a frame could not be handled", name(), e);
     }
   }
@@ -199,11 +195,7 @@ final class LinkResponder implements FramePort, AutoCloseable {
     }
   }
 
-  /**
-   * Leaves answers and announcements to an older interface on the same segment.
-   *
-   * @return whether that is news
-   */
+  /** Lets an older interface on the same segment answer instead. Returns whether that is a change. */
   boolean leaveTo(LinkResponder other) {
     boolean news = senior != other;
     senior = other;

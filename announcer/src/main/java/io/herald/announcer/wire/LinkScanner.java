@@ -23,14 +23,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Reads the state of the node's interfaces from {@code /sys/class/net} and, for their addresses and
- * routes, from the platform.
- *
- * <p>Left out: names that match an exclusion; loopback, anything that is not Ethernet or has the
- * NOARP flag; interfaces that are down; members of a bridge or a bond, whose master speaks for
- * them.
- */
+/** Reads the state of the node's interfaces from {@code /sys/class/net} and, for their addresses and routes, from the platform. <p>It skips interfaces that are excluded by name, down, loopback, NOARP or not Ethernet, and members of a bridge or bond, whose master answers for them. */
 final class LinkScanner {
 
   /** Where an interface's addresses come from. */
@@ -39,10 +32,10 @@ final class LinkScanner {
     /** The addresses of an interface, with their prefix lengths; empty when it is gone. */
     List<Cidr> of(String name) throws IOException;
 
-    /** Sorted, so that another order is no change. */
+    /** Addresses are sorted so that a different order does not count as a change. */
     Comparator<Cidr> ORDER = Comparator.comparing(Cidr::address).thenComparing(Cidr::prefixLength);
 
-    /** The platform's view. */
+    /** Reads the addresses through the JDK. */
     Addresses PLATFORM =
         name -> {
           NetworkInterface device = NetworkInterface.getByName(name);
@@ -56,18 +49,13 @@ final class LinkScanner {
     }
   }
 
-  /**
-   * The state of all interfaces.
-   *
-   * @param links the usable interfaces, by name
-   * @param unusable the others, by name, with the reason
-   * @param unreadable what could not be read, an interface or the folder of all, with the reason;
-   *     {@code links} has its state from the last scan
-   */
+  /** The state of all interfaces.
+ * @param links the usable interfaces, by name
+ * @param unusable the others, by name, with the reason
+ * @param unreadable the interfaces, or their directory, that could not be read, with the reason; they keep their previous state in {@code links} */
   record Scan(
       List<Link> links, SortedMap<String, String> unusable, SortedMap<String, String> unreadable) {
 
-    /** Before the first scan. */
     static final Scan NONE = new Scan(List.of(), new TreeMap<>(), new TreeMap<>());
 
     private Optional<Link> link(String name) {
@@ -156,7 +144,7 @@ final class LinkScanner {
     return new TreeMap<>(Map.of(key, value));
   }
 
-  /** Without the path that the platform puts in front. */
+  /** Returns the error message without the path that the JDK puts in front. */
   private static String reason(IOException e) {
     String reason = e instanceof FileSystemException file ? file.getReason() : e.getMessage();
     return reason == null ? e.getClass().getSimpleName() : reason;
@@ -197,7 +185,7 @@ final class LinkScanner {
     return Files.exists(root.resolve(name).resolve(MASTER));
   }
 
-  /** A VRF speaks no ARP itself (the kernel's vrf.c), but each of its members does. */
+  /** A VRF does not answer ARP itself (the kernel's vrf.c), but each of its members does. */
   private boolean isInVrf(String name) throws IOException {
     return hasMaster(name) && (flags(name + "/" + MASTER) & IFF_NOARP) != 0;
   }

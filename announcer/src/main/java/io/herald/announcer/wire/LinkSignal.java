@@ -72,7 +72,7 @@ final class LinkSignal implements AutoCloseable {
     netlink = openNetlink();
   }
 
-  /** Returns -1, which poll(2) ignores, when the kernel refuses. */
+  /** Returns -1, which poll(2) ignores, if the socket cannot be opened. */
   private static int openNetlink() {
     try {
       int fd = Libc.socket(AF_NETLINK, SOCK_RAW | SOCK_NONBLOCK | SOCK_CLOEXEC, NETLINK_ROUTE);
@@ -125,11 +125,11 @@ final class LinkSignal implements AutoCloseable {
         length = Libc.read(fd, buffer, buffer.length);
       } while (fd == netlink && length > 0);
     } catch (LastErrorException e) {
-      // EAGAIN: all read. ENOBUFS: some were lost, but one is enough to look.
+      // EAGAIN means that all is read. ENOBUFS means lost events, but one event is enough.
     }
   }
 
-  /** Ends the present or the next {@link #await}. Any thread. */
+  /** Ends the current or the next {@link #await}. Thread-safe. */
   synchronized void wake() {
     if (!closed) {
       try {

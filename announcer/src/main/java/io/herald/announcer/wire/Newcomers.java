@@ -6,11 +6,7 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/**
- * New clients of addresses whose owners are retiring: they were left to the successor. A client
- * that asks again got no answer: the successor may run a release that does not know of this, or be
- * out of the client's reach. Bounded: the client that asked longest ago is forgotten first.
- */
+/** Tracks the new clients of a retiring owner, whose requests are left to the successor. A client that asks again got no reply: the successor may run an older release, or be out of the client's reach. The least recent client is evicted first. */
 final class Newcomers {
 
   /** Clients ask again after a second. */
@@ -29,7 +25,7 @@ final class Newcomers {
         }
       };
 
-  /** A client asks everybody. Returns whether it did so before and got no answer. */
+  /** Records a broadcast request, and returns whether it repeats an unanswered one. */
   synchronized boolean asksAgain(FramePort port, IpAddress address, MacAddress client, long now) {
     Question question = new Question(port.name(), address, client);
     Long before = asked.get(question);

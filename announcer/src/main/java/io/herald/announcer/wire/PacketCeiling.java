@@ -4,21 +4,10 @@ import io.herald.announcer.neighbor.ProbeBudget;
 import java.time.Duration;
 import java.util.Arrays;
 
-/**
- * Limits the ARP and Neighbor Discovery packets that go out unasked within any second: probes,
- * first announcements, repeats, refreshes. Switches with Dynamic ARP Inspection shut a port that
- * sends more than 15, which takes the node off the network.
- *
- * <p>If a ceiling is set, it holds for everything, and repeats leave half of it to a possible
- * takeover. Without one, packets that end an outage are never held back, so that a thousand
- * addresses of a dead node are announced within a second or two. But while at most {@link #FEW}
- * addresses are on the move, their repeats wait to keep the sum below {@link #SPARING}.
- *
- * <p>Not thread-safe; all times are of {@link System#nanoTime}.
- */
+/** Limits the unsolicited ARP and Neighbor Discovery packets per second: probes, announcements and refreshes. Switches with Dynamic ARP Inspection shut down a port that sends more than 15. <p>A configured ceiling applies to all packets, and repeats leave half of it for a possible takeover. Without one, packets that end an outage are never delayed, so a thousand addresses of a dead node are announced within a second or two. But while at most {@link #FEW} addresses are moving, their repeats wait to keep the total below {@link #SPARING}. <p>Not thread-safe; times are those of {@link System#nanoTime}. */
 final class PacketCeiling {
 
-  /** As many addresses can be probed for and announced without exceeding {@link #SPARING}. */
+  /** This many addresses can be probed and announced within {@link #SPARING}. */
   static final int FEW = 3;
 
   /** With the {@link ProbeBudget} this leaves one of 15 packets to the kernel. */
@@ -29,14 +18,12 @@ final class PacketCeiling {
   private final boolean strict;
   private final int reserve;
 
-  /** When the last packets were sent, as many as may go out in a second: a ring. */
+  /** A ring buffer of the latest send times, with one entry for each packet allowed per second. */
   private final long[] sentAt;
 
   private int oldest;
 
-  /**
-   * @param perSecond the ceiling, 0 for none
-   */
+  /** {@code perSecond} is the configured ceiling, or 0 for none. */
   PacketCeiling(int perSecond, long now) {
     strict = perSecond > 0;
     sentAt = new long[strict ? perSecond : SPARING];
@@ -61,16 +48,12 @@ final class PacketCeiling {
         };
   }
 
-  /** When this many packets of probes or first announcements may be sent: {@code now} or later. */
+  /** Returns the earliest time for this many probes or first announcements. */
   long firstAt(long now, int packets) {
     return strict ? expiry(Math.min(packets, sentAt.length) - 1, now) : now;
   }
 
-  /**
-   * When anything else may be sent.
-   *
-   * @param moving how many addresses are on the move
-   */
+  /** Returns the earliest time for any other packet while {@code moving} addresses are moving. */
   long repeatAt(long now, int moving) {
     return strict || moving <= FEW ? expiry(reserve, now) : now;
   }

@@ -5,7 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.pcap4j.core.Pcaps;
 
-/** What the process must have to open any interface. */
+/** Checks what the process needs to open any interface. */
 final class Preconditions {
 
   private static final Path STATUS = Path.of("/proc/self/status");
@@ -13,11 +13,7 @@ final class Preconditions {
 
   private Preconditions() {}
 
-  /**
-   * Checks capability and library.
-   *
-   * @throws WireException saying which is missing
-   */
+  /** Throws a {@link WireException} if CAP_NET_RAW or libpcap is missing. */
   static void check() {
     if (!hasNetRaw(STATUS)) {
       throw new WireException(
@@ -49,7 +45,7 @@ final class Preconditions {
           .map(line -> Long.parseUnsignedLong(line.substring(line.indexOf(':') + 1).strip(), 16))
           .allMatch(effective -> (effective >>> CAP_NET_RAW & 1) == 1);
     } catch (IOException e) {
-      return true; // then opening the interface will tell
+      return true; // Opening an interface will reveal a missing capability.
     }
   }
 }

@@ -3,23 +3,18 @@ package io.herald.announcer.wire;
 import io.herald.actors.net.IpAddress;
 import io.herald.actors.net.MacAddress;
 
-/** What probing for an address found. */
+/** The result of probing for an address. */
 public sealed interface ProbeResult {
 
-  /** The address probed for. */
   IpAddress address();
 
   /** Nobody answered in time. */
   record Free(IpAddress address) implements ProbeResult {}
 
-  /**
-   * Another station has the address, or probes for it at the same time (RFC 5227, 2.1.1).
-   *
-   * @param mac the station's hardware address
-   * @param link the name of our interface that heard it
-   * @param speaker whether it is a speaker
-   * @param evidence the strongest; a speaker that only seems to answer may be gone
-   */
+  /** Another host has the address, or probes for it at the same time (RFC 5227, 2.1.1).
+ * @param link the name of the interface that received its frame
+ * @param speaker whether the host is a speaker
+ * @param evidence the strongest evidence seen; a mere reply may come from a switch's cache */
   record Held(IpAddress address, MacAddress mac, String link, boolean speaker, Evidence evidence)
       implements ProbeResult {}
 

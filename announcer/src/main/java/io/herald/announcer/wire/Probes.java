@@ -20,23 +20,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Looks for other users of an address before it is claimed: ARP probes (RFC 5227, 2.1) and the
- * solicitations of duplicate address detection (RFC 4862, 5.4).
- *
- * <p>Any {@link Evidence} finds another host. An answer in a speaker's name may come from a switch
- * that does not pass the question on (RFC 9161), so the speaker is asked alone as well. A speaker
- * that was found a moment ago is asked alone first, so that waiting for thousands of addresses does
- * not flood the LAN.
- *
- * <p>For one thread only, except {@link #isProbing}; the caller tells the time.
- */
+/** Looks for other users of an address before it is claimed, with ARP probes (RFC 5227, 2.1) or duplicate address detection (RFC 4862, 5.4). <p>Any {@link Evidence} of a foreign host ends a probe. A reply in a speaker's name may come from a switch's cache (RFC 9161), so that speaker is also probed by unicast. A recently found speaker is probed by unicast first, so that waiting for thousands of addresses does not flood the LAN. <p>Only {@link #isProbing} is thread-safe. The caller supplies the time. */
 final class Probes {
 
-  /** A speaker that was found longer ago is not asked first. */
+  /** A speaker that was found within this time is probed by unicast first. */
   private static final long RECENT_NANOS = Duration.ofSeconds(2).toNanos();
 
-  /** The longest wait for an answer, however many others come in. */
+  /** The maximum wait for a reply while replies for other addresses keep arriving. */
   private static final long REPLY_TIMEOUT_NANOS = Duration.ofMillis(300).toNanos();
 
   /** A probe without a result yet. */
@@ -88,7 +78,7 @@ final class Probes {
     this.ceiling = ceiling;
   }
 
-  /** Whether {@code address} is being probed for. Any thread. */
+  /** Returns whether a probe for {@code address} is running. */
   boolean isProbing(IpAddress address) {
     return running.containsKey(address);
   }
@@ -127,7 +117,7 @@ final class Probes {
     }
   }
 
-  /** Asks a speaker alone, unless that was done before. */
+  /** Probes a speaker by unicast, unless that was already done. */
   private void askAlone(Running probe, ProbeResult.Held speaker, long now) {
     for (FramePort port : probe.ports) {
       if (port.name().equals(speaker.link()) && probe.askedAlone.add(speaker.mac())) {
@@ -138,7 +128,7 @@ final class Probes {
     }
   }
 
-  /** A station claims an address or probes for it. */
+  /** Handles another host's claim or probe. */
   void claimed(FramePort port, ProbeResult.Held held, long now) {
     if (held.speaker()) {
       speakerHeardAt = now;
@@ -156,11 +146,7 @@ final class Probes {
     }
   }
 
-  /**
-   * Sends what is due and ends what is over.
-   *
-   * @return when to call again, {@link Long#MAX_VALUE} for never
-   */
+  /** Sends due frames and ends finished probes. Returns when to call again, if ever. */
   long pump(long now) {
     long next = Long.MAX_VALUE;
     List<Ended> over = new ArrayList<>();
@@ -212,7 +198,7 @@ final class Probes {
     return taken;
   }
 
-  /** The frames that ask for the address; {@link Responder} answers a last resort. */
+  /** Builds the probe frames. {@link Responder} describes the last-resort variant. */
   private static List<EthernetFrame> frames(Running probe, FramePort port) {
     IpAddress address = probe.address;
     MacAddress mac = port.mac();

@@ -10,7 +10,7 @@ import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The problems that stand at present, worded for the operator. Logs each once when it appears. */
+/** The wire's current problems, worded for the operator. Each is logged when it appears. */
 final class Problems {
 
   private static final Logger LOG = LoggerFactory.getLogger(Problems.class);
@@ -32,7 +32,7 @@ final class Problems {
             "exclude it by herald.network.excluded-interfaces if it is none to announce on"));
   }
 
-  /** The interface is open, or gone. */
+  /** Clears the problems of an interface that was opened or removed. */
   void interfaceOpened(String name) {
     remove(WireProblem.Kind.INTERFACE_FAILED, name);
     remove(WireProblem.Kind.GROUP_NOT_JOINED, name);
@@ -56,7 +56,7 @@ final class Problems {
             "bring one up, or correct herald.network.excluded-interfaces"));
   }
 
-  /** These and no others. */
+  /** Replaces the set of unreadable interfaces. */
   void unreadable(SortedMap<String, String> reasons) {
     standing().stream()
         .filter(problem -> problem.kind() == WireProblem.Kind.STATE_UNREADABLE)
@@ -100,10 +100,7 @@ final class Problems {
             "allow AF_NETLINK sockets in the seccomp profile"));
   }
 
-  /**
-   * A speaker was away, and another one's answer in its node's name came through on this interface,
-   * or did not.
-   */
+  /** Records whether another speaker's stand-in reply for {@code node} arrived on an interface. */
   void standInHeard(String node, String name, boolean heard) {
     if (heard) {
       remove(WireProblem.Kind.STAND_IN_DROPPED, name);

@@ -11,31 +11,16 @@ import java.util.concurrent.ConcurrentMap;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
-/**
- * Answers requests for our addresses, and passes on claims of other stations and answers of
- * clients. Runs on the capture threads.
- *
- * <p>A request is answered if the address is announced on the interface that heard it, and if it
- * was sent to everybody, to the address's group or to us. The answer has that interface's hardware
- * address and goes to the client alone. Of two interfaces on one segment only one answers, so that
- * an address has one hardware address there.
- *
- * <p>A station that probes for such an address is also shown that the answer does not come from a
- * switch's memory: see {@link Evidence}. While we are giving an address away, a speaker that probes
- * for it gets no answer and may take it, unless it probes as a last resort. With IPv6 a last resort
- * is a solicitation from the speaker's link-local address beside the probe.
- *
- * <p>While this node retires, it answers only clients that know it and ask it alone.
- */
+/** Answers requests for this node's addresses, and reports other hosts' claims and clients' replies. Runs on the capture threads. <p>A request is answered if the address is announced on the receiving interface, and the request was sent to the broadcast address, the address's group or this node. The reply is unicast and has the interface's MAC address. Of two interfaces on one segment, only one answers. <p>A host that probes for the address also gets proof that the reply is not from a switch's cache: see {@link Evidence}. While this node is giving up an address, it ignores speakers' probes unless they are marked as a last resort. With IPv6 the marker is an additional solicitation from the speaker's link-local address. <p>While this node is retiring, it answers only unicast and repeated requests. */
 final class Responder {
 
-  /** Called on the capture threads: must not block. */
+  /** Called on the capture threads, and must not block. */
   interface Events {
 
-    /** A station other than this one claims {@code address}, or probes for it. */
+    /** Another host claims {@code address} or probes for it. */
     void claimed(FramePort port, IpAddress address, MacAddress mac, Evidence evidence);
 
-    /** {@code client} answered a question that we asked it in the name of {@code answer}. */
+    /** {@code client} has replied to a unicast request from the announced address. */
     void acknowledged(FramePort port, Answer answer, IpAddress client);
 
     /** The first answer for an address was sent. */
@@ -49,11 +34,9 @@ final class Responder {
   private final LongSupplier nanoTime;
   private final Newcomers newcomers = new Newcomers();
 
-  /**
-   * @param watched addresses that we stand by or probe for: claims are passed on, and clients
-   *     remembered
-   * @param speakers the hardware addresses of the other speakers
-   */
+  /** Creates a responder.
+ * @param watched the standby and probed addresses, whose claims and clients are also tracked
+ * @param speakers the MAC addresses of the other speakers */
   Responder(
       ConcurrentMap<IpAddress, Answer> answers,
       Predicate<IpAddress> watched,
@@ -67,7 +50,7 @@ final class Responder {
     this.nanoTime = nanoTime;
   }
 
-  /** Handles one captured frame; one that means nothing to us is ignored. */
+  /** Handles one captured frame. */
   void onFrame(FramePort port, byte[] bytes) {
     EthernetFrame frame = EthernetFrame.decode(bytes);
     if (frame == null || frame.source().equals(port.mac())) {
@@ -153,8 +136,7 @@ final class Responder {
       IpAddress source = port.advertisementSource(address);
       EthernetFrame advertisement =
           NeighborAdvertisement.answer(port.mac(), source, solicitation, frame.source());
-      // A station that probes has no address yet, so the answer goes to everybody, unless it asked
-      // us alone.
+      // A probing host has no address yet, so the reply is multicast unless the probe was unicast.
       answer(port, answer, probes && toUs ? advertisement.to(frame.source()) : advertisement);
     }
   }
@@ -163,7 +145,7 @@ final class Responder {
     return !answer.announces() && speakers.test(station);
   }
 
-  /** Whether the successor answers a client that asks everybody. */
+  /** Returns whether a client's broadcast request is left to the successor. */
   private boolean isLeftToAnother(FramePort port, Answer answer, MacAddress client) {
     return answer.retiring()
         && !speakers.test(client)
@@ -200,7 +182,7 @@ final class Responder {
     }
   }
 
-  /** Shows a station that we have the address, with a question that no switch would ask. */
+  /** Proves to a host that this node has the address, with a request that no switch would send. */
   static void showLife(FramePort port, Answer answer, MacAddress station) {
     if (!port.yieldsTo(answer)) {
       IpAddress address = answer.address;

@@ -51,7 +51,7 @@ final class Routes {
 
   private static final int DISCARD = 9;
 
-  /** Addresses behind the default route: those for documentation (RFC 5737, 3849). */
+  /** Documentation addresses (RFC 5737, 3849), which only the default route covers. */
   private static final List<IpAddress> FAR_AWAY =
       List.of(IpAddress.parse("192.0.2.1"), IpAddress.parse("2001:db8::1"));
 
@@ -88,9 +88,7 @@ final class Routes {
     return !own.isLinkLocal() && subnet.prefixLength() < own.family().bits() - 1;
   }
 
-  /**
-   * Through another route, like the default route, the packet would have another source address.
-   */
+  /** Tests for the subnet's route. Any other route would select a different source address. */
   private boolean leadsInto(Cidr subnet) throws IOException {
     IpAddress neighbour = subnet.network().next();
     if (neighbour.equals(subnet.address())) {

@@ -6,24 +6,13 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 
-/**
- * The hardware addresses that the speakers report, and for a while those that they reported before.
- * A new actor system hears of the speakers one after the other, and must not take them for other
- * hosts meanwhile. It is only for a while, as a machine may stop being a node.
- *
- * <p>Thread-safe. Times are those of {@link System#nanoTime}.
- */
+/** The MAC addresses that the speakers report or recently reported. A new actor system receives the reports one by one, and must not mistake speakers for foreign hosts meanwhile. Old entries expire, since a machine may stop being a node. <p>Thread-safe. Times are those of {@link System#nanoTime}. */
 final class SpeakerMacs {
 
   /** By then a speaker has joined a cluster and knows all reports. */
   static final Duration REMEMBERED = Duration.ofMinutes(1);
 
-  /**
-   * Replaced as a whole, so that readers need no lock.
-   *
-   * @param reported now
-   * @param former reported before, with the time when that ended
-   */
+  /** An immutable snapshot. {@code former} has the time when each address was last reported. */
   private record Known(Set<MacAddress> reported, Map<MacAddress, Long> former) {}
 
   private volatile Known known = new Known(Set.of(), Map.of());

@@ -2,13 +2,7 @@ package io.herald.announcer.wire;
 
 import java.util.function.LongConsumer;
 
-/**
- * Notices that this process stood still (paused, starved, swapped, collecting garbage) for so long
- * that others may have taken over. One thread beats, and every thread checks for an overdue beat
- * before it sends anything, so the first one that wakes finds out. Off until the first beat.
- *
- * <p>Thread-safe. Times are those of {@link System#nanoTime}.
- */
+/** Detects that this process was paused for so long that other nodes may have taken over. One thread sends heartbeats, and every thread checks for an overdue one before it sends a frame, so the first thread to wake up notices. The guard is inactive until the first heartbeat. <p>Thread-safe. Times are those of {@link System#nanoTime}. */
 final class StallGuard {
 
   private final LongConsumer stalled;
@@ -16,29 +10,25 @@ final class StallGuard {
   private volatile long lastBeat;
   private volatile boolean beating;
 
-  /**
-   * Tells of each stall once.
-   *
-   * @param stalled called with the nanoseconds without a beat, on the thread that found out; other
-   *     threads that check wait for it
-   */
+  /** Creates a guard.
+ * @param stalled called once per stall with its length in nanoseconds, on the thread that noticed it; other threads that check wait for the call */
   StallGuard(LongConsumer stalled) {
     this.stalled = stalled;
   }
 
-  /** Sets the longest time between two beats that is no stall. */
+  /** Sets the longest time between two heartbeats that is not a stall. */
   void expect(long nanos) {
     maxStallNanos = nanos;
   }
 
-  /** A sign of life. */
+  /** Records a heartbeat. */
   void beat(long now) {
     check(now);
     lastBeat = now;
     beating = true;
   }
 
-  /** Looks for a stall, and returns when it has been handled. */
+  /** Checks for a stall, and returns only after it has been handled. */
   void check(long now) {
     if (beating && now - lastBeat > maxStallNanos) {
       tell(now);

@@ -18,12 +18,7 @@ import org.pcap4j.core.PcapNativeException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Answers and announces made-up addresses on the loopback interface, so that the virtual machine
- * has loaded and compiled the code before the first real frame: the first answer of a cold process
- * took up to 95 ms. Nothing leaves the machine, and its kernel ignores ARP on the loopback
- * interface.
- */
+/** Answers and announces dummy addresses on the loopback interface, so that the JVM has loaded and compiled the code before the first real frame. A cold process needs up to 95 ms for its first reply. Nothing leaves the machine, and the kernel ignores ARP on the loopback interface. */
 final class WarmUp {
 
   private static final Logger LOG = LoggerFactory.getLogger(WarmUp.class);
@@ -32,7 +27,7 @@ final class WarmUp {
   private static final long ANSWER_NANOS = 2_000_000;
   private static final int BUFFER_BYTES = 1 << 20;
 
-  // Documentation addresses (RFC 5737, RFC 3849) and locally administered stations.
+  // Documentation addresses (RFC 5737, RFC 3849) and locally administered MAC addresses.
   private static final IpAddress V4 = IpAddress.parse("192.0.2.1");
   private static final IpAddress V6 = IpAddress.parse("2001:db8::1");
   private static final MacAddress OURS = MacAddress.parse("02:00:5e:00:53:01");
@@ -54,7 +49,7 @@ final class WarmUp {
 
   private WarmUp() {}
 
-  /** Takes a second at most; a failure does no harm. */
+  /** Runs for about a second at most. A failure is harmless. */
   static void run() {
     long start = System.nanoTime();
     ConcurrentMap<IpAddress, Answer> answers = new ConcurrentHashMap<>();
@@ -117,10 +112,7 @@ final class WarmUp {
     }
   }
 
-  /**
-   * Probes as in a takeover, in virtual time: for a speaker that is gone, and for one that only
-   * answers.
-   */
+  /** Simulates takeovers from a dead speaker and from one that a proxy answers for. */
   private static void probe(FramePort port, long start) {
     Probes probes = new Probes(new PacketCeiling(0, System.nanoTime()));
     ProbePlan plan = ProbePlan.TAKEOVER.asking(Set.of(ASKER));

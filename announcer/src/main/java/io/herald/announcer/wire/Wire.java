@@ -33,14 +33,7 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * The node's interfaces, on which addresses are announced.
- *
- * <p>An announced address is answered for (ARP, Neighbor Discovery), announced to everybody,
- * refreshed, and defended against other hosts. The wire follows the interfaces by itself. Any
- * thread may call any method, and none waits for the network. After {@link #withdraw} has returned
- * no new request is answered.
- */
+/** Announces addresses on the node's interfaces. <p>The wire answers ARP and Neighbor Discovery for each announced address, sends gratuitous announcements and refreshes, and defends the address against other hosts. It tracks interface changes itself. All methods are thread-safe, and none waits for the network. No new request is answered after {@link #withdraw} has returned. */
 public final class Wire implements AddressWire, AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(Wire.class);
@@ -69,9 +62,7 @@ public final class Wire implements AddressWire, AutoCloseable {
   private final ProbePorts probePorts = new ProbePorts();
   private final SynProber synProber;
 
-  /**
-   * The addresses that are answered for in the name of other nodes. For the monitor's thread only.
-   */
+  /** The addresses that this node stands in for. Used only on the monitor's thread. */
   private Set<IpAddress> borrowed = Set.of();
 
   private volatile List<Link> links = List.of();
@@ -107,12 +98,8 @@ public final class Wire implements AddressWire, AutoCloseable {
     thread = new WireThread(this::pump);
   }
 
-  /**
-   * Opens the node's usable interfaces. Takes some 100 ms, as it warms up the virtual machine.
-   *
-   * @throws WireException when the process lacks the capability or the library to open any
-   *     interface; that no interface is usable is not an error but one of {@link #problems}
-   */
+  /** Opens the node's usable interfaces. Takes some 100 ms, as it warms up the JVM. A node without usable interfaces is reported in {@link #problems}.
+ * @throws WireException if CAP_NET_RAW or libpcap is missing */
   public static Wire open(WireSettings settings, WireListener listener) {
     Preconditions.check();
     WarmUp.run();
@@ -159,16 +146,12 @@ public final class Wire implements AddressWire, AutoCloseable {
     return result.minimalCompletionStage();
   }
 
-  /** Sets the longest pause between two {@link #beat}s after which no other node has taken over. */
+  /** Sets the longest pause between two {@link #beat}s that cannot have caused a takeover. */
   public void expectBeats(Duration longestPause) {
     guard.expect(longestPause.toNanos());
   }
 
-  /**
-   * A sign of life, from the thread that also says hello to the peers. If it is overdue, every
-   * address is withdrawn before anything else is answered or sent, and the listener is told ({@link
-   * WireListener#silenced}).
-   */
+  /** Records a heartbeat from the hello's thread. If one is overdue, every address is withdrawn before any other frame is sent, and {@link WireListener#silenced} is called. */
   public void beat() {
     guard.beat(System.nanoTime());
   }
@@ -195,16 +178,14 @@ public final class Wire implements AddressWire, AutoCloseable {
     return links;
   }
 
-  /** What keeps the wire from announcing at present. */
+  /** Returns the problems that currently interfere with announcing. */
   public List<WireProblem> problems() {
     List<WireProblem> all = new ArrayList<>(problems.standing());
     all.addAll(kernel.problems(links, answers.keySet()));
     return all;
   }
 
-  /**
-   * Why the wire no longer works: one of its threads has ended or is stuck. Empty while it works.
-   */
+  /** Returns which of the wire's threads have ended or are stuck, or an empty string. */
   public String stuck() {
     return Stream.of(thread.progress(), monitor.progress())
         .map(progress -> progress.problem(STUCK))
@@ -284,7 +265,7 @@ public final class Wire implements AddressWire, AutoCloseable {
     }
   }
 
-  /** Completed on the wire's thread. */
+  /** The result is completed on the wire's thread. */
   @Override
   public CompletionStage<ProbeResult> probe(
       IpAddress address, LinkSelection selection, ProbePlan plan) {
@@ -300,7 +281,7 @@ public final class Wire implements AddressWire, AutoCloseable {
     } else {
       monitor.execute(
           () -> {
-            // Probes of other stations go to the group only.
+            // Other hosts' probes are sent only to the multicast group, so it has to be joined.
             ports.listenFor(address);
             thread.execute(start);
           });
@@ -387,7 +368,7 @@ public final class Wire implements AddressWire, AutoCloseable {
     return standbys.contains(address) || probes.isProbing(address);
   }
 
-  // On the monitor's thread.
+  // Runs on the monitor's thread.
 
   private void follow(LinkScanner.Scan scan) {
     if (!ports.follow(scan)) {
@@ -412,7 +393,7 @@ public final class Wire implements AddressWire, AutoCloseable {
           () -> {
             gone.forEach(announcements::forget);
             gone.forEach(reports::forget);
-            // An interface whose carrier is back has lost what it sent meanwhile: it starts again.
+            // Frames sent without a carrier were lost, so the announcements start again.
             ready.forEach(announcements::forget);
             ready.forEach(port -> reports.start(port, System.nanoTime()));
             answers.keySet().forEach(Wire.this::sync);
@@ -454,7 +435,7 @@ public final class Wire implements AddressWire, AutoCloseable {
     thread.execute(command);
   }
 
-  // On the announcing thread.
+  // Runs on the announcing thread.
 
   private long pump(long now) {
     guard.check(System.nanoTime());
@@ -484,7 +465,7 @@ public final class Wire implements AddressWire, AutoCloseable {
         });
   }
 
-  // On the capture threads.
+  // Handles the events of the capture threads.
 
   private final class FromCapture implements Responder.Events, ForeignClaims.Events {
     private final ForeignClaims foreign = new ForeignClaims(answers, probes::isProbing, this);
@@ -492,8 +473,7 @@ public final class Wire implements AddressWire, AutoCloseable {
     @Override
     public void claimed(FramePort port, IpAddress address, MacAddress mac, Evidence evidence) {
       if (port.link().macs().anyMatch(mac::equals)) {
-        // A stand-in for this node answered in our name; that says nothing about our other
-        // interfaces.
+        // This is a stand-in's reply in our name, not a frame from another local interface.
         return;
       }
       for (LinkResponder own : ports.open()) {
@@ -519,7 +499,7 @@ public final class Wire implements AddressWire, AutoCloseable {
       tell(l -> l.conflict(conflict));
     }
 
-    /** One of our interfaces heard another one: the one with the lower index speaks for both. */
+    /** Two local interfaces share a segment, so the one with the lower index answers for both. */
     private void oneSegment(FramePort receiver, LinkResponder sender) {
       if (receiver instanceof LinkResponder port
           && port.link().index() > sender.link().index()

@@ -17,7 +17,6 @@ public final class WireException extends RuntimeException {
     this.problem = problem;
   }
 
-  /** What is wrong and what to do. */
   public WireProblem problem() {
     return problem;
   }

@@ -6,7 +6,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 
-/** Hears what happens on the wire. Called on the wire's own threads, so it must return at once. */
+/** Receives the wire's events. It is called on the wire's threads and must not block. */
 public interface WireListener {
 
   /** A listener that ignores everything. */
@@ -15,18 +15,13 @@ public interface WireListener {
   /** The usable interfaces or their state changed. */
   default void linksChanged(List<Link> links) {}
 
-  /** Another station claims an address that is answered for. */
+  /** Another host claims an address that this node answers for. */
   default void conflict(Conflict conflict) {}
 
-  /**
-   * This process stood still for so long that others may have taken over what it answers for. The
-   * wire has withdrawn these addresses.
-   */
+  /** The wire has withdrawn these addresses, because this process was paused for so long that other nodes may have taken them over. */
   default void silenced(Set<IpAddress> addresses) {}
 
-  /**
-   * The kernel of a node whose speaker is away answers, or no longer does ({@link Wire#standIn}).
-   */
+  /** The kernel of a node whose speaker is down has started or stopped answering probes. */
   default void nodeAnswers(String node, boolean answers) {}
 
   /**

@@ -4,19 +4,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/**
- * How a node's wire behaves.
- *
- * @param excludedInterfaces searched for in an interface's name; a match keeps the interface out of
- *     everything
+/** The settings of the {@link Wire}.
+ * @param excludedInterfaces an interface is ignored if one of these is found in its name
  * @param promiscuous whether interfaces are put into promiscuous mode
- * @param refreshInterval mean time between two refreshes of an announced address, which keep
- *     switches from forgetting our port and find silent hosts that have the address too; zero for
- *     never
- * @param packetsPerSecond the most packets sent unasked per second, probes included; {@value
- *     #LEAST_PACKETS} or more, or 0 for no ceiling
- * @param standIn whether to answer for nodes whose speakers are away
- */
+ * @param refreshInterval the mean time between refreshes of an announced address, or zero for none. Refreshes keep switches from forgetting the port, and find silent hosts with the address
+ * @param packetsPerSecond the limit for unsolicited packets, including probes: at least {@value #LEAST_PACKETS}, or 0 for no limit
+ * @param standIn whether to answer for nodes whose speakers are down */
 public record WireSettings(
     List<Pattern> excludedInterfaces,
     boolean promiscuous,
@@ -24,6 +17,6 @@ public record WireSettings(
     int packetsPerSecond,
     boolean standIn) {
 
-  /** With fewer a takeover of three addresses would be slower. */
+  /** A lower limit would slow down a takeover of three addresses. */
   public static final int LEAST_PACKETS = 10;
 }

@@ -9,9 +9,7 @@ import java.util.function.LongUnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * The thread that announces and probes: it runs commands in order, and between them what is due.
- */
+/** The thread that announces and probes. It runs commands in order, and timed work in between. */
 final class WireThread implements Executor, AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(WireThread.class);
