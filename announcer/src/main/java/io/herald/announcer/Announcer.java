@@ -37,25 +37,37 @@ public final class Announcer {
 
   private static final Logger log = LoggerFactory.getLogger(Announcer.class);
 
-  /** Tells the announcer to announce the address.
- * @param epoch the assignment's epoch, or the next one in a takeover
- * @param provisional whether this is a takeover
- * @param reason the explanation for the log */
+  /**
+   * Tells the announcer to announce the address.
+   *
+   * @param epoch the assignment's epoch, or the next one in a takeover
+   * @param provisional whether this is a takeover
+   * @param reason the explanation for the log
+   */
   record Announce(Assignment assignment, long epoch, boolean provisional, String reason)
       implements AnnouncerCommand {}
 
-  /** Tells the announcer to hand the address over, and to answer until the other node confirms.
- * @param assignment has the epoch that the other node will use
- * @param to the lane (the own shard) of the other node's speaker */
+  /**
+   * Tells the announcer to hand the address over, and to answer until the other node confirms.
+   *
+   * @param assignment has the epoch that the other node will use
+   * @param to the lane (the own shard) of the other node's speaker
+   */
   record HandOver(Assignment assignment, Lane to) implements AnnouncerCommand {}
 
-  /** Tells the announcer to withdraw the address at once.
- * @param epoch the epoch that the decision was based on; a later claim is not withdrawn
- * @param reason the explanation for the log */
+  /**
+   * Tells the announcer to withdraw the address at once.
+   *
+   * @param epoch the epoch that the decision was based on; a later claim is not withdrawn
+   * @param reason the explanation for the log
+   */
   record StopAnswering(long epoch, String reason) implements AnnouncerCommand {}
 
-  /** Starts the announcer in advance, so that a likely command does not wait for the sharding.
- * @param ready called with the announcer, on its thread */
+  /**
+   * Starts the announcer in advance, so that a likely command does not wait for the sharding.
+   *
+   * @param ready called with the announcer, on its thread
+   */
   record StandBy(Consumer<ActorRef<AnnouncerCommand>> ready) implements AnnouncerCommand {}
 
   /** Stops the entity without withdrawing its address. */
@@ -63,7 +75,10 @@ public final class Announcer {
     INSTANCE
   }
 
-  /** How long to wait for a node that was asked to take an address before another node is asked. The first standby may change at any moment, and two nodes that are asked would both take it. */
+  /**
+   * How long to wait for a node that was asked to take an address before another node is asked. The
+   * first standby may change at any moment, and two nodes that are asked would both take it.
+   */
   private static final Duration ASKED_ALONE = Duration.ofMillis(400);
 
   private record Asked(Lane lane, long at) {}

@@ -18,7 +18,9 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The dependencies that all announcers of one speaker share.
+/**
+ * The dependencies that all announcers of one speaker share.
+ *
  * @param node the name of this node
  * @param lane the shard of this process
  * @param wire holds the addresses that this node answers for
@@ -26,7 +28,8 @@ import org.slf4j.LoggerFactory;
  * @param allocator the allocator, wherever it runs
  * @param announcers the actor that starts the announcers
  * @param links supplies this node's currently usable interfaces
- * @param send sends a message to an announcer in any lane */
+ * @param send sends a message to an announcer in any lane
+ */
 record AnnouncerContext(
     String node,
     Lane lane,

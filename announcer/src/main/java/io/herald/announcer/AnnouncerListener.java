@@ -3,7 +3,10 @@ package io.herald.announcer;
 import io.herald.actors.net.IpAddress;
 import io.herald.actors.net.MacAddress;
 
-/** Receives the events of this node's announcers, for metrics and {@code /state}. It is called on the actors' threads and must not block. */
+/**
+ * Receives the events of this node's announcers, for metrics and {@code /state}. It is called on
+ * the actors' threads and must not block.
+ */
 public interface AnnouncerListener {
 
   /** A listener that ignores everything. */

@@ -48,7 +48,11 @@ import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The actor, one per speaker, that makes this node announce the right addresses. It collects facts about the plan and the other nodes, lets {@link Takeover} decide for each affected address, and instructs the address's {@link Announcer}. Pending addresses are reconciled every half second. */
+/**
+ * The actor, one per speaker, that makes this node announce the right addresses. It collects facts
+ * about the plan and the other nodes, lets {@link Takeover} decide for each affected address, and
+ * instructs the address's {@link Announcer}. Pending addresses are reconciled every half second.
+ */
 public final class Announcers {
 
   private static final Logger log = LoggerFactory.getLogger(Announcers.class);
@@ -101,21 +105,32 @@ public final class Announcers {
    */
   public record Drain(ActorRef<Done> replyTo) implements Command {}
 
-  /** This speaker's pod is stopping but its node stays up, so other speakers will stand in for it and no address moves.
- * @param since when this speaker told the others that it is leaving, as {@link System#nanoTime}
- * @param leaving tells the others whether this speaker is leaving
- * @param replyTo is told when another speaker stands in for this node */
+  /**
+   * This speaker's pod is stopping but its node stays up, so other speakers will stand in for it
+   * and no address moves.
+   *
+   * @param since when this speaker told the others that it is leaving, as {@link System#nanoTime}
+   * @param leaving tells the others whether this speaker is leaving
+   * @param replyTo is told when another speaker stands in for this node
+   */
   public record StepAside(long since, Consumer<Boolean> leaving, ActorRef<Done> replyTo)
       implements Command {}
 
   /** This node has started or stopped answering with this claim. */
   record ClaimChanged(Claim claim) implements Command {}
 
-  /** Claims of another speaker.
- * @param beside whether they came through the hello's sockets, so that the reply must use them too */
+  /**
+   * Claims of another speaker.
+   *
+   * @param beside whether they came through the hello's sockets, so that the reply must use them
+   *     too
+   */
   public record ClaimsHeard(List<Claim> claims, boolean beside) implements Command {}
 
-  /** The wire has withdrawn these addresses, because this process was paused for so long that other nodes may have taken them over. */
+  /**
+   * The wire has withdrawn these addresses, because this process was paused for so long that other
+   * nodes may have taken them over.
+   */
   public record Silenced(Set<IpAddress> addresses) implements Command {}
 
   /** Another speaker, with this hardware address, announces an address that this node announces. */
@@ -190,12 +205,16 @@ public final class Announcers {
     others.join(context);
   }
 
-  /** Creates the actor.
- * @param wire holds the addresses that this node answers for, and outlives this actor
- * @param courier carries claims to speakers that the cluster does not reach
- * @param allocator the allocator, wherever it runs
- * @param kubelets probes nodes whose speakers are down
- * @param onReady called once when this node's lane has started, on the actor's thread: only then may the plan name this node */
+  /**
+   * Creates the actor.
+   *
+   * @param wire holds the addresses that this node answers for, and outlives this actor
+   * @param courier carries claims to speakers that the cluster does not reach
+   * @param allocator the allocator, wherever it runs
+   * @param kubelets probes nodes whose speakers are down
+   * @param onReady called once when this node's lane has started, on the actor's thread: only then
+   *     may the plan name this node
+   */
   public static Behavior<Command> create(
       String node,
       AddressWire wire,
@@ -422,7 +441,7 @@ public final class Announcers {
   private Behavior<Command> onSilenced(Silenced silenced) {
     log.atWarn()
         .addKeyValue("addresses", silenced.addresses().size())
-        .log("silent until the LAN was asked");
+        .log("not answering until the LAN has been probed");
     silenced.addresses().forEach(reconcile::of);
     return Behaviors.same();
   }
@@ -453,7 +472,7 @@ public final class Announcers {
       log.atInfo()
           .addKeyValue("address", address)
           .addKeyValue("sender", sender)
-          .log("handed over too late: another node announces it");
+          .log("ignoring an outdated hand-over: another node announces the address");
     } else {
       speaker.send().accept(new LaneEntityId(speaker.lane(), address), hand);
     }

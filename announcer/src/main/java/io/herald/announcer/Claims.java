@@ -12,7 +12,11 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 
-/** Sends this node's claims to the other speakers and the allocator, and compares their claims with its own. Speakers that the cluster does not reach get them through the hello's sockets. This class is part of {@link Announcers} and runs on its thread. */
+/**
+ * Sends this node's claims to the other speakers and the allocator, and compares their claims with
+ * its own. Speakers that the cluster does not reach get them through the hello's sockets. This
+ * class is part of {@link Announcers} and runs on its thread.
+ */
 final class Claims {
 
   private final AnnouncerContext speaker;
@@ -32,8 +36,12 @@ final class Claims {
     this.cluster = cluster;
   }
 
-  /** Records that this node's claim on {@code address} has changed.
- * @return whether this starts a new batch, so that the caller has to schedule {@link #tellChanged} */
+  /**
+   * Records that this node's claim on {@code address} has changed.
+   *
+   * @return whether this starts a new batch, so that the caller has to schedule {@link
+   *     #tellChanged}
+   */
   boolean changed(IpAddress address) {
     return changed.add(address) && changed.size() == 1;
   }
@@ -54,8 +62,11 @@ final class Claims {
     changed.clear();
   }
 
-  /** Handles another speaker's claim, and decides again if this node answers for the address.
- * @param beside whether it came through the hello's sockets, so that the reply must use them too */
+  /**
+   * Handles another speaker's claim, and decides again if this node answers for the address.
+   *
+   * @param beside whether it came through the hello's sockets, so that the reply must use them too
+   */
   void heard(Claim claim, boolean beside) {
     IpAddress address = claim.address();
     if (claim.node().equals(speaker.node())) {
@@ -102,14 +113,20 @@ final class Claims {
     }
   }
 
-  /** Sends the claims to speakers that have just joined the cluster.
- * @param away the claims of speakers that are down */
+  /**
+   * Sends the claims to speakers that have just joined the cluster.
+   *
+   * @param away the claims of speakers that are down
+   */
   void tellNewcomers(List<Claim> away) {
     tellCluster(knowledge.provisional());
     tellCluster(away);
   }
 
-  /** Repeats the claims that the plan has not confirmed. A claim that is not repeated expires, and a speaker that returns after a partition has not received it yet. */
+  /**
+   * Repeats the claims that the plan has not confirmed. A claim that is not repeated expires, and a
+   * speaker that returns after a partition has not received it yet.
+   */
   void repeat() {
     List<Claim> provisional = knowledge.provisional();
     tellCluster(provisional);

@@ -62,9 +62,12 @@ public final class NodeChecks {
     INSTANCE
   }
 
-  /** The part of this speaker's report that comes from the check.
- * @param failure the verdict on this node
- * @param failedPaths the findings about other nodes */
+  /**
+   * The part of this speaker's report that comes from the check.
+   *
+   * @param failure the verdict on this node
+   * @param failedPaths the findings about other nodes
+   */
   public record Findings(Optional<NodeFailure> failure, List<FailedPath> failedPaths) {
     public static final Findings NONE = new Findings(Optional.empty(), List.of());
   }

@@ -7,10 +7,16 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 
-/** Decides when a speaker that hands over its addresses may stop: once it has none left that another node can take. This class is part of {@link Announcers} and runs on its thread. */
+/**
+ * Decides when a speaker that hands over its addresses may stop: once it has none left that another
+ * node can take. This class is part of {@link Announcers} and runs on its thread.
+ */
 final class NodeShutdown {
 
-  /** How long to wait for an unreachable standby. Most return quickly, and a hand-over is faster than a takeover. This must be much less than {@code herald.cluster.leave-timeout}. */
+  /**
+   * How long to wait for an unreachable standby. Most return quickly, and a hand-over is faster
+   * than a takeover. This must be much less than {@code herald.cluster.leave-timeout}.
+   */
   private static final Duration HANDOVER_TIMEOUT = Duration.ofSeconds(2);
 
   private final Knowledge knowledge;

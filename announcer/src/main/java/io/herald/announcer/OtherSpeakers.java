@@ -16,7 +16,12 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** The speakers that the cluster reaches, as the receptionist lists them. A message for an announcer on another node goes to that node's speaker and not through the sharding, which may have to ask its coordinator first. The coordinator may run on the very node whose addresses have to move. Thread-safe. */
+/**
+ * The speakers that the cluster reaches, as the receptionist lists them. A message for an announcer
+ * on another node goes to that node's speaker and not through the sharding, which may have to ask
+ * its coordinator first. The coordinator may run on the very node whose addresses have to move.
+ * Thread-safe.
+ */
 final class OtherSpeakers {
 
   private static final ServiceKey<AnnouncerCommand> ANNOUNCERS =

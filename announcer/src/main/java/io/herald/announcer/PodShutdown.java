@@ -23,7 +23,7 @@ final class PodShutdown {
   }
 
   void begin(Announcers.StepAside next) {
-    log.info("stepping aside: the node keeps its addresses");
+    log.info("the pod is terminating; the node keeps its addresses");
     state = new PodShutdownState(PodShutdownState.Step.LEAVES, next.since());
     order = Optional.of(next);
   }
@@ -39,7 +39,7 @@ final class PodShutdown {
       return;
     }
     state = next;
-    log.atInfo().addKeyValue("step", next.step()).log("the pod ends");
+    log.atInfo().addKeyValue("step", next.step()).log("pod shutdown step changed");
     if (next.step() == PodShutdownState.Step.GOES) {
       order = Optional.empty();
       told.replyTo().tell(Done.getInstance());

@@ -29,7 +29,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
-/** Carries out the decisions of {@link Takeover}, by instructing the address's announcer or by probing the LAN. This class is part of {@link Announcers} and runs on its thread. */
+/**
+ * Carries out the decisions of {@link Takeover}, by instructing the address's announcer or by
+ * probing the LAN. This class is part of {@link Announcers} and runs on its thread.
+ */
 final class Reconciliation {
 
   private static final Logger log = LoggerFactory.getLogger(Reconciliation.class);
@@ -127,9 +130,14 @@ final class Reconciliation {
         .ifPresent(lane -> send(planned.address(), new Announcer.HandOver(handed, lane)));
   }
 
-  /** Bypasses the announcer, because a node that cannot carry traffic may be outside the cluster. */
+  /**
+   * Bypasses the announcer, because a node that cannot carry traffic may be outside the cluster.
+   */
   private void quieten(IpAddress address, String reason) {
-    log.atWarn().addKeyValue("address", address).addKeyValue("reason", reason).log("giving way");
+    log.atWarn()
+        .addKeyValue("address", address)
+        .addKeyValue("reason", reason)
+        .log("yielding the address");
     speaker.wire().quieten(address);
   }
 

@@ -58,7 +58,10 @@ public final class Replicas {
 
   private Replicas() {}
 
-  /** Makes the replicator notify its subscribers as soon as a writer announces a plan or report, instead of at the end of {@code notify-subscribers-interval}. */
+  /**
+   * Makes the replicator notify its subscribers as soon as a writer announces a plan or report,
+   * instead of at the end of {@code notify-subscribers-interval}.
+   */
   public static Behavior<PlanPublished> hurryPlan() {
     return Behaviors.setup(
         context -> {

@@ -1,4 +1,9 @@
-/** Decides which node answers for an address. {@link io.herald.announcer.Announcers}, one actor on each node, follows the plan and the other speakers, and starts an {@link io.herald.announcer.Announcer} for each address that this node announces. {@code DESIGN.md} explains the design. */
+/**
+ * Decides which node answers for an address. {@link io.herald.announcer.Announcers}, one actor on
+ * each node, follows the plan and the other speakers, and starts an {@link
+ * io.herald.announcer.Announcer} for each address that this node announces. {@code DESIGN.md}
+ * explains the design.
+ */
 @NullMarked
 package io.herald.announcer;
 

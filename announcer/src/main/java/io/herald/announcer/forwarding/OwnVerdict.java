@@ -92,8 +92,12 @@ public final class OwnVerdict {
     return Set.copyOf(suspected);
   }
 
-  /** Evaluates a sample of the handshakes on a suspected interface.
- * @param worksLocally whether this node's probes through others are answered on that interface, and it can connect to an address that it announces */
+  /**
+   * Evaluates a sample of the handshakes on a suspected interface.
+   *
+   * @param worksLocally whether this node's probes through others are answered on that interface,
+   *     and it can connect to an address that it announces
+   */
   public void sampled(
       Topology topology, Subject subject, Set<Handshake> sample, boolean worksLocally, long now) {
     if (!suspected.contains(subject)) {

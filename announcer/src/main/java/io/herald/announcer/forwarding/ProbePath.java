@@ -8,9 +8,12 @@ import io.herald.actors.net.MacAddress;
 import io.herald.actors.plan.SpeakerReport;
 import java.util.Optional;
 
-/** The path from this node to one interface of another node, for one IP family.
+/**
+ * The path from this node to one interface of another node, for one IP family.
+ *
  * @param link the other node's interface, which has the MAC address {@code via}
- * @param ownLink this node's interface on the same subnet, which has the address {@code source} */
+ * @param ownLink this node's interface on the same subnet, which has the address {@code source}
+ */
 record ProbePath(String node, String link, MacAddress via, String ownLink, IpAddress source) {
 
   IpFamily family() {

@@ -71,7 +71,10 @@ public record ArpPacket(
     return unicastRequest(sender, senderProtocol, MacAddress.BROADCAST, target);
   }
 
-  /** Builds a request to one host. The host adds the sender to its cache, even without an earlier entry, and its reply confirms that. */
+  /**
+   * Builds a request to one host. The host adds the sender to its cache, even without an earlier
+   * entry, and its reply confirms that.
+   */
   public static EthernetFrame unicastRequest(
       MacAddress sender, IpAddress senderProtocol, MacAddress destination, IpAddress target) {
     return new ArpPacket(Operation.REQUEST, sender, senderProtocol, MacAddress.ZERO, target)
@@ -83,7 +86,11 @@ public record ArpPacket(
     return request(sender, UNSPECIFIED, target);
   }
 
-  /** Builds the probe of a speaker that takes the address only if no host answers, not even a speaker that is giving it up. The marker is the sender's MAC address in the target field, which other hosts ignore. */
+  /**
+   * Builds the probe of a speaker that takes the address only if no host answers, not even a
+   * speaker that is giving it up. The marker is the sender's MAC address in the target field, which
+   * other hosts ignore.
+   */
   public static EthernetFrame lastResortProbe(MacAddress sender, IpAddress target) {
     return new ArpPacket(Operation.REQUEST, sender, UNSPECIFIED, sender, target)
         .to(MacAddress.BROADCAST);
@@ -104,7 +111,9 @@ public record ArpPacket(
         .to(request.senderHardware);
   }
 
-  /** Builds the ARP Announcement of RFC 5227, section 3: a broadcast request for the own address. */
+  /**
+   * Builds the ARP Announcement of RFC 5227, section 3: a broadcast request for the own address.
+   */
   public static EthernetFrame gratuitousRequest(MacAddress sender, IpAddress address) {
     return request(sender, address, address);
   }

@@ -2,7 +2,10 @@ package io.herald.announcer.hello;
 
 import java.util.UUID;
 
-/** Identifies a speaker's cluster, so that two clusters on one network notice each other. All members agree on these 128 bits. */
+/**
+ * Identifies a speaker's cluster, so that two clusters on one network notice each other. All
+ * members agree on these 128 bits.
+ */
 public record ClusterIdentity(long high, long low) {
   /** The identity of a speaker that has not joined a cluster. It is never foreign. */
   public static final ClusterIdentity NONE = new ClusterIdentity(0, 0);

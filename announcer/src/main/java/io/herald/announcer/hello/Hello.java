@@ -2,7 +2,9 @@ package io.herald.announcer.hello;
 
 import java.net.InetSocketAddress;
 
-/** A heartbeat datagram. {@link HelloCodec} describes its layout.
+/**
+ * A heartbeat datagram. {@link HelloCodec} describes its layout.
+ *
  * @param sender the sender's address and port, which must match the datagram's source
  * @param cluster the sender's cluster, or {@link ClusterIdentity#NONE} before it has joined one
  * @param incarnation a random number, never 0, that identifies the sender's process
@@ -12,7 +14,8 @@ import java.net.InetSocketAddress;
  * @param intervalMillis the sender's current interval, 1 to 65535 ms
  * @param leaving whether the sender is about to stop
  * @param subscribe whether the sender watches the receiver and wants a hello every interval
- * @param answer whether the sender wants an immediate reply */
+ * @param answer whether the sender wants an immediate reply
+ */
 public record Hello(
     InetSocketAddress sender,
     ClusterIdentity cluster,

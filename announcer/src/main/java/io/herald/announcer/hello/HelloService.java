@@ -21,7 +21,13 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Runs the hello protocol: an I/O loop around {@link PeerTable}. A single thread receives, sends and checks deadlines, so no peer is suspected while its datagrams are unread. <p>All methods may be called from any thread, and only {@link #close} blocks. They take effect in order on the service's thread. The listener is called on that thread and must not block. */
+/**
+ * Runs the hello protocol: an I/O loop around {@link PeerTable}. A single thread receives, sends
+ * and checks deadlines, so no peer is suspected while its datagrams are unread.
+ *
+ * <p>All methods may be called from any thread, and only {@link #close} blocks. They take effect in
+ * order on the service's thread. The listener is called on that thread and must not block.
+ */
 public final class HelloService implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(HelloService.class);
 
@@ -79,11 +85,14 @@ public final class HelloService implements AutoCloseable {
     this.progress = new Progress(thread);
   }
 
-  /** Binds the port and starts the thread. There are no peers until {@link #updatePeers} is called.
- * @param local this node's address and port as the peers know them, not a wildcard address
- * @param incarnation a random number, not 0, that identifies this process
- * @throws IOException if the port cannot be bound; the message names the fix
- * @throws IllegalArgumentException if {@code local} is not a single address */
+  /**
+   * Binds the port and starts the thread. There are no peers until {@link #updatePeers} is called.
+   *
+   * @param local this node's address and port as the peers know them, not a wildcard address
+   * @param incarnation a random number, not 0, that identifies this process
+   * @throws IOException if the port cannot be bound; the message names the fix
+   * @throws IllegalArgumentException if {@code local} is not a single address
+   */
   public static HelloService start(
       InetSocketAddress local,
       long incarnation,
@@ -143,16 +152,26 @@ public final class HelloService implements AutoCloseable {
     command(() -> table.leaving(leaving, now()));
   }
 
-  /** Runs {@code beat} on the service's thread at the start of each round, at least once an interval. If it runs on time, hellos are sent on time. It is skipped after a failed round, when the peers may not hear this node. It must not block. */
+  /**
+   * Runs {@code beat} on the service's thread at the start of each round, at least once an
+   * interval. If it runs on time, hellos are sent on time. It is skipped after a failed round, when
+   * the peers may not hear this node. It must not block.
+   */
   public void everyRound(Runnable beat) {
     everyRound = beat;
   }
 
-  /** Sends an authenticated, replay-protected note, which the peer reports as {@link Observation.Noted}. The note is dropped silently if no process has been verified at {@code peer}, and the network may lose it, so a sender that needs an answer must repeat it.
- * @param content at most {@link #MAX_NOTE_BYTES} bytes, which must not be changed afterwards */
+  /**
+   * Sends an authenticated, replay-protected note, which the peer reports as {@link
+   * Observation.Noted}. The note is dropped silently if no process has been verified at {@code
+   * peer}, and the network may lose it, so a sender that needs an answer must repeat it.
+   *
+   * @param content at most {@link #MAX_NOTE_BYTES} bytes, which must not be changed afterwards
+   */
   public void tell(InetSocketAddress peer, byte[] content) {
     if (content.length > MAX_NOTE_BYTES) {
-      throw new IllegalArgumentException("a note of %d bytes".formatted(content.length));
+      throw new IllegalArgumentException(
+          "a note of %d bytes is too long".formatted(content.length));
     }
     command(() -> table.noteFor(peer, content, now()).ifPresent(note -> send(peer, note)));
   }
@@ -171,7 +190,10 @@ public final class HelloService implements AutoCloseable {
     return answer;
   }
 
-  /** Passes a snapshot of all peers to {@code viewer} on the service's thread, in order with the observations. */
+  /**
+   * Passes a snapshot of all peers to {@code viewer} on the service's thread, in order with the
+   * observations.
+   */
   public void show(Consumer<List<PeerView>> viewer) {
     command(() -> viewer.accept(table.peers(now())));
   }
@@ -262,7 +284,10 @@ public final class HelloService implements AutoCloseable {
     }
   }
 
-  /** Waits until something is due, reads all pending datagrams, and then checks the deadlines against the time from before the reads. */
+  /**
+   * Waits until something is due, reads all pending datagrams, and then checks the deadlines
+   * against the time from before the reads.
+   */
   private void round() throws IOException {
     if (!failed) {
       attempt(everyRound);

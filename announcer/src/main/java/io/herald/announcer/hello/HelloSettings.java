@@ -2,10 +2,15 @@ package io.herald.announcer.hello;
 
 import java.time.Duration;
 
-/** How often to send hellos, and when to suspect a peer.
- * @param interval the time between hellos to a peer; it grows if a node would send more than {@link #PACKETS_PER_SECOND}
- * @param deadline the time without a hello until a watched peer's addresses are taken over; at least {@value #LEAST_INTERVALS} times the longer of both sides' intervals
- * @param stalled the longer deadline for a peer whose process is paused while its node answers */
+/**
+ * How often to send hellos, and when to suspect a peer.
+ *
+ * @param interval the time between hellos to a peer; it grows if a node would send more than {@link
+ *     #PACKETS_PER_SECOND}
+ * @param deadline the time without a hello until a watched peer's addresses are taken over; at
+ *     least {@value #LEAST_INTERVALS} times the longer of both sides' intervals
+ * @param stalled the longer deadline for a peer whose process is paused while its node answers
+ */
 public record HelloSettings(Duration interval, Duration deadline, Duration stalled) {
 
   /** The minimum deadline in intervals, so that four hellos in a row have to be lost. */
@@ -32,7 +37,11 @@ public record HelloSettings(Duration interval, Duration deadline, Duration stall
   /** The most hellos that one node sends to all peers together. */
   static final int PACKETS_PER_SECOND = 1000;
 
-  /** A client's outage after a power failure is about as long as the deadline. A full garbage collection on a busy machine can take a second, but the node keeps forwarding meanwhile, so a stalled process gets a longer deadline. */
+  /**
+   * A client's outage after a power failure is about as long as the deadline. A full garbage
+   * collection on a busy machine can take a second, but the node keeps forwarding meanwhile, so a
+   * stalled process gets a longer deadline.
+   */
   public static final HelloSettings DEFAULTS =
       new HelloSettings(Duration.ofMillis(50), Duration.ofMillis(250), Duration.ofMillis(1500));
 
@@ -41,7 +50,10 @@ public record HelloSettings(Duration interval, Duration deadline, Duration stall
     return Math.max(interval.toNanos(), links * 1_000_000_000L / PACKETS_PER_SECOND);
   }
 
-  /** Returns the silence after which a peer is suspected. A sixth of the deadline is reserved for the takeover, in which the standby probes the LAN for 20 ms before it announces an address. */
+  /**
+   * Returns the silence after which a peer is suspected. A sixth of the deadline is reserved for
+   * the takeover, in which the standby probes the LAN for 20 ms before it announces an address.
+   */
   long deadlineNanos(long ownIntervalNanos, long peerIntervalNanos) {
     long silence =
         Math.max(

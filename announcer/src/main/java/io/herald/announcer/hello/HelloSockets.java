@@ -13,7 +13,19 @@ import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The sockets of one speaker, all on one port: an unconnected socket that receives from anyone, and a connected socket for each watched peer. The kernel delivers a datagram to the best match, so a watched peer's hellos and ICMP errors arrive at its own socket. An unconnected socket gets no ICMP errors. <p>SO_REUSEADDR lets them share the port. The unconnected socket gets the option only after it is bound, so that the bind fails if another process has the port. SO_REUSEPORT would also work, but older kernels misdeliver datagrams when some sockets of a group are connected. Between bind and connect a new socket may receive another peer's hello, which is then lost. <p>Only {@link #selector} may be called from other threads than the service's. */
+/**
+ * The sockets of one speaker, all on one port: an unconnected socket that receives from anyone, and
+ * a connected socket for each watched peer. The kernel delivers a datagram to the best match, so a
+ * watched peer's hellos and ICMP errors arrive at its own socket. An unconnected socket gets no
+ * ICMP errors.
+ *
+ * <p>SO_REUSEADDR lets them share the port. The unconnected socket gets the option only after it is
+ * bound, so that the bind fails if another process has the port. SO_REUSEPORT would also work, but
+ * older kernels misdeliver datagrams when some sockets of a group are connected. Between bind and
+ * connect a new socket may receive another peer's hello, which is then lost.
+ *
+ * <p>Only {@link #selector} may be called from other threads than the service's.
+ */
 class HelloSockets implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(HelloSockets.class);
 
@@ -75,8 +87,12 @@ class HelloSockets implements AutoCloseable {
     return channel == open;
   }
 
-  /** Gives exactly these peers a socket of their own. A peer that cannot have one, for example because there is no route, is reached through the unconnected socket, without ICMP errors.
- * @return whether every peer has one */
+  /**
+   * Gives exactly these peers a socket of their own. A peer that cannot have one, for example
+   * because there is no route, is reached through the unconnected socket, without ICMP errors.
+   *
+   * @return whether every peer has one
+   */
   boolean connectTo(Set<InetSocketAddress> peers) {
     connected
         .entrySet()

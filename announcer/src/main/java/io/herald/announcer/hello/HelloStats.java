@@ -2,7 +2,9 @@ package io.herald.announcer.hello;
 
 import java.util.Map;
 
-/** Counters since the service started, for metrics.
+/**
+ * Counters since the service started, for metrics.
+ *
  * @param sent datagrams passed to the kernel
  * @param sendErrors datagrams that the kernel refused (no route, interface down, firewall)
  * @param received authentic hellos
@@ -10,7 +12,8 @@ import java.util.Map;
  * @param refusals ICMP port-unreachable errors and refused TCP connections
  * @param probes TCP connection attempts to the nodes of silent peers
  * @param probesAnswered the attempts that succeeded, which means that the peer was only paused
- * @param stalls how often this node's own tick was too late to check the deadlines */
+ * @param stalls how often this node's own tick was too late to check the deadlines
+ */
 public record HelloStats(
     long sent,
     long sendErrors,

@@ -1,9 +1,17 @@
 package io.herald.announcer.hello;
 
-/** The TCP probes of a silent peer's node. The kernel completes a connection to the peer's port even while the process is paused, which distinguishes a stalled process from a dead node. <p>A refused connection counts like an ICMP port-unreachable error: the process is gone. It arrives sooner if ICMP is filtered or rate-limited, or the kernel is slow to close the UDP socket.
+/**
+ * The TCP probes of a silent peer's node. The kernel completes a connection to the peer's port even
+ * while the process is paused, which distinguishes a stalled process from a dead node.
+ *
+ * <p>A refused connection counts like an ICMP port-unreachable error: the process is gone. It
+ * arrives sooner if ICMP is filtered or rate-limited, or the kernel is slow to close the UDP
+ * socket.
+ *
  * @param firstAt when the first probe of this silence was sent, or {@link PeerState#NEVER}
  * @param lastAt when the latest probe was sent
- * @param answeredAt when the node last completed a connection, or {@link PeerState#NEVER} */
+ * @param answeredAt when the node last completed a connection, or {@link PeerState#NEVER}
+ */
 record HostProbe(long firstAt, long lastAt, long answeredAt) {
   /** The first probe is sent this many intervals before the deadline. */
   private static final int BEFORE_DEADLINE = 3;
@@ -37,7 +45,12 @@ record HostProbe(long firstAt, long lastAt, long answeredAt) {
     return new HostProbe(firstAt, lastAt, now);
   }
 
-  /** Returns when to check the peer again. Before the first probe, that is the time to send it, since waiting for the next tick would delay the verdict. Afterwards it is the time to suspect the peer: after the deadline and two intervals without an answer to a probe or, while the node answers, after the longer deadline for a stalled process. */
+  /**
+   * Returns when to check the peer again. Before the first probe, that is the time to send it,
+   * since waiting for the next tick would delay the verdict. Afterwards it is the time to suspect
+   * the peer: after the deadline and two intervals without an answer to a probe or, while the node
+   * answers, after the longer deadline for a stalled process.
+   */
   long judgeAt(long heardAt, long deadlineNanos, long stalledNanos, long intervalNanos) {
     if (firstAt == PeerState.NEVER) {
       return beginAt(heardAt, deadlineNanos, intervalNanos);

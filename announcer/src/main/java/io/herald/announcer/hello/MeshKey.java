@@ -7,7 +7,10 @@ import java.util.Objects;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
-/** A key for hellos, derived from the mesh secret so that other protocols can use the secret too. Each datagram carries the {@link #id}, which selects the key and reveals nothing about it. */
+/**
+ * A key for hellos, derived from the mesh secret so that other protocols can use the secret too.
+ * Each datagram carries the {@link #id}, which selects the key and reveals nothing about it.
+ */
 public final class MeshKey {
   public static final int MINIMUM_SECRET_BYTES = 16;
 

@@ -2,7 +2,12 @@ package io.herald.announcer.hello;
 
 import java.util.List;
 
-/** The signing key, and other keys that are accepted during a key rotation. <p>A rotation without lost hellos has three steps, each completed on all nodes before the next: accept the new key too; sign with the new key and still accept the old one; remove the old key. */
+/**
+ * The signing key, and other keys that are accepted during a key rotation.
+ *
+ * <p>A rotation without lost hellos has three steps, each completed on all nodes before the next:
+ * accept the new key too; sign with the new key and still accept the old one; remove the old key.
+ */
 public record MeshKeys(MeshKey signing, List<MeshKey> others) {
 
   public MeshKeys {

@@ -7,7 +7,10 @@ public sealed interface Observation {
   /** Address and port of the peer's hello. */
   InetSocketAddress peer();
 
-  /** The peer is alive: it is new, no longer suspected, no longer leaving, or restarted. A restart is preceded by {@link Suspected} with {@link Suspicion#NEW_INCARNATION}. */
+  /**
+   * The peer is alive: it is new, no longer suspected, no longer leaving, or restarted. A restart
+   * is preceded by {@link Suspected} with {@link Suspicion#NEW_INCARNATION}.
+   */
   record Alive(InetSocketAddress peer, long incarnation) implements Observation {}
 
   /** The peer's process with this incarnation is considered dead. */

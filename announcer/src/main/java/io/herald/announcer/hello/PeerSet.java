@@ -7,9 +7,13 @@ import java.util.Comparator;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** The peers of a node.
- * @param listed all other known speakers, whether cluster members or only discovered; each gets at least an occasional hello
- * @param watched the peers whose deadlines this node checks; they are also listed */
+/**
+ * The peers of a node.
+ *
+ * @param listed all other known speakers, whether cluster members or only discovered; each gets at
+ *     least an occasional hello
+ * @param watched the peers whose deadlines this node checks; they are also listed
+ */
 public record PeerSet(Set<InetSocketAddress> listed, Set<InetSocketAddress> watched) {
   /** Orders by address and then by port, so that every process iterates in the same order. */
   static final Comparator<InetSocketAddress> ORDER =

@@ -9,19 +9,24 @@ import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The state of one peer, changed by the pure function {@link #step}. Times are nanoseconds since this process started.
+/**
+ * The state of one peer, changed by the pure function {@link #step}. Times are nanoseconds since
+ * this process started.
+ *
  * @param listed whether it is a known peer, rather than an unknown sender that has the key
  * @param watched whether this node checks its deadline
  * @param incarnation the verified process at this address, or 0 if there is none yet
  * @param retired the previous incarnation, which is never accepted again
- * @param newest the highest sequence number received from {@code incarnation}. Each hello carries the full state, so older ones are ignored
+ * @param newest the highest sequence number received from {@code incarnation}. Each hello carries
+ *     the full state, so older ones are ignored
  * @param echo the peer's incarnation and sequence number to echo in the next hello
  * @param heardAt when its last hello arrived, or its deadline was restarted
  * @param host the TCP probes of its node since then
  * @param peerIntervalNanos the interval in its last hello
  * @param refusedAt when its port was first reported closed since its last hello, or {@link #NEVER}
  * @param subscribedUntil when its subscription to this node's hellos expires
- * @param foreign the foreign cluster last reported for it, or {@link ClusterIdentity#NONE} */
+ * @param foreign the foreign cluster last reported for it, or {@link ClusterIdentity#NONE}
+ */
 record PeerState(
     InetSocketAddress address,
     boolean listed,
@@ -52,11 +57,14 @@ record PeerState(
     static final Echo NONE = new Echo(0, 0);
   }
 
-  /** The result of a step.
- * @param next the new state; the same object if nothing changed
- * @param observations the changes to report, in order
- * @param send whether to send the peer a hello now
- * @param probe whether to probe its node now */
+  /**
+   * The result of a step.
+   *
+   * @param next the new state; the same object if nothing changed
+   * @param observations the changes to report, in order
+   * @param send whether to send the peer a hello now
+   * @param probe whether to probe its node now
+   */
   record Step(PeerState next, List<Observation> observations, boolean send, boolean probe) {
     Step(PeerState next, List<Observation> observations, boolean send) {
       this(next, observations, send, false);

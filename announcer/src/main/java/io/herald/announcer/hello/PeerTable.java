@@ -8,7 +8,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Runs the hello protocol for all peers: passes events to each {@link PeerState}, schedules the hellos, and detects stalls of this process. It has no I/O, clock or thread. The caller supplies the {@link Output} and a monotonic time in nanoseconds since the process started. Not thread-safe. */
+/**
+ * Runs the hello protocol for all peers: passes events to each {@link PeerState}, schedules the
+ * hellos, and detects stalls of this process. It has no I/O, clock or thread. The caller supplies
+ * the {@link Output} and a monotonic time in nanoseconds since the process started. Not
+ * thread-safe.
+ */
 public final class PeerTable {
   /** Receives the results, before the method that caused them returns. */
   public interface Output {
@@ -50,9 +55,12 @@ public final class PeerTable {
     }
   }
 
-  /** Creates a table without peers, whose first tick is due {@code now}.
- * @param address this node's address as the peers know it
- * @param incarnation a random number, not 0, that identifies this process */
+  /**
+   * Creates a table without peers, whose first tick is due {@code now}.
+   *
+   * @param address this node's address as the peers know it
+   * @param incarnation a random number, not 0, that identifies this process
+   */
   public PeerTable(
       InetSocketAddress address,
       long incarnation,
@@ -92,7 +100,11 @@ public final class PeerTable {
     nextTick = Math.max(nextTick + self.intervalNanos(), now + self.intervalNanos() / 2);
   }
 
-  /** Moves the next tick forward to now if it is due within half an interval. All speakers thus converge on the same moments, and each wakes up once per interval instead of once per peer. This never delays a hello. */
+  /**
+   * Moves the next tick forward to now if it is due within half an interval. All speakers thus
+   * converge on the same moments, and each wakes up once per interval instead of once per peer.
+   * This never delays a hello.
+   */
   private void joinIn(Hello hello, long now) {
     boolean samePace = hello.intervalMillis() == intervalMillis();
     if (samePace && nextTick - now <= self.intervalNanos() / 2) {
@@ -131,7 +143,11 @@ public final class PeerTable {
         .map(receiver -> new Note(self.incarnation(), receiver, nextSequence(now), content));
   }
 
-  /** Handles an authentic note. It is reported only if it is new, addressed to this process, and from a verified peer that is alive. So {@link Observation.Alive} always precedes a process's notes. */
+  /**
+   * Handles an authentic note. It is reported only if it is new, addressed to this process, and
+   * from a verified peer that is alive. So {@link Observation.Alive} always precedes a process's
+   * notes.
+   */
   Decoded received(InetSocketAddress from, Note note) {
     Entry entry = peers.get(from);
     if (entry == null

@@ -2,12 +2,15 @@ package io.herald.announcer.hello;
 
 import java.net.InetSocketAddress;
 
-/** One peer, as metrics and status routes show it.
+/**
+ * One peer, as metrics and status routes show it.
+ *
  * @param listed whether it is a known peer, rather than an unknown sender that has the key
  * @param watched whether this node checks its deadline
  * @param watchesUs whether it has subscribed to this node's hellos
  * @param incarnation its verified process, or 0
- * @param cluster its cluster if that is foreign, otherwise {@link ClusterIdentity#NONE} */
+ * @param cluster its cluster if that is foreign, otherwise {@link ClusterIdentity#NONE}
+ */
 public record PeerView(
     InetSocketAddress peer,
     boolean listed,

@@ -7,7 +7,10 @@ import java.util.Map;
 import javax.crypto.Mac;
 import org.jspecify.annotations.Nullable;
 
-/** Signs and verifies datagrams. A datagram ends with the leftmost 16 bytes of the HMAC-SHA256 (RFC 2104) of all preceding bytes, and has the key's id in bytes 4 to 7. Not thread-safe. */
+/**
+ * Signs and verifies datagrams. A datagram ends with the leftmost 16 bytes of the HMAC-SHA256 (RFC
+ * 2104) of all preceding bytes, and has the key's id in bytes 4 to 7. Not thread-safe.
+ */
 final class Signatures {
   /** The length of a signature. */
   static final int BYTES = 16;

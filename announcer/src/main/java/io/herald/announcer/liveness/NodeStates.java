@@ -78,8 +78,12 @@ public final class NodeStates {
     watched = names;
   }
 
-  /** Records what the hello says about a node's speaker. A new process is not the owner in the plan until its report shows that it has joined the cluster.
- * @param process the number of the process that is heard */
+  /**
+   * Records what the hello says about a node's speaker. A new process is not the owner in the plan
+   * until its report shows that it has joined the cluster.
+   *
+   * @param process the number of the process that is heard
+   */
   public void hello(String name, HelloStatus status, long process) {
     SpeakerReport report = reports.get(name);
     boolean other = report != null && report.process() != 0 && report.process() != process;
@@ -97,7 +101,10 @@ public final class NodeStates {
     node.kernelAlive |= node.state.answers();
   }
 
-  /** Sets the nodes that the cluster's slower failure detector does not reach. It counts only for a node that the hello knows nothing about, which may have died before this speaker started. */
+  /**
+   * Sets the nodes that the cluster's slower failure detector does not reach. It counts only for a
+   * node that the hello knows nothing about, which may have died before this speaker started.
+   */
   public void unreachable(Set<String> names) {
     names.forEach(this::node);
     nodes.forEach(
@@ -112,7 +119,10 @@ public final class NodeStates {
         });
   }
 
-  /** Records the result of the ARP or NDP probes for a node's own address. An answer does not prove that the node works, since a node without routes answers too. */
+  /**
+   * Records the result of the ARP or NDP probes for a node's own address. An answer does not prove
+   * that the node works, since a node without routes answers too.
+   */
   public void neighborProbe(String name, boolean answered) {
     Tracked node = node(name);
     node.kernelAlive |= answered;

@@ -9,7 +9,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiConsumer;
 
-/** Runs one-time checks of whether a host answers on any of the given paths. {@link #start} and {@link #pump} must be called on one thread; replies may arrive on any. */
+/**
+ * Runs one-time checks of whether a host answers on any of the given paths. {@link #start} and
+ * {@link #pump} must be called on one thread; replies may arrive on any.
+ */
 public final class NeighborChecks {
 
   /** The result of a check. */

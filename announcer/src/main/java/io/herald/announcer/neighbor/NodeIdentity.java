@@ -14,10 +14,15 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** What identifies a node on the LAN: the MAC addresses of its interfaces. Its IP addresses only serve as probe targets. An address that several nodes report is never used, because it floats between them or belongs to a private network that exists once on each node.
+/**
+ * What identifies a node on the LAN: the MAC addresses of its interfaces. Its IP addresses only
+ * serve as probe targets. An address that several nodes report is never used, because it floats
+ * between them or belongs to a private network that exists once on each node.
+ *
  * @param host the address that the other speakers connect to, which does not float
  * @param links the node's interfaces; empty if no speaker reports them
- * @param shared the addresses that more than one node reports */
+ * @param shared the addresses that more than one node reports
+ */
 public record NodeIdentity(IpAddress host, List<Link> links, Set<IpAddress> shared) {
 
   public NodeIdentity {

@@ -1,4 +1,7 @@
-/** Probes other hosts by ARP or NDP, and decides which replies count. The stand-in and the dead-node check share this package. It does no I/O. */
+/**
+ * Probes other hosts by ARP or NDP, and decides which replies count. The stand-in and the dead-node
+ * check share this package. It does no I/O.
+ */
 @NullMarked
 package io.herald.announcer.neighbor;
 

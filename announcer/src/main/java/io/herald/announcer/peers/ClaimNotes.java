@@ -71,13 +71,16 @@ final class ClaimNotes {
     return bytes;
   }
 
-  /** Decodes one note.
- * @throws IllegalArgumentException if it is malformed or has another version */
+  /**
+   * Decodes one note.
+   *
+   * @throws IllegalArgumentException if it is malformed or has another version
+   */
   static List<Claim> read(byte[] content) {
     ByteBuffer note = ByteBuffer.wrap(content);
     try {
       if (note.get() != VERSION) {
-        throw new IllegalArgumentException("claims of version " + content[0]);
+        throw new IllegalArgumentException("unsupported claims version " + content[0]);
       }
       String node = new String(bytes(note, Byte.toUnsignedInt(note.get())), StandardCharsets.UTF_8);
       List<Claim> claims = new ArrayList<>();
@@ -89,13 +92,13 @@ final class ClaimNotes {
       }
       return claims;
     } catch (BufferUnderflowException e) {
-      throw new IllegalArgumentException("claims cut short", e);
+      throw new IllegalArgumentException("truncated claims", e);
     }
   }
 
   private static byte[] bytes(ByteBuffer note, int length) {
     if (length > note.remaining()) {
-      throw new IllegalArgumentException("claims cut short");
+      throw new IllegalArgumentException("truncated claims");
     }
     byte[] bytes = new byte[length];
     note.get(bytes);

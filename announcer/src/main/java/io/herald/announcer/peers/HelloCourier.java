@@ -8,7 +8,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** Sends claims through the hello's sockets to verified peers. This works as soon as datagrams get through, even while the cluster is still partitioned. Thread-safe. */
+/**
+ * Sends claims through the hello's sockets to verified peers. This works as soon as datagrams get
+ * through, even while the cluster is still partitioned. Thread-safe.
+ */
 public final class HelloCourier implements ClaimCourier {
   private final HelloService hello;
   private final Map<String, InetSocketAddress> learned = new ConcurrentHashMap<>();

@@ -7,7 +7,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** Selects the hello's keys: the speakers' keys if there are any, otherwise the secret that the members agreed on. Not thread-safe. */
+/**
+ * Selects the hello's keys: the speakers' keys if there are any, otherwise the secret that the
+ * members agreed on. Not thread-safe.
+ */
 public final class HelloKeys {
   private final Supplier<List<MeshKey>> speakers;
 

@@ -32,9 +32,12 @@ public final class HelloPort implements AutoCloseable {
     this.listener = listener;
   }
 
-  /** Opens the port with a random key, so no peer accepts its hellos until the real keys are set.
- * @param local this node's address and the port between speakers
- * @throws IOException if the port cannot be bound; the message names the fix */
+  /**
+   * Opens the port with a random key, so no peer accepts its hellos until the real keys are set.
+   *
+   * @param local this node's address and the port between speakers
+   * @throws IOException if the port cannot be bound; the message names the fix
+   */
   public static HelloPort open(InetSocketAddress local, HelloSettings settings) throws IOException {
     SecureRandom random = new SecureRandom();
     AtomicReference<Consumer<Observation>> listener = new AtomicReference<>(seen -> {});

@@ -28,7 +28,10 @@ final class Membership {
         .toList();
   }
 
-  /** Returns a test for hosts that are unreachable or not members. Their speakers count as dead if they were never heard. It matches nothing until this speaker is a member itself. */
+  /**
+   * Returns a test for hosts that are unreachable or not members. Their speakers count as dead if
+   * they were never heard. It matches nothing until this speaker is a member itself.
+   */
   Predicate<String> lost() {
     if (!cluster.selfMember().status().equals(MemberStatus.up())) {
       return host -> false;

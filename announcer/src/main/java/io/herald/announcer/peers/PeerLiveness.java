@@ -310,10 +310,7 @@ public final class PeerLiveness {
       claims.forEach(claim -> courier.learn(claim.node(), noted.peer()));
       announcers.tell(new Announcers.ClaimsHeard(claims, true));
     } catch (IllegalArgumentException e) {
-      log.atDebug()
-          .addKeyValue("peer", noted.peer())
-          .setCause(e)
-          .log("a note that is not understood");
+      log.atDebug().addKeyValue("peer", noted.peer()).setCause(e).log("ignoring an invalid note");
     }
   }
 

@@ -1,4 +1,7 @@
-/** Connects the hello, which works with socket addresses, to the announcers, which work with node names. It selects the watched speakers and translates the observations. */
+/**
+ * Connects the hello, which works with socket addresses, to the announcers, which work with node
+ * names. It selects the watched speakers and translates the observations.
+ */
 @NullMarked
 package io.herald.announcer.peers;
 

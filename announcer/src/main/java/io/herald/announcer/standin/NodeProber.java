@@ -28,7 +28,7 @@ final class NodeProber {
   /** After a longer pause of our own, we may have missed a reboot. */
   private static final long MAX_PAUSE = Duration.ofSeconds(5).toNanos();
 
-  /** Between probes on a path that has never answered. */
+  /** The time between probes on a path that has never answered. */
   private static final long SILENT_INTERVAL = Duration.ofSeconds(10).toNanos();
 
   /** A node to which there is no path counts as silent after this time. */
@@ -63,7 +63,7 @@ final class NodeProber {
     for (StandInTarget absent : all) {
       ProbedNode node = nodes.getOrDefault(absent.node(), new ProbedNode(absent, now));
       if (!node.absent.turn().equals(absent.turn())) {
-        // Turns of the new schedule that lie in the past are not made up for.
+        // Turns of the new schedule that are already past are skipped.
         node.probes.stream()
             .filter(probe -> !probe.isWaiting() && probe.due() - now < 0)
             .forEach(probe -> probe.pauseUntil(now));

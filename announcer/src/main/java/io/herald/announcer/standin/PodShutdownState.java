@@ -28,7 +28,7 @@ public record PodShutdownState(Step step, long since) {
     GOES
   }
 
-  /** Other terminating speakers have said so by then, even on a busy machine. */
+  /** By then other terminating speakers have announced it, even on a busy machine. */
   static final Duration NOTICE_PERIOD = Duration.ofSeconds(1);
 
   /** Time for a restarted speaker to learn which speakers are down. */

@@ -27,10 +27,10 @@ public final class StandIn {
   /** What the stand-in observes. */
   public interface Events {
 
-    /** A node's kernel answers, or has stopped; then its addresses are no longer answered for. */
+    /** A node's kernel has started or stopped answering. If it has stopped, the stand-in ends. */
     void nodeAnswers(String node, boolean answers);
 
-    /** Another speaker announces an address that this one stands in for. On a capture thread. */
+    /** Another speaker announces an address that this one stands in for. */
     void announcedElsewhere(IpAddress address, MacAddress mac, String link);
 
     /** Whether another speaker's reply on behalf of {@code node} arrived on {@code link}. */

@@ -6,11 +6,14 @@ import io.herald.actors.plan.Candidate;
 import io.herald.actors.plan.Claim;
 import io.herald.actors.plan.LinkSelection;
 
-/** An address that this node answers for. Only the wire holds this state.
+/**
+ * An address that this node answers for. Only the wire holds this state.
+ *
  * @param claim the claim that it is announced with
  * @param assignment its assignment when the claim was made, from the plan or from a hand-over
  * @param since when the claim was made, by {@link System#nanoTime}
- * @param quiet whether announcements have stopped, so that another speaker may take it */
+ * @param quiet whether announcements have stopped, so that another speaker may take it
+ */
 public record AnnouncedAddress(Claim claim, Assignment assignment, long since, boolean quiet) {
 
   public AnnouncedAddress(Claim claim, Assignment assignment, long since) {

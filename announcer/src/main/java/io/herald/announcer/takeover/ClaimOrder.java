@@ -3,7 +3,10 @@ package io.herald.announcer.takeover;
 import io.herald.actors.plan.Claim;
 import java.util.Comparator;
 
-/** Orders two claims on an address. A claim that is not in doubt wins, then the higher epoch, then the higher node name. */
+/**
+ * Orders two claims on an address. A claim that is not in doubt wins, then the higher epoch, then
+ * the higher node name.
+ */
 public final class ClaimOrder {
 
   private static final Comparator<Claim> ORDER =

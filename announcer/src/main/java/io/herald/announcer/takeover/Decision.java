@@ -20,7 +20,10 @@ public sealed interface Decision {
   /** Ask node {@code to} to announce with {@code epoch}, and keep answering until it confirms. */
   record HandOver(String to, long epoch, String reason) implements Decision {}
 
-  /** Keep answering clients, but let any speaker that probes for the address take it. This node cannot carry the traffic, and may not be able to tell anybody. */
+  /**
+   * Keep answering clients, but let any speaker that probes for the address take it. This node
+   * cannot carry the traffic, and may not be able to tell anybody.
+   */
   record AnswerUntilReplaced(String reason) implements Decision {}
 
   /** Stop answering at once, or stay silent. */

@@ -2,7 +2,11 @@ package io.herald.announcer.takeover;
 
 import java.time.Duration;
 
-/** Tracks the periods in which most watched nodes seemed dead. This node was then probably cut off itself, and the owners never stopped. They would yield to its takeovers, so it holds back such claims until it has heard the others again for a while. Not thread-safe. */
+/**
+ * Tracks the periods in which most watched nodes seemed dead. This node was then probably cut off
+ * itself, and the owners never stopped. They would yield to its takeovers, so it holds back such
+ * claims until it has heard the others again for a while. Not thread-safe.
+ */
 final class Doubt {
 
   /**

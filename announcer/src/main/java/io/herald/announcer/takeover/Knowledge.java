@@ -26,7 +26,10 @@ import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Collects the facts about which node should answer for which address, and builds each address's {@link Situation} for {@link Takeover}. Not thread-safe. */
+/**
+ * Collects the facts about which node should answer for which address, and builds each address's
+ * {@link Situation} for {@link Takeover}. Not thread-safe.
+ */
 public final class Knowledge {
 
   /**
@@ -35,10 +38,15 @@ public final class Knowledge {
    */
   private static final Duration SETTLED = Duration.ofSeconds(15);
 
-  /** A provisional claim is repeated twice a second, and expires after this time without a repeat. */
+  /**
+   * A provisional claim is repeated twice a second, and expires after this time without a repeat.
+   */
   private static final Duration CLAIM_VALID = Duration.ofSeconds(2);
 
-  /** A claim is no longer repeated once the plan confirms it. That plan may reach a busy node this much later, and a stand-in for the previous owner must not answer for the address meanwhile. */
+  /**
+   * A claim is no longer repeated once the plan confirms it. That plan may reach a busy node this
+   * much later, and a stand-in for the previous owner must not answer for the address meanwhile.
+   */
   private static final Duration PLAN_TAKES = Duration.ofSeconds(10);
 
   /** The time that the cluster needs to reconnect to a node that was silent. */
@@ -76,8 +84,11 @@ public final class Knowledge {
 
   // ---- updates
 
-  /** Applies a plan if it is newer than the current one.
- * @return the addresses whose assignments have changed, or empty if the plan was ignored */
+  /**
+   * Applies a plan if it is newer than the current one.
+   *
+   * @return the addresses whose assignments have changed, or empty if the plan was ignored
+   */
   public Optional<Set<IpAddress>> plan(Plan next) {
     if (!next.version().isAfter(plan.version())) {
       return Optional.empty();
@@ -109,7 +120,10 @@ public final class Knowledge {
             .isPresent();
   }
 
-  /** Continues from the last plan of this process's previous actor system. Its epochs stay known, as the cluster's next plan may be based on an older one. Call this before any other plan. */
+  /**
+   * Continues from the last plan of this process's previous actor system. Its epochs stay known, as
+   * the cluster's next plan may be based on an older one. Call this before any other plan.
+   */
   public void resume(Plan last) {
     plan(last);
     last.assignments()
@@ -132,8 +146,11 @@ public final class Knowledge {
         .orElse(true);
   }
 
-  /** Sets the reports of all speakers.
- * @return the nodes whose interfaces have changed, this one included */
+  /**
+   * Sets the reports of all speakers.
+   *
+   * @return the nodes whose interfaces have changed, this one included
+   */
   public Set<String> reports(Map<String, SpeakerReport> next) {
     return reports.update(next, nanoTime.getAsLong());
   }
@@ -142,8 +159,11 @@ public final class Knowledge {
     links = now;
   }
 
-  /** Sets the state of the other nodes.
- * @return the nodes whose status or failure has changed, this one included */
+  /**
+   * Sets the state of the other nodes.
+   *
+   * @return the nodes whose status or failure has changed, this one included
+   */
   public Set<String> nodes(NodeView next) {
     NodeView before = nodes;
     nodes = next;
@@ -180,7 +200,10 @@ public final class Knowledge {
     connected = hostPorts;
   }
 
-  /** Records that this node has started or stopped answering with this claim. Nothing is kept for an address that has left the plan, as another Service may get it. */
+  /**
+   * Records that this node has started or stopped answering with this claim. Nothing is kept for an
+   * address that has left the plan, as another Service may get it.
+   */
   public void claimed(Claim claim) {
     IpAddress address = claim.address();
     if (plan.version().equals(PlanVersion.NONE) || plan.assignment(address).isPresent()) {
@@ -228,8 +251,11 @@ public final class Knowledge {
         && rival(address, PLAN_TAKES).filter(claim -> !planned.isOwnedBy(claim.node())).isEmpty();
   }
 
-  /** Records that another speaker announces an address that this node announces or stands in for.
- * @return the claim to assume for that speaker if it is unreachable or has not sent one yet */
+  /**
+   * Records that another speaker announces an address that this node announces or stands in for.
+   *
+   * @return the claim to assume for that speaker if it is unreachable or has not sent one yet
+   */
   public Optional<Claim> seen(IpAddress address, String other) {
     if (own(address).isEmpty()) {
       return plan.assignment(address)
@@ -295,7 +321,10 @@ public final class Knowledge {
     return lan.put(address, WireProbe.ASKED, plannedEpoch(address), nanoTime.getAsLong());
   }
 
-  /** Returns whether the owner may be alive although it counts as down: a speaker answered for the address a moment ago, or a new process is heard on the owner's node. */
+  /**
+   * Returns whether the owner may be alive although it counts as down: a speaker answered for the
+   * address a moment ago, or a new process is heard on the owner's node.
+   */
   public boolean ownerMayLive(IpAddress address) {
     return plan.assignment(address)
         .flatMap(Assignment::owner)
@@ -338,7 +367,10 @@ public final class Knowledge {
     return own(address).map(this::asTold);
   }
 
-  /** Returns whether a claim of this node is not in doubt and cannot become so. A recent takeover can, because an isolated node loses its peers one by one. */
+  /**
+   * Returns whether a claim of this node is not in doubt and cannot become so. A recent takeover
+   * can, because an isolated node loses its peers one by one.
+   */
   public boolean isCertain(Claim claim) {
     long now = nanoTime.getAsLong();
     return !claim.doubtful()

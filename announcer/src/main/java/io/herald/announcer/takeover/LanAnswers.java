@@ -7,12 +7,18 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/** Caches the results of LAN probes while they are valid. Not thread-safe; times are those of {@link System#nanoTime}. */
+/**
+ * Caches the results of LAN probes while they are valid. Not thread-safe; times are those of {@link
+ * System#nanoTime}.
+ */
 final class LanAnswers {
 
   private static final Duration VALID = Duration.ofSeconds(2);
 
-  /** Every probe completes, but thousands at once take a while, and repeating them would only add to the delay. */
+  /**
+   * Every probe completes, but thousands at once take a while, and repeating them would only add to
+   * the delay.
+   */
   private static final Duration ASKED_VALID = Duration.ofSeconds(30);
 
   /** This is short, because nobody answers clients if that speaker has stopped. */
@@ -21,12 +27,18 @@ final class LanAnswers {
   /** A foreign host keeps its address for longer, so frequent probes would only be noise. */
   private static final Duration OTHER_HOST_VALID = Duration.ofSeconds(60);
 
-  /** A live speaker also sends a request for the address whenever it is probed. If only replies arrive for this long, which lost frames cannot explain, they come from a proxy. */
+  /**
+   * A live speaker also sends a request for the address whenever it is probed. If only replies
+   * arrive for this long, which lost frames cannot explain, they come from a proxy.
+   */
   private static final Duration PROXY_AFTER = Duration.ofSeconds(2);
 
-  /** The last result.
- * @param epoch the plan's epoch at the time of the probe
- * @param proxySince since when there have been only replies and no requests */
+  /**
+   * The last result.
+   *
+   * @param epoch the plan's epoch at the time of the probe
+   * @param proxySince since when there have been only replies and no requests
+   */
   private record Answer(WireProbe said, long epoch, long at, Optional<Long> proxySince) {}
 
   private final Map<IpAddress, Answer> answers = new HashMap<>();
@@ -77,7 +89,10 @@ final class LanAnswers {
     answers.remove(address);
   }
 
-  /** Invalidates the results that name a speaker, because a speaker has failed. The time until replies count as a proxy's keeps running. */
+  /**
+   * Invalidates the results that name a speaker, because a speaker has failed. The time until
+   * replies count as a proxy's keeps running.
+   */
   void askForSpeakersAgain() {
     answers.replaceAll(
         (address, last) ->

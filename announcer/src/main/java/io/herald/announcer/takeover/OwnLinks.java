@@ -7,9 +7,12 @@ import io.herald.actors.plan.LinkSelection;
 import java.util.List;
 import java.util.Optional;
 
-/** Decides which addresses this node's interfaces can answer for.
+/**
+ * Decides which addresses this node's interfaces can answer for.
+ *
  * @param links the usable interfaces; until they are known every address is possible
- * @param leaving whether the speaker is about to stop and hands over its addresses */
+ * @param leaving whether the speaker is about to stop and hands over its addresses
+ */
 public record OwnLinks(Optional<List<Link>> links, boolean leaving) {
 
   public static final OwnLinks UNKNOWN = new OwnLinks(Optional.empty(), false);
@@ -36,7 +39,10 @@ public record OwnLinks(Optional<List<Link>> links, boolean leaving) {
     return !leaving && suits(address, selection);
   }
 
-  /** Returns whether this node accepts a hand-over of the address. It ignores the plan, whose next version may not have arrived. A node that is refused keeps answering and asks another. */
+  /**
+   * Returns whether this node accepts a hand-over of the address. It ignores the plan, whose next
+   * version may not have arrived. A node that is refused keeps answering and asks another.
+   */
   public boolean accepts(IpAddress address, LinkSelection selection) {
     return hasCarrier(address, selection) && mayTake(address, selection);
   }

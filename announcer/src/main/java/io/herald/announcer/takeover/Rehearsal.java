@@ -21,7 +21,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** Simulates a takeover at startup, so that the JVM has loaded the code before the first real one. Otherwise clients would wait for class loading. */
+/**
+ * Simulates a takeover at startup, so that the JVM has loaded the code before the first real one.
+ * Otherwise clients would wait for class loading.
+ */
 public final class Rehearsal {
   private static final IpAddress ADDRESS = IpAddress.parse("192.0.2.1");
   private static final String DEAD = "dead";

@@ -5,12 +5,19 @@ import io.herald.actors.plan.Assignment;
 import io.herald.actors.plan.Candidate;
 import io.herald.actors.plan.Claim;
 
-/** Decides which node answers which clients while the owner of an address retires: the owner answers clients that know it, its successor answers new ones. The successor has no claim, and is an ordinary standby until the plan makes it the owner. */
+/**
+ * Decides which node answers which clients while the owner of an address retires: the owner answers
+ * clients that know it, its successor answers new ones. The successor has no claim, and is an
+ * ordinary standby until the plan makes it the owner.
+ */
 public final class Retirement {
 
   private Retirement() {}
 
-  /** Returns the assignment that the owner should follow. When its successor has died, the owner announces the address again and answers everybody, as some clients know only the successor. */
+  /**
+   * Returns the assignment that the owner should follow. When its successor has died, the owner
+   * announces the address again and answers everybody, as some clients know only the successor.
+   */
   public static Assignment ownersView(Situation now, Assignment planned) {
     return planned.retiring(
         planned
@@ -21,7 +28,10 @@ public final class Retirement {
             .isPresent());
   }
 
-  /** Whether this node is the successor and answers new clients. While the owner's speaker is down it does not, because stand-ins answer all clients. */
+  /**
+   * Whether this node is the successor and answers new clients. While the owner's speaker is down
+   * it does not, because stand-ins answer all clients.
+   */
   public static boolean welcomes(Situation now) {
     return now.assignment()
         .filter(

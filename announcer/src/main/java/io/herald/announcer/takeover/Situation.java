@@ -8,20 +8,30 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** The inputs of the decision about one address.
+/**
+ * The inputs of the decision about one address.
+ *
  * @param assignment the plan's entry for the address; empty if no Service holds it
- * @param peers the status of the other nodes; a missing node is {@link NodeStatus#UNKNOWN}. A speaker is {@link NodeStatus#RESTARTED}, and not the owner, until it has rejoined the cluster
- * @param unable the other candidates that fail a check, or report no interface with a carrier for the address
- * @param ownerSettled whether the owner has been {@link NodeStatus#UP} and usable for long enough to get the address back
+ * @param peers the status of the other nodes; a missing node is {@link NodeStatus#UNKNOWN}. A
+ *     speaker is {@link NodeStatus#RESTARTED}, and not the owner, until it has rejoined the cluster
+ * @param unable the other candidates that fail a check, or report no interface with a carrier for
+ *     the address
+ * @param ownerSettled whether the owner has been {@link NodeStatus#UP} and usable for long enough
+ *     to get the address back
  * @param own this node's claim while it answers, marked if it is in doubt
- * @param resuming whether this node may have answered under the current assignment before it lost its carrier, was paused or restarted. Another node may have taken over meanwhile
- * @param rival the highest claim of another node, by {@link ClaimOrder}. It is dropped when it is no longer repeated or its process has died, or else nobody would answer for the address
+ * @param resuming whether this node may have answered under the current assignment before it lost
+ *     its carrier, was paused or restarted. Another node may have taken over meanwhile
+ * @param rival the highest claim of another node, by {@link ClaimOrder}. It is dropped when it is
+ *     no longer repeated or its process has died, or else nobody would answer for the address
  * @param epochSeen the highest known epoch of the address, including this node's; 0 for none
  * @param probe the result of probing the LAN
  * @param carrier whether an interface that the address would be announced on has a carrier
- * @param eligible whether this node may take the address: it passes the checks, has a usable interface and is not about to stop
- * @param better the other candidates that, by their last reports, can carry the address's traffic better than this node ({@link io.herald.actors.plan.Fitness})
- * @param outdone whether {@code better} has been non-empty for longer than is tolerated */
+ * @param eligible whether this node may take the address: it passes the checks, has a usable
+ *     interface and is not about to stop
+ * @param better the other candidates that, by their last reports, can carry the address's traffic
+ *     better than this node ({@link io.herald.actors.plan.Fitness})
+ * @param outdone whether {@code better} has been non-empty for longer than is tolerated
+ */
 public record Situation(
     String node,
     Optional<Assignment> assignment,

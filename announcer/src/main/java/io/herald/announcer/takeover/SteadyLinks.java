@@ -12,7 +12,12 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** Debounces the interface state that a node reports. A gain counts at once, but the loss of a carrier, address, route or interface only after {@link Fitness#TOLERATED}. Placement follows the reports and does not move addresses back, so a short loss would move them permanently. Not thread-safe. */
+/**
+ * Debounces the interface state that a node reports. A gain counts at once, but the loss of a
+ * carrier, address, route or interface only after {@link Fitness#TOLERATED}. Placement follows the
+ * reports and does not move addresses back, so a short loss would move them permanently. Not
+ * thread-safe.
+ */
 public final class SteadyLinks {
 
   private static final Comparator<Cidr> ORDER =

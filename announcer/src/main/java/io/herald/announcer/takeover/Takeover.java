@@ -13,7 +13,14 @@ import io.herald.announcer.takeover.Decision.Provisional;
 import io.herald.announcer.takeover.Decision.StopAnswering;
 import java.util.Optional;
 
-/** Decides whether this node should answer for an address. In {@link #decide}, the first rule that applies wins. {@code announcer/DESIGN.md} has the full table, and a test compares the two. <p>An owner that was never heard is assumed to be alive, since this node may have just started. An earlier standby that was never heard is skipped: waiting for it could leave the address unanswered, and if both nodes answer, epochs and names settle the conflict. */
+/**
+ * Decides whether this node should answer for an address. In {@link #decide}, the first rule that
+ * applies wins. {@code announcer/DESIGN.md} has the full table, and a test compares the two.
+ *
+ * <p>An owner that was never heard is assumed to be alive, since this node may have just started.
+ * An earlier standby that was never heard is skipped: waiting for it could leave the address
+ * unanswered, and if both nodes answer, epochs and names settle the conflict.
+ */
 public final class Takeover {
   private final Situation now;
   private final Assignment plan;
@@ -30,7 +37,11 @@ public final class Takeover {
         .orElseGet(() -> new StopAnswering("no Service holds it"));
   }
 
-  /** Returns whether a hand-over from {@code sender} is outdated because another node answers by now. That happens when the message waited for the cluster to reconnect, and its sender has yielded. */
+  /**
+   * Returns whether a hand-over from {@code sender} is outdated because another node answers by
+   * now. That happens when the message waited for the cluster to reconnect, and its sender has
+   * yielded.
+   */
   static boolean comesLate(Situation now, String sender) {
     return now.own().isEmpty()
         && now.rival()
@@ -65,7 +76,10 @@ public final class Takeover {
     return answering() ? answeringUnplanned() : silentUnplanned();
   }
 
-  /** Returns the claim that this node has to yield to. A node that answers also yields to a node that seems down, since its claim did arrive, and the LAN must be probed before overriding it. */
+  /**
+   * Returns the claim that this node has to yield to. A node that answers also yields to a node
+   * that seems down, since its claim did arrive, and the LAN must be probed before overriding it.
+   */
   private Optional<Claim> standingRival() {
     return outranking()
         .filter(rival -> answering() || now.status(rival.node()) != NodeStatus.NODE_DOWN);
@@ -81,7 +95,12 @@ public final class Takeover {
 
   // ---- this node cannot carry the traffic, and another can
 
-  /** A node that has lost its address or routes may be unreachable. Its standby then considers it dead and probes for the address, so this node has to ignore such probes from the start. If the loss lasts and the node is still heard, it hands the address over itself. In both cases it answers until another node does. */
+  /**
+   * A node that has lost its address or routes may be unreachable. Its standby then considers it
+   * dead and probes for the address, so this node has to ignore such probes from the start. If the
+   * loss lasts and the node is still heard, it hands the address over itself. In both cases it
+   * answers until another node does.
+   */
   private Decision stepBack() {
     String reason = "this node lacks an address or a route that others have";
     return plan.candidates().stream()

@@ -6,7 +6,12 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 
-/** Resolves conflicts with speakers that announce the same address while neither the hello nor the cluster connects them, so that epochs cannot be compared. The speaker that announces against its own plan yields. If their plans differ, the lower node name yields after a while. Not thread-safe; times are those of {@link System#nanoTime}. */
+/**
+ * Resolves conflicts with speakers that announce the same address while neither the hello nor the
+ * cluster connects them, so that epochs cannot be compared. The speaker that announces against its
+ * own plan yields. If their plans differ, the lower node name yields after a while. Not
+ * thread-safe; times are those of {@link System#nanoTime}.
+ */
 final class UnheardRivals {
 
   /** If claims do get through, they have resolved the conflict by then. */
@@ -22,10 +27,13 @@ final class UnheardRivals {
 
   private final Map<IpAddress, Seen> seen = new HashMap<>();
 
-  /** Records that a rival was seen announcing.
- * @param mine this node's claim
- * @param planned whether this node's plan says that the rival is to announce
- * @return the claim that the rival is assumed to have */
+  /**
+   * Records that a rival was seen announcing.
+   *
+   * @param mine this node's claim
+   * @param planned whether this node's plan says that the rival is to announce
+   * @return the claim that the rival is assumed to have
+   */
   Claim claimOf(String rival, Claim mine, boolean planned, long now) {
     Seen before = seen.get(mine.address());
     long first = before == null || now - before.last() > GONE.toNanos() ? now : before.first();

@@ -1,20 +1,20 @@
 package io.herald.announcer.takeover;
 
-/** What the LAN answered when it was asked who has the address. */
+/** The result of probing the LAN for an address. */
 public enum WireProbe {
-  /** Not asked, or the answer has expired. */
+  /** There was no probe, or its result has expired. */
   NOT_ASKED,
-  /** Asked, waiting for the answer. */
+  /** A probe is in progress. */
   ASKED,
   /** Nobody answered in time. */
   NOBODY,
   /** Another speaker has it and is alive. */
   SPEAKER,
   /**
-   * Answers name a speaker that shows no other sign of life: a switch or an access point answers
-   * from memory (RFC 9161).
+   * Replies name a speaker that shows no other sign of life, so a switch or an access point answers
+   * from its cache (RFC 9161).
    */
   PROXY,
-  /** A host that is no speaker has it. */
+  /** A host that is not a speaker has it. */
   OTHER_HOST
 }

@@ -1,23 +1,20 @@
 /**
- * Should this node answer for this address now? {@link
- * io.herald.announcer.takeover.Takeover#decide} alone decides that: a pure function from what the
- * node knows ({@link io.herald.announcer.takeover.Situation}) to what it does ({@link
- * io.herald.announcer.takeover.Decision}). Its table is in {@code announcer/DESIGN.md}.
- *
- * <p>The principles behind it:
+ * Decides whether this node should answer for an address. {@link
+ * io.herald.announcer.takeover.Takeover#decide} is a pure function from a {@link
+ * io.herald.announcer.takeover.Situation} to a {@link io.herald.announcer.takeover.Decision}. Its
+ * table is in {@code announcer/DESIGN.md}. It follows these principles:
  *
  * <ul>
- *   <li><b>The crash path asks nobody.</b> The first candidate in the plan that is not considered
- *       dead answers; the plan follows.
- *   <li><b>Epochs decide between two.</b> A takeover uses an epoch above all that it has seen, and
- *       a node that hears of a higher epoch yields. Epochs never fall, so a node that returns with
- *       an old plan cannot win.
- *   <li><b>An address is never left without an answer to make room for another node.</b> A node
- *       that should no longer answer goes on until the right one has confirmed. It stops at once
- *       only when a higher claim shows that another node answers already, when no Service holds the
- *       address any more, or when its own link is down.
- *   <li><b>The LAN is asked before an address is claimed.</b> If the old owner still answers there,
- *       the hello's path is broken and not the owner.
+ *   <li><b>A takeover needs no coordination.</b> The first candidate that is not considered dead
+ *       answers, and the plan is updated later.
+ *   <li><b>Epochs resolve conflicts.</b> A takeover uses an epoch above all known ones, and a node
+ *       that learns of a higher epoch yields. Epochs never decrease, so a node that returns with an
+ *       old plan cannot win.
+ *   <li><b>A hand-over leaves no gap.</b> The old owner answers until the new one confirms. It
+ *       stops at once only for a higher claim, when no Service holds the address, or when its own
+ *       link is down.
+ *   <li><b>The LAN is probed before an address is claimed.</b> If the old owner still answers, only
+ *       the hello's path has failed.
  * </ul>
  */
 @NullMarked

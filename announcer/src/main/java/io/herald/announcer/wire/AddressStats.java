@@ -1,11 +1,14 @@
 package io.herald.announcer.wire;
 
-/** Counters of one address since it was announced.
+/**
+ * Counters of one address since it was announced.
+ *
  * @param requestsReceived requests for it on the interfaces where it is announced
  * @param responsesSent replies to those requests
  * @param gratuitousSent gratuitous announcements, including defenses and refreshes
  * @param clientUpdatesSent unicast requests to clients that had asked for it
- * @param conflictsSeen frames in which another host claimed it */
+ * @param conflictsSeen frames in which another host claimed it
+ */
 public record AddressStats(
     long requestsReceived,
     long responsesSent,

@@ -11,7 +11,11 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 
-/** Announces addresses, and holds the state of the addresses that this node answers for. It belongs to the process, so it keeps answering while the actor system restarts. Thread-safe; no call blocks. */
+/**
+ * Announces addresses, and holds the state of the addresses that this node answers for. It belongs
+ * to the process, so it keeps answering while the actor system restarts. Thread-safe; no call
+ * blocks.
+ */
 public interface AddressWire {
 
   /** Returns a live view of the addresses that this node answers for. */
@@ -26,16 +30,26 @@ public interface AddressWire {
   /** Repeats the announcements of an address from the beginning. */
   void reannounce(IpAddress address);
 
-  /** Keeps answering clients for an address, but stops announcing and defending it, and ignores other speakers' probes so that they can take it. This is for the old owner in a planned move, and for a node that cannot carry the traffic. */
+  /**
+   * Keeps answering clients for an address, but stops announcing and defending it, and ignores
+   * other speakers' probes so that they can take it. This is for the old owner in a planned move,
+   * and for a node that cannot carry the traffic.
+   */
   void quieten(IpAddress address);
 
   /** Stops answering for {@code address} and drops its counters. Nothing is sent. */
   void withdraw(IpAddress address);
 
-  /** Prepares to take over exactly these addresses. It joins their multicast groups so that switches deliver solicitations at once, and records their clients so that it can update their caches. */
+  /**
+   * Prepares to take over exactly these addresses. It joins their multicast groups so that switches
+   * deliver solicitations at once, and records their clients so that it can update their caches.
+   */
   void standBy(Collection<IpAddress> addresses);
 
-  /** Sets the pools' ranges. The kernel captures only frames that concern them, unless an address outside the pools is announced, joined or probed. */
+  /**
+   * Sets the pools' ranges. The kernel captures only frames that concern them, unless an address
+   * outside the pools is announced, joined or probed.
+   */
   void updatePools(Collection<IpRange> ranges);
 
   /** Sets the speakers' MAC addresses, which distinguish speakers from foreign hosts. */
@@ -46,7 +60,10 @@ public interface AddressWire {
     return false;
   }
 
-  /** Stands in for exactly these nodes, as long as their kernels answer. {@link WireListener#nodeAnswers} reports whether they do. */
+  /**
+   * Stands in for exactly these nodes, as long as their kernels answer. {@link
+   * WireListener#nodeAnswers} reports whether they do.
+   */
   default void standIn(Collection<StandInTarget> absentees) {}
 
   /**
@@ -57,6 +74,9 @@ public interface AddressWire {
    */
   default void answerNewClients(Map<IpAddress, LinkSelection> addresses) {}
 
-  /** Looks for another host that has {@code address} or is about to take it, with ARP probes or duplicate address detection on the selected interfaces. */
+  /**
+   * Looks for another host that has {@code address} or is about to take it, with ARP probes or
+   * duplicate address detection on the selected interfaces.
+   */
   CompletionStage<ProbeResult> probe(IpAddress address, LinkSelection selection, ProbePlan plan);
 }

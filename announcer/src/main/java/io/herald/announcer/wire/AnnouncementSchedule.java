@@ -3,14 +3,30 @@ package io.herald.announcer.wire;
 import io.herald.actors.net.IpFamily;
 import java.util.List;
 
-/** Defines which frames announce an address, and when. <p>Hosts replace a cached MAC address when they receive a gratuitous ARP request or an unsolicited neighbor advertisement with the override flag. Some learn only from a gratuitous reply. None of these helps a host without a cache entry, and an advertisement does not repair a failed entry. A unicast request from the address does, so known clients get one until they reply. <p>The first frame ends the outage, and the next few make up for its loss: with repeats at 20, 50 and 100 ms, losing one, two or three frames costs that long, instead of the second that it costs with MetalLB or keepalived. The repeats from 200 ms to 5 s are for switches that are still learning or opening a port, and the replies at 1.1 and 5 s for hosts that limit how often an entry may change. Afterwards a slow refresh keeps the switches from forgetting the port. */
+/**
+ * Defines which frames announce an address, and when.
+ *
+ * <p>Hosts replace a cached MAC address when they receive a gratuitous ARP request or an
+ * unsolicited neighbor advertisement with the override flag. Some learn only from a gratuitous
+ * reply. None of these helps a host without a cache entry, and an advertisement does not repair a
+ * failed entry. A unicast request from the address does, so known clients get one until they reply.
+ *
+ * <p>The first frame ends the outage, and the next few make up for its loss: with repeats at 20, 50
+ * and 100 ms, losing one, two or three frames costs that long, instead of the second that it costs
+ * with MetalLB or keepalived. The repeats from 200 ms to 5 s are for switches that are still
+ * learning or opening a port, and the replies at 1.1 and 5 s for hosts that limit how often an
+ * entry may change. Afterwards a slow refresh keeps the switches from forgetting the port.
+ */
 final class AnnouncementSchedule {
 
-  /** One step of the schedule.
- * @param atMillis the time since the start
- * @param gratuitous whether to send a gratuitous request or an unsolicited advertisement
- * @param reply whether to send a gratuitous reply (IPv4 only)
- * @param clients whether to send unicast requests to the clients that have not replied yet */
+  /**
+   * One step of the schedule.
+   *
+   * @param atMillis the time since the start
+   * @param gratuitous whether to send a gratuitous request or an unsolicited advertisement
+   * @param reply whether to send a gratuitous reply (IPv4 only)
+   * @param clients whether to send unicast requests to the clients that have not replied yet
+   */
   record Step(long atMillis, boolean gratuitous, boolean reply, boolean clients) {}
 
   private static final List<Step> IPV4 =
@@ -39,7 +55,9 @@ final class AnnouncementSchedule {
     return family == IpFamily.IPV4 ? IPV4 : IPV6;
   }
 
-  /** Returns the step after {@code step}, skipping overdue ones that a later step makes redundant. */
+  /**
+   * Returns the step after {@code step}, skipping overdue ones that a later step makes redundant.
+   */
   static int after(List<Step> steps, int step, long elapsedMillis) {
     int next = step + 1;
     while (next + 1 < steps.size()

@@ -8,8 +8,16 @@ import java.util.List;
 import java.util.StringJoiner;
 import java.util.TreeSet;
 
-/** The kernel's capture filter. It passes ARP and Neighbor Discovery frames whose sender or target is in a pool, and replies to the forwarding check. It follows the pools rather than the announced addresses, so that a takeover does not have to wait for a new filter. <p>It may pass too much but never too little, as {@link Responder} checks each frame again. An IPv6 range is widened to its common prefix.
- * @param ranges sorted ranges without overlaps; if empty, all ARP and Neighbor Discovery passes */
+/**
+ * The kernel's capture filter. It passes ARP and Neighbor Discovery frames whose sender or target
+ * is in a pool, and replies to the forwarding check. It follows the pools rather than the announced
+ * addresses, so that a takeover does not have to wait for a new filter.
+ *
+ * <p>It may pass too much but never too little, as {@link Responder} checks each frame again. An
+ * IPv6 range is widened to its common prefix.
+ *
+ * @param ranges sorted ranges without overlaps; if empty, all ARP and Neighbor Discovery passes
+ */
 record CaptureFilter(List<IpRange> ranges) {
 
   /** Passes all ARP and Neighbor Discovery. It is used if the pools are unknown or too many. */
@@ -24,7 +32,10 @@ record CaptureFilter(List<IpRange> ranges) {
   private static final String IS_NDP = "ip6[6] = 58 and (ip6[40] = 135 or ip6[40] = 136)";
   private static final int IPV6_SOURCE = 8;
 
-  /** Matches replies to probes of other nodes, whose addresses are not in a pool: ARP replies, and advertisements to a link-local address. */
+  /**
+   * Matches replies to probes of other nodes, whose addresses are not in a pool: ARP replies, and
+   * advertisements to a link-local address.
+   */
   private static final String SIGNS_OF_LIFE =
       "(arp[6:2] = 2)" + " or (ip6[6] = 58 and ip6[40] = 136 and ip6[24:2] = 0xfe80)";
 
@@ -57,7 +68,11 @@ record CaptureFilter(List<IpRange> ranges) {
     return ranges.isEmpty() || ranges.stream().anyMatch(range -> range.contains(address));
   }
 
-  /** Returns the filter in libpcap's syntax. The handle's direction is used instead of {@code inbound}: after a change, libpcap filters the next frame itself, cannot tell its direction, and would drop it. */
+  /**
+   * Returns the filter in libpcap's syntax. The handle's direction is used instead of {@code
+   * inbound}: after a change, libpcap filters the next frame itself, cannot tell its direction, and
+   * would drop it.
+   */
   String expression() {
     if (ranges.isEmpty()) {
       return "arp or (" + IS_NDP + ") or " + PROBE_REPLIES;
@@ -91,7 +106,11 @@ record CaptureFilter(List<IpRange> ranges) {
     return "(%s >= %d and %s <= %d)".formatted(field, first, field, last);
   }
 
-  /** Compares the address at {@code offset} with the range's common prefix, word by word. It avoids masks, because libpcap 1.10's optimizer turns {@code field & 0xffffffff = 0} followed by another condition into "never". */
+  /**
+   * Compares the address at {@code offset} with the range's common prefix, word by word. It avoids
+   * masks, because libpcap 1.10's optimizer turns {@code field & 0xffffffff = 0} followed by
+   * another condition into "never".
+   */
   private static String inPrefix(int offset, IpRange range) {
     StringJoiner words = new StringJoiner(" and ", "(", ")");
     words.setEmptyValue("ip6");

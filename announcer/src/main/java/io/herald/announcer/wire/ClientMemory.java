@@ -12,7 +12,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** The clients that asked for an address on one interface, whose caches must be updated when it moves. The least recent client is evicted first, so a flood of requests cannot exhaust memory. <p>The capture thread writes it, and the announcing thread reads it. */
+/**
+ * The clients that asked for an address on one interface, whose caches must be updated when it
+ * moves. The least recent client is evicted first, so a flood of requests cannot exhaust memory.
+ *
+ * <p>The capture thread writes it, and the announcing thread reads it.
+ */
 final class ClientMemory {
 
   /** The source addresses of a client's request. */

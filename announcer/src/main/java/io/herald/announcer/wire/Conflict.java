@@ -3,8 +3,11 @@ package io.herald.announcer.wire;
 import io.herald.actors.net.IpAddress;
 import io.herald.actors.net.MacAddress;
 
-/** Another host claims an address that this node announces or stands in for.
+/**
+ * Another host claims an address that this node announces or stands in for.
+ *
  * @param mac the other host's MAC address
  * @param link the name of the interface that received the claim
- * @param speaker whether the other host is a speaker */
+ * @param speaker whether the other host is a speaker
+ */
 public record Conflict(IpAddress address, MacAddress mac, String link, boolean speaker) {}

@@ -5,7 +5,10 @@ import io.herald.actors.net.MacAddress;
 import java.util.Map;
 import java.util.function.Predicate;
 
-/** Classifies another host's claim or probe: it may be the result of this node's probe, a conflict, or come from a speaker that needs proof that this node is alive. Called on the capture threads. */
+/**
+ * Classifies another host's claim or probe: it may be the result of this node's probe, a conflict,
+ * or come from a speaker that needs proof that this node is alive. Called on the capture threads.
+ */
 final class ForeignClaims {
 
   /** Receives the results. Must not block. */
@@ -55,7 +58,11 @@ final class ForeignClaims {
     }
   }
 
-  /** A reply in a speaker's name may come from a switch's cache after the speaker has died. It counts only while this node is giving up the address, as a sign that the other speaker has taken it. */
+  /**
+   * A reply in a speaker's name may come from a switch's cache after the speaker has died. It
+   * counts only while this node is giving up the address, as a sign that the other speaker has
+   * taken it.
+   */
   private static boolean isConflict(Answer answer, boolean speaker, Evidence evidence) {
     return !speaker || evidence == Evidence.QUESTION || !answer.announces();
   }

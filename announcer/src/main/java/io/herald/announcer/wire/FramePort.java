@@ -8,6 +8,9 @@ interface FramePort extends Port {
   /** Returns the clients that have sent requests on this interface. */
   ClientMemory clients();
 
-  /** Returns whether another local interface on the same segment answers instead, so that the address has only one MAC address there. */
+  /**
+   * Returns whether another local interface on the same segment answers instead, so that the
+   * address has only one MAC address there.
+   */
   boolean yieldsTo(Answer answer);
 }

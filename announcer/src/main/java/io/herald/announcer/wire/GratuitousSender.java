@@ -21,7 +21,16 @@ import java.util.PriorityQueue;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
-/** Sends the announcements of {@link AnnouncementSchedule}, one series for each address and interface, and then refreshes the address periodically. <p>It handles thousands of addresses at once. First frames are sent before anything else, as fast as the kernel accepts them. Repeats are rate-limited, and skipped if the next one is already due. The more addresses are moving, the fewer clients get a unicast request for each. <p>Not thread-safe; the caller supplies the time. */
+/**
+ * Sends the announcements of {@link AnnouncementSchedule}, one series for each address and
+ * interface, and then refreshes the address periodically.
+ *
+ * <p>It handles thousands of addresses at once. First frames are sent before anything else, as fast
+ * as the kernel accepts them. Repeats are rate-limited, and skipped if the next one is already due.
+ * The more addresses are moving, the fewer clients get a unicast request for each.
+ *
+ * <p>Not thread-safe; the caller supplies the time.
+ */
 final class GratuitousSender {
 
   private static final long MILLI = 1_000_000;
@@ -78,7 +87,9 @@ final class GratuitousSender {
     budget = new FrameBudget(REPEATS_PER_SECOND, now);
   }
 
-  /** Starts and ends the series of an address to match {@code answer}, which is null if withdrawn. */
+  /**
+   * Starts and ends the series of an address to match {@code answer}, which is null if withdrawn.
+   */
   void sync(
       IpAddress address, @Nullable Answer answer, Collection<? extends FramePort> ports, long now) {
     for (FramePort port : ports) {
@@ -206,7 +217,11 @@ final class GratuitousSender {
     }
   }
 
-  /** Sends an announcement for the switches, and an ordinary request that finds a silent host with the same address. A probe is not suitable: with IPv6 its reply goes to all hosts, and RFC 5227, 2.1 forbids periodic probes. */
+  /**
+   * Sends an announcement for the switches, and an ordinary request that finds a silent host with
+   * the same address. A probe is not suitable: with IPv6 its reply goes to all hosts, and RFC 5227,
+   * 2.1 forbids periodic probes.
+   */
   private static int refresh(Series series) {
     question(series.answer.address, series.port)
         .ifPresent(frame -> series.port.send(frame.encode()));

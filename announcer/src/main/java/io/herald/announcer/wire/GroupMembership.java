@@ -13,7 +13,12 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One interface's membership in solicited-node groups. Joining a group opens the interface's multicast filter and makes switches deliver the group here (MLD). The sockets receive nothing. <p>A socket can join only about 360 groups with the defaults of older kernels. Not thread-safe. */
+/**
+ * One interface's membership in solicited-node groups. Joining a group opens the interface's
+ * multicast filter and makes switches deliver the group here (MLD). The sockets receive nothing.
+ *
+ * <p>A socket can join only about 360 groups with the defaults of older kernels. Not thread-safe.
+ */
 final class GroupMembership implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(GroupMembership.class);

@@ -10,7 +10,14 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 
-/** Repeats the report of an interface's groups after it has come up. The kernel reports only once, when the carrier appears, and the switch may not forward yet. Without repeats no solicitation is delivered until the next query: 10 s behind a Linux bridge. {@link GroupMembership} joins the groups. <p>Not thread-safe; the caller supplies the time. */
+/**
+ * Repeats the report of an interface's groups after it has come up. The kernel reports only once,
+ * when the carrier appears, and the switch may not forward yet. Without repeats no solicitation is
+ * delivered until the next query: 10 s behind a Linux bridge. {@link GroupMembership} joins the
+ * groups.
+ *
+ * <p>Not thread-safe; the caller supplies the time.
+ */
 final class GroupReports {
 
   private static final long MILLI = 1_000_000;

@@ -10,7 +10,10 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 
-/** Finds kernel settings that interfere with announcing. They are read on request, because the kernel does not report changes. */
+/**
+ * Finds kernel settings that interfere with announcing. They are read on request, because the
+ * kernel does not report changes.
+ */
 final class KernelChecks {
 
   /** Where kube-proxy puts the address of every Service in IPVS mode. */
@@ -64,8 +67,7 @@ final class KernelChecks {
     return new WireProblem(
         WireProblem.Kind.KERNEL_ANSWERS,
         link.name(),
-        "this node's kernel answers ARP for every Service address, beside the node that announces"
-            + " it: kube-proxy uses IPVS, and arp_ignore is 0 on "
+        "this node's kernel answers ARP for every Service address, in addition to the node that announces it: kube-proxy uses IPVS, and arp_ignore is 0 on "
             + link.name(),
         "set ipvs.strictARP: true in kube-proxy's configuration and restart its pods");
   }

@@ -11,7 +11,11 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The thread that follows the node's interfaces: it reads their state whenever the kernel reports a change, and passes on differences. It also does slow work, such as opening captures and joining groups. */
+/**
+ * The thread that follows the node's interfaces: it reads their state whenever the kernel reports a
+ * change, and passes on differences. It also does slow work, such as opening captures and joining
+ * groups.
+ */
 final class LinkMonitor implements Executor, AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(LinkMonitor.class);
@@ -20,7 +24,9 @@ final class LinkMonitor implements Executor, AutoCloseable {
   /** The state is read this often anyway, since events can be lost when thousands come at once. */
   private static final Duration SAFETY = Duration.ofSeconds(30);
 
-  /** Starting pods causes hundreds of changes. The first is handled at once, the rest in batches. */
+  /**
+   * Starting pods causes hundreds of changes. The first is handled at once, the rest in batches.
+   */
   private static final long PAUSE_NANOS = 20_000_000;
 
   private static final long STACK_BYTES = 512 << 10;
@@ -118,7 +124,7 @@ final class LinkMonitor implements Executor, AutoCloseable {
     try {
       task.run();
     } catch (RuntimeException e) {
-      LOG.error("following the interfaces failed", e);
+      LOG.error("monitoring the interfaces failed", e);
     }
   }
 

@@ -19,7 +19,12 @@ import org.pcap4j.core.PcapNativeException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Keeps a {@link LinkResponder} open for each usable interface that {@link LinkMonitor} finds, and manages its multicast groups and capture filter. <p>Only {@link #open} and {@link #groups} may be called from other threads than the monitor's. */
+/**
+ * Keeps a {@link LinkResponder} open for each usable interface that {@link LinkMonitor} finds, and
+ * manages its multicast groups and capture filter.
+ *
+ * <p>Only {@link #open} and {@link #groups} may be called from other threads than the monitor's.
+ */
 final class LinkPorts implements AutoCloseable {
 
   /** Changes of the open interfaces. Called on the monitor's thread. */
@@ -226,7 +231,10 @@ final class LinkPorts implements AutoCloseable {
     }
   }
 
-  /** Joins every group again and drops the old memberships, which the kernel may have discarded silently with the interface's IPv6 state. */
+  /**
+   * Joins every group again and drops the old memberships, which the kernel may have discarded
+   * silently with the interface's IPv6 state.
+   */
   private void renewGroups(LinkResponder port) {
     GroupMembership old = memberships.put(port, new GroupMembership(port.link().index()));
     groups.keySet().forEach(group -> join(port, group));

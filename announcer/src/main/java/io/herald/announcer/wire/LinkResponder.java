@@ -41,7 +41,11 @@ final class LinkResponder implements FramePort, AutoCloseable {
   private static final long STACK_BYTES = 512 << 10;
   private static final long JOIN_MILLIS = 2000;
 
-  /** Frames that waited longer in the kernel's buffer, as after a pause of the whole process, are dropped. The client has asked again by now (RFC 4861, RETRANS_TIMER) and knows the node that took over; a late reply would point it to this node again. */
+  /**
+   * Frames that waited longer in the kernel's buffer, as after a pause of the whole process, are
+   * dropped. The client has asked again by now (RFC 4861, RETRANS_TIMER) and knows the node that
+   * took over; a late reply would point it to this node again.
+   */
   private static final long STALE_MILLIS = 1000;
 
   private final PcapHandle handle;
@@ -107,7 +111,7 @@ final class LinkResponder implements FramePort, AutoCloseable {
         try {
           handle.loop(-1, listener);
         } catch (InterruptedException e) {
-          LOG.trace("{}: loop broken, for a new filter or for good", name(), e);
+          LOG.trace("{}: capture loop interrupted", name(), e);
         }
       }
     } catch (PcapNativeException | NotOpenException | RuntimeException e) {
@@ -149,7 +153,7 @@ final class LinkResponder implements FramePort, AutoCloseable {
         LOG.atWarn()
             .addKeyValue("link", name())
             .addKeyValue("reason", e.getMessage())
-            .log("filter refused, taking a broad one");
+            .log("capture filter rejected; using a broad one");
         handle.setFilter(CaptureFilter.BROAD.expression(), BpfCompileMode.OPTIMIZE);
       }
     }
@@ -195,7 +199,9 @@ final class LinkResponder implements FramePort, AutoCloseable {
     }
   }
 
-  /** Lets an older interface on the same segment answer instead. Returns whether that is a change. */
+  /**
+   * Lets an older interface on the same segment answer instead. Returns whether that is a change.
+   */
   boolean leaveTo(LinkResponder other) {
     boolean news = senior != other;
     senior = other;

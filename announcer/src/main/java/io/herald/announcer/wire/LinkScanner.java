@@ -23,7 +23,13 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the state of the node's interfaces from {@code /sys/class/net} and, for their addresses and routes, from the platform. <p>It skips interfaces that are excluded by name, down, loopback, NOARP or not Ethernet, and members of a bridge or bond, whose master answers for them. */
+/**
+ * Reads the state of the node's interfaces from {@code /sys/class/net} and, for their addresses and
+ * routes, from the platform.
+ *
+ * <p>It skips interfaces that are excluded by name, down, loopback, NOARP or not Ethernet, and
+ * members of a bridge or bond, whose master answers for them.
+ */
 final class LinkScanner {
 
   /** Where an interface's addresses come from. */
@@ -49,10 +55,14 @@ final class LinkScanner {
     }
   }
 
-  /** The state of all interfaces.
- * @param links the usable interfaces, by name
- * @param unusable the others, by name, with the reason
- * @param unreadable the interfaces, or their directory, that could not be read, with the reason; they keep their previous state in {@code links} */
+  /**
+   * The state of all interfaces.
+   *
+   * @param links the usable interfaces, by name
+   * @param unusable the others, by name, with the reason
+   * @param unreadable the interfaces, or their directory, that could not be read, with the reason;
+   *     they keep their previous state in {@code links}
+   */
   record Scan(
       List<Link> links, SortedMap<String, String> unusable, SortedMap<String, String> unreadable) {
 

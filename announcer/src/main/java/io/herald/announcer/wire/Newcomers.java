@@ -6,7 +6,11 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** Tracks the new clients of a retiring owner, whose requests are left to the successor. A client that asks again got no reply: the successor may run an older release, or be out of the client's reach. The least recent client is evicted first. */
+/**
+ * Tracks the new clients of a retiring owner, whose requests are left to the successor. A client
+ * that asks again got no reply: the successor may run an older release, or be out of the client's
+ * reach. The least recent client is evicted first.
+ */
 final class Newcomers {
 
   /** Clients ask again after a second. */

@@ -4,7 +4,17 @@ import io.herald.announcer.neighbor.ProbeBudget;
 import java.time.Duration;
 import java.util.Arrays;
 
-/** Limits the unsolicited ARP and Neighbor Discovery packets per second: probes, announcements and refreshes. Switches with Dynamic ARP Inspection shut down a port that sends more than 15. <p>A configured ceiling applies to all packets, and repeats leave half of it for a possible takeover. Without one, packets that end an outage are never delayed, so a thousand addresses of a dead node are announced within a second or two. But while at most {@link #FEW} addresses are moving, their repeats wait to keep the total below {@link #SPARING}. <p>Not thread-safe; times are those of {@link System#nanoTime}. */
+/**
+ * Limits the unsolicited ARP and Neighbor Discovery packets per second: probes, announcements and
+ * refreshes. Switches with Dynamic ARP Inspection shut down a port that sends more than 15.
+ *
+ * <p>A configured ceiling applies to all packets, and repeats leave half of it for a possible
+ * takeover. Without one, packets that end an outage are never delayed, so a thousand addresses of a
+ * dead node are announced within a second or two. But while at most {@link #FEW} addresses are
+ * moving, their repeats wait to keep the total below {@link #SPARING}.
+ *
+ * <p>Not thread-safe; times are those of {@link System#nanoTime}.
+ */
 final class PacketCeiling {
 
   /** This many addresses can be probed and announced within {@link #SPARING}. */

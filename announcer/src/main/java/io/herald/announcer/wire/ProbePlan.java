@@ -4,12 +4,16 @@ import io.herald.actors.net.MacAddress;
 import java.time.Duration;
 import java.util.Set;
 
-/** How thoroughly to probe for another user of an address before claiming it.
+/**
+ * How thoroughly to probe for another user of an address before claiming it.
+ *
  * @param probes the number of probes, at least 1
  * @param interval the time between probes
  * @param lastWait how long to listen after the last one
- * @param alone hosts that probably have the address and are also probed by unicast, because a switch may answer a broadcast itself (RFC 9161)
- * @param lastResort whether a node that is giving up the address should answer too */
+ * @param alone hosts that probably have the address and are also probed by unicast, because a
+ *     switch may answer a broadcast itself (RFC 9161)
+ * @param lastResort whether a node that is giving up the address should answer too
+ */
 public record ProbePlan(
     int probes, Duration interval, Duration lastWait, Set<MacAddress> alone, boolean lastResort) {
 
@@ -20,7 +24,10 @@ public record ProbePlan(
   /** Takes 20 ms, since a takeover is urgent. Replies normally arrive within 15 ms. */
   public static final ProbePlan TAKEOVER = new ProbePlan(1, Duration.ZERO, Duration.ofMillis(20));
 
-  /** Takes 300 ms, for a takeover from an owner that was alive a moment ago. A standby may probe twice a second for minutes, and one late or lost reply must not cut every connection. */
+  /**
+   * Takes 300 ms, for a takeover from an owner that was alive a moment ago. A standby may probe
+   * twice a second for minutes, and one late or lost reply must not cut every connection.
+   */
   public static final ProbePlan SECOND_LOOK =
       new ProbePlan(3, Duration.ofMillis(100), Duration.ofMillis(100));
 

@@ -11,10 +11,13 @@ public sealed interface ProbeResult {
   /** Nobody answered in time. */
   record Free(IpAddress address) implements ProbeResult {}
 
-  /** Another host has the address, or probes for it at the same time (RFC 5227, 2.1.1).
- * @param link the name of the interface that received its frame
- * @param speaker whether the host is a speaker
- * @param evidence the strongest evidence seen; a mere reply may come from a switch's cache */
+  /**
+   * Another host has the address, or probes for it at the same time (RFC 5227, 2.1.1).
+   *
+   * @param link the name of the interface that received its frame
+   * @param speaker whether the host is a speaker
+   * @param evidence the strongest evidence seen; a mere reply may come from a switch's cache
+   */
   record Held(IpAddress address, MacAddress mac, String link, boolean speaker, Evidence evidence)
       implements ProbeResult {}
 

@@ -20,7 +20,16 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/** Looks for other users of an address before it is claimed, with ARP probes (RFC 5227, 2.1) or duplicate address detection (RFC 4862, 5.4). <p>Any {@link Evidence} of a foreign host ends a probe. A reply in a speaker's name may come from a switch's cache (RFC 9161), so that speaker is also probed by unicast. A recently found speaker is probed by unicast first, so that waiting for thousands of addresses does not flood the LAN. <p>Only {@link #isProbing} is thread-safe. The caller supplies the time. */
+/**
+ * Looks for other users of an address before it is claimed, with ARP probes (RFC 5227, 2.1) or
+ * duplicate address detection (RFC 4862, 5.4).
+ *
+ * <p>Any {@link Evidence} of a foreign host ends a probe. A reply in a speaker's name may come from
+ * a switch's cache (RFC 9161), so that speaker is also probed by unicast. A recently found speaker
+ * is probed by unicast first, so that waiting for thousands of addresses does not flood the LAN.
+ *
+ * <p>Only {@link #isProbing} is thread-safe. The caller supplies the time.
+ */
 final class Probes {
 
   /** A speaker that was found within this time is probed by unicast first. */
@@ -92,7 +101,7 @@ final class Probes {
       long now) {
     if (ports.isEmpty()) {
       result.complete(
-          new ProbeResult.NotProbed(address, "no interface with a carrier speaks its family"));
+          new ProbeResult.NotProbed(address, "no interface with a carrier supports its IP family"));
       return;
     }
     Running probe = new Running(address, ports, plan, result, now);
@@ -182,7 +191,8 @@ final class Probes {
     long taken = probe.ports.stream().filter(port -> ask(probe, port)).count();
     ceiling.sent(packets, now);
     if (taken == 0) {
-      return Optional.of(new ProbeResult.NotProbed(probe.address, "no interface took the probe"));
+      return Optional.of(
+          new ProbeResult.NotProbed(probe.address, "no interface could send the probe"));
     }
     probe.sent++;
     probe.due = now + (probe.sent == probe.plan.probes() ? wait : probe.plan.interval().toNanos());

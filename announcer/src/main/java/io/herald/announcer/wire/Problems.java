@@ -29,7 +29,7 @@ final class Problems {
             WireProblem.Kind.INTERFACE_FAILED,
             name,
             "interface " + name + " cannot be opened: " + reason,
-            "exclude it by herald.network.excluded-interfaces if it is none to announce on"));
+            "add it to herald.network.excluded-interfaces if it is not needed"));
   }
 
   /** Clears the problems of an interface that was opened or removed. */
@@ -73,7 +73,7 @@ final class Problems {
                         + subject
                         + " cannot be read: "
                         + reason
-                        + "; taken to be as before",
+                        + "; assuming it is unchanged",
                     "look at /sys/class/net, and raise the limit of open files if there are too"
                         + " many")));
   }
@@ -111,10 +111,10 @@ final class Problems {
               name,
               "the network at "
                   + name
-                  + " drops what speakers answer in another node's name, lately in that of "
+                  + " drops the replies that speakers send on behalf of another node, most recently of "
                   + node
-                  + ": while a speaker is away, new clients do not find its addresses",
-              "have the switches not compare ARP with the frame's source (Dynamic ARP Inspection,"
+                  + ": while a speaker is down, new clients cannot reach its addresses",
+              "configure the switches not to compare ARP with the frame's source (Dynamic ARP Inspection,"
                   + " validate src-mac), or set HERALD_ANNOUNCING_STAND_IN to false"));
     }
   }

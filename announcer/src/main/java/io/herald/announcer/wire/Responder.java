@@ -11,7 +11,21 @@ import java.util.concurrent.ConcurrentMap;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
-/** Answers requests for this node's addresses, and reports other hosts' claims and clients' replies. Runs on the capture threads. <p>A request is answered if the address is announced on the receiving interface, and the request was sent to the broadcast address, the address's group or this node. The reply is unicast and has the interface's MAC address. Of two interfaces on one segment, only one answers. <p>A host that probes for the address also gets proof that the reply is not from a switch's cache: see {@link Evidence}. While this node is giving up an address, it ignores speakers' probes unless they are marked as a last resort. With IPv6 the marker is an additional solicitation from the speaker's link-local address. <p>While this node is retiring, it answers only unicast and repeated requests. */
+/**
+ * Answers requests for this node's addresses, and reports other hosts' claims and clients' replies.
+ * Runs on the capture threads.
+ *
+ * <p>A request is answered if the address is announced on the receiving interface, and the request
+ * was sent to the broadcast address, the address's group or this node. The reply is unicast and has
+ * the interface's MAC address. Of two interfaces on one segment, only one answers.
+ *
+ * <p>A host that probes for the address also gets proof that the reply is not from a switch's
+ * cache: see {@link Evidence}. While this node is giving up an address, it ignores speakers' probes
+ * unless they are marked as a last resort. With IPv6 the marker is an additional solicitation from
+ * the speaker's link-local address.
+ *
+ * <p>While this node is retiring, it answers only unicast and repeated requests.
+ */
 final class Responder {
 
   /** Called on the capture threads, and must not block. */
@@ -34,9 +48,12 @@ final class Responder {
   private final LongSupplier nanoTime;
   private final Newcomers newcomers = new Newcomers();
 
-  /** Creates a responder.
- * @param watched the standby and probed addresses, whose claims and clients are also tracked
- * @param speakers the MAC addresses of the other speakers */
+  /**
+   * Creates a responder.
+   *
+   * @param watched the standby and probed addresses, whose claims and clients are also tracked
+   * @param speakers the MAC addresses of the other speakers
+   */
   Responder(
       ConcurrentMap<IpAddress, Answer> answers,
       Predicate<IpAddress> watched,

@@ -6,7 +6,13 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 
-/** The MAC addresses that the speakers report or recently reported. A new actor system receives the reports one by one, and must not mistake speakers for foreign hosts meanwhile. Old entries expire, since a machine may stop being a node. <p>Thread-safe. Times are those of {@link System#nanoTime}. */
+/**
+ * The MAC addresses that the speakers report or recently reported. A new actor system receives the
+ * reports one by one, and must not mistake speakers for foreign hosts meanwhile. Old entries
+ * expire, since a machine may stop being a node.
+ *
+ * <p>Thread-safe. Times are those of {@link System#nanoTime}.
+ */
 final class SpeakerMacs {
 
   /** By then a speaker has joined a cluster and knows all reports. */

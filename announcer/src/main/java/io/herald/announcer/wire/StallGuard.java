@@ -2,7 +2,13 @@ package io.herald.announcer.wire;
 
 import java.util.function.LongConsumer;
 
-/** Detects that this process was paused for so long that other nodes may have taken over. One thread sends heartbeats, and every thread checks for an overdue one before it sends a frame, so the first thread to wake up notices. The guard is inactive until the first heartbeat. <p>Thread-safe. Times are those of {@link System#nanoTime}. */
+/**
+ * Detects that this process was paused for so long that other nodes may have taken over. One thread
+ * sends heartbeats, and every thread checks for an overdue one before it sends a frame, so the
+ * first thread to wake up notices. The guard is inactive until the first heartbeat.
+ *
+ * <p>Thread-safe. Times are those of {@link System#nanoTime}.
+ */
 final class StallGuard {
 
   private final LongConsumer stalled;
@@ -10,8 +16,12 @@ final class StallGuard {
   private volatile long lastBeat;
   private volatile boolean beating;
 
-  /** Creates a guard.
- * @param stalled called once per stall with its length in nanoseconds, on the thread that noticed it; other threads that check wait for the call */
+  /**
+   * Creates a guard.
+   *
+   * @param stalled called once per stall with its length in nanoseconds, on the thread that noticed
+   *     it; other threads that check wait for the call
+   */
   StallGuard(LongConsumer stalled) {
     this.stalled = stalled;
   }

@@ -18,7 +18,11 @@ import org.pcap4j.core.PcapNativeException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Answers and announces dummy addresses on the loopback interface, so that the JVM has loaded and compiled the code before the first real frame. A cold process needs up to 95 ms for its first reply. Nothing leaves the machine, and the kernel ignores ARP on the loopback interface. */
+/**
+ * Answers and announces dummy addresses on the loopback interface, so that the JVM has loaded and
+ * compiled the code before the first real frame. A cold process needs up to 95 ms for its first
+ * reply. Nothing leaves the machine, and the kernel ignores ARP on the loopback interface.
+ */
 final class WarmUp {
 
   private static final Logger LOG = LoggerFactory.getLogger(WarmUp.class);

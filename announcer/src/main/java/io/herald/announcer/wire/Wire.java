@@ -33,7 +33,14 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Announces addresses on the node's interfaces. <p>The wire answers ARP and Neighbor Discovery for each announced address, sends gratuitous announcements and refreshes, and defends the address against other hosts. It tracks interface changes itself. All methods are thread-safe, and none waits for the network. No new request is answered after {@link #withdraw} has returned. */
+/**
+ * Announces addresses on the node's interfaces.
+ *
+ * <p>The wire answers ARP and Neighbor Discovery for each announced address, sends gratuitous
+ * announcements and refreshes, and defends the address against other hosts. It tracks interface
+ * changes itself. All methods are thread-safe, and none waits for the network. No new request is
+ * answered after {@link #withdraw} has returned.
+ */
 public final class Wire implements AddressWire, AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(Wire.class);
@@ -98,8 +105,12 @@ public final class Wire implements AddressWire, AutoCloseable {
     thread = new WireThread(this::pump);
   }
 
-  /** Opens the node's usable interfaces. Takes some 100 ms, as it warms up the JVM. A node without usable interfaces is reported in {@link #problems}.
- * @throws WireException if CAP_NET_RAW or libpcap is missing */
+  /**
+   * Opens the node's usable interfaces. Takes some 100 ms, as it warms up the JVM. A node without
+   * usable interfaces is reported in {@link #problems}.
+   *
+   * @throws WireException if CAP_NET_RAW or libpcap is missing
+   */
   public static Wire open(WireSettings settings, WireListener listener) {
     Preconditions.check();
     WarmUp.run();
@@ -151,7 +162,10 @@ public final class Wire implements AddressWire, AutoCloseable {
     guard.expect(longestPause.toNanos());
   }
 
-  /** Records a heartbeat from the hello's thread. If one is overdue, every address is withdrawn before any other frame is sent, and {@link WireListener#silenced} is called. */
+  /**
+   * Records a heartbeat from the hello's thread. If one is overdue, every address is withdrawn
+   * before any other frame is sent, and {@link WireListener#silenced} is called.
+   */
   public void beat() {
     guard.beat(System.nanoTime());
   }
@@ -162,7 +176,7 @@ public final class Wire implements AddressWire, AutoCloseable {
       LOG.atWarn()
           .addKeyValue("millis", nanos / 1_000_000)
           .addKeyValue("addresses", silenced.size())
-          .log("this process stood still, its addresses are withdrawn");
+          .log("this process was paused; withdrawing its addresses");
       silenced.forEach(this::withdraw);
       tell(l -> l.silenced(silenced));
     }

@@ -18,7 +18,10 @@ public interface WireListener {
   /** Another host claims an address that this node answers for. */
   default void conflict(Conflict conflict) {}
 
-  /** The wire has withdrawn these addresses, because this process was paused for so long that other nodes may have taken them over. */
+  /**
+   * The wire has withdrawn these addresses, because this process was paused for so long that other
+   * nodes may have taken them over.
+   */
   default void silenced(Set<IpAddress> addresses) {}
 
   /** The kernel of a node whose speaker is down has started or stopped answering probes. */

@@ -1,9 +1,12 @@
 package io.herald.announcer.wire;
 
-/** A problem that interferes with announcing, and its fix.
+/**
+ * A problem that interferes with announcing, and its fix.
+ *
  * @param subject the affected interface, capability or library
  * @param message what is wrong
- * @param fix what the operator can do */
+ * @param fix what the operator can do
+ */
 public record WireProblem(Kind kind, String subject, String message, String fix) {
 
   public enum Kind {
