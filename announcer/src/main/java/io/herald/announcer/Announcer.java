@@ -79,14 +79,14 @@ public final class Announcer {
    * How long to wait for a node that was asked to take an address before another node is asked. The
    * first standby may change at any moment, and two nodes that are asked would both take it.
    */
-  private static final Duration ASKED_ALONE = Duration.ofMillis(400);
+  private static final Duration HANDOVER_TIMEOUT = Duration.ofMillis(400);
 
-  private record Asked(Lane lane, long at) {}
+  private record PendingHandOver(Lane lane, long at) {}
 
   private final ActorRef<AnnouncerCommand> self;
   private final AnnouncerContext speaker;
   private final IpAddress address;
-  private Optional<Asked> asked = Optional.empty();
+  private Optional<PendingHandOver> pending = Optional.empty();
 
   private Announcer(ActorRef<AnnouncerCommand> self, AnnouncerContext speaker, IpAddress address) {
     this.self = self;
@@ -125,14 +125,14 @@ public final class Announcer {
     return own().isPresent() ? Behaviors.same() : Behaviors.stopped();
   }
 
-  private Behavior<AnnouncerCommand> onStandBy(StandBy order) {
-    order.ready().accept(self);
+  private Behavior<AnnouncerCommand> onStandBy(StandBy command) {
+    command.ready().accept(self);
     return Behaviors.same();
   }
 
-  private Behavior<AnnouncerCommand> onAnnounce(Announce order) {
-    boolean takesOver = order.provisional() && own().isEmpty();
-    announce(order.assignment(), order.epoch(), order.provisional(), order.reason());
+  private Behavior<AnnouncerCommand> onAnnounce(Announce command) {
+    boolean takesOver = command.provisional() && own().isEmpty();
+    announce(command.assignment(), command.epoch(), command.provisional(), command.reason());
     if (takesOver) {
       // The listener is called last, because nobody answers until the wire has the address.
       speaker.listener().tookOver(address);
@@ -154,7 +154,7 @@ public final class Announcer {
             .map(AnnouncedAddress::since)
             .orElseGet(System::nanoTime);
     speaker.wire().announce(new AnnouncedAddress(claim, assignment, since));
-    asked = Optional.empty();
+    pending = Optional.empty();
     log.atInfo()
         .addKeyValue("address", address)
         .addKeyValue("epoch", highest)
@@ -173,30 +173,30 @@ public final class Announcer {
    */
   private Behavior<AnnouncerCommand> onHand(Hand hand) {
     Assignment handed = hand.assignment();
-    Optional<Claim> standing =
+    Optional<Claim> existing =
         own()
             .filter(own -> !own.quiet() && own.claim().epoch() >= handed.epoch())
             .map(AnnouncedAddress::claim);
-    if (standing.isPresent() || speaker.accepts(handed)) {
-      Claim claim = standing.orElseGet(() -> announce(handed, handed.epoch(), true, "handed over"));
+    if (existing.isPresent() || speaker.accepts(handed)) {
+      Claim claim = existing.orElseGet(() -> announce(handed, handed.epoch(), true, "handed over"));
       hand.replyTo().tell(new HandOk(claim));
     }
     return whileAnswering();
   }
 
-  private Behavior<AnnouncerCommand> onHandOver(HandOver order) {
+  private Behavior<AnnouncerCommand> onHandOver(HandOver command) {
     long now = System.nanoTime();
     boolean waits =
-        asked
-            .filter(one -> !one.lane().equals(order.to()))
-            .filter(one -> now - one.at() < ASKED_ALONE.toNanos())
+        pending
+            .filter(one -> !one.lane().equals(command.to()))
+            .filter(one -> now - one.at() < HANDOVER_TIMEOUT.toNanos())
             .isPresent();
     if (own().isPresent() && !waits) {
-      asked = Optional.of(new Asked(order.to(), now));
-      speaker.wire().quieten(address);
+      pending = Optional.of(new PendingHandOver(command.to(), now));
+      speaker.wire().stopAnnouncing(address);
       speaker
           .send()
-          .accept(new LaneEntityId(order.to(), address), new Hand(order.assignment(), self));
+          .accept(new LaneEntityId(command.to(), address), new Hand(command.assignment(), self));
     }
     return whileAnswering();
   }
@@ -211,11 +211,11 @@ public final class Announcer {
     return whileAnswering();
   }
 
-  private Behavior<AnnouncerCommand> onStopAnswering(StopAnswering order) {
+  private Behavior<AnnouncerCommand> onStopAnswering(StopAnswering command) {
     own()
         .map(AnnouncedAddress::claim)
-        .filter(own -> own.epoch() <= order.epoch())
-        .ifPresent(own -> speaker.stop(own, order.reason()));
+        .filter(own -> own.epoch() <= command.epoch())
+        .ifPresent(own -> speaker.stop(own, command.reason()));
     return whileAnswering();
   }
 }

@@ -31,8 +31,8 @@ import io.herald.announcer.liveness.NodeStates;
 import io.herald.announcer.standin.StandInTargets;
 import io.herald.announcer.takeover.Knowledge;
 import io.herald.announcer.takeover.OwnLinks;
-import io.herald.announcer.takeover.Rehearsal;
 import io.herald.announcer.takeover.Takeover;
+import io.herald.announcer.takeover.TakeoverWarmUp;
 import io.herald.announcer.wire.AddressWire;
 import io.herald.announcer.wire.ProbeResult;
 import java.time.Duration;
@@ -66,7 +66,7 @@ public final class Announcers {
   private static final Duration REANNOUNCE_AFTER = Duration.ofMillis(200);
 
   /** How long claims are repeated to speakers that have just joined, in case the first is lost. */
-  private static final Duration NEWCOMERS = Duration.ofSeconds(5);
+  private static final Duration NEW_MEMBER_PERIOD = Duration.ofSeconds(5);
 
   /** Messages to this node's announcers actor. */
   public interface Command {}
@@ -122,10 +122,10 @@ public final class Announcers {
   /**
    * Claims of another speaker.
    *
-   * @param beside whether they came through the hello's sockets, so that the reply must use them
+   * @param viaHello whether they came through the hello's sockets, so that the reply must use them
    *     too
    */
-  public record ClaimsHeard(List<Claim> claims, boolean beside) implements Command {}
+  public record ClaimsHeard(List<Claim> claims, boolean viaHello) implements Command {}
 
   /**
    * The wire has withdrawn these addresses, because this process was paused for so long that other
@@ -168,12 +168,12 @@ public final class Announcers {
   private final Knowledge knowledge;
   private final Reconciliation reconcile;
   private final Claims claims;
-  private final NodeShutdown draining;
+  private final NodeShutdown nodeShutdown;
   private final NodeStates nodes;
   private final NodeFeed feed;
   private final StandInTargets standInTargets;
   private final PodShutdown podShutdown;
-  private long newcomersAt;
+  private long membersChangedAt;
   private Map<String, SpeakerReport> reports = Map.of();
   private boolean ready;
 
@@ -194,7 +194,7 @@ public final class Announcers {
     this.kubelets = kubelets;
     knowledge = new Knowledge(speaker.node(), speaker.wire().announced(), System::nanoTime);
     reconcile = new Reconciliation(speaker, knowledge, this::awaitAnswer, () -> ready);
-    draining = new NodeShutdown(knowledge, System::nanoTime);
+    nodeShutdown = new NodeShutdown(knowledge, System::nanoTime);
     AddressWire wire = speaker.wire();
     nodes = new NodeStates(speaker.node(), wire.canStandIn(), System::nanoTime);
     feed = NodeFeed.of(context.getSystem());
@@ -248,7 +248,7 @@ public final class Announcers {
                               other -> other.tell(message),
                               () -> AnnouncerSharding.tell(system, id, message)));
           AnnouncerSharding.start(system, speaker);
-          Rehearsal.run();
+          TakeoverWarmUp.run();
           return Behaviors.withTimers(
               timers ->
                   new Announcers(context, timers, speaker, others, links, kubelets, onReady)
@@ -261,19 +261,20 @@ public final class Announcers {
         .onMessage(Resume.class, this::onResume)
         .onMessage(PlanChanged.class, this::onPlan)
         .onMessage(ReportsChanged.class, this::onReports)
-        .onMessage(WatchChanged.class, news -> evidence(() -> nodes.watch(news.nodes())))
+        .onMessage(WatchChanged.class, event -> evidence(() -> nodes.watch(event.nodes())))
         .onMessage(
             HelloChanged.class,
-            news -> evidence(() -> nodes.hello(news.node(), news.status(), news.process())))
+            event -> evidence(() -> nodes.hello(event.node(), event.status(), event.process())))
         .onMessage(
-            UnreachableChanged.class, news -> evidence(() -> nodes.unreachable(news.nodes())))
+            UnreachableChanged.class, event -> evidence(() -> nodes.unreachable(event.nodes())))
         .onMessage(
             NodeAnswers.class,
-            news -> evidence(() -> nodes.neighborProbe(news.node(), news.answers())))
+            event -> evidence(() -> nodes.neighborProbe(event.node(), event.answers())))
         .onMessage(
-            ForwardingChanged.class, news -> evidence(() -> nodes.forwarding(news.results())))
+            ForwardingChanged.class, event -> evidence(() -> nodes.forwarding(event.results())))
         .onMessage(
-            KubeletProbed.class, news -> evidence(() -> nodes.kubelet(news.node(), news.result())))
+            KubeletProbed.class,
+            event -> evidence(() -> nodes.kubelet(event.node(), event.result())))
         .onMessage(KubeletListens.class, this::onKubeletListens)
         .onMessage(LinksChanged.class, this::onLinks)
         .onMessage(Probed.class, this::onProbed)
@@ -320,16 +321,16 @@ public final class Announcers {
             .flatMap(Link::macs)
             .collect(Collectors.toUnmodifiableSet());
     speaker.wire().updateSpeakers(macs);
-    Set<IpAddress> concerned = new HashSet<>();
+    Set<IpAddress> affected = new HashSet<>();
     if (!knowledge.hasReports()) {
-      concerned.addAll(knowledge.candidacies());
+      affected.addAll(knowledge.candidacies());
     }
     knowledge
         .reports(changed.reports())
-        .forEach(node -> concerned.addAll(knowledge.sharedWith(node)));
+        .forEach(node -> affected.addAll(knowledge.sharedWith(node)));
     nodes.reports(reports);
     updateNodes();
-    concerned.forEach(reconcile::of);
+    affected.forEach(reconcile::of);
     standIn();
     return Behaviors.same();
   }
@@ -356,8 +357,8 @@ public final class Announcers {
     }
   }
 
-  private Behavior<Command> onKubeletListens(KubeletListens news) {
-    return news.isUp() ? evidence(() -> nodes.confirmed(news.node())) : Behaviors.same();
+  private Behavior<Command> onKubeletListens(KubeletListens event) {
+    return event.isUp() ? evidence(() -> nodes.confirmed(event.node())) : Behaviors.same();
   }
 
   /**
@@ -368,7 +369,7 @@ public final class Announcers {
     if (speaker.wire().canStandIn()) {
       standInTargets.update(knowledge.plan(), reports, knowledge::isWithItsOwner);
     }
-    speaker.wire().answerNewClients(knowledge.welcomed());
+    speaker.wire().answerNewClients(knowledge.newClientAddresses());
   }
 
   /** Decides again for the nodes that have changed, and publishes the new view. */
@@ -427,7 +428,7 @@ public final class Announcers {
       context.getSelf().tell(Event.TELL_CHANGED);
     }
     reconcile.of(address);
-    draining.check();
+    nodeShutdown.check();
     return Behaviors.same();
   }
 
@@ -447,7 +448,7 @@ public final class Announcers {
   }
 
   private Behavior<Command> onClaimsHeard(ClaimsHeard heard) {
-    heard.claims().forEach(claim -> claims.heard(claim, heard.beside()));
+    heard.claims().forEach(claim -> claims.heard(claim, heard.viaHello()));
     heard.claims().stream()
         .map(Claim::node)
         .filter(node -> !node.equals(speaker.node()))
@@ -468,7 +469,7 @@ public final class Announcers {
     Hand hand = received.hand();
     IpAddress address = hand.assignment().address();
     String sender = OtherSpeakers.hostPort(hand.replyTo()).orElse("");
-    if (knowledge.comesLate(address, sender)) {
+    if (knowledge.isOutdatedHandOver(address, sender)) {
       log.atInfo()
           .addKeyValue("address", address)
           .addKeyValue("sender", sender)
@@ -482,7 +483,7 @@ public final class Announcers {
   private Behavior<Command> onSpeakersListed(SpeakersListed changed) {
     others.update(changed.listing());
     knowledge.connected(others.hostPorts());
-    newcomersAt = System.nanoTime();
+    membersChangedAt = System.nanoTime();
     claims.tellNewcomers(standInTargets.claims(knowledge.plan()));
     return Behaviors.same();
   }
@@ -530,29 +531,29 @@ public final class Announcers {
     updateNodes();
     probeKubelets();
     standIn();
-    reconcile.ofOpen();
+    reconcile.retryPending();
     claims.repeat();
-    if (System.nanoTime() - newcomersAt < NEWCOMERS.toNanos()) {
+    if (System.nanoTime() - membersChangedAt < NEW_MEMBER_PERIOD.toNanos()) {
       claims.tellNewcomers(standInTargets.claims(knowledge.plan()));
     }
     podShutdown.check();
-    draining.check();
+    nodeShutdown.check();
     return Behaviors.same();
   }
 
   // ---- shutdown
 
-  private Behavior<Command> onStepAside(StepAside order) {
-    podShutdown.begin(order);
+  private Behavior<Command> onStepAside(StepAside command) {
+    podShutdown.begin(command);
     return Behaviors.same();
   }
 
   private Behavior<Command> onDrain(Drain drain) {
     log.atInfo().addKeyValue("addresses", knowledge.claims().size()).log("draining");
-    updateLinks(links.get().thatLeave());
-    draining.begin(() -> drain.replyTo().tell(Done.getInstance()));
+    updateLinks(links.get().asLeaving());
+    nodeShutdown.begin(() -> drain.replyTo().tell(Done.getInstance()));
     knowledge.claims().forEach(claim -> reconcile.of(claim.address()));
-    draining.check();
+    nodeShutdown.check();
     return Behaviors.same();
   }
 }

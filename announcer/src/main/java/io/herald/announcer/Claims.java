@@ -57,7 +57,7 @@ final class Claims {
     List<Claim> started = changed.stream().flatMap(one -> knowledge.claim(one).stream()).toList();
     List<Claim> provisional = started.stream().filter(Claim::provisional).toList();
     tellCluster(provisional);
-    tellApart(provisional);
+    tellDisconnected(provisional);
     tellAllocator(started);
     changed.clear();
   }
@@ -65,9 +65,10 @@ final class Claims {
   /**
    * Handles another speaker's claim, and decides again if this node answers for the address.
    *
-   * @param beside whether it came through the hello's sockets, so that the reply must use them too
+   * @param viaHello whether it came through the hello's sockets, so that the reply must use them
+   *     too
    */
-  void heard(Claim claim, boolean beside) {
+  void heard(Claim claim, boolean viaHello) {
     IpAddress address = claim.address();
     if (claim.node().equals(speaker.node())) {
       return;
@@ -79,17 +80,17 @@ final class Claims {
     knowledge
         .claim(address)
         .filter(mine -> ClaimOrder.outranks(mine, claim))
-        .ifPresent(mine -> insist(mine, claim.node(), beside));
+        .ifPresent(mine -> reassert(mine, claim.node(), viaHello));
   }
 
-  private void insist(Claim mine, String node, boolean beside) {
+  private void reassert(Claim mine, String node, boolean viaHello) {
     speaker.wire().reannounce(mine.address());
-    answer(node, mine, beside);
+    answer(node, mine, viaHello);
   }
 
-  private void answer(String node, Claim claim, boolean beside) {
+  private void answer(String node, Claim claim, boolean viaHello) {
     tellCluster(List.of(claim));
-    if (beside || knowledge.apart().contains(node)) {
+    if (viaHello || knowledge.disconnected().contains(node)) {
       speaker.courier().tell(node, List.of(claim));
     }
   }
@@ -116,11 +117,11 @@ final class Claims {
   /**
    * Sends the claims to speakers that have just joined the cluster.
    *
-   * @param away the claims of speakers that are down
+   * @param downClaims the claims of speakers that are down
    */
-  void tellNewcomers(List<Claim> away) {
+  void tellNewcomers(List<Claim> downClaims) {
     tellCluster(knowledge.provisional());
-    tellCluster(away);
+    tellCluster(downClaims);
   }
 
   /**
@@ -130,7 +131,7 @@ final class Claims {
   void repeat() {
     List<Claim> provisional = knowledge.provisional();
     tellCluster(provisional);
-    tellApart(knowledge.claims());
+    tellDisconnected(knowledge.claims());
     tellAllocator(provisional);
   }
 
@@ -140,9 +141,9 @@ final class Claims {
     }
   }
 
-  private void tellApart(List<Claim> claims) {
+  private void tellDisconnected(List<Claim> claims) {
     if (!claims.isEmpty()) {
-      knowledge.apart().forEach(node -> speaker.courier().tell(node, claims));
+      knowledge.disconnected().forEach(node -> speaker.courier().tell(node, claims));
     }
   }
 }

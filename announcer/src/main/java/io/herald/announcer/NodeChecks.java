@@ -132,12 +132,12 @@ public final class NodeChecks {
   private Behavior<Command> receive() {
     return Behaviors.receive(Command.class)
         .onMessage(
-            PlanChanged.class, news -> update(topology.reports(), topology.nodes(), news.plan()))
+            PlanChanged.class, event -> update(topology.reports(), topology.nodes(), event.plan()))
         .onMessage(
             ReportsChanged.class,
-            news -> update(new TreeMap<>(news.reports()), topology.nodes(), topology.plan()))
+            event -> update(new TreeMap<>(event.reports()), topology.nodes(), topology.plan()))
         .onMessage(
-            NodesChanged.class, news -> update(topology.reports(), news.nodes(), topology.plan()))
+            NodesChanged.class, event -> update(topology.reports(), event.nodes(), topology.plan()))
         .onMessage(Sampled.class, this::onSampled)
         .onMessageEquals(Tick.INSTANCE, this::onTick)
         .build();

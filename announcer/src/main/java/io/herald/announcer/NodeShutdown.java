@@ -22,7 +22,7 @@ final class NodeShutdown {
   private final Knowledge knowledge;
   private final LongSupplier nanoTime;
   private Optional<Runnable> whenDone = Optional.empty();
-  private long patientSince;
+  private long startedAt;
 
   NodeShutdown(Knowledge knowledge, LongSupplier nanoTime) {
     this.knowledge = knowledge;
@@ -32,7 +32,7 @@ final class NodeShutdown {
   /** Starts the shutdown. {@code whenDone} runs when the speaker may stop. */
   void begin(Runnable whenDone) {
     this.whenDone = Optional.of(whenDone);
-    patientSince = nanoTime.getAsLong();
+    startedAt = nanoTime.getAsLong();
   }
 
   /** Checks whether the speaker may stop. Call it regularly and after each withdrawal. */
@@ -46,12 +46,12 @@ final class NodeShutdown {
 
   private boolean isDone() {
     long now = nanoTime.getAsLong();
-    boolean patient = now - patientSince < HANDOVER_TIMEOUT.toNanos();
+    boolean withinTimeout = now - startedAt < HANDOVER_TIMEOUT.toNanos();
     return knowledge.claims().stream()
         .map(claim -> knowledge.situation(claim.address()))
         .noneMatch(
             situation ->
                 Takeover.decide(situation) instanceof Decision.HandOver
-                    || (patient && situation.mayHaveStandby()));
+                    || (withinTimeout && situation.mayHaveStandby()));
   }
 }

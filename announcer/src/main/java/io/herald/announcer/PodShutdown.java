@@ -14,7 +14,7 @@ final class PodShutdown {
 
   private final String node;
   private final NodeStates nodes;
-  private Optional<Announcers.StepAside> order = Optional.empty();
+  private Optional<Announcers.StepAside> request = Optional.empty();
   private PodShutdownState state = new PodShutdownState(PodShutdownState.Step.GOES, 0);
 
   PodShutdown(String node, NodeStates nodes) {
@@ -25,15 +25,15 @@ final class PodShutdown {
   void begin(Announcers.StepAside next) {
     log.info("the pod is terminating; the node keeps its addresses");
     state = new PodShutdownState(PodShutdownState.Step.LEAVES, next.since());
-    order = Optional.of(next);
+    request = Optional.of(next);
   }
 
   /** Advances the shutdown. Call it regularly. */
   void check() {
-    order.ifPresent(this::check);
+    request.ifPresent(this::check);
   }
 
-  private void check(Announcers.StepAside told) {
+  private void check(Announcers.StepAside pending) {
     PodShutdownState next = state.next(node, nodes.states(), System.nanoTime());
     if (next.step() == state.step()) {
       return;
@@ -41,10 +41,10 @@ final class PodShutdown {
     state = next;
     log.atInfo().addKeyValue("step", next.step()).log("pod shutdown step changed");
     if (next.step() == PodShutdownState.Step.GOES) {
-      order = Optional.empty();
-      told.replyTo().tell(Done.getInstance());
+      request = Optional.empty();
+      pending.replyTo().tell(Done.getInstance());
     } else {
-      told.leaving().accept(next.step() == PodShutdownState.Step.LEAVES);
+      pending.leaving().accept(next.step() == PodShutdownState.Step.LEAVES);
     }
   }
 }

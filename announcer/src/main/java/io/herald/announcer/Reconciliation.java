@@ -40,7 +40,7 @@ final class Reconciliation {
   private final AnnouncerContext speaker;
   private final Knowledge knowledge;
   private final BiConsumer<IpAddress, CompletionStage<ProbeResult>> asked;
-  private final BooleanSupplier laneStands;
+  private final BooleanSupplier laneStarted;
 
   /** Addresses that wait for a probe result or a confirmation, and are reconciled on each tick. */
   private final Set<IpAddress> open = new HashSet<>();
@@ -53,14 +53,14 @@ final class Reconciliation {
       AnnouncerContext speaker,
       Knowledge knowledge,
       BiConsumer<IpAddress, CompletionStage<ProbeResult>> asked,
-      BooleanSupplier laneStands) {
+      BooleanSupplier laneStarted) {
     this.speaker = speaker;
     this.knowledge = knowledge;
     this.asked = asked;
-    this.laneStands = laneStands;
+    this.laneStarted = laneStarted;
   }
 
-  void ofOpen() {
+  void retryPending() {
     List.copyOf(open).forEach(this::of);
   }
 
@@ -79,7 +79,7 @@ final class Reconciliation {
       speaker
           .own(address)
           .filter(own -> !own.quiet())
-          .ifPresent(own -> quieten(address, now.reason()));
+          .ifPresent(own -> stopAnnouncing(address, now.reason()));
     } else if (decision instanceof Decision.Probe now) {
       probe(address, situation, now.reason());
     } else if (decision instanceof Decision.StopAnswering now) {
@@ -87,7 +87,7 @@ final class Reconciliation {
           situation.own().isEmpty()
               && situation.rival().isEmpty()
               && situation.probe() == WireProbe.NOT_ASKED;
-      situation.own().ifPresent(judged -> stop(judged, now.reason()));
+      situation.own().ifPresent(claim -> stop(claim, now.reason()));
       if (steady) {
         tellReady(address, Announcer.Stop.INSTANCE);
       }
@@ -105,17 +105,17 @@ final class Reconciliation {
     Claim claim = new Claim(planned.address(), speaker.node(), epoch, provisional);
     boolean done =
         speaker.own(planned.address()).filter(own -> own.says(claim, planned)).isPresent();
-    AnnouncerCommand order = new Announcer.Announce(planned, epoch, provisional, reason);
-    if (!done && !tellReady(planned.address(), order)) {
-      send(planned.address(), order);
+    AnnouncerCommand command = new Announcer.Announce(planned, epoch, provisional, reason);
+    if (!done && !tellReady(planned.address(), command)) {
+      send(planned.address(), command);
     }
     return done;
   }
 
-  private boolean tellReady(IpAddress address, AnnouncerCommand order) {
+  private boolean tellReady(IpAddress address, AnnouncerCommand command) {
     ActorRef<AnnouncerCommand> announcer = ready.remove(address);
     if (announcer != null) {
-      announcer.tell(order);
+      announcer.tell(command);
     }
     return announcer != null;
   }
@@ -133,17 +133,17 @@ final class Reconciliation {
   /**
    * Bypasses the announcer, because a node that cannot carry traffic may be outside the cluster.
    */
-  private void quieten(IpAddress address, String reason) {
+  private void stopAnnouncing(IpAddress address, String reason) {
     log.atWarn()
         .addKeyValue("address", address)
         .addKeyValue("reason", reason)
         .log("yielding the address");
-    speaker.wire().quieten(address);
+    speaker.wire().stopAnnouncing(address);
   }
 
   /** Also works before the lane has started, so that two nodes never both keep answering. */
   private void stop(Claim own, String reason) {
-    if (laneStands.getAsBoolean()) {
+    if (laneStarted.getAsBoolean()) {
       send(own.address(), new Announcer.StopAnswering(own.epoch(), reason));
     } else {
       speaker.stop(own, reason);
@@ -176,7 +176,7 @@ final class Reconciliation {
       return ProbePlan.LAST_RESORT;
     }
     if (knowledge.ownerMayLive(address)) {
-      return ProbePlan.SECOND_LOOK;
+      return ProbePlan.RECHECK;
     }
     // A process that has just started has time for two probes, and may be too busy to read a reply
     // in time.
@@ -185,11 +185,11 @@ final class Reconciliation {
 
   /** Handles the result of a probe. */
   void answered(IpAddress address, ProbeResult result) {
-    knowledge.probed(address, judge(address, result));
+    knowledge.probed(address, classify(address, result));
     of(address);
   }
 
-  private WireProbe judge(IpAddress address, ProbeResult result) {
+  private WireProbe classify(IpAddress address, ProbeResult result) {
     if (result instanceof ProbeResult.NotProbed not) {
       log.atWarn()
           .addKeyValue("address", address)
@@ -229,7 +229,7 @@ final class Reconciliation {
 
   /** Sends to the address's announcer. Does nothing until the lane has started. */
   private void send(IpAddress address, AnnouncerCommand message) {
-    if (laneStands.getAsBoolean()) {
+    if (laneStarted.getAsBoolean()) {
       speaker.send().accept(new LaneEntityId(speaker.lane(), address), message);
     }
   }

@@ -90,7 +90,7 @@ class HandOverTest {
   @Test
   void announcerStartsAnew_whileItsAddressIsHandedOver_stopsWhenTheOtherConfirms() {
     wire.announce(new AnnouncedAddress(new Claim(VIP, "a", 4, false), assignment(4), 0));
-    wire.quieten(VIP);
+    wire.stopAnnouncing(VIP);
     ActorRef<AnnouncerCommand> announcer = announcer();
     announcer.tell(new HandOk(new Claim(VIP, "b", 5, true)));
 

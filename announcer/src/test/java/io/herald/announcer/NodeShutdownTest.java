@@ -40,7 +40,7 @@ class NodeShutdownTest {
   private void begin(String... candidates) {
     Assignment assignment = plan(candidates);
     wire.put(VIP, new AnnouncedAddress(new Claim(VIP, "a", 4, false), assignment, now));
-    knowledge.links(OwnLinks.UNKNOWN.thatLeave());
+    knowledge.links(OwnLinks.UNKNOWN.asLeaving());
     draining.begin(() -> done = true);
   }
 

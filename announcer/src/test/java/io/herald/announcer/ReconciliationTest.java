@@ -114,7 +114,7 @@ class ReconciliationTest {
 
     reconciliation.answered(VIP, owner);
     now += Duration.ofMillis(500).toNanos();
-    reconciliation.ofOpen();
+    reconciliation.retryPending();
 
     reconciliation.answered(VIP, owner);
     Views.set(knowledge, "c", NodeStatus.NODE_DOWN, 0);

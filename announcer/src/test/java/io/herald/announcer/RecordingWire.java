@@ -29,7 +29,7 @@ final class RecordingWire implements AddressWire {
   private final Map<IpAddress, AnnouncedAddress> announced = new ConcurrentHashMap<>();
   private final Map<IpAddress, MacAddress> otherHosts = new ConcurrentHashMap<>();
   final List<ProbePlan> probes = new CopyOnWriteArrayList<>();
-  private Set<IpAddress> welcomed = Set.of();
+  private Set<IpAddress> newClientAddresses = Set.of();
 
   RecordingWire(String node, List<String> timeline) {
     this.node = node;
@@ -65,8 +65,8 @@ final class RecordingWire implements AddressWire {
   }
 
   @Override
-  public void quieten(IpAddress address) {
-    announced.computeIfPresent(address, (key, own) -> own.quietened());
+  public void stopAnnouncing(IpAddress address) {
+    announced.computeIfPresent(address, (key, own) -> own.asQuiet());
     timeline.add(node + " quieten " + address);
   }
 
@@ -94,9 +94,9 @@ final class RecordingWire implements AddressWire {
 
   @Override
   public void answerNewClients(Map<IpAddress, LinkSelection> addresses) {
-    if (!addresses.keySet().equals(welcomed)) {
-      welcomed = Set.copyOf(addresses.keySet());
-      timeline.add(node + " welcomes " + welcomed);
+    if (!addresses.keySet().equals(newClientAddresses)) {
+      newClientAddresses = Set.copyOf(addresses.keySet());
+      timeline.add(node + " welcomes " + newClientAddresses);
     }
   }
 

@@ -47,8 +47,8 @@ final class LabWire implements AddressWire {
   public void reannounce(IpAddress address) {}
 
   @Override
-  public void quieten(IpAddress address) {
-    announced.computeIfPresent(address, (key, own) -> own.quietened());
+  public void stopAnnouncing(IpAddress address) {
+    announced.computeIfPresent(address, (key, own) -> own.asQuiet());
   }
 
   @Override

@@ -37,7 +37,7 @@ import io.herald.announcer.peers.HelloCourier;
 import io.herald.announcer.peers.HelloKeys;
 import io.herald.announcer.peers.PeerLiveness;
 import io.herald.announcer.peers.SecretAgreement;
-import io.herald.announcer.takeover.SteadyLinks;
+import io.herald.announcer.takeover.DebouncedLinks;
 import io.herald.announcer.wire.Conflict;
 import io.herald.announcer.wire.Wire;
 import io.herald.announcer.wire.WireListener;
@@ -103,7 +103,7 @@ public final class SpeakerGuardian {
   private final ActorRef<NodeChecks.Command> checks;
   private final ActorRef<Replicas.ReporterCommand> reporter;
   private final StandbyReadiness readiness;
-  private final SteadyLinks steadyLinks = new SteadyLinks();
+  private final DebouncedLinks steadyLinks = new DebouncedLinks();
   private List<Link> links = List.of();
   private NodeChecks.Findings findings = NodeChecks.Findings.NONE;
   private boolean laneReady;

@@ -71,7 +71,7 @@ final class HelloCodec {
     if (in.getShort(start) != MAGIC || !plausible(in.get(start + 2), length)) {
       return Rejection.NOT_A_HELLO;
     }
-    Rejection refused = signatures.refuse(in, start, length);
+    Rejection refused = signatures.verify(in, start, length);
     return refused == null ? fields(in, start) : refused;
   }
 

@@ -35,16 +35,16 @@ public final class HelloService implements AutoCloseable {
   public static final int MAX_NOTE_BYTES = NoteCodec.MAX_CONTENT;
 
   /** The most datagrams read from one socket per round, so that a flood starves no other socket. */
-  private static final int BATCH = 64;
+  private static final int MAX_READS_PER_ROUND = 64;
 
   /** The pause after a failed round, which keeps a persistent fault from spinning the thread. */
   private static final long PAUSE_NANOS = 10_000_000;
 
   /** Far longer than a round, which takes at most one interval of up to five seconds. */
-  private static final Duration STUCK = Duration.ofSeconds(30);
+  private static final Duration STUCK_TIMEOUT = Duration.ofSeconds(30);
 
-  private static final long LONGEST_BACK_OFF_NANOS = 5_000_000_000L;
-  private static final long CONNECT_AGAIN_NANOS = 1_000_000_000;
+  private static final long MAX_BACKOFF_NANOS = 5_000_000_000L;
+  private static final long RECONNECT_NANOS = 1_000_000_000;
 
   private final HelloSockets sockets;
   private final HostProbes probes;
@@ -61,7 +61,7 @@ public final class HelloService implements AutoCloseable {
   private HelloCodec codec;
   private NoteCodec notes;
   private PeerSet peers = PeerSet.EMPTY;
-  private long connectAgainAt = Long.MAX_VALUE;
+  private long reconnectAt = Long.MAX_VALUE;
   private boolean failed;
   private final Progress progress;
   private volatile Runnable everyRound = () -> {};
@@ -79,7 +79,7 @@ public final class HelloService implements AutoCloseable {
     this.listener = listener;
     this.codec = new HelloCodec(keys);
     this.notes = new NoteCodec(keys);
-    this.table = new PeerTable(local, incarnation, settings, 0, new Wire());
+    this.table = new PeerTable(local, incarnation, settings, 0, new TableOutput());
     this.thread = new Thread(this::run, "herald-hello");
     this.thread.setDaemon(true);
     this.progress = new Progress(thread);
@@ -130,7 +130,7 @@ public final class HelloService implements AutoCloseable {
 
   private void connect() {
     boolean all = sockets.connectTo(peers.watched());
-    connectAgainAt = all ? Long.MAX_VALUE : now() + CONNECT_AGAIN_NANOS;
+    reconnectAt = all ? Long.MAX_VALUE : now() + RECONNECT_NANOS;
   }
 
   public void updateKeys(MeshKeys keys) {
@@ -204,7 +204,7 @@ public final class HelloService implements AutoCloseable {
 
   /** Returns why the thread has stopped working, or an empty string while it works. */
   public String stuck() {
-    return progress.problem(STUCK);
+    return progress.problem(STUCK_TIMEOUT);
   }
 
   /** Stops the thread and waits until the sockets are closed. Peers then get ICMP errors. */
@@ -265,7 +265,7 @@ public final class HelloService implements AutoCloseable {
   }
 
   private void reopen() {
-    for (long wait = PAUSE_NANOS; running; wait = Math.min(2 * wait, LONGEST_BACK_OFF_NANOS)) {
+    for (long wait = PAUSE_NANOS; running; wait = Math.min(2 * wait, MAX_BACKOFF_NANOS)) {
       pause(wait);
       try {
         probes.close();
@@ -305,7 +305,7 @@ public final class HelloService implements AutoCloseable {
     for (InetSocketAddress peer = refusedOnSend.poll(); peer != null; peer = refusedOnSend.poll()) {
       table.unreachable(peer, now());
     }
-    if (asOf >= connectAgainAt) {
+    if (asOf >= reconnectAt) {
       connect();
     }
     if (asOf >= table.wakeAt()) {
@@ -330,18 +330,18 @@ public final class HelloService implements AutoCloseable {
 
   private void readAll(SelectionKey key) {
     if (key.attachment() instanceof HostProbes.Attempt attempt) {
-      hostSaid(attempt.peer(), probes.end(attempt));
+      onProbeResult(attempt.peer(), probes.end(attempt));
       return;
     }
     DatagramChannel channel = (DatagramChannel) key.channel();
-    for (int i = 0; i < BATCH; i++) {
+    for (int i = 0; i < MAX_READS_PER_ROUND; i++) {
       if (!readOne(channel, (InetSocketAddress) key.attachment())) {
         return;
       }
     }
   }
 
-  private void hostSaid(InetSocketAddress peer, TcpProbe.Result answer) {
+  private void onProbeResult(InetSocketAddress peer, TcpProbe.Result answer) {
     if (answer == TcpProbe.Result.ACCEPTED) {
       table.hostAnswered(peer, now());
     } else if (answer == TcpProbe.Result.REFUSED) {
@@ -407,7 +407,7 @@ public final class HelloService implements AutoCloseable {
   }
 
   /** Carries out the table's output. */
-  private final class Wire implements PeerTable.Output {
+  private final class TableOutput implements PeerTable.Output {
     @Override
     public void send(InetSocketAddress peer, Hello hello) {
       out.clear();
@@ -420,7 +420,7 @@ public final class HelloService implements AutoCloseable {
     public void probe(InetSocketAddress peer) {
       TcpProbe.Result answer = probes.begin(peer, now());
       if (answer != TcpProbe.Result.NONE) {
-        command(() -> hostSaid(peer, answer));
+        command(() -> onProbeResult(peer, answer));
       }
     }
 

@@ -8,31 +8,31 @@ import java.time.Duration;
  * @param interval the time between hellos to a peer; it grows if a node would send more than {@link
  *     #PACKETS_PER_SECOND}
  * @param deadline the time without a hello until a watched peer's addresses are taken over; at
- *     least {@value #LEAST_INTERVALS} times the longer of both sides' intervals
+ *     least {@value #MIN_DEADLINE_INTERVALS} times the longer of both sides' intervals
  * @param stalled the longer deadline for a peer whose process is paused while its node answers
  */
 public record HelloSettings(Duration interval, Duration deadline, Duration stalled) {
 
   /** The minimum deadline in intervals, so that four hellos in a row have to be lost. */
-  public static final int LEAST_INTERVALS = 5;
+  public static final int MIN_DEADLINE_INTERVALS = 5;
 
   /** The shortest interval that an operator may choose. */
-  public static final Duration SHORTEST_INTERVAL = Duration.ofMillis(20);
+  public static final Duration MIN_INTERVAL = Duration.ofMillis(20);
 
   /** A longer interval would make a takeover slower than with any other load balancer. */
-  public static final Duration LONGEST_INTERVAL = Duration.ofSeconds(5);
+  public static final Duration MAX_INTERVAL = Duration.ofSeconds(5);
 
   /** The shortest deadline that an operator may choose. */
-  public static final Duration SHORTEST_DEADLINE = Duration.ofMillis(100);
+  public static final Duration MIN_DEADLINE = Duration.ofMillis(100);
 
   /** How long to wait for a hello that contradicts an ICMP port-unreachable error. */
-  public static final Duration CONFIRM = SHORTEST_INTERVAL;
+  public static final Duration CONFIRM_TIMEOUT = MIN_INTERVAL;
 
   /** If this node's own tick is later than this, the deadlines of all peers start again. */
-  static final Duration STALL = SHORTEST_DEADLINE;
+  static final Duration MAX_TICK_DELAY = MIN_DEADLINE;
 
   /** The hello interval if neither side watches the other. Two clusters meet within this time. */
-  static final Duration GREETING = Duration.ofSeconds(2);
+  static final Duration IDLE_INTERVAL = Duration.ofSeconds(2);
 
   /** The most hellos that one node sends to all peers together. */
   static final int PACKETS_PER_SECOND = 1000;
@@ -57,7 +57,8 @@ public record HelloSettings(Duration interval, Duration deadline, Duration stall
   long deadlineNanos(long ownIntervalNanos, long peerIntervalNanos) {
     long silence =
         Math.max(
-            deadline.toNanos(), LEAST_INTERVALS * Math.max(ownIntervalNanos, peerIntervalNanos));
+            deadline.toNanos(),
+            MIN_DEADLINE_INTERVALS * Math.max(ownIntervalNanos, peerIntervalNanos));
     return silence - silence / 6;
   }
 }

@@ -14,10 +14,10 @@ package io.herald.announcer.hello;
  */
 record HostProbe(long firstAt, long lastAt, long answeredAt) {
   /** The first probe is sent this many intervals before the deadline. */
-  private static final int BEFORE_DEADLINE = 3;
+  private static final int LEAD_INTERVALS = 3;
 
   /** Intervals to wait for an answer if the first probe was late: busy kernels are slow. */
-  private static final int ANSWER_TAKES = 2;
+  private static final int ANSWER_INTERVALS = 2;
 
   static final HostProbe NONE = new HostProbe(PeerState.NEVER, PeerState.NEVER, PeerState.NEVER);
 
@@ -34,7 +34,7 @@ record HostProbe(long firstAt, long lastAt, long answeredAt) {
   }
 
   private static long beginAt(long heardAt, long deadlineNanos, long intervalNanos) {
-    return heardAt + Math.max(deadlineNanos / 2, deadlineNanos - BEFORE_DEADLINE * intervalNanos);
+    return heardAt + Math.max(deadlineNanos / 2, deadlineNanos - LEAD_INTERVALS * intervalNanos);
   }
 
   HostProbe sent(long now) {
@@ -51,13 +51,13 @@ record HostProbe(long firstAt, long lastAt, long answeredAt) {
    * the peer: after the deadline and two intervals without an answer to a probe or, while the node
    * answers, after the longer deadline for a stalled process.
    */
-  long judgeAt(long heardAt, long deadlineNanos, long stalledNanos, long intervalNanos) {
+  long checkAt(long heardAt, long deadlineNanos, long stalledNanos, long intervalNanos) {
     if (firstAt == PeerState.NEVER) {
       return beginAt(heardAt, deadlineNanos, intervalNanos);
     }
     long due = heardAt + deadlineNanos;
     if (answeredAt == PeerState.NEVER) {
-      return Math.max(due, firstAt + ANSWER_TAKES * intervalNanos);
+      return Math.max(due, firstAt + ANSWER_INTERVALS * intervalNanos);
     }
     // An answer of the kernel is valid for as long as a hello.
     long answerEnds = answeredAt + deadlineNanos;

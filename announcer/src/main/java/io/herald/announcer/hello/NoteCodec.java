@@ -58,7 +58,7 @@ final class NoteCodec {
     if (in.getShort(start) != MAGIC || in.get(start + 2) != VERSION) {
       return Rejection.NOT_A_HELLO;
     }
-    Rejection refused = signatures.refuse(in, start, length);
+    Rejection refused = signatures.verify(in, start, length);
     if (refused != null) {
       return refused;
     }

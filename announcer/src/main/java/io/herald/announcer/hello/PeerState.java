@@ -95,9 +95,9 @@ record PeerState(
     } else if (event instanceof PeerEvent.PortUnreachable) {
       return refused(now);
     } else if (event instanceof PeerEvent.HostAnswered) {
-      return quietly(host.equals(HostProbe.NONE) ? this : copy().host(host.answered(now)).build());
+      return noOutput(host.equals(HostProbe.NONE) ? this : copy().host(host.answered(now)).build());
     } else if (event instanceof PeerEvent.OwnStall) {
-      return quietly(inService() ? copy().heardAt(now).refusedAt(NEVER).build() : this);
+      return noOutput(isAlive() ? copy().heardAt(now).refusedAt(NEVER).build() : this);
     } else if (event instanceof PeerEvent.Watch watch) {
       return watch(watch.watched(), now);
     }
@@ -105,13 +105,13 @@ record PeerState(
   }
 
   /** Returns when to probe the peer's node or suspect the peer, unless a hello arrives first. */
-  long judgeAt(Self self) {
-    if (!watched || !inService()) {
+  long checkAt(Self self) {
+    if (!watched || !isAlive()) {
       return Long.MAX_VALUE;
     }
     return refusedAt == NEVER
-        ? host.judgeAt(heardAt, deadlineNanos(self), stalledNanos(self), self.intervalNanos())
-        : refusedAt + HelloSettings.CONFIRM.toNanos();
+        ? host.checkAt(heardAt, deadlineNanos(self), stalledNanos(self), self.intervalNanos())
+        : refusedAt + HelloSettings.CONFIRM_TIMEOUT.toNanos();
   }
 
   private long deadlineNanos(Self self) {
@@ -123,7 +123,7 @@ record PeerState(
   }
 
   /** Returns whether the peer is alive, even if it is leaving. */
-  boolean inService() {
+  boolean isAlive() {
     return status == ALIVE || status == LEAVING;
   }
 
@@ -133,17 +133,17 @@ record PeerState(
   }
 
   /** Returns whether to ask for a reply: the last hello was unverified, or the port is closed. */
-  boolean asks() {
+  boolean wantsReply() {
     return !echo.equals(new Echo(incarnation, newest)) || refusedAt != NEVER;
   }
 
   private Step received(Hello hello, long now, Self self) {
     if (hello.incarnation() == self.incarnation() || hello.incarnation() == retired) {
-      return quietly(this);
+      return noOutput(this);
     }
     boolean known = hello.incarnation() == incarnation;
     if (known && hello.sequence() <= newest) {
-      return quietly(this);
+      return noOutput(this);
     }
     // A hello that does not echo our incarnation may be a replay of one for another receiver.
     if (hello.echoIncarnation() != self.incarnation() || !(known || isFresh(hello, now))) {
@@ -155,7 +155,7 @@ record PeerState(
     }
     PeerState adopted = copy().status(UNKNOWN).retired(incarnation).incarnation(hello).build();
     return adopted.heard(
-        hello, now, self, inService() ? suspicion(Suspicion.NEW_INCARNATION) : List.of());
+        hello, now, self, isAlive() ? suspicion(Suspicion.NEW_INCARNATION) : List.of());
   }
 
   /** Only a process that received one of our hellos in the last second can echo its number. */
@@ -165,15 +165,15 @@ record PeerState(
   }
 
   private Step heard(Hello hello, long now, Self self, List<Observation> before) {
-    List<Observation> told = before;
+    List<Observation> observations = before;
     PeerStatus heard = hello.leaving() ? LEAVING : ALIVE;
     if (heard != status) {
-      told = with(told, hello.leaving() ? leaving() : alive());
+      observations = with(observations, hello.leaving() ? leaving() : alive());
     }
     ClusterIdentity other =
         hello.cluster().isForeignTo(self.cluster()) ? hello.cluster() : ClusterIdentity.NONE;
     if (!other.equals(foreign) && !other.equals(ClusterIdentity.NONE)) {
-      told = with(told, new Observation.ForeignCluster(address, other));
+      observations = with(observations, new Observation.ForeignCluster(address, other));
     }
     PeerState next =
         new PeerState(
@@ -191,12 +191,12 @@ record PeerState(
             NEVER,
             hello.subscribe() ? now + SUBSCRIPTION_NANOS : NEVER,
             other);
-    return new Step(next, told, hello.answer());
+    return new Step(next, observations, hello.answer());
   }
 
   private Step refused(long now) {
-    if (!watched || !inService()) {
-      return quietly(this);
+    if (!watched || !isAlive()) {
+      return noOutput(this);
     }
     return refusedAt == NEVER
         ? new Step(copy().refusedAt(now).build(), List.of(), true)
@@ -204,30 +204,31 @@ record PeerState(
   }
 
   private Step watch(boolean watch, long now) {
-    Copy next = copy().watched(watch);
-    return quietly(watch && !watched && inService() ? next.heardAt(now).build() : next.build());
+    Builder next = copy().watched(watch);
+    return noOutput(watch && !watched && isAlive() ? next.heardAt(now).build() : next.build());
   }
 
   private Step tick(long now, Self self) {
-    if (!inService()) {
-      return quietly(this);
+    if (!isAlive()) {
+      return noOutput(this);
     }
     long silence = now - heardAt;
     if (!watched) {
       // An unwatched peer is never suspected, but it must not count as alive forever.
       boolean forget =
-          silence > 3 * HelloSettings.GREETING.toNanos() + self.settings().deadline().toNanos();
+          silence
+              > 3 * HelloSettings.IDLE_INTERVAL.toNanos() + self.settings().deadline().toNanos();
       return forget
           ? new Step(
               copy().status(UNKNOWN).build(), List.of(new Observation.Forgotten(address)), false)
-          : quietly(this);
+          : noOutput(this);
     }
     if (refusedAt != NEVER) {
-      return now < judgeAt(self) ? quietly(this) : suspect(Suspicion.PORT_UNREACHABLE);
+      return now < checkAt(self) ? noOutput(this) : suspect(Suspicion.PORT_UNREACHABLE);
     }
     boolean probe = host.isDue(now, heardAt, deadlineNanos(self), self.intervalNanos());
     PeerState asked = probe ? copy().host(host.sent(now)).build() : this;
-    if (now < asked.judgeAt(self)) {
+    if (now < asked.checkAt(self)) {
       return new Step(asked, List.of(), false, probe);
     }
     boolean stalled = silence >= stalledNanos(self) && host.answeredAt() != NEVER;
@@ -253,12 +254,12 @@ record PeerState(
     return new Observation.Leaving(address, incarnation);
   }
 
-  private static Step quietly(PeerState next) {
+  private static Step noOutput(PeerState next) {
     return new Step(next, List.of(), false);
   }
 
-  private static List<Observation> with(List<Observation> told, Observation more) {
-    List<Observation> all = new ArrayList<>(told);
+  private static List<Observation> with(List<Observation> observations, Observation more) {
+    List<Observation> all = new ArrayList<>(observations);
     all.add(more);
     return List.copyOf(all);
   }
@@ -268,12 +269,12 @@ record PeerState(
     return copy().foreign(ClusterIdentity.NONE).build();
   }
 
-  private Copy copy() {
-    return new Copy(this);
+  private Builder copy() {
+    return new Builder(this);
   }
 
   /** Builds a copy with some components changed. */
-  private static final class Copy {
+  private static final class Builder {
     private final PeerState from;
     private boolean watched;
     private PeerStatus status;
@@ -285,7 +286,7 @@ record PeerState(
     private long refusedAt;
     private ClusterIdentity foreign;
 
-    Copy(PeerState from) {
+    Builder(PeerState from) {
       this.from = from;
       watched = from.watched;
       status = from.status;
@@ -298,49 +299,49 @@ record PeerState(
       foreign = from.foreign;
     }
 
-    Copy watched(boolean value) {
+    Builder watched(boolean value) {
       watched = value;
       return this;
     }
 
-    Copy status(PeerStatus value) {
+    Builder status(PeerStatus value) {
       status = value;
       return this;
     }
 
-    Copy incarnation(Hello hello) {
+    Builder incarnation(Hello hello) {
       incarnation = hello.incarnation();
       return this;
     }
 
-    Copy retired(long value) {
+    Builder retired(long value) {
       retired = value;
       return this;
     }
 
-    Copy echo(Echo value) {
+    Builder echo(Echo value) {
       echo = value;
       return this;
     }
 
     /** Also discards the results of earlier TCP probes. */
-    Copy heardAt(long value) {
+    Builder heardAt(long value) {
       heardAt = value;
       host = HostProbe.NONE;
       return this;
     }
 
-    Copy host(HostProbe value) {
+    Builder host(HostProbe value) {
       host = value;
       return this;
     }
 
-    Copy refusedAt(long value) {
+    Builder refusedAt(long value) {
       refusedAt = value;
       return this;
     }
 
-    Copy foreign(ClusterIdentity value) {
+    Builder foreign(ClusterIdentity value) {
       foreign = value;
       return this;
     }

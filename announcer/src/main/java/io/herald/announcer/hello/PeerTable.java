@@ -28,7 +28,7 @@ public final class PeerTable {
   /** The most unlisted peers that are tracked. Further ones are answered but not stored. */
   static final int MAX_UNLISTED = 256;
 
-  private static final long GREETING_NANOS = HelloSettings.GREETING.toNanos();
+  private static final long IDLE_INTERVAL_NANOS = HelloSettings.IDLE_INTERVAL.toNanos();
 
   private final InetSocketAddress address;
   private final Output output;
@@ -38,20 +38,20 @@ public final class PeerTable {
   private int unlisted;
   private long sequence;
   private long nextTick;
-  private long nextJudgement = Long.MAX_VALUE;
+  private long nextCheck = Long.MAX_VALUE;
   private long stalls;
 
   /** A peer's state, and the time of the next hello if neither side watches the other. */
   private static final class Entry {
     PeerState state;
-    long greetAt;
+    long idleHelloAt;
 
     /** The process that sent the newest note, and its sequence number. */
     PeerState.Echo newestNote = PeerState.Echo.NONE;
 
-    Entry(PeerState state, long greetAt) {
+    Entry(PeerState state, long idleHelloAt) {
       this.state = state;
-      this.greetAt = greetAt;
+      this.idleHelloAt = idleHelloAt;
     }
   }
 
@@ -78,7 +78,7 @@ public final class PeerTable {
 
   /** Returns when {@link #wake} has to be called next. */
   public long wakeAt() {
-    return Math.min(nextTick, nextJudgement);
+    return Math.min(nextTick, nextCheck);
   }
 
   /** Returns how often a tick was so late that all deadlines were restarted. */
@@ -89,10 +89,10 @@ public final class PeerTable {
   /** Checks the deadlines and sends due hellos. Pass in all received datagrams first. */
   public void wake(long now) {
     if (now < nextTick) {
-      judge(now);
+      checkDeadlines(now);
       return;
     }
-    if (now - nextTick > HelloSettings.STALL.toNanos()) {
+    if (now - nextTick > HelloSettings.MAX_TICK_DELAY.toNanos()) {
       stalls++;
       peers.values().forEach(entry -> apply(entry, PeerEvent.OWN_STALL, now));
     }
@@ -105,7 +105,7 @@ public final class PeerTable {
    * converge on the same moments, and each wakes up once per interval instead of once per peer.
    * This never delays a hello.
    */
-  private void joinIn(Hello hello, long now) {
+  private void alignTick(Hello hello, long now) {
     boolean samePace = hello.intervalMillis() == intervalMillis();
     if (samePace && nextTick - now <= self.intervalNanos() / 2) {
       nextTick = Math.min(nextTick, now);
@@ -131,7 +131,7 @@ public final class PeerTable {
     if (entry.state.equals(before)) {
       return Rejection.REPLAYED;
     }
-    joinIn(hello, now);
+    alignTick(hello, now);
     return hello;
   }
 
@@ -155,7 +155,7 @@ public final class PeerTable {
         || note.sender() != entry.state.incarnation()) {
       return Rejection.WRONG_ADDRESS;
     }
-    if (!entry.state.inService()) {
+    if (!entry.state.isAlive()) {
       return Rejection.UNHEARD;
     }
     PeerState.Echo newest = entry.newestNote;
@@ -244,30 +244,30 @@ public final class PeerTable {
       Entry entry = all.next();
       apply(entry, PeerEvent.TICK, now);
       boolean linked = entry.state.linked(now);
-      if (linked || now >= entry.greetAt) {
+      if (linked || now >= entry.idleHelloAt) {
         send(entry.state, now);
-        entry.greetAt = now + (entry.state.listed() ? GREETING_NANOS : Long.MAX_VALUE / 2);
-      } else if (!entry.state.listed() && !entry.state.inService()) {
+        entry.idleHelloAt = now + (entry.state.listed() ? IDLE_INTERVAL_NANOS : Long.MAX_VALUE / 2);
+      } else if (!entry.state.listed() && !entry.state.isAlive()) {
         all.remove();
         unlisted--;
       }
     }
-    findJudgement();
+    scheduleCheck();
   }
 
   /** Checks between ticks whether a deadline has passed or an ICMP error is confirmed. */
-  private void judge(long now) {
-    if (now >= nextJudgement) {
+  private void checkDeadlines(long now) {
+    if (now >= nextCheck) {
       peers.values().forEach(entry -> apply(entry, PeerEvent.TICK, now));
-      findJudgement();
+      scheduleCheck();
     }
   }
 
   /** Hellos only postpone deadlines, so the result stays valid until the next tick. */
-  private void findJudgement() {
-    nextJudgement = Long.MAX_VALUE;
+  private void scheduleCheck() {
+    nextCheck = Long.MAX_VALUE;
     for (Entry entry : peers.values()) {
-      nextJudgement = Math.min(nextJudgement, entry.state.judgeAt(self));
+      nextCheck = Math.min(nextCheck, entry.state.checkAt(self));
     }
   }
 
@@ -281,7 +281,7 @@ public final class PeerTable {
       output.probe(entry.state.address());
     }
     if (entry.state.refusedAt() != PeerState.NEVER) {
-      nextJudgement = Math.min(nextJudgement, entry.state.judgeAt(self));
+      nextCheck = Math.min(nextCheck, entry.state.checkAt(self));
     }
     step.observations().forEach(output::observed);
   }
@@ -300,7 +300,7 @@ public final class PeerTable {
             intervalMillis(),
             leaving,
             peer.watched(),
-            peer.asks()));
+            peer.wantsReply()));
   }
 
   private int intervalMillis() {

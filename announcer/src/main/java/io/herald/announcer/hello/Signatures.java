@@ -42,7 +42,7 @@ final class Signatures {
   }
 
   /** Returns why the datagram's signature is invalid, or {@code null} if it is valid. */
-  @Nullable Rejection refuse(ByteBuffer in, int start, int length) {
+  @Nullable Rejection verify(ByteBuffer in, int start, int length) {
     Mac mac = accepted.get(in.getInt(start + KEY_ID_AT));
     if (mac == null) {
       return Rejection.UNKNOWN_KEY;

@@ -13,8 +13,8 @@
  *   <li><i>Port unreachable</i>: the process is gone but its kernel runs. Each watched peer has a
  *       connected socket, which receives the ICMP error (RFC 1122 section 4.1.3.3) for the next
  *       hello. ICMP is not authenticated, so another hello is sent at once, and the peer is
- *       suspected after a second error or {@link HelloSettings#CONFIRM} without a reply. A refused
- *       TCP connection counts as such an error.
+ *       suspected after a second error or {@link HelloSettings#CONFIRM_TIMEOUT} without a reply. A
+ *       refused TCP connection counts as such an error.
  *   <li><i>Silence</i>: neither the peer nor its node answers for most of {@link
  *       HelloSettings#deadline()}, as after a power or cable failure.
  *   <li><i>Stall</i>: the node's kernel answers, but the peer is silent for {@link

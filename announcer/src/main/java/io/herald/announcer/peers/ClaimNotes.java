@@ -26,8 +26,8 @@ final class ClaimNotes {
   private static final int PROVISIONAL = 128;
   private static final int DOUBTFUL = 64;
   private static final int LENGTH = DOUBTFUL - 1;
-  private static final int LONGEST_CLAIM = 1 + 16 + Long.BYTES;
-  private static final int LONGEST_NAME = 255;
+  private static final int MAX_CLAIM_BYTES = 1 + 16 + Long.BYTES;
+  private static final int MAX_NAME_BYTES = 255;
 
   private ClaimNotes() {}
 
@@ -40,7 +40,7 @@ final class ClaimNotes {
         begin(note, claim.node());
       }
       put(note, claim);
-      if (note.remaining() < LONGEST_CLAIM) {
+      if (note.remaining() < MAX_CLAIM_BYTES) {
         notes.add(end(note));
       }
     }
@@ -52,7 +52,7 @@ final class ClaimNotes {
 
   private static void begin(ByteBuffer note, String node) {
     byte[] name = node.getBytes(StandardCharsets.UTF_8);
-    if (name.length > LONGEST_NAME) {
+    if (name.length > MAX_NAME_BYTES) {
       throw new IllegalArgumentException("node name %s is too long".formatted(node));
     }
     note.put(VERSION).put((byte) name.length).put(name);

@@ -41,11 +41,15 @@ public final class HelloPort implements AutoCloseable {
   public static HelloPort open(InetSocketAddress local, HelloSettings settings) throws IOException {
     SecureRandom random = new SecureRandom();
     AtomicReference<Consumer<Observation>> listener = new AtomicReference<>(seen -> {});
-    MeshKeys nobodys = MeshKeys.of(MeshKey.derive(random.generateSeed(SECRET_BYTES)));
+    MeshKeys randomKeys = MeshKeys.of(MeshKey.derive(random.generateSeed(SECRET_BYTES)));
     long process = random.nextLong() | 1;
     HelloService service =
         HelloService.start(
-            local, process, nobodys, settings, observation -> listener.get().accept(observation));
+            local,
+            process,
+            randomKeys,
+            settings,
+            observation -> listener.get().accept(observation));
     return new HelloPort(service, local, process, listener);
   }
 

@@ -40,7 +40,7 @@ public record AnnouncedAddress(Claim claim, Assignment assignment, long since, b
   }
 
   /** Returns a copy that is still answered for but no longer announced. */
-  public AnnouncedAddress quietened() {
+  public AnnouncedAddress asQuiet() {
     return new AnnouncedAddress(claim, assignment, since, true);
   }
 

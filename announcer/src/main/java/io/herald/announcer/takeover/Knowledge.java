@@ -36,24 +36,24 @@ public final class Knowledge {
    * An owner that has been back for this long gets its address again if the plan still names it. An
    * allocator that comes back is quicker, and changes the plan instead.
    */
-  private static final Duration SETTLED = Duration.ofSeconds(15);
+  private static final Duration SETTLE_TIME = Duration.ofSeconds(15);
 
   /**
    * A provisional claim is repeated twice a second, and expires after this time without a repeat.
    */
-  private static final Duration CLAIM_VALID = Duration.ofSeconds(2);
+  private static final Duration CLAIM_TTL = Duration.ofSeconds(2);
 
   /**
    * A claim is no longer repeated once the plan confirms it. That plan may reach a busy node this
    * much later, and a stand-in for the previous owner must not answer for the address meanwhile.
    */
-  private static final Duration PLAN_TAKES = Duration.ofSeconds(10);
+  private static final Duration MAX_PLAN_DELAY = Duration.ofSeconds(10);
 
   /** The time that the cluster needs to reconnect to a node that was silent. */
-  private static final Duration RECONNECTION = Duration.ofSeconds(3);
+  private static final Duration RECONNECT_TIME = Duration.ofSeconds(3);
 
   /** The minimum time after which other nodes can declare an isolated node failed. */
-  private static final Duration ISOLATED = Duration.ofMillis(1500);
+  private static final Duration MIN_ISOLATION = Duration.ofMillis(1500);
 
   private record Rival(Claim claim, long at) {}
 
@@ -62,16 +62,16 @@ public final class Knowledge {
   private final LongSupplier nanoTime;
 
   private final Reports reports;
-  private final Doubt doubt = new Doubt();
+  private final IsolationTracker isolation = new IsolationTracker();
   private Plan plan = Plan.EMPTY;
   private NodeView nodes = NodeView.EMPTY;
   private Map<String, NodeStatus> statuses = Map.of();
   private OwnLinks links = OwnLinks.UNKNOWN;
   private final Map<IpAddress, Rival> rivals = new HashMap<>();
   private final Map<IpAddress, Long> epochsSeen = new HashMap<>();
-  private final LanAnswers lan = new LanAnswers();
-  private final UnheardRivals unheard = new UnheardRivals();
-  private final Map<IpAddress, Long> lookFirst = new HashMap<>();
+  private final ProbeResultCache lan = new ProbeResultCache();
+  private final UnreachableRivals unheard = new UnreachableRivals();
+  private final Map<IpAddress, Long> probeFirst = new HashMap<>();
   private Set<String> connected = Set.of();
 
   /** {@code announced} is a live view of the addresses that this node answers for. */
@@ -96,13 +96,13 @@ public final class Knowledge {
     next.assignments().values().stream()
         .filter(assignment -> mayBeAnswered(assignment.address()))
         .forEach(
-            assignment -> lookFirst.merge(assignment.address(), assignment.epoch(), Math::max));
+            assignment -> probeFirst.merge(assignment.address(), assignment.epoch(), Math::max));
     Plan before = plan;
     plan = next.sharing(before);
     rivals.values().removeIf(rival -> isSettled(rival.claim()));
     epochsSeen.keySet().retainAll(plan.assignments().keySet());
     lan.retain(plan.assignments().keySet());
-    lookFirst.keySet().retainAll(plan.assignments().keySet());
+    probeFirst.keySet().retainAll(plan.assignments().keySet());
     return Optional.of(changes(before));
   }
 
@@ -180,10 +180,10 @@ public final class Knowledge {
         rivals.values().removeIf(rival -> rival.claim().node().equals(other));
       }
       if (isDown(next.status(other)) || next.failures().containsKey(other)) {
-        lan.askForSpeakersAgain();
+        lan.invalidateSpeakers();
       }
     }
-    doubt.alone(next.isolatedSince().isPresent(), nanoTime.getAsLong());
+    isolation.isolated(next.isolatedSince().isPresent(), nanoTime.getAsLong());
     return changed;
   }
 
@@ -207,7 +207,7 @@ public final class Knowledge {
   public void claimed(Claim claim) {
     IpAddress address = claim.address();
     if (plan.version().equals(PlanVersion.NONE) || plan.assignment(address).isPresent()) {
-      lookFirst.merge(address, claim.epoch(), Math::max);
+      probeFirst.merge(address, claim.epoch(), Math::max);
       epochsSeen.merge(address, claim.epoch(), Math::max);
     }
     lan.remove(address);
@@ -229,13 +229,13 @@ public final class Knowledge {
     }
   }
 
-  private Claim asTold(AnnouncedAddress own) {
-    boolean doubtful = own.isTakeover() && doubt.concerns(own.since(), nanoTime.getAsLong());
+  private Claim markedClaim(AnnouncedAddress own) {
+    boolean doubtful = own.isTakeover() && isolation.concerns(own.since(), nanoTime.getAsLong());
     return own.claim().doubted(doubtful);
   }
 
   private Optional<Claim> rival(IpAddress address) {
-    return rival(address, CLAIM_VALID);
+    return rival(address, CLAIM_TTL);
   }
 
   private Optional<Claim> rival(IpAddress address, Duration valid) {
@@ -248,7 +248,9 @@ public final class Knowledge {
   public boolean isWithItsOwner(Assignment planned) {
     IpAddress address = planned.address();
     return own(address).isEmpty()
-        && rival(address, PLAN_TAKES).filter(claim -> !planned.isOwnedBy(claim.node())).isEmpty();
+        && rival(address, MAX_PLAN_DELAY)
+            .filter(claim -> !planned.isOwnedBy(claim.node()))
+            .isEmpty();
   }
 
   /**
@@ -283,7 +285,7 @@ public final class Knowledge {
   private boolean isReplacedBy(String other, IpAddress address) {
     long now = nanoTime.getAsLong();
     return isOutOfReach(other)
-        && nodes.isolatedSince().filter(since -> now - since > ISOLATED.toNanos()).isPresent()
+        && nodes.isolatedSince().filter(since -> now - since > MIN_ISOLATION.toNanos()).isPresent()
         && plan.assignment(address).filter(planned -> planned.isOwnedBy(node)).isPresent();
   }
 
@@ -364,7 +366,7 @@ public final class Knowledge {
 
   /** Returns this node's claim on {@code address}, marked if it is in doubt. */
   public Optional<Claim> claim(IpAddress address) {
-    return own(address).map(this::asTold);
+    return own(address).map(this::markedClaim);
   }
 
   /**
@@ -375,7 +377,7 @@ public final class Knowledge {
     long now = nanoTime.getAsLong();
     return !claim.doubtful()
         && own(claim.address())
-            .filter(own -> !own.isTakeover() || !Doubt.isRecent(own.since(), now))
+            .filter(own -> !own.isTakeover() || !IsolationTracker.isRecent(own.since(), now))
             .isPresent();
   }
 
@@ -386,26 +388,26 @@ public final class Knowledge {
 
   /** Returns all of this node's claims, marked if they are in doubt. */
   public List<Claim> claims() {
-    return announced.values().stream().map(this::asTold).toList();
+    return announced.values().stream().map(this::markedClaim).toList();
   }
 
   /**
    * The nodes that are heard but that the cluster may not reach: they are in another cluster or in
    * none yet, or were silent a moment ago.
    */
-  public Set<String> apart() {
-    Set<String> apart = new HashSet<>();
+  public Set<String> disconnected() {
+    Set<String> disconnected = new HashSet<>();
     nodes
         .nodes()
         .forEach(
             (other, entry) -> {
               boolean member =
-                  entry.status() != NodeStatus.RESTARTED && isUnchangedFor(other, RECONNECTION);
+                  entry.status() != NodeStatus.RESTARTED && isUnchangedFor(other, RECONNECT_TIME);
               if (entry.status().isHeard() && !(member && isConnected(other))) {
-                apart.add(other);
+                disconnected.add(other);
               }
             });
-    return apart;
+    return disconnected;
   }
 
   private boolean isUnchangedFor(String other, Duration time) {
@@ -444,10 +446,10 @@ public final class Knowledge {
   }
 
   /** Returns whether a hand-over from the speaker at {@code host:port} is outdated. */
-  public boolean comesLate(IpAddress address, String hostPort) {
+  public boolean isOutdatedHandOver(IpAddress address, String hostPort) {
     return reports
         .nodeAt(hostPort)
-        .filter(sender -> Takeover.comesLate(situation(address), sender))
+        .filter(sender -> Takeover.isOutdatedHandOver(situation(address), sender))
         .isPresent();
   }
 
@@ -469,14 +471,14 @@ public final class Knowledge {
   }
 
   /** Returns the addresses of retiring owners for which this node answers new clients. */
-  public Map<IpAddress, LinkSelection> welcomed() {
-    Map<IpAddress, LinkSelection> welcomed = new HashMap<>();
+  public Map<IpAddress, LinkSelection> newClientAddresses() {
+    Map<IpAddress, LinkSelection> newClientAddresses = new HashMap<>();
     for (Assignment planned : plan.assignments().values()) {
-      if (planned.retiring() && Retirement.welcomes(situation(planned.address()))) {
-        welcomed.put(planned.address(), AnnouncedAddress.linksOf(node, planned));
+      if (planned.retiring() && Retirement.answersNewClients(situation(planned.address()))) {
+        newClientAddresses.put(planned.address(), AnnouncedAddress.linksOf(node, planned));
       }
     }
-    return welcomed;
+    return newClientAddresses;
   }
 
   /** Collects the inputs of the decision about {@code address}. */
@@ -503,7 +505,7 @@ public final class Knowledge {
         unable,
         assignment.flatMap(Assignment::owner).filter(this::isSettledOwner).isPresent()
             && own.filter(this::isFresh).isEmpty(),
-        own.map(this::asTold),
+        own.map(this::markedClaim),
         resuming(assignment),
         rival(address),
         epochsSeen.getOrDefault(address, 0L),
@@ -540,19 +542,19 @@ public final class Knowledge {
    * this one.
    */
   private boolean isFresh(AnnouncedAddress own) {
-    return nanoTime.getAsLong() - own.since() < CLAIM_VALID.toNanos();
+    return nanoTime.getAsLong() - own.since() < CLAIM_TTL.toNanos();
   }
 
   private boolean isSettledOwner(Candidate owner) {
     long now = nanoTime.getAsLong();
     return nodes.status(owner.node()) == NodeStatus.UP
-        && isUnchangedFor(owner.node(), SETTLED)
-        && reports.areOlderThan(owner.node(), SETTLED.toNanos(), now);
+        && isUnchangedFor(owner.node(), SETTLE_TIME)
+        && reports.areOlderThan(owner.node(), SETTLE_TIME.toNanos(), now);
   }
 
   private boolean resuming(Optional<Assignment> assignment) {
     return assignment
-        .filter(planned -> lookFirst.getOrDefault(planned.address(), 0L) >= planned.epoch())
+        .filter(planned -> probeFirst.getOrDefault(planned.address(), 0L) >= planned.epoch())
         .isPresent();
   }
 }

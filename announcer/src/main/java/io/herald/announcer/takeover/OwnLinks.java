@@ -25,7 +25,7 @@ public record OwnLinks(Optional<List<Link>> links, boolean leaving) {
     return new OwnLinks(Optional.of(now), leaving);
   }
 
-  public OwnLinks thatLeave() {
+  public OwnLinks asLeaving() {
     return new OwnLinks(links, true);
   }
 

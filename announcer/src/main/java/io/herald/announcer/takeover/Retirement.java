@@ -32,7 +32,7 @@ public final class Retirement {
    * Whether this node is the successor and answers new clients. While the owner's speaker is down
    * it does not, because stand-ins answer all clients.
    */
-  public static boolean welcomes(Situation now) {
+  public static boolean answersNewClients(Situation now) {
     return now.assignment()
         .filter(
             planned ->

@@ -42,7 +42,7 @@ public final class Takeover {
    * now. That happens when the message waited for the cluster to reconnect, and its sender has
    * yielded.
    */
-  static boolean comesLate(Situation now, String sender) {
+  static boolean isOutdatedHandOver(Situation now, String sender) {
     return now.own().isEmpty()
         && now.rival()
             .map(Claim::node)
@@ -59,13 +59,15 @@ public final class Takeover {
     if (!now.carrier()) {
       return new StopAnswering("no carrier");
     }
-    Optional<Claim> rival = standingRival();
+    Optional<Claim> rival = winningRival();
     if (rival.isPresent()) {
       return new StopAnswering(
           "node " + rival.get().node() + " answers with epoch " + rival.get().epoch());
     }
     if (!now.eligible()) {
-      return answering() ? passOn("this node is not eligible") : new StopAnswering("not eligible");
+      return answering()
+          ? handOverToAny("this node is not eligible")
+          : new StopAnswering("not eligible");
     }
     if (answering() && !now.better().isEmpty()) {
       return stepBack();
@@ -80,7 +82,7 @@ public final class Takeover {
    * Returns the claim that this node has to yield to. A node that answers also yields to a node
    * that seems down, since its claim did arrive, and the LAN must be probed before overriding it.
    */
-  private Optional<Claim> standingRival() {
+  private Optional<Claim> winningRival() {
     return outranking()
         .filter(rival -> answering() || now.status(rival.node()) != NodeStatus.NODE_DOWN);
   }
@@ -218,7 +220,7 @@ public final class Takeover {
 
   // ---- handing the address over
 
-  private Decision passOn(String reason) {
+  private Decision handOverToAny(String reason) {
     return plan.candidates().stream()
         .map(Candidate::node)
         .filter(node -> !node.equals(now.node()) && isAble(node))

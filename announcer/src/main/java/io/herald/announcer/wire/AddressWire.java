@@ -35,7 +35,7 @@ public interface AddressWire {
    * other speakers' probes so that they can take it. This is for the old owner in a planned move,
    * and for a node that cannot carry the traffic.
    */
-  void quieten(IpAddress address);
+  void stopAnnouncing(IpAddress address);
 
   /** Stops answering for {@code address} and drops its counters. Nothing is sent. */
   void withdraw(IpAddress address);

@@ -36,7 +36,7 @@ record CaptureFilter(List<IpRange> ranges) {
    * Matches replies to probes of other nodes, whose addresses are not in a pool: ARP replies, and
    * advertisements to a link-local address.
    */
-  private static final String SIGNS_OF_LIFE =
+  private static final String NEIGHBOR_REPLIES =
       "(arp[6:2] = 2)" + " or (ip6[6] = 58 and ip6[40] = 136 and ip6[24:2] = 0xfe80)";
 
   /** TCP segments with SYN or RST set, for a source port of {@link SynProber}. */
@@ -88,7 +88,7 @@ record CaptureFilter(List<IpRange> ranges) {
             .add(inPrefix(IPV6_DESTINATION, range));
       }
     }
-    StringJoiner parts = new StringJoiner(" or ").add(SIGNS_OF_LIFE);
+    StringJoiner parts = new StringJoiner(" or ").add(NEIGHBOR_REPLIES);
     if (arp.length() > 0) {
       parts.add("(arp and (" + arp + "))");
     }

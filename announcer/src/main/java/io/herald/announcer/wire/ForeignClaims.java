@@ -18,15 +18,15 @@ final class ForeignClaims {
     void found(FramePort port, ProbeResult.Held held);
 
     /** A host claims one of this node's addresses. Called at most once a second per address. */
-    void conflict(FramePort port, Answer answer, Conflict conflict);
+    void conflict(FramePort port, AddressEntry answer, Conflict conflict);
   }
 
-  private final Map<IpAddress, Answer> answers;
+  private final Map<IpAddress, AddressEntry> answers;
   private final Predicate<IpAddress> probed;
   private final Events events;
 
   /** {@code probed} tests whether this node is probing for an address. */
-  ForeignClaims(Map<IpAddress, Answer> answers, Predicate<IpAddress> probed, Events events) {
+  ForeignClaims(Map<IpAddress, AddressEntry> answers, Predicate<IpAddress> probed, Events events) {
     this.answers = answers;
     this.probed = probed;
     this.events = events;
@@ -45,13 +45,13 @@ final class ForeignClaims {
     if (!(speaker && probes) && probed.test(address)) {
       events.found(port, new ProbeResult.Held(address, mac, port.name(), speaker, evidence));
     }
-    Answer answer = answers.get(address);
+    AddressEntry answer = answers.get(address);
     if (probes || answer == null || !answer.isOn(port)) {
       return;
     }
     answer.conflictsSeen.increment();
-    if (speaker && answer.announces() && answer.showsLifeAt(now)) {
-      Responder.showLife(port, answer, mac);
+    if (speaker && answer.announces() && answer.provesLifeAt(now)) {
+      Responder.sendProofOfLife(port, answer, mac);
     }
     if (isConflict(answer, speaker, evidence) && answer.reportsConflictAt(now)) {
       events.conflict(port, answer, new Conflict(address, mac, port.name(), speaker));
@@ -63,7 +63,7 @@ final class ForeignClaims {
    * counts only while this node is giving up the address, as a sign that the other speaker has
    * taken it.
    */
-  private static boolean isConflict(Answer answer, boolean speaker, Evidence evidence) {
+  private static boolean isConflict(AddressEntry answer, boolean speaker, Evidence evidence) {
     return !speaker || evidence == Evidence.QUESTION || !answer.announces();
   }
 }

@@ -6,11 +6,11 @@ import io.herald.announcer.standin.Port;
 interface FramePort extends Port {
 
   /** Returns the clients that have sent requests on this interface. */
-  ClientMemory clients();
+  ClientCache clients();
 
   /**
    * Returns whether another local interface on the same segment answers instead, so that the
    * address has only one MAC address there.
    */
-  boolean yieldsTo(Answer answer);
+  boolean yieldsTo(AddressEntry answer);
 }

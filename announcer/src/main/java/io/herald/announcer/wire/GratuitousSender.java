@@ -35,7 +35,7 @@ final class GratuitousSender {
 
   private static final long MILLI = 1_000_000;
   private static final int MAX_CLIENTS = 32;
-  private static final int CLIENTS_IN_ALL = 2048;
+  private static final int MAX_TOTAL_CLIENTS = 2048;
 
   /** The minimum time between two defenses of an address (RFC 5227, 2.4). */
   private static final long DEFENCE_NANOS = Duration.ofSeconds(10).toNanos();
@@ -47,16 +47,16 @@ final class GratuitousSender {
 
   /** One address's announcements on one interface. */
   private static final class Series {
-    final Answer answer;
+    final AddressEntry answer;
     final FramePort port;
     final List<AnnouncementSchedule.Step> steps;
     final long start;
     int step;
     long due;
     boolean cancelled;
-    @Nullable List<ClientMemory.Client> silent;
+    @Nullable List<ClientCache.Client> unconfirmed;
 
-    Series(Answer answer, FramePort port, long now) {
+    Series(AddressEntry answer, FramePort port, long now) {
       this.answer = answer;
       this.port = port;
       this.steps = AnnouncementSchedule.steps(answer.address.family());
@@ -91,13 +91,16 @@ final class GratuitousSender {
    * Starts and ends the series of an address to match {@code answer}, which is null if withdrawn.
    */
   void sync(
-      IpAddress address, @Nullable Answer answer, Collection<? extends FramePort> ports, long now) {
+      IpAddress address,
+      @Nullable AddressEntry answer,
+      Collection<? extends FramePort> ports,
+      long now) {
     for (FramePort port : ports) {
       Key key = new Key(address, port);
       Series running = series.get(key);
       boolean wanted =
           answer != null
-              && answer.makesItselfKnown()
+              && answer.sendsGratuitous()
               && answer.isOn(port)
               && port.isReadyFor(address)
               && !port.yieldsTo(answer);
@@ -115,7 +118,7 @@ final class GratuitousSender {
   }
 
   /** Starts the series of an address again on each of these interfaces where it is announced. */
-  void restart(Answer answer, Collection<? extends FramePort> ports, long now) {
+  void restart(AddressEntry answer, Collection<? extends FramePort> ports, long now) {
     ports.forEach(port -> cancel(new Key(answer.address, port)));
     sync(answer.address, answer, ports, now);
   }
@@ -130,7 +133,7 @@ final class GratuitousSender {
     defences.keySet().removeIf(key -> key.port == port);
   }
 
-  private void start(Key key, Answer answer, long now) {
+  private void start(Key key, AddressEntry answer, long now) {
     Series started = new Series(answer, key.port, now);
     series.put(key, started);
     first.add(started);
@@ -148,7 +151,7 @@ final class GratuitousSender {
   }
 
   /** Answers a conflict with one announcement, at most once per interval (RFC 5227, 2.4 c). */
-  void defend(Answer answer, FramePort port, long now) {
+  void defend(AddressEntry answer, FramePort port, long now) {
     Key key = new Key(answer.address, port);
     Long last = defences.get(key);
     if (series.containsKey(key) && (last == null || now - last >= DEFENCE_NANOS)) {
@@ -158,10 +161,10 @@ final class GratuitousSender {
   }
 
   /** Records that {@code client} has replied, so it knows the new owner. */
-  void acknowledged(Answer answer, FramePort port, IpAddress client) {
+  void acknowledged(AddressEntry answer, FramePort port, IpAddress client) {
     Series running = series.get(new Key(answer.address, port));
-    if (running != null && running.silent != null) {
-      running.silent.removeIf(silent -> silent.address().equals(client));
+    if (running != null && running.unconfirmed != null) {
+      running.unconfirmed.removeIf(unconfirmed -> unconfirmed.address().equals(client));
     }
   }
 
@@ -208,7 +211,7 @@ final class GratuitousSender {
       next.due = now + (long) (refreshNanos * (0.75 + 0.5 * jitter.nextDouble()));
       if (!refreshing) {
         bursting--;
-        next.silent = null;
+        next.unconfirmed = null;
         next.answer.asking = false;
       }
     }
@@ -223,13 +226,13 @@ final class GratuitousSender {
    * 2.1 forbids periodic probes.
    */
   private static int refresh(Series series) {
-    question(series.answer.address, series.port)
+    conflictCheck(series.answer.address, series.port)
         .ifPresent(frame -> series.port.send(frame.encode()));
     return 1 + sendGratuitous(series.answer, series.port);
   }
 
   /** Builds a request for the address, unless the interface has no source address for it. */
-  private static Optional<EthernetFrame> question(IpAddress address, FramePort port) {
+  private static Optional<EthernetFrame> conflictCheck(IpAddress address, FramePort port) {
     return port.link().subnets().stream()
         .map(Cidr::address)
         .filter(own -> address.isIpv4() ? own.isIpv4() : own.isLinkLocal())
@@ -260,7 +263,7 @@ final class GratuitousSender {
     return ArpPacket.gratuitousReply(series.port.mac(), series.answer.address);
   }
 
-  private static int sendGratuitous(Answer answer, FramePort port) {
+  private static int sendGratuitous(AddressEntry answer, FramePort port) {
     IpAddress address = answer.address;
     return sendCounted(
         answer,
@@ -271,7 +274,7 @@ final class GratuitousSender {
                 port.mac(), port.advertisementSource(address), address));
   }
 
-  private static int sendCounted(Answer answer, FramePort port, EthernetFrame frame) {
+  private static int sendCounted(AddressEntry answer, FramePort port, EthernetFrame frame) {
     if (port.send(frame.encode())) {
       answer.gratuitousSent.increment();
     }
@@ -280,17 +283,17 @@ final class GratuitousSender {
 
   /** Sends unicast requests to at most {@code room} clients. The others wait for the next step. */
   private int askClients(Series series, int room) {
-    List<ClientMemory.Client> silent = series.silent;
-    if (silent == null) {
-      int limit = Math.max(1, Math.min(MAX_CLIENTS, CLIENTS_IN_ALL / Math.max(1, bursting)));
-      silent = new ArrayList<>(series.port.clients().clientsOf(series.answer.address, limit));
-      series.silent = silent;
-      if (!silent.isEmpty()) {
+    List<ClientCache.Client> unconfirmed = series.unconfirmed;
+    if (unconfirmed == null) {
+      int limit = Math.max(1, Math.min(MAX_CLIENTS, MAX_TOTAL_CLIENTS / Math.max(1, bursting)));
+      unconfirmed = new ArrayList<>(series.port.clients().clientsOf(series.answer.address, limit));
+      series.unconfirmed = unconfirmed;
+      if (!unconfirmed.isEmpty()) {
         series.answer.asking = true;
       }
     }
-    int asked = Math.max(0, Math.min(room, silent.size()));
-    for (ClientMemory.Client client : silent.subList(0, asked)) {
+    int asked = Math.max(0, Math.min(room, unconfirmed.size()));
+    for (ClientCache.Client client : unconfirmed.subList(0, asked)) {
       if (series.port.send(request(series, client).encode())) {
         series.answer.clientUpdatesSent.increment();
       }
@@ -298,7 +301,7 @@ final class GratuitousSender {
     return asked;
   }
 
-  private static EthernetFrame request(Series series, ClientMemory.Client client) {
+  private static EthernetFrame request(Series series, ClientCache.Client client) {
     IpAddress address = series.answer.address;
     MacAddress mac = series.port.mac();
     return address.isIpv4()

@@ -20,7 +20,7 @@ final class KernelChecks {
   private static final String IPVS = "kube-ipvs0";
 
   /** A documentation address (RFC 5737), which only the default route covers. */
-  private static final IpAddress FAR_AWAY = IpAddress.parse("192.0.2.1");
+  private static final IpAddress REMOTE_ADDRESS = IpAddress.parse("192.0.2.1");
 
   private static final int STRICT = 1;
 
@@ -55,10 +55,10 @@ final class KernelChecks {
             .filter(link -> announced.stream().anyMatch(at -> at.isIpv4() && link.isOnLink(at)))
             .toList();
     if (!strict.isEmpty()) {
-      Optional<Link> wayOut = wayOut(links);
+      Optional<Link> defaultLink = defaultLink(links);
       strict.stream()
-          .filter(link -> wayOut.isPresent() && !wayOut.get().equals(link))
-          .forEach(link -> problems.add(drops(link, wayOut.get())));
+          .filter(link -> defaultLink.isPresent() && !defaultLink.get().equals(link))
+          .forEach(link -> problems.add(drops(link, defaultLink.get())));
     }
     return problems;
   }
@@ -72,20 +72,20 @@ final class KernelChecks {
         "set ipvs.strictARP: true in kube-proxy's configuration and restart its pods");
   }
 
-  private static WireProblem drops(Link link, Link wayOut) {
+  private static WireProblem drops(Link link, Link defaultLink) {
     return new WireProblem(
         WireProblem.Kind.PACKETS_DROPPED,
         link.name(),
         "packets from behind a router that arrive on %s are dropped: rp_filter is strict there, and the default route leads through %s"
-            .formatted(link.name(), wayOut.name()),
+            .formatted(link.name(), defaultLink.name()),
         "set the kernel's net.ipv4.conf.%s.rp_filter to 2".formatted(link.name()));
   }
 
   /** The interface that the default route leads through. */
-  private Optional<Link> wayOut(List<Link> links) {
+  private Optional<Link> defaultLink(List<Link> links) {
     try {
       return routes
-          .sourceTowards(FAR_AWAY)
+          .sourceTowards(REMOTE_ADDRESS)
           .flatMap(
               source ->
                   links.stream()

@@ -19,10 +19,10 @@ import org.slf4j.LoggerFactory;
 final class LinkMonitor implements Executor, AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(LinkMonitor.class);
-  private static final Duration POLL = Duration.ofSeconds(1);
+  private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
   /** The state is read this often anyway, since events can be lost when thousands come at once. */
-  private static final Duration SAFETY = Duration.ofSeconds(30);
+  private static final Duration RESYNC_INTERVAL = Duration.ofSeconds(30);
 
   /**
    * Starting pods causes hundreds of changes. The first is handled at once, the rest in batches.
@@ -36,11 +36,11 @@ final class LinkMonitor implements Executor, AutoCloseable {
   private final Consumer<LinkScanner.Scan> onScan;
   private final LinkSignal signal = new LinkSignal();
   private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
-  private final AtomicBoolean called = new AtomicBoolean();
+  private final AtomicBoolean woken = new AtomicBoolean();
   private final Thread thread;
   private final Progress progress;
   private volatile boolean closed;
-  private volatile boolean impatient;
+  private volatile boolean retryRequested;
   private LinkScanner.Scan last = LinkScanner.Scan.NONE;
 
   /**
@@ -67,8 +67,8 @@ final class LinkMonitor implements Executor, AutoCloseable {
   }
 
   /** Whether the kernel reports changes; otherwise they are found every second. */
-  boolean isPrompt() {
-    return signal.hearsKernel();
+  boolean hasKernelEvents() {
+    return signal.isSubscribed();
   }
 
   /** Runs {@code task} soon on this thread. */
@@ -76,33 +76,35 @@ final class LinkMonitor implements Executor, AutoCloseable {
   public void execute(Runnable task) {
     tasks.add(task);
     // One system call wakes the thread for a thousand addresses that come at once.
-    if (called.compareAndSet(false, true)) {
+    if (woken.compareAndSet(false, true)) {
       signal.wake();
     }
   }
 
   /** Reports the state again in a second even if it is unchanged, to retry after a failure. */
   void retrySoon() {
-    impatient = true;
+    retryRequested = true;
   }
 
   private void run() {
     long scannedAt = System.nanoTime();
     while (!closed) {
-      boolean retry = impatient;
+      boolean retry = retryRequested;
       progress.waits();
-      boolean changed = signal.await(retry || !isPrompt() ? POLL : SAFETY);
-      called.set(false);
+      boolean changed = signal.await(retry || !hasKernelEvents() ? POLL_INTERVAL : RESYNC_INTERVAL);
+      woken.set(false);
       for (Runnable task = tasks.poll(); task != null && !closed; task = tasks.poll()) {
         progress.begins();
         guarded(task);
       }
       progress.begins();
       long now = System.nanoTime();
-      boolean late = now - scannedAt >= (isPrompt() && !retry ? SAFETY : POLL).toNanos();
+      boolean late =
+          now - scannedAt
+              >= (hasKernelEvents() && !retry ? RESYNC_INTERVAL : POLL_INTERVAL).toNanos();
       if (!closed && (changed || late)) {
         LockSupport.parkNanos(this, PAUSE_NANOS - (now - scannedAt));
-        impatient = false;
+        retryRequested = false;
         guarded(() -> scan(retry));
         scannedAt = System.nanoTime();
       }

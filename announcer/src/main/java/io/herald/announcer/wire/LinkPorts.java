@@ -153,7 +153,7 @@ final class LinkPorts implements AutoCloseable {
   }
 
   /** Closes an interface that stopped capturing; the next scan opens it again. */
-  void bury(LinkResponder port) {
+  void closeFailed(LinkResponder port) {
     if (open.get(port.name()) == port) {
       Map<String, LinkResponder> next = new TreeMap<>(open);
       next.remove(port.name());

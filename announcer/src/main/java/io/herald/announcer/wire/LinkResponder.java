@@ -33,7 +33,7 @@ final class LinkResponder implements FramePort, AutoCloseable {
   /** Holds some 20,000 frames; a small buffer drops frames in a flood. */
   static final int BUFFER_BYTES = 4 << 20;
 
-  private static final int REMEMBERED_CLIENTS = 8192;
+  private static final int MAX_CLIENTS = 8192;
 
   /** This delays no frame. Only libpcap before 1.10 needs it, to notice a request to stop. */
   private static final int TIMEOUT_MILLIS = 500;
@@ -49,14 +49,14 @@ final class LinkResponder implements FramePort, AutoCloseable {
   private static final long STALE_MILLIS = 1000;
 
   private final PcapHandle handle;
-  private final ClientMemory clients;
+  private final ClientCache clients;
   private final BiConsumer<FramePort, byte[]> onFrame;
   private final Consumer<LinkResponder> onDeath;
   private final LongAdder received = new LongAdder();
   private final LongAdder sendFailures = new LongAdder();
   private final Thread thread;
   private volatile Link link;
-  private volatile @Nullable LinkResponder senior;
+  private volatile @Nullable LinkResponder primary;
   private volatile @Nullable CaptureFilter newFilter;
   private volatile boolean closing;
   private volatile boolean ended;
@@ -80,7 +80,7 @@ final class LinkResponder implements FramePort, AutoCloseable {
     this.onFrame = onFrame;
     this.onDeath = onDeath;
     this.newFilter = filter;
-    this.clients = new ClientMemory(REMEMBERED_CLIENTS);
+    this.clients = new ClientCache(MAX_CLIENTS);
     handle =
         new PcapHandle.Builder(link.name())
             .snaplen(SNAPLEN)
@@ -183,7 +183,7 @@ final class LinkResponder implements FramePort, AutoCloseable {
   }
 
   @Override
-  public ClientMemory clients() {
+  public ClientCache clients() {
     return clients;
   }
 
@@ -202,22 +202,22 @@ final class LinkResponder implements FramePort, AutoCloseable {
   /**
    * Lets an older interface on the same segment answer instead. Returns whether that is a change.
    */
-  boolean leaveTo(LinkResponder other) {
-    boolean news = senior != other;
-    senior = other;
-    return news;
+  boolean deferTo(LinkResponder other) {
+    boolean changed = primary != other;
+    primary = other;
+    return changed;
   }
 
   /** Forgets the segment of {@code port}, which may have been plugged in elsewhere. */
   void forgetSegmentOf(LinkResponder port) {
-    if (port == this || senior == port) {
-      senior = null;
+    if (port == this || primary == port) {
+      primary = null;
     }
   }
 
   @Override
-  public boolean yieldsTo(Answer answer) {
-    LinkResponder other = senior;
+  public boolean yieldsTo(AddressEntry answer) {
+    LinkResponder other = primary;
     return other != null && !other.ended && answer.isOn(other) && other.isReadyFor(answer.address);
   }
 

@@ -89,7 +89,7 @@ final class LinkSignal implements AutoCloseable {
   }
 
   /** Whether the kernel reports changes; otherwise the caller has to poll. */
-  boolean hearsKernel() {
+  boolean isSubscribed() {
     return netlink >= 0;
   }
 

@@ -10,18 +10,18 @@ import java.util.Arrays;
  *
  * <p>A configured ceiling applies to all packets, and repeats leave half of it for a possible
  * takeover. Without one, packets that end an outage are never delayed, so a thousand addresses of a
- * dead node are announced within a second or two. But while at most {@link #FEW} addresses are
- * moving, their repeats wait to keep the total below {@link #SPARING}.
+ * dead node are announced within a second or two. But while at most {@link #FEW_ADDRESSES}
+ * addresses are moving, their repeats wait to keep the total below {@link #SOFT_LIMIT}.
  *
  * <p>Not thread-safe; times are those of {@link System#nanoTime}.
  */
 final class PacketCeiling {
 
-  /** This many addresses can be probed and announced within {@link #SPARING}. */
-  static final int FEW = 3;
+  /** This many addresses can be probed and announced within {@link #SOFT_LIMIT}. */
+  static final int FEW_ADDRESSES = 3;
 
   /** With the {@link ProbeBudget} this leaves one of 15 packets to the kernel. */
-  static final int SPARING = 14 - ProbeBudget.MAX_PER_SECOND;
+  static final int SOFT_LIMIT = 14 - ProbeBudget.MAX_PER_SECOND;
 
   private static final long SECOND = Duration.ofSeconds(1).toNanos();
 
@@ -36,7 +36,7 @@ final class PacketCeiling {
   /** {@code perSecond} is the configured ceiling, or 0 for none. */
   PacketCeiling(int perSecond, long now) {
     strict = perSecond > 0;
-    sentAt = new long[strict ? perSecond : SPARING];
+    sentAt = new long[strict ? perSecond : SOFT_LIMIT];
     reserve = strict ? perSecond / 2 : 0;
     Arrays.fill(sentAt, now - SECOND);
   }
@@ -65,12 +65,12 @@ final class PacketCeiling {
 
   /** Returns the earliest time for any other packet while {@code moving} addresses are moving. */
   long repeatAt(long now, int moving) {
-    return strict || moving <= FEW ? expiry(reserve, now) : now;
+    return strict || moving <= FEW_ADDRESSES ? expiry(reserve, now) : now;
   }
 
   /** How many other packets may be sent now. */
   int room(long now, int moving) {
-    if (!strict && moving > FEW) {
+    if (!strict && moving > FEW_ADDRESSES) {
       return Integer.MAX_VALUE;
     }
     int room = 0;

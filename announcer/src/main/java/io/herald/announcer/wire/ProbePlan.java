@@ -10,12 +10,16 @@ import java.util.Set;
  * @param probes the number of probes, at least 1
  * @param interval the time between probes
  * @param lastWait how long to listen after the last one
- * @param alone hosts that probably have the address and are also probed by unicast, because a
+ * @param unicastTo hosts that probably have the address and are also probed by unicast, because a
  *     switch may answer a broadcast itself (RFC 9161)
  * @param lastResort whether a node that is giving up the address should answer too
  */
 public record ProbePlan(
-    int probes, Duration interval, Duration lastWait, Set<MacAddress> alone, boolean lastResort) {
+    int probes,
+    Duration interval,
+    Duration lastWait,
+    Set<MacAddress> unicastTo,
+    boolean lastResort) {
 
   /** Takes 150 ms. It is used for a new address, and after this process has started. */
   public static final ProbePlan FIRST_CLAIM =
@@ -28,7 +32,7 @@ public record ProbePlan(
    * Takes 300 ms, for a takeover from an owner that was alive a moment ago. A standby may probe
    * twice a second for minutes, and one late or lost reply must not cut every connection.
    */
-  public static final ProbePlan SECOND_LOOK =
+  public static final ProbePlan RECHECK =
       new ProbePlan(3, Duration.ofMillis(100), Duration.ofMillis(100));
 
   /** Takes 400 ms, so that a node that can carry the traffic better takes over first. */
@@ -40,14 +44,14 @@ public record ProbePlan(
   }
 
   public ProbePlan {
-    alone = Set.copyOf(alone);
+    unicastTo = Set.copyOf(unicastTo);
     if (probes < 1 || interval.isNegative() || lastWait.isNegative()) {
       throw new IllegalArgumentException("a probe plan needs a probe and no negative times");
     }
   }
 
   /** Returns a copy that also probes these hosts by unicast. */
-  public ProbePlan asking(Set<MacAddress> stations) {
-    return new ProbePlan(probes, interval, lastWait, stations, lastResort);
+  public ProbePlan asking(Set<MacAddress> hosts) {
+    return new ProbePlan(probes, interval, lastWait, hosts, lastResort);
   }
 }

@@ -44,7 +44,7 @@ final class Probes {
     final List<? extends FramePort> ports;
     final ProbePlan plan;
     final CompletableFuture<ProbeResult> result;
-    final Set<MacAddress> askedAlone = new HashSet<>(2);
+    final Set<MacAddress> unicastTo = new HashSet<>(2);
     final long start;
     int sent;
     long due;
@@ -67,7 +67,7 @@ final class Probes {
     }
 
     boolean isWaiting(long now) {
-      return (sent > 0 || !askedAlone.isEmpty()) && now - start < REPLY_TIMEOUT_NANOS;
+      return (sent > 0 || !unicastTo.isEmpty()) && now - start < REPLY_TIMEOUT_NANOS;
     }
   }
 
@@ -109,7 +109,7 @@ final class Probes {
     forgetBefore(now - RECENT_NANOS);
     Found last = found.get(address);
     if (last != null) {
-      askAlone(probe, last.speaker(), now);
+      probeByUnicast(probe, last.speaker(), now);
     }
   }
 
@@ -127,9 +127,9 @@ final class Probes {
   }
 
   /** Probes a speaker by unicast, unless that was already done. */
-  private void askAlone(Running probe, ProbeResult.Held speaker, long now) {
+  private void probeByUnicast(Running probe, ProbeResult.Held speaker, long now) {
     for (FramePort port : probe.ports) {
-      if (port.name().equals(speaker.link()) && probe.askedAlone.add(speaker.mac())) {
+      if (port.name().equals(speaker.link()) && probe.unicastTo.add(speaker.mac())) {
         frames(probe, port).forEach(frame -> port.send(frame.to(speaker.mac()).encode()));
         ceiling.sent(1, now);
         probe.due = now + probe.plan.lastWait().toNanos();
@@ -148,7 +148,7 @@ final class Probes {
       }
       if (held.speaker() && held.evidence() == Evidence.ANSWER) {
         probe.answered = held;
-        askAlone(probe, held, now);
+        probeByUnicast(probe, held, now);
       } else {
         end(new Ended(probe, held), now);
       }
@@ -183,7 +183,7 @@ final class Probes {
       return Optional.of(
           probe.answered == null ? new ProbeResult.Free(probe.address) : probe.answered);
     }
-    int packets = probe.ports.size() * (1 + probe.plan.alone().size());
+    int packets = probe.ports.size() * (1 + probe.plan.unicastTo().size());
     if (ceiling.firstAt(now, packets) > now) {
       probe.due = ceiling.firstAt(now, packets);
       return Optional.empty();
@@ -201,9 +201,9 @@ final class Probes {
 
   private static boolean ask(Running probe, FramePort port) {
     boolean taken = false;
-    for (EthernetFrame question : frames(probe, port)) {
-      taken |= port.send(question.encode());
-      probe.plan.alone().forEach(station -> port.send(question.to(station).encode()));
+    for (EthernetFrame request : frames(probe, port)) {
+      taken |= port.send(request.encode());
+      probe.plan.unicastTo().forEach(host -> port.send(request.to(host).encode()));
     }
     return taken;
   }
@@ -217,11 +217,11 @@ final class Probes {
       return List.of(
           lastResort ? ArpPacket.lastResortProbe(mac, address) : ArpPacket.probe(mac, address));
     }
-    EthernetFrame question = NeighborSolicitation.probe(mac, address);
+    EthernetFrame request = NeighborSolicitation.probe(mac, address);
     IpAddress own = port.advertisementSource(NeighborDiscovery.UNSPECIFIED);
     return lastResort && own.isLinkLocal()
-        ? List.of(question, NeighborSolicitation.request(mac, own, address))
-        : List.of(question);
+        ? List.of(request, NeighborSolicitation.request(mac, own, address))
+        : List.of(request);
   }
 
   private void end(Ended ended, long now) {

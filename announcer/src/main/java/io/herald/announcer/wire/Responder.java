@@ -35,18 +35,18 @@ final class Responder {
     void claimed(FramePort port, IpAddress address, MacAddress mac, Evidence evidence);
 
     /** {@code client} has replied to a unicast request from the announced address. */
-    void acknowledged(FramePort port, Answer answer, IpAddress client);
+    void acknowledged(FramePort port, AddressEntry answer, IpAddress client);
 
     /** The first answer for an address was sent. */
-    void firstAnswer(FramePort port, Answer answer);
+    void firstAnswer(FramePort port, AddressEntry answer);
   }
 
-  private final ConcurrentMap<IpAddress, Answer> answers;
+  private final ConcurrentMap<IpAddress, AddressEntry> answers;
   private final Predicate<IpAddress> watched;
   private final Predicate<MacAddress> speakers;
   private final Events events;
   private final LongSupplier nanoTime;
-  private final Newcomers newcomers = new Newcomers();
+  private final DeferredClients deferredClients = new DeferredClients();
 
   /**
    * Creates a responder.
@@ -55,7 +55,7 @@ final class Responder {
    * @param speakers the MAC addresses of the other speakers
    */
   Responder(
-      ConcurrentMap<IpAddress, Answer> answers,
+      ConcurrentMap<IpAddress, AddressEntry> answers,
       Predicate<IpAddress> watched,
       Predicate<MacAddress> speakers,
       Events events,
@@ -86,7 +86,7 @@ final class Responder {
     boolean isReply = arp.operation() == ArpPacket.Operation.REPLY;
     if (arp.isProbe()) {
       events.claimed(port, arp.targetProtocol(), arp.senderHardware(), Evidence.PROBE);
-    } else if (isOfConcern(arp.senderProtocol())) {
+    } else if (isTracked(arp.senderProtocol())) {
       Evidence evidence = arp.isGratuitous() && !isReply ? Evidence.QUESTION : Evidence.ANSWER;
       events.claimed(port, arp.senderProtocol(), arp.senderHardware(), evidence);
       return;
@@ -101,13 +101,13 @@ final class Responder {
       if (!arp.isProbe()) {
         remember(port, address, arp.senderProtocol(), arp.senderHardware());
       }
-      Answer answer = answers.get(address);
+      AddressEntry answer = answers.get(address);
       if (answer != null && answer.isOn(port)) {
         if (arp.isProbe()) {
           if (!arp.isLastResort() && mayTake(arp.senderHardware(), answer)) {
             return;
           }
-          showLife(port, answer, arp.senderHardware());
+          sendProofOfLife(port, answer, arp.senderHardware());
         } else if (!toUs && isLeftToAnother(port, answer, arp.senderHardware())) {
           return;
         }
@@ -122,7 +122,7 @@ final class Responder {
     boolean probes = solicitation.isDuplicateAddressDetection();
     if (probes) {
       events.claimed(port, address, frame.source(), Evidence.PROBE);
-    } else if (isOfConcern(solicitation.source())) {
+    } else if (isTracked(solicitation.source())) {
       Evidence evidence =
           solicitation.source().equals(address) ? Evidence.QUESTION : Evidence.ANSWER;
       events.claimed(port, solicitation.source(), frame.source(), evidence);
@@ -139,14 +139,14 @@ final class Responder {
       remember(
           port, address, solicitation.source(), linkLayer == null ? frame.source() : linkLayer);
     }
-    Answer answer = answers.get(address);
+    AddressEntry answer = answers.get(address);
     if (answer != null && answer.isOn(port)) {
       boolean mayTake = mayTake(frame.source(), answer);
       if (probes && mayTake) {
         return;
       }
       if (probes || mayTake) {
-        showLife(port, answer, frame.source());
+        sendProofOfLife(port, answer, frame.source());
       } else if (!toUs && isLeftToAnother(port, answer, frame.source())) {
         return;
       }
@@ -158,20 +158,20 @@ final class Responder {
     }
   }
 
-  private boolean mayTake(MacAddress station, Answer answer) {
-    return !answer.announces() && speakers.test(station);
+  private boolean mayTake(MacAddress host, AddressEntry answer) {
+    return !answer.announces() && speakers.test(host);
   }
 
   /** Returns whether a client's broadcast request is left to the successor. */
-  private boolean isLeftToAnother(FramePort port, Answer answer, MacAddress client) {
+  private boolean isLeftToAnother(FramePort port, AddressEntry answer, MacAddress client) {
     return answer.retiring()
         && !speakers.test(client)
-        && !newcomers.asksAgain(port, answer.address, client, nanoTime.getAsLong());
+        && !deferredClients.asksAgain(port, answer.address, client, nanoTime.getAsLong());
   }
 
   private void onAdvertisement(
       FramePort port, EthernetFrame frame, NeighborAdvertisement advertisement) {
-    if (isOfConcern(advertisement.target())) {
+    if (isTracked(advertisement.target())) {
       MacAddress linkLayer = advertisement.targetLinkLayer();
       MacAddress holder = linkLayer == null ? frame.source() : linkLayer;
       if (!holder.equals(port.mac())) {
@@ -182,36 +182,36 @@ final class Responder {
     }
   }
 
-  private boolean isOfConcern(IpAddress address) {
+  private boolean isTracked(IpAddress address) {
     return answers.containsKey(address) || watched.test(address);
   }
 
   private void remember(FramePort port, IpAddress address, IpAddress client, MacAddress mac) {
-    if (isOfConcern(address)) {
-      port.clients().remember(address, new ClientMemory.Client(client, mac));
+    if (isTracked(address)) {
+      port.clients().remember(address, new ClientCache.Client(client, mac));
     }
   }
 
   private void acknowledged(FramePort port, IpAddress address, IpAddress client) {
-    Answer answer = answers.get(address);
+    AddressEntry answer = answers.get(address);
     if (answer != null && answer.asking) {
       events.acknowledged(port, answer, client);
     }
   }
 
   /** Proves to a host that this node has the address, with a request that no switch would send. */
-  static void showLife(FramePort port, Answer answer, MacAddress station) {
+  static void sendProofOfLife(FramePort port, AddressEntry answer, MacAddress host) {
     if (!port.yieldsTo(answer)) {
       IpAddress address = answer.address;
-      EthernetFrame question =
+      EthernetFrame request =
           address.isIpv4()
               ? ArpPacket.gratuitousRequest(port.mac(), address)
               : NeighborSolicitation.request(port.mac(), address, address);
-      port.send(question.to(station).encode());
+      port.send(request.to(host).encode());
     }
   }
 
-  private void answer(FramePort port, Answer answer, EthernetFrame reply) {
+  private void answer(FramePort port, AddressEntry answer, EthernetFrame reply) {
     answer.requestsReceived.increment();
     if (!port.yieldsTo(answer)
         && port.send(reply.encode())

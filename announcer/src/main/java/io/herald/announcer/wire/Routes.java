@@ -52,7 +52,7 @@ final class Routes {
   private static final int DISCARD = 9;
 
   /** Documentation addresses (RFC 5737, 3849), which only the default route covers. */
-  private static final List<IpAddress> FAR_AWAY =
+  private static final List<IpAddress> REMOTE_ADDRESSES =
       List.of(IpAddress.parse("192.0.2.1"), IpAddress.parse("2001:db8::1"));
 
   private final Lookup lookup;
@@ -69,15 +69,15 @@ final class Routes {
   List<Cidr> missing(List<Cidr> subnets) throws IOException {
     List<Cidr> missing = new ArrayList<>();
     for (Cidr subnet : subnets) {
-      if (hasNeighbours(subnet) && !leadsInto(subnet)) {
+      if (hasNeighbours(subnet) && !hasRouteTo(subnet)) {
         missing.add(new Cidr(subnet.network(), subnet.prefixLength()));
       }
     }
-    for (IpAddress far : FAR_AWAY) {
+    for (IpAddress remote : REMOTE_ADDRESSES) {
       // A node without IPv6 needs no route for it.
-      boolean spoken = far.isIpv4() || subnets.stream().anyMatch(own -> !own.address().isIpv4());
-      if (spoken && lookup.sourceTowards(far).isEmpty()) {
-        missing.add(Link.EVERYWHERE.get(far.family()));
+      boolean needed = remote.isIpv4() || subnets.stream().anyMatch(own -> !own.address().isIpv4());
+      if (needed && lookup.sourceTowards(remote).isEmpty()) {
+        missing.add(Link.EVERYWHERE.get(remote.family()));
       }
     }
     return missing.stream().distinct().sorted(Comparator.comparing(Cidr::address)).toList();
@@ -89,7 +89,7 @@ final class Routes {
   }
 
   /** Tests for the subnet's route. Any other route would select a different source address. */
-  private boolean leadsInto(Cidr subnet) throws IOException {
+  private boolean hasRouteTo(Cidr subnet) throws IOException {
     IpAddress neighbour = subnet.network().next();
     if (neighbour.equals(subnet.address())) {
       neighbour = neighbour.next();

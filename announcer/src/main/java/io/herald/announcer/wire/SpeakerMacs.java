@@ -16,7 +16,7 @@ import java.util.Set;
 final class SpeakerMacs {
 
   /** By then a speaker has joined a cluster and knows all reports. */
-  static final Duration REMEMBERED = Duration.ofMinutes(1);
+  static final Duration RETENTION = Duration.ofMinutes(1);
 
   /** An immutable snapshot. {@code former} has the time when each address was last reported. */
   private record Known(Set<MacAddress> reported, Map<MacAddress, Long> former) {}
@@ -38,6 +38,6 @@ final class SpeakerMacs {
   }
 
   private static boolean isRemembered(long since, long now) {
-    return now - since <= REMEMBERED.toNanos();
+    return now - since <= RETENTION.toNanos();
   }
 }

@@ -41,11 +41,11 @@ final class StallGuard {
   /** Checks for a stall, and returns only after it has been handled. */
   void check(long now) {
     if (beating && now - lastBeat > maxStallNanos) {
-      tell(now);
+      report(now);
     }
   }
 
-  private synchronized void tell(long now) {
+  private synchronized void report(long now) {
     long silence = now - lastBeat;
     if (silence > maxStallNanos) {
       stalled.accept(silence);

@@ -35,20 +35,20 @@ final class WarmUp {
   private static final IpAddress V4 = IpAddress.parse("192.0.2.1");
   private static final IpAddress V6 = IpAddress.parse("2001:db8::1");
   private static final MacAddress OURS = MacAddress.parse("02:00:5e:00:53:01");
-  private static final MacAddress ASKER = MacAddress.parse("02:00:5e:00:53:02");
+  private static final MacAddress CLIENT = MacAddress.parse("02:00:5e:00:53:02");
   private static final Link LOOPBACK =
       new Link("lo", 1, OURS, true, true, List.of(Cidr.parse("fe80::1/64")));
 
-  private static final Responder.Events SILENT =
+  private static final Responder.Events NO_EVENTS =
       new Responder.Events() {
         @Override
         public void claimed(FramePort port, IpAddress address, MacAddress mac, Evidence evidence) {}
 
         @Override
-        public void acknowledged(FramePort port, Answer answer, IpAddress client) {}
+        public void acknowledged(FramePort port, AddressEntry answer, IpAddress client) {}
 
         @Override
-        public void firstAnswer(FramePort port, Answer answer) {}
+        public void firstAnswer(FramePort port, AddressEntry answer) {}
       };
 
   private WarmUp() {}
@@ -56,13 +56,13 @@ final class WarmUp {
   /** Runs for about a second at most. A failure is harmless. */
   static void run() {
     long start = System.nanoTime();
-    ConcurrentMap<IpAddress, Answer> answers = new ConcurrentHashMap<>();
-    Answer v4 = new Answer(V4, LinkSelection.ALL);
-    Answer v6 = new Answer(V6, LinkSelection.ALL);
+    ConcurrentMap<IpAddress, AddressEntry> answers = new ConcurrentHashMap<>();
+    AddressEntry v4 = new AddressEntry(V4, LinkSelection.ALL);
+    AddressEntry v6 = new AddressEntry(V6, LinkSelection.ALL);
     answers.put(V4, v4);
     answers.put(V6, v6);
     Responder responder =
-        new Responder(answers, address -> false, mac -> false, SILENT, System::nanoTime);
+        new Responder(answers, address -> false, mac -> false, NO_EVENTS, System::nanoTime);
     try (LinkResponder port =
         new LinkResponder(
             LOOPBACK, false, BUFFER_BYTES, CaptureFilter.BROAD, responder::onFrame, dead -> {})) {
@@ -81,17 +81,17 @@ final class WarmUp {
   }
 
   /** Asks for both addresses in turn, each time after the last answer or a short wait. */
-  private static void ask(LinkResponder port, Answer v4, Answer v6, long start) {
-    byte[] arp = ArpPacket.unicastRequest(ASKER, IpAddress.parse("192.0.2.2"), OURS, V4).encode();
+  private static void ask(LinkResponder port, AddressEntry v4, AddressEntry v6, long start) {
+    byte[] arp = ArpPacket.unicastRequest(CLIENT, IpAddress.parse("192.0.2.2"), OURS, V4).encode();
     EthernetFrame solicitation =
-        NeighborSolicitation.unicastRequest(ASKER, IpAddress.parse("fe80::2"), OURS, V6);
+        NeighborSolicitation.unicastRequest(CLIENT, IpAddress.parse("fe80::2"), OURS, V6);
     for (int i = 0; i < ROUNDS && System.nanoTime() - start < WARM_UP_TIMEOUT_NANOS; i++) {
       send(port, arp, v4);
       send(port, solicitation.encode(), v6);
     }
   }
 
-  private static void send(LinkResponder port, byte[] frame, Answer answer) {
+  private static void send(LinkResponder port, byte[] frame, AddressEntry answer) {
     long before = answer.responsesSent.get();
     long deadline = System.nanoTime() + ANSWER_NANOS;
     port.send(frame);
@@ -101,12 +101,12 @@ final class WarmUp {
   }
 
   /** Runs whole series in virtual time. */
-  private static void announce(FramePort port, Answer v4, Answer v6, long start) {
+  private static void announce(FramePort port, AddressEntry v4, AddressEntry v6, long start) {
     GratuitousSender announcements =
         new GratuitousSender(Duration.ofMinutes(1), new PacketCeiling(0, start), start);
     long now = start;
     for (int i = 0; i < ROUNDS / 10; i++) {
-      for (Answer answer : List.of(v4, v6)) {
+      for (AddressEntry answer : List.of(v4, v6)) {
         announcements.sync(answer.address, answer, List.of(port), now);
         for (int step = 0; step < 8; step++) {
           now = announcements.pump(now);
@@ -119,7 +119,7 @@ final class WarmUp {
   /** Simulates takeovers from a dead speaker and from one that a proxy answers for. */
   private static void probe(FramePort port, long start) {
     Probes probes = new Probes(new PacketCeiling(0, System.nanoTime()));
-    ProbePlan plan = ProbePlan.TAKEOVER.asking(Set.of(ASKER));
+    ProbePlan plan = ProbePlan.TAKEOVER.asking(Set.of(CLIENT));
     long now = start;
     for (IpAddress address : List.of(V4, V6, V4, V6)) {
       CompletableFuture<ProbeResult> result = new CompletableFuture<>();
@@ -127,7 +127,7 @@ final class WarmUp {
       now = probes.pump(now);
       if (address == V6) {
         probes.claimed(
-            port, new ProbeResult.Held(V6, ASKER, port.name(), true, Evidence.ANSWER), now);
+            port, new ProbeResult.Held(V6, CLIENT, port.name(), true, Evidence.ANSWER), now);
       }
       while (!result.isDone()) {
         now = probes.pump(now);

@@ -49,8 +49,8 @@ public final class Wire implements AddressWire, AutoCloseable {
   private static final Duration STUCK = Duration.ofSeconds(30);
 
   private final WireListener listener;
-  private final ConcurrentMap<IpAddress, Answer> answers = new ConcurrentHashMap<>();
-  private final Map<IpAddress, AnnouncedAddress> announced = new Announced(answers);
+  private final ConcurrentMap<IpAddress, AddressEntry> answers = new ConcurrentHashMap<>();
+  private final Map<IpAddress, AnnouncedAddress> announced = new AnnouncedView(answers);
   private final Set<IpAddress> standbys = ConcurrentHashMap.newKeySet();
   private final Probes probes;
   private final StallGuard guard = new StallGuard(this::silence);
@@ -115,7 +115,7 @@ public final class Wire implements AddressWire, AutoCloseable {
     Preconditions.check();
     WarmUp.run();
     Wire wire = new Wire(settings, listener);
-    if (!wire.monitor.isPrompt()) {
+    if (!wire.monitor.hasKernelEvents()) {
       wire.problems.noLinkEvents();
     }
     wire.monitor.start();
@@ -220,7 +220,7 @@ public final class Wire implements AddressWire, AutoCloseable {
         (key, old) -> {
           if (old == null) {
             monitor.execute(() -> ports.listenFor(address));
-            return new Answer(next);
+            return new AddressEntry(next);
           }
           old.update(next);
           return old;
@@ -229,11 +229,11 @@ public final class Wire implements AddressWire, AutoCloseable {
   }
 
   @Override
-  public void quieten(IpAddress address) {
+  public void stopAnnouncing(IpAddress address) {
     answers.computeIfPresent(
         address,
         (key, answer) -> {
-          answer.update(answer.announced().quietened());
+          answer.update(answer.announced().asQuiet());
           return answer;
         });
     thread.execute(() -> sync(address));
@@ -241,7 +241,7 @@ public final class Wire implements AddressWire, AutoCloseable {
 
   @Override
   public void withdraw(IpAddress address) {
-    Answer withdrawn = answers.remove(address);
+    AddressEntry withdrawn = answers.remove(address);
     if (withdrawn != null) {
       withdrawn.end();
       monitor.execute(() -> ignore(address));
@@ -253,7 +253,7 @@ public final class Wire implements AddressWire, AutoCloseable {
   public void reannounce(IpAddress address) {
     thread.execute(
         () -> {
-          Answer answer = answers.get(address);
+          AddressEntry answer = answers.get(address);
           if (answer != null) {
             announcements.restart(answer, ports.open(), System.nanoTime());
           }
@@ -421,7 +421,7 @@ public final class Wire implements AddressWire, AutoCloseable {
     public void died(LinkResponder port) {
       monitor.execute(
           () -> {
-            ports.bury(port);
+            ports.closeFailed(port);
             monitor.retrySoon();
           });
     }
@@ -506,7 +506,7 @@ public final class Wire implements AddressWire, AutoCloseable {
     }
 
     @Override
-    public void conflict(FramePort port, Answer answer, Conflict conflict) {
+    public void conflict(FramePort port, AddressEntry answer, Conflict conflict) {
       if (!conflict.speaker()) {
         thread.execute(() -> announcements.defend(answer, port, System.nanoTime()));
       }
@@ -517,7 +517,7 @@ public final class Wire implements AddressWire, AutoCloseable {
     private void oneSegment(FramePort receiver, LinkResponder sender) {
       if (receiver instanceof LinkResponder port
           && port.link().index() > sender.link().index()
-          && port.leaveTo(sender)) {
+          && port.deferTo(sender)) {
         LOG.atInfo()
             .addKeyValue("link", port.name())
             .addKeyValue("answering", sender.name())
@@ -531,12 +531,12 @@ public final class Wire implements AddressWire, AutoCloseable {
     }
 
     @Override
-    public void acknowledged(FramePort port, Answer answer, IpAddress client) {
+    public void acknowledged(FramePort port, AddressEntry answer, IpAddress client) {
       thread.execute(() -> announcements.acknowledged(answer, port, client));
     }
 
     @Override
-    public void firstAnswer(FramePort port, Answer answer) {
+    public void firstAnswer(FramePort port, AddressEntry answer) {
       Duration since = Duration.ofNanos(System.nanoTime() - answer.announcedAt);
       tell(l -> l.firstAnswer(answer.address, port.name(), since));
     }

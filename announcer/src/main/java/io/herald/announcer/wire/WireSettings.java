@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
  * @param refreshInterval the mean time between refreshes of an announced address, or zero for none.
  *     Refreshes keep switches from forgetting the port, and find silent hosts with the address
  * @param packetsPerSecond the limit for unsolicited packets, including probes: at least {@value
- *     #LEAST_PACKETS}, or 0 for no limit
+ *     #MIN_PACKETS_PER_SECOND}, or 0 for no limit
  * @param standIn whether to answer for nodes whose speakers are down
  */
 public record WireSettings(
@@ -23,5 +23,5 @@ public record WireSettings(
     boolean standIn) {
 
   /** A lower limit would slow down a takeover of three addresses. */
-  public static final int LEAST_PACKETS = 10;
+  public static final int MIN_PACKETS_PER_SECOND = 10;
 }

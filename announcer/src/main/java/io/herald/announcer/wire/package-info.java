@@ -16,7 +16,7 @@
  * </ul>
  *
  * <p>The threads share the map of announced addresses, the set of standby addresses, the list of
- * interfaces and each interface's {@code ClientMemory}. Everything else is passed as a command, and
+ * interfaces and each interface's {@code ClientCache}. Everything else is passed as a command, and
  * threads wait for each other only in {@code close}. {@code withdraw} removes an address from the
  * map before it returns, and {@code announce} adds it before the first frame is sent.
  *

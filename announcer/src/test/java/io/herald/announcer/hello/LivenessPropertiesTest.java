@@ -72,7 +72,7 @@ class LivenessPropertiesTest {
       }
       for (Observation observation : step.observations()) {
         if (observation instanceof Observation.Suspected suspected) {
-          assertThat(before.inService()).as("only who was alive is suspected").isTrue();
+          assertThat(before.isAlive()).as("only who was alive is suspected").isTrue();
           if (suspected.reason() == Suspicion.SILENT) {
             assertThat(now - evidence).as("silence").isGreaterThanOrEqualTo(416);
             assertThat(now - nodeAnswered).as("silence of its node").isGreaterThanOrEqualTo(150);
@@ -89,7 +89,7 @@ class LivenessPropertiesTest {
           || state.incarnation() != before.incarnation()) {
         evidence = now;
       }
-      assertThat(state.inService() && state.incarnation() == 0).isFalse();
+      assertThat(state.isAlive() && state.incarnation() == 0).isFalse();
     }
   }
 

@@ -36,7 +36,7 @@ class PeerStateTest {
 
     assertThat(told).isEmpty();
     assertThat(sent).isTrue();
-    assertThat(state.asks()).isTrue();
+    assertThat(state.wantsReply()).isTrue();
     assertThat(state.echo()).isEqualTo(new PeerState.Echo(FIRST, 1));
   }
 
@@ -46,7 +46,7 @@ class PeerStateTest {
 
     assertThat(told).containsExactly(ALIVE);
     assertThat(sent).isFalse();
-    assertThat(state.asks()).isFalse();
+    assertThat(state.wantsReply()).isFalse();
   }
 
   @Test
@@ -266,7 +266,7 @@ class PeerStateTest {
     meet();
     hello(400, FIRST, 2).echo(ME + 1, 399_000).arrives();
     assertThat(sent).isTrue();
-    assertThat(state.asks()).isTrue();
+    assertThat(state.wantsReply()).isTrue();
     step(TICK, 400);
     step(TICK, 510);
 
@@ -281,7 +281,7 @@ class PeerStateTest {
     step(TICK, 900);
 
     assertThat(told).containsExactly(ALIVE);
-    assertThat(state.asks()).isFalse();
+    assertThat(state.wantsReply()).isFalse();
   }
 
   @Test
@@ -290,7 +290,7 @@ class PeerStateTest {
     step(PORT_UNREACHABLE, 60);
 
     assertThat(sent).isTrue();
-    assertThat(state.asks()).isTrue();
+    assertThat(state.wantsReply()).isTrue();
     assertThat(told).containsExactly(ALIVE);
   }
 
@@ -355,7 +355,7 @@ class PeerStateTest {
 
     assertThat(told).containsExactly(ALIVE);
     assertThat(sent).isTrue();
-    assertThat(state.asks()).isTrue();
+    assertThat(state.wantsReply()).isTrue();
   }
 
   @Test

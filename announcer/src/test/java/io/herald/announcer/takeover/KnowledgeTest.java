@@ -144,22 +144,26 @@ class KnowledgeTest {
   void handedOverByWhoAnswers_isNotLate() {
     knowledge.reports(REPORTS_OF_ALL);
 
-    assertThat(knowledge.comesLate(VIP, "10.0.0.1:7946")).as("the owner's").isFalse();
-    assertThat(knowledge.comesLate(VIP, "10.0.0.9:7946")).as("somebody unknown's").isFalse();
+    assertThat(knowledge.isOutdatedHandOver(VIP, "10.0.0.1:7946")).as("the owner's").isFalse();
+    assertThat(knowledge.isOutdatedHandOver(VIP, "10.0.0.9:7946"))
+        .as("somebody unknown's")
+        .isFalse();
   }
 
   /** It waited for the cluster to connect again, and its sender has yielded to another since. */
   @Test
   void handedOverWhileAThirdNodeAnswers_comesLate() {
     knowledge.reports(REPORTS_OF_ALL);
-    assertThat(knowledge.comesLate(VIP, "10.0.0.3:7946")).as("the owner answers").isTrue();
+    assertThat(knowledge.isOutdatedHandOver(VIP, "10.0.0.3:7946")).as("the owner answers").isTrue();
 
     knowledge.heard(new Claim(VIP, "c", 7, true));
-    assertThat(knowledge.comesLate(VIP, "10.0.0.3:7946")).as("c took it over").isFalse();
-    assertThat(knowledge.comesLate(VIP, "10.0.0.1:7946")).as("a yielded to c").isTrue();
+    assertThat(knowledge.isOutdatedHandOver(VIP, "10.0.0.3:7946")).as("c took it over").isFalse();
+    assertThat(knowledge.isOutdatedHandOver(VIP, "10.0.0.1:7946")).as("a yielded to c").isTrue();
 
     started(OWN);
-    assertThat(knowledge.comesLate(VIP, "10.0.0.3:7946")).as("it is here already").isFalse();
+    assertThat(knowledge.isOutdatedHandOver(VIP, "10.0.0.3:7946"))
+        .as("it is here already")
+        .isFalse();
   }
 
   @Test
@@ -167,7 +171,7 @@ class KnowledgeTest {
     knowledge.reports(REPORTS_OF_ALL);
     Views.set(knowledge, "a", NodeStatus.NODE_DOWN, now);
 
-    assertThat(knowledge.comesLate(VIP, "10.0.0.3:7946")).isFalse();
+    assertThat(knowledge.isOutdatedHandOver(VIP, "10.0.0.3:7946")).isFalse();
   }
 
   @Test
@@ -454,22 +458,22 @@ class KnowledgeTest {
             "c", new SpeakerReport("c", new Lane("10.0.0.3:7946#3"), List.of(), false)));
     pass(Duration.ofSeconds(10));
     knowledge.connected(Set.of("10.0.0.1:7946"));
-    assertThat(knowledge.apart()).containsExactly("c");
+    assertThat(knowledge.disconnected()).containsExactly("c");
 
     knowledge.connected(Set.of("10.0.0.1:7946", "10.0.0.3:7946"));
-    assertThat(knowledge.apart()).isEmpty();
+    assertThat(knowledge.disconnected()).isEmpty();
 
     Views.set(knowledge, "a", NodeStatus.NODE_DOWN, now);
-    assertThat(knowledge.apart()).isEmpty();
+    assertThat(knowledge.disconnected()).isEmpty();
     Views.set(knowledge, "a", NodeStatus.UP, now);
-    assertThat(knowledge.apart()).containsExactly("a");
+    assertThat(knowledge.disconnected()).containsExactly("a");
 
     // Its actor system is being replaced: the wire goes on answering.
     pass(Duration.ofSeconds(10));
     knowledge.connected(Set.of("10.0.0.3:7946"));
     Views.set(knowledge, "a", NodeStatus.LEAVING, now);
     pass(Duration.ofSeconds(10));
-    assertThat(knowledge.apart()).containsExactly("a");
+    assertThat(knowledge.disconnected()).containsExactly("a");
   }
 
   @Test

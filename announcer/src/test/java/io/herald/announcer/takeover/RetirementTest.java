@@ -84,9 +84,10 @@ class RetirementTest {
     "RESTARTED, false",
     "NODE_DOWN, false",
   })
-  void successor_welcomesNewClients_whileTheOwnerAnswersItself(NodeStatus owner, boolean welcomes) {
+  void successor_welcomesNewClients_whileTheOwnerAnswersItself(
+      NodeStatus owner, boolean answersNewClients) {
     Situation now = of("s", planned(true, "o", "s", "t"), Map.of("o", owner), Optional.empty());
-    assertThat(Retirement.welcomes(now)).isEqualTo(welcomes);
+    assertThat(Retirement.answersNewClients(now)).isEqualTo(answersNewClients);
   }
 
   @Test
@@ -94,22 +95,24 @@ class RetirementTest {
     Map<String, NodeStatus> all = Map.of("o", NodeStatus.UP, "s", NodeStatus.UP);
     Optional<Claim> none = Optional.empty();
     Assignment retiring = planned(true, "o", "s", "t");
-    assertThat(Retirement.welcomes(of("o", retiring, all, none))).isFalse();
-    assertThat(Retirement.welcomes(of("t", retiring, all, none))).isFalse();
-    assertThat(Retirement.welcomes(of("s", planned(false, "o", "s"), all, none))).isFalse();
-    assertThat(Retirement.welcomes(of("s", planned(true, "s"), all, none))).isFalse();
+    assertThat(Retirement.answersNewClients(of("o", retiring, all, none))).isFalse();
+    assertThat(Retirement.answersNewClients(of("t", retiring, all, none))).isFalse();
+    assertThat(Retirement.answersNewClients(of("s", planned(false, "o", "s"), all, none)))
+        .isFalse();
+    assertThat(Retirement.answersNewClients(of("s", planned(true, "s"), all, none))).isFalse();
     Optional<Claim> own = Optional.of(new Claim(ADDRESS, "s", 6, true));
-    assertThat(Retirement.welcomes(of("s", retiring, all, own))).as("took over").isFalse();
+    assertThat(Retirement.answersNewClients(of("s", retiring, all, own))).as("took over").isFalse();
   }
 
   /** The owner tells a speaker that has just been heard what it answers for. */
   @ParameterizedTest
   @CsvSource({"o, true", "t, false"})
-  void anotherAnswers_successorWelcomesNewClients_ifThatIsTheOwner(String other, boolean welcomes) {
+  void anotherAnswers_successorWelcomesNewClients_ifThatIsTheOwner(
+      String other, boolean answersNewClients) {
     Optional<Claim> rival = Optional.of(new Claim(ADDRESS, other, 5, false));
     Map<String, NodeStatus> all = Map.of("o", NodeStatus.UP, "t", NodeStatus.UP);
     Situation now = of("s", planned(true, "o", "s", "t"), all, Optional.empty(), rival);
-    assertThat(Retirement.welcomes(now)).isEqualTo(welcomes);
+    assertThat(Retirement.answersNewClients(now)).isEqualTo(answersNewClients);
   }
 
   @Test

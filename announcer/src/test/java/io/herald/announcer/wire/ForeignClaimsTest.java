@@ -23,7 +23,7 @@ class ForeignClaimsTest {
   private static final long SECOND = 1_000_000_000;
 
   private final RecordingPort port = new RecordingPort("eth0");
-  private final Map<IpAddress, Answer> answers = new HashMap<>();
+  private final Map<IpAddress, AddressEntry> answers = new HashMap<>();
   private final Set<IpAddress> probed = new HashSet<>();
   private final List<ProbeResult.Held> found = new ArrayList<>();
   private final List<Conflict> conflicts = new ArrayList<>();
@@ -38,15 +38,15 @@ class ForeignClaimsTest {
             }
 
             @Override
-            public void conflict(FramePort on, Answer answer, Conflict conflict) {
+            public void conflict(FramePort on, AddressEntry answer, Conflict conflict) {
               conflicts.add(conflict);
             }
           });
 
-  private Answer answer(boolean quiet) {
-    Answer answer = new Answer(ADDRESS, LinkSelection.ALL);
+  private AddressEntry answer(boolean quiet) {
+    AddressEntry answer = new AddressEntry(ADDRESS, LinkSelection.ALL);
     if (quiet) {
-      answer.update(answer.announced().quietened());
+      answer.update(answer.announced().asQuiet());
     }
     answers.put(ADDRESS, answer);
     return answer;
@@ -66,7 +66,7 @@ class ForeignClaimsTest {
   })
   void claimOfAnAddressThatWeAnswerFor(
       boolean quiet, boolean speaker, Evidence evidence, boolean conflict, boolean shown) {
-    Answer answer = answer(quiet);
+    AddressEntry answer = answer(quiet);
 
     claims.claimed(port, ADDRESS, OTHER, speaker, evidence, answer.announcedAt);
 
@@ -81,7 +81,7 @@ class ForeignClaimsTest {
 
   @Test
   void claimsOneAfterTheOther_oneConflictASecond_everyOneCounted() {
-    Answer answer = answer(false);
+    AddressEntry answer = answer(false);
     for (int i = 0; i < 10; i++) {
       long now = answer.announcedAt + i * SECOND / 5;
       claims.claimed(port, ADDRESS, OTHER, false, Evidence.ANSWER, now);
@@ -92,7 +92,7 @@ class ForeignClaimsTest {
 
   @Test
   void otherInterface_isNoConflict() {
-    answers.put(ADDRESS, new Answer(ADDRESS, LinkSelection.of(Set.of("eth1"))));
+    answers.put(ADDRESS, new AddressEntry(ADDRESS, LinkSelection.of(Set.of("eth1"))));
     claims.claimed(port, ADDRESS, OTHER, false, Evidence.ANSWER, System.nanoTime());
     assertThat(conflicts).isEmpty();
   }

@@ -49,8 +49,8 @@ class GratuitousSenderTest {
     }
   }
 
-  private Answer announce(IpAddress address) {
-    Answer answer = new Answer(address, LinkSelection.ALL);
+  private AddressEntry announce(IpAddress address) {
+    AddressEntry answer = new AddressEntry(address, LinkSelection.ALL);
     announcements.sync(address, answer, List.of(port), now);
     return answer;
   }
@@ -63,7 +63,7 @@ class GratuitousSenderTest {
 
   @Test
   void announced_followsTheSchedule() {
-    Answer answer = announce(V4);
+    AddressEntry answer = announce(V4);
     runUntil(10_000);
     assertThat(timesOf(ArpPacket.gratuitousRequest(RecordingPort.MAC, V4)))
         .containsExactly(0L, 20L, 50L, 100L, 200L, 500L, 1000L, 2000L, 5000L);
@@ -86,9 +86,9 @@ class GratuitousSenderTest {
 
   @Test
   void rememberedClients_areAsked_untilTheyAcknowledge() {
-    port.clients().remember(V4, new ClientMemory.Client(CLIENT, CLIENT_MAC));
-    port.clients().remember(V4, new ClientMemory.Client(SILENT, CLIENT_MAC));
-    Answer answer = announce(V4);
+    port.clients().remember(V4, new ClientCache.Client(CLIENT, CLIENT_MAC));
+    port.clients().remember(V4, new ClientCache.Client(SILENT, CLIENT_MAC));
+    AddressEntry answer = announce(V4);
     runUntil(10);
     assertThat(answer.asking).isTrue();
     announcements.acknowledged(answer, port, CLIENT);
@@ -105,7 +105,7 @@ class GratuitousSenderTest {
   @Test
   void rememberedIpv6Client_isSolicitedFromTheAddress() {
     IpAddress client = IpAddress.parse("2001:db8::3");
-    port.clients().remember(V6, new ClientMemory.Client(client, CLIENT_MAC));
+    port.clients().remember(V6, new ClientCache.Client(client, CLIENT_MAC));
     announce(V6);
     runUntil(0);
     assertThat(port.sent)
@@ -114,7 +114,7 @@ class GratuitousSenderTest {
 
   @Test
   void withdrawnButNotYetSynced_whatIsDueIsNotSent() {
-    Answer answer = announce(V4);
+    AddressEntry answer = announce(V4);
     runUntil(10);
     port.sent.clear();
     answer.end();
@@ -181,9 +181,9 @@ class GratuitousSenderTest {
 
   @Test
   void quietened_sendsNothingMore() {
-    Answer answer = announce(V4);
+    AddressEntry answer = announce(V4);
     runUntil(60);
-    answer.update(answer.announced().quietened());
+    answer.update(answer.announced().asQuiet());
     announcements.sync(V4, answer, List.of(port), now);
     int before = port.sent.size();
     announcements.defend(answer, port, now);
@@ -193,7 +193,7 @@ class GratuitousSenderTest {
 
   @Test
   void syncWithoutChange_leavesTheSeriesAlone() {
-    Answer answer = announce(V4);
+    AddressEntry answer = announce(V4);
     runUntil(60);
     announcements.sync(V4, answer, List.of(port), now);
     runUntil(10_000);
@@ -202,7 +202,7 @@ class GratuitousSenderTest {
 
   @Test
   void carrierLost_endsTheSeries_andItsReturnStartsAnother() {
-    Answer answer = announce(V4);
+    AddressEntry answer = announce(V4);
     runUntil(60);
     port.carrier(false);
     announcements.sync(V4, answer, List.of(port), now);
@@ -218,7 +218,7 @@ class GratuitousSenderTest {
   @Test
   void selectionOfOneInterface_announcesThereOnly() {
     RecordingPort other = new RecordingPort("eth1");
-    Answer answer = new Answer(V4, LinkSelection.of(List.of("eth1")));
+    AddressEntry answer = new AddressEntry(V4, LinkSelection.of(List.of("eth1")));
     announcements.sync(V4, answer, List.of(port, other), now);
     runUntil(10_000);
     assertThat(port.sent).isEmpty();
@@ -227,7 +227,7 @@ class GratuitousSenderTest {
 
   @Test
   void restarted_startsAnew() {
-    Answer answer = announce(V4);
+    AddressEntry answer = announce(V4);
     runUntil(3000);
     announcements.restart(answer, List.of(port), now);
     runUntil(3020);
@@ -237,7 +237,7 @@ class GratuitousSenderTest {
 
   @Test
   void defence_isOneAnnouncementInTenSeconds() {
-    Answer answer = announce(V4);
+    AddressEntry answer = announce(V4);
     runUntil(6000);
     int before = port.sent.size();
     announcements.defend(answer, port, now);
@@ -250,7 +250,7 @@ class GratuitousSenderTest {
   @Test
   void thousands_firstFramesComeFirst_repeatsAreSmoothed_noneIsForgotten() {
     IpAddress first = IpAddress.parse("10.0.0.0");
-    List<Answer> answers =
+    List<AddressEntry> answers =
         Stream.iterate(first, IpAddress::next).limit(3000).map(this::announce).toList();
     runUntil(0);
     assertThat(port.sent.subList(0, 3000))

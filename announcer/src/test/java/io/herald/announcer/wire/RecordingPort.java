@@ -17,7 +17,7 @@ final class RecordingPort implements FramePort {
 
   final List<EthernetFrame> sent = new ArrayList<>();
   final List<byte[]> raw = new ArrayList<>();
-  private final ClientMemory clients = new ClientMemory(100);
+  private final ClientCache clients = new ClientCache(100);
   private Link link;
   boolean yielding;
   boolean broken;
@@ -42,7 +42,7 @@ final class RecordingPort implements FramePort {
   }
 
   @Override
-  public ClientMemory clients() {
+  public ClientCache clients() {
     return clients;
   }
 
@@ -57,7 +57,7 @@ final class RecordingPort implements FramePort {
   }
 
   @Override
-  public boolean yieldsTo(Answer answer) {
+  public boolean yieldsTo(AddressEntry answer) {
     return yielding;
   }
 }

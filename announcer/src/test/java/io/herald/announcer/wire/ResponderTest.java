@@ -32,7 +32,7 @@ class ResponderTest {
   private static final IpAddress STANDBY = IpAddress.parse("192.168.1.211");
   private static final IpAddress FOREIGN = IpAddress.parse("192.168.1.9");
 
-  private final ConcurrentHashMap<IpAddress, Answer> answers = new ConcurrentHashMap<>();
+  private final ConcurrentHashMap<IpAddress, AddressEntry> answers = new ConcurrentHashMap<>();
   private final Set<IpAddress> watched = new HashSet<>(Set.of(STANDBY));
   private final List<String> events = new ArrayList<>();
   private final RecordingPort port = new RecordingPort("eth0");
@@ -48,20 +48,20 @@ class ResponderTest {
     }
 
     @Override
-    public void acknowledged(FramePort on, Answer answer, IpAddress client) {
+    public void acknowledged(FramePort on, AddressEntry answer, IpAddress client) {
       events.add("acknowledged " + answer.address + " " + client);
     }
 
     @Override
-    public void firstAnswer(FramePort on, Answer answer) {
+    public void firstAnswer(FramePort on, AddressEntry answer) {
       events.add("first " + answer.address);
     }
   }
 
   @BeforeEach
   void announce() {
-    answers.put(V4, new Answer(V4, LinkSelection.ALL));
-    answers.put(V6, new Answer(V6, LinkSelection.of(List.of("eth0"))));
+    answers.put(V4, new AddressEntry(V4, LinkSelection.ALL));
+    answers.put(V6, new AddressEntry(V6, LinkSelection.of(List.of("eth0"))));
   }
 
   private void receive(EthernetFrame frame) {
@@ -178,8 +178,8 @@ class ResponderTest {
   @Test
   void questionInTheAddresssName_isAQuestionToTheOtherSpeaker() {
     RecordingPort owner = new RecordingPort("eth0", OTHER);
-    Responder.showLife(owner, answers.get(V4), RecordingPort.MAC);
-    Responder.showLife(owner, answers.get(V6), RecordingPort.MAC);
+    Responder.sendProofOfLife(owner, answers.get(V4), RecordingPort.MAC);
+    Responder.sendProofOfLife(owner, answers.get(V6), RecordingPort.MAC);
     owner.sent.forEach(this::receive);
     assertThat(events)
         .containsExactly("QUESTION " + V4 + " " + OTHER, "QUESTION " + V6 + " " + OTHER);
@@ -275,9 +275,9 @@ class ResponderTest {
     receive(ArpPacket.probe(CLIENT, STANDBY));
     receive(NeighborSolicitation.request(CLIENT, CLIENT_V6, V6));
     assertThat(port.clients().clientsOf(STANDBY, 9))
-        .containsExactly(new ClientMemory.Client(CLIENT_V4, CLIENT));
+        .containsExactly(new ClientCache.Client(CLIENT_V4, CLIENT));
     assertThat(port.clients().clientsOf(V6, 9))
-        .containsExactly(new ClientMemory.Client(CLIENT_V6, CLIENT));
+        .containsExactly(new ClientCache.Client(CLIENT_V6, CLIENT));
     assertThat(port.clients().size()).isEqualTo(3);
   }
 

@@ -10,7 +10,7 @@ class SpeakerMacsTest {
 
   private static final MacAddress ONE = new MacAddress(1);
   private static final MacAddress OTHER = new MacAddress(2);
-  private static final long TERM = SpeakerMacs.REMEMBERED.toNanos();
+  private static final long TERM = SpeakerMacs.RETENTION.toNanos();
 
   private final SpeakerMacs macs = new SpeakerMacs();
 

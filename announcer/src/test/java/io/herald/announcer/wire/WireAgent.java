@@ -63,11 +63,12 @@ public final class WireAgent implements WireListener {
 
   private static String run(Wire wire, String[] words) {
     switch (words[0]) {
-      case "announce" -> wire.announce(new Answer(address(words), selection(words)).announced());
+      case "announce" ->
+          wire.announce(new AddressEntry(address(words), selection(words)).announced());
       case "announce-many" -> announceMany(wire, IpRange.parse(words[1]));
       case "withdraw-many" -> withdrawMany(wire, IpRange.parse(words[1]));
       case "withdraw" -> wire.withdraw(address(words));
-      case "quieten" -> wire.quieten(address(words));
+      case "quieten" -> wire.stopAnnouncing(address(words));
       case "retire" -> retire(wire, address(words), true);
       case "unretire" -> retire(wire, address(words), false);
       case "welcome" ->
@@ -147,7 +148,7 @@ public final class WireAgent implements WireListener {
 
   private static void announceMany(Wire wire, IpRange range) {
     for (IpAddress next = range.first(); range.contains(next); next = next.next()) {
-      wire.announce(new Answer(next, LinkSelection.ALL).announced());
+      wire.announce(new AddressEntry(next, LinkSelection.ALL).announced());
     }
   }
 

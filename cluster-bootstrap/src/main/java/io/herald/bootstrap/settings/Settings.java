@@ -243,19 +243,17 @@ public record Settings(
 
   private static Liveness liveness(Section section) {
     var interval =
-        section.duration(
-            "hello-interval", HelloSettings.SHORTEST_INTERVAL, HelloSettings.LONGEST_INTERVAL);
+        section.duration("hello-interval", HelloSettings.MIN_INTERVAL, HelloSettings.MAX_INTERVAL);
     var deadline =
-        section.duration("hello-deadline", HelloSettings.SHORTEST_DEADLINE, Duration.ofMinutes(1));
-    if (deadline.compareTo(interval.multipliedBy(HelloSettings.LEAST_INTERVALS)) < 0) {
+        section.duration("hello-deadline", HelloSettings.MIN_DEADLINE, Duration.ofMinutes(1));
+    if (deadline.compareTo(interval.multipliedBy(HelloSettings.MIN_DEADLINE_INTERVALS)) < 0) {
       section.problem(
           "hello-deadline",
           ("%s is less than five times hello-interval (%s); one lost datagram would look like a node failure")
               .formatted(Section.text(deadline), Section.text(interval)));
     }
     var stalled =
-        section.duration(
-            "stalled-deadline", HelloSettings.SHORTEST_DEADLINE, Duration.ofMinutes(1));
+        section.duration("stalled-deadline", HelloSettings.MIN_DEADLINE, Duration.ofMinutes(1));
     if (stalled.compareTo(deadline) < 0) {
       section.problem(
           "stalled-deadline",
@@ -273,10 +271,13 @@ public record Settings(
           Section.text(refresh) + " is out of range; give 1s to 3600s, or 0s for never");
     }
     int packets = section.number("packets-per-second");
-    if (packets != 0 && packets < WireSettings.LEAST_PACKETS) {
+    if (packets != 0 && packets < WireSettings.MIN_PACKETS_PER_SECOND) {
       section.problem(
           "packets-per-second",
-          packets + " is out of range; give at least " + WireSettings.LEAST_PACKETS + ", or 0");
+          packets
+              + " is out of range; give at least "
+              + WireSettings.MIN_PACKETS_PER_SECOND
+              + ", or 0");
     }
     return new Announcing(refresh, packets, section.flag("stand-in"));
   }

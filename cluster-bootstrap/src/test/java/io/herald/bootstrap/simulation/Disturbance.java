@@ -11,7 +11,7 @@ import java.time.Duration;
  */
 enum Disturbance {
   /** The next hello meets a closed port, and a second one confirms it. */
-  KILLED(DEFAULTS.interval().plus(HelloSettings.CONFIRM)),
+  KILLED(DEFAULTS.interval().plus(HelloSettings.CONFIRM_TIMEOUT)),
   /** The new process shows itself with its first hello. */
   RESTARTED(Duration.ZERO),
   /** Silence. */

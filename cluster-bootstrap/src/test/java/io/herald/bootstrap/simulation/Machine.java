@@ -218,7 +218,7 @@ final class Machine {
   boolean greets(IpAddress address) {
     return awake()
         && carrier
-        && (speaker.knowledge.welcomed().containsKey(address)
+        && (speaker.knowledge.newClientAddresses().containsKey(address)
             || (wire.containsKey(address) && !wire.get(address).retiring()));
   }
 

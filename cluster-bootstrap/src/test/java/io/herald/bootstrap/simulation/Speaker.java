@@ -220,7 +220,7 @@ final class Speaker {
   /** The carrier came or went. */
   void linksChanged() {
     OwnLinks links = OwnLinks.UNKNOWN.with(machine.links());
-    knowledge.links(leaving ? links.thatLeave() : links);
+    knowledge.links(leaving ? links.asLeaving() : links);
     Set<String> watched = new HashSet<>();
     others(peer -> watched.add(peer.name));
     nodes.watch(watched);
@@ -325,7 +325,7 @@ final class Speaker {
 
   private void insist(Machine from, Claim mine, boolean beside) {
     world.tell(machine, from, new Message.Claims(List.of(told(mine)), false));
-    if (beside || knowledge.apart().contains(from.name)) {
+    if (beside || knowledge.disconnected().contains(from.name)) {
       noteTo(from, List.of(told(mine)));
     }
   }
@@ -347,7 +347,7 @@ final class Speaker {
     if (world.bug != Bug.TELLS_ONCE) {
       tellCluster(provisional());
       tellCluster(targets.claims(plan()));
-      Set<String> apart = knowledge.apart();
+      Set<String> apart = knowledge.disconnected();
       others(
           peer -> {
             if (apart.contains(peer.name)) {

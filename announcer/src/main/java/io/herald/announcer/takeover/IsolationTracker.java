@@ -7,41 +7,41 @@ import java.time.Duration;
  * itself, and the owners never stopped. They would yield to its takeovers, so it holds back such
  * claims until it has heard the others again for a while. Not thread-safe.
  */
-final class Doubt {
+final class IsolationTracker {
 
   /**
    * How long the others must be heard again before the claims count. Claims made this long before
    * the doubt began are in doubt too, as nodes are suspected one after the other.
    */
-  private static final Duration LASTS = Duration.ofSeconds(1);
+  private static final Duration GRACE_PERIOD = Duration.ofSeconds(1);
 
-  private boolean alone;
-  private boolean everAlone;
+  private boolean isolated;
+  private boolean everIsolated;
   private long from;
   private long until;
 
   /** Records whether most of the others seem dead at {@code now}. */
-  void alone(boolean nowAlone, long now) {
-    if (nowAlone && !alone && !lasts(now)) {
+  void isolated(boolean nowIsolated, long now) {
+    if (nowIsolated && !isolated && !isActive(now)) {
       from = now;
-    } else if (alone && !nowAlone) {
+    } else if (isolated && !nowIsolated) {
       until = now;
     }
-    alone = nowAlone;
-    everAlone |= nowAlone;
+    isolated = nowIsolated;
+    everIsolated |= nowIsolated;
   }
 
-  private boolean lasts(long now) {
-    return alone || (everAlone && now - until <= LASTS.toNanos());
+  private boolean isActive(long now) {
+    return isolated || (everIsolated && now - until <= GRACE_PERIOD.toNanos());
   }
 
   /** Whether a takeover at {@code since} is in doubt. */
   boolean concerns(long since, long now) {
-    return lasts(now) && isRecent(since, from) && (alone || since - until <= 0);
+    return isActive(now) && isRecent(since, from) && (isolated || since - until <= 0);
   }
 
   /** Returns whether a takeover at {@code since} may still become doubtful. */
   static boolean isRecent(long since, long now) {
-    return now - since < LASTS.toNanos();
+    return now - since < GRACE_PERIOD.toNanos();
   }
 }

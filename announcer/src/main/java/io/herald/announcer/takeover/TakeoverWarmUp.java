@@ -25,12 +25,12 @@ import java.util.TreeSet;
  * Simulates a takeover at startup, so that the JVM has loaded the code before the first real one.
  * Otherwise clients would wait for class loading.
  */
-public final class Rehearsal {
+public final class TakeoverWarmUp {
   private static final IpAddress ADDRESS = IpAddress.parse("192.0.2.1");
   private static final String DEAD = "dead";
   private static final String STANDBY = "standby";
 
-  private Rehearsal() {}
+  private TakeoverWarmUp() {}
 
   /** Runs the simulation, and returns the decision that follows an unanswered probe. */
   public static Decision run() {

@@ -12,19 +12,19 @@ import net.jqwik.api.constraints.IntRange;
 import net.jqwik.api.constraints.Size;
 import org.junit.jupiter.api.Test;
 
-class ClientMemoryTest {
+class ClientCacheTest {
 
   private static final IpAddress ADDRESS = IpAddress.parse("192.168.1.210");
   private static final IpAddress OTHER = IpAddress.parse("192.168.1.211");
 
-  private static ClientMemory.Client client(int number) {
-    return new ClientMemory.Client(
+  private static ClientCache.Client client(int number) {
+    return new ClientCache.Client(
         new IpAddress(IpFamily.IPV4, 0, 0x0a00_0000 + number), new MacAddress(number));
   }
 
   @Test
   void latestAsker_comesFirst() {
-    ClientMemory memory = new ClientMemory(100);
+    ClientCache memory = new ClientCache(100);
     memory.remember(ADDRESS, client(1));
     memory.remember(ADDRESS, client(2));
     memory.remember(ADDRESS, client(3));
@@ -36,7 +36,7 @@ class ClientMemoryTest {
 
   @Test
   void full_forgetsTheOldestOfAll() {
-    ClientMemory memory = new ClientMemory(2);
+    ClientCache memory = new ClientCache(2);
     memory.remember(ADDRESS, client(1));
     memory.remember(OTHER, client(1));
     memory.remember(OTHER, client(2));
@@ -46,7 +46,7 @@ class ClientMemoryTest {
 
   @Test
   void flood_keepsTheLatestThirtyTwoOfAnAddress() {
-    ClientMemory memory = new ClientMemory(8192);
+    ClientCache memory = new ClientCache(8192);
     for (int i = 0; i < 10_000; i++) {
       memory.remember(ADDRESS, client(i));
     }
@@ -56,14 +56,14 @@ class ClientMemoryTest {
 
   @Test
   void noCapacity_remembersNobody() {
-    ClientMemory memory = new ClientMemory(0);
+    ClientCache memory = new ClientCache(0);
     memory.remember(ADDRESS, client(1));
     assertThat(memory.clientsOf(ADDRESS, 9)).isEmpty();
   }
 
   @Test
   void forgottenAddress_isGone() {
-    ClientMemory memory = new ClientMemory(9);
+    ClientCache memory = new ClientCache(9);
     memory.remember(ADDRESS, client(1));
     memory.remember(OTHER, client(1));
     memory.forget(ADDRESS);
@@ -75,7 +75,7 @@ class ClientMemoryTest {
   void sizeAndLists_agree(
       @ForAll @Size(max = 300) List<@IntRange(max = 60) Integer> askers,
       @ForAll @IntRange(max = 40) int capacity) {
-    ClientMemory memory = new ClientMemory(capacity);
+    ClientCache memory = new ClientCache(capacity);
     for (int asker : askers) {
       memory.remember(asker % 2 == 0 ? ADDRESS : OTHER, client(asker / 2));
     }

@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-class SteadyLinksTest {
+class DebouncedLinksTest {
   private static final Cidr IPV4 = Cidr.parse("192.0.2.1/24");
   private static final Cidr IPV6 = Cidr.parse("fe80::1/64");
   private static final Cidr LAN = Cidr.parse("192.0.2.0/24");
@@ -45,7 +45,7 @@ class SteadyLinksTest {
   @ParameterizedTest
   @MethodSource("losses")
   void loss_countsWhenItLasts_andItsEndAtOnce(List<Link> less) {
-    SteadyLinks links = new SteadyLinks();
+    DebouncedLinks links = new DebouncedLinks();
     assertThat(links.update(WHOLE, 0)).isEqualTo(WHOLE);
     assertThat(links.isWaiting()).isFalse();
 
@@ -65,7 +65,7 @@ class SteadyLinksTest {
   @ParameterizedTest
   @MethodSource("losses")
   void whatWasNeverThere_isNotMissed(List<Link> less) {
-    SteadyLinks links = new SteadyLinks();
+    DebouncedLinks links = new DebouncedLinks();
     assertThat(links.update(less, 0)).isEqualTo(less);
     assertThat(links.isWaiting()).isFalse();
   }

@@ -11,33 +11,33 @@ import java.util.Map;
  * that asks again got no reply: the successor may run an older release, or be out of the client's
  * reach. The least recent client is evicted first.
  */
-final class Newcomers {
+final class DeferredClients {
 
   /** Clients ask again after a second. */
-  private static final long WAITED = Duration.ofMillis(300).toNanos();
+  private static final long MIN_RETRY_DELAY = Duration.ofMillis(300).toNanos();
 
-  private static final long FORGOTTEN = Duration.ofSeconds(3).toNanos();
+  private static final long MAX_RETRY_DELAY = Duration.ofSeconds(3).toNanos();
   private static final int MAX_CLIENTS = 1024;
 
-  private record Question(String port, IpAddress address, MacAddress client) {}
+  private record Request(String port, IpAddress address, MacAddress client) {}
 
-  private final Map<Question, Long> asked =
+  private final Map<Request, Long> asked =
       new LinkedHashMap<>() {
         @Override
-        protected boolean removeEldestEntry(Map.Entry<Question, Long> eldest) {
+        protected boolean removeEldestEntry(Map.Entry<Request, Long> eldest) {
           return size() > MAX_CLIENTS;
         }
       };
 
   /** Records a broadcast request, and returns whether it repeats an unanswered one. */
   synchronized boolean asksAgain(FramePort port, IpAddress address, MacAddress client, long now) {
-    Question question = new Question(port.name(), address, client);
-    Long before = asked.get(question);
-    if (before != null && now - before < WAITED) {
+    Request request = new Request(port.name(), address, client);
+    Long before = asked.get(request);
+    if (before != null && now - before < MIN_RETRY_DELAY) {
       return false;
     }
-    asked.remove(question);
-    asked.put(question, now);
-    return before != null && now - before < FORGOTTEN;
+    asked.remove(request);
+    asked.put(request, now);
+    return before != null && now - before < MAX_RETRY_DELAY;
   }
 }

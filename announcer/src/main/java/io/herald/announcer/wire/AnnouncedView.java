@@ -14,17 +14,17 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** A live view of the announced addresses. It is read too often to be copied. */
-final class Announced extends AbstractMap<IpAddress, AnnouncedAddress> {
+final class AnnouncedView extends AbstractMap<IpAddress, AnnouncedAddress> {
 
-  private final Map<IpAddress, Answer> answers;
+  private final Map<IpAddress, AddressEntry> answers;
 
-  Announced(Map<IpAddress, Answer> answers) {
+  AnnouncedView(Map<IpAddress, AddressEntry> answers) {
     this.answers = answers;
   }
 
   @Override
   public @Nullable AnnouncedAddress get(Object address) {
-    Answer answer = answers.get(address);
+    AddressEntry answer = answers.get(address);
     return answer == null ? null : answer.announced();
   }
 
@@ -45,10 +45,10 @@ final class Announced extends AbstractMap<IpAddress, AnnouncedAddress> {
 
   @Override
   public Collection<AnnouncedAddress> values() {
-    return view(Answer::announced);
+    return view(AddressEntry::announced);
   }
 
-  private <T> Set<T> view(Function<Answer, T> part) {
+  private <T> Set<T> view(Function<AddressEntry, T> part) {
     return new AbstractSet<>() {
       @Override
       public Iterator<T> iterator() {

@@ -11,21 +11,21 @@ import java.util.Optional;
  * Caches the results of LAN probes while they are valid. Not thread-safe; times are those of {@link
  * System#nanoTime}.
  */
-final class LanAnswers {
+final class ProbeResultCache {
 
-  private static final Duration VALID = Duration.ofSeconds(2);
+  private static final Duration TTL = Duration.ofSeconds(2);
 
   /**
    * Every probe completes, but thousands at once take a while, and repeating them would only add to
    * the delay.
    */
-  private static final Duration ASKED_VALID = Duration.ofSeconds(30);
+  private static final Duration PENDING_TTL = Duration.ofSeconds(30);
 
   /** This is short, because nobody answers clients if that speaker has stopped. */
-  private static final Duration SPEAKER_VALID = Duration.ofMillis(400);
+  private static final Duration SPEAKER_TTL = Duration.ofMillis(400);
 
   /** A foreign host keeps its address for longer, so frequent probes would only be noise. */
-  private static final Duration OTHER_HOST_VALID = Duration.ofSeconds(60);
+  private static final Duration OTHER_HOST_TTL = Duration.ofSeconds(60);
 
   /**
    * A live speaker also sends a request for the address whenever it is probed. If only replies
@@ -39,49 +39,49 @@ final class LanAnswers {
    * @param epoch the plan's epoch at the time of the probe
    * @param proxySince since when there have been only replies and no requests
    */
-  private record Answer(WireProbe said, long epoch, long at, Optional<Long> proxySince) {}
+  private record Answer(WireProbe result, long epoch, long at, Optional<Long> proxySince) {}
 
   private final Map<IpAddress, Answer> answers = new HashMap<>();
 
   /** Stores a result, and returns whether there was no recent one. */
-  boolean put(IpAddress address, WireProbe said, long epoch, long now) {
+  boolean put(IpAddress address, WireProbe result, long epoch, long now) {
     Optional<Answer> before =
         Optional.ofNullable(answers.get(address))
-            .filter(last -> last.epoch() == epoch && now - last.at() < VALID.toNanos());
+            .filter(last -> last.epoch() == epoch && now - last.at() < TTL.toNanos());
     Optional<Long> since = before.flatMap(Answer::proxySince);
     Optional<Long> proxySince =
-        switch (said) {
+        switch (result) {
           case PROXY -> since.or(() -> Optional.of(now));
           case ASKED -> since;
           case NOT_ASKED, NOBODY, SPEAKER, OTHER_HOST -> Optional.empty();
         };
-    answers.put(address, new Answer(said, epoch, now, proxySince));
+    answers.put(address, new Answer(result, epoch, now, proxySince));
     return before.isEmpty();
   }
 
   /** The answer that is valid at {@code now}, under the plan's {@code epoch} for the address. */
   WireProbe of(IpAddress address, long epoch, long now) {
     Answer last = answers.get(address);
-    if (last == null || last.epoch() != epoch || now - last.at() > valid(last.said()).toNanos()) {
+    if (last == null || last.epoch() != epoch || now - last.at() > ttl(last.result()).toNanos()) {
       return WireProbe.NOT_ASKED;
     }
     boolean mayLive =
         last.proxySince().filter(since -> now - since < PROXY_AFTER.toNanos()).isPresent();
-    return last.said() == WireProbe.PROXY && mayLive ? WireProbe.SPEAKER : last.said();
+    return last.result() == WireProbe.PROXY && mayLive ? WireProbe.SPEAKER : last.result();
   }
 
   /** Returns whether a live speaker answered the last probe recently and none has failed since. */
   boolean hadSpeaker(IpAddress address, long now) {
     Answer last = answers.get(address);
-    return last != null && last.said() == WireProbe.SPEAKER && now - last.at() < VALID.toNanos();
+    return last != null && last.result() == WireProbe.SPEAKER && now - last.at() < TTL.toNanos();
   }
 
-  private static Duration valid(WireProbe said) {
-    return switch (said) {
-      case OTHER_HOST -> OTHER_HOST_VALID;
-      case SPEAKER, PROXY -> SPEAKER_VALID;
-      case ASKED -> ASKED_VALID;
-      case NOT_ASKED, NOBODY -> VALID;
+  private static Duration ttl(WireProbe result) {
+    return switch (result) {
+      case OTHER_HOST -> OTHER_HOST_TTL;
+      case SPEAKER, PROXY -> SPEAKER_TTL;
+      case ASKED -> PENDING_TTL;
+      case NOT_ASKED, NOBODY -> TTL;
     };
   }
 
@@ -93,10 +93,10 @@ final class LanAnswers {
    * Invalidates the results that name a speaker, because a speaker has failed. The time until
    * replies count as a proxy's keeps running.
    */
-  void askForSpeakersAgain() {
+  void invalidateSpeakers() {
     answers.replaceAll(
         (address, last) ->
-            last.said() == WireProbe.SPEAKER || last.said() == WireProbe.PROXY
+            last.result() == WireProbe.SPEAKER || last.result() == WireProbe.PROXY
                 ? new Answer(WireProbe.NOT_ASKED, last.epoch(), last.at(), last.proxySince())
                 : last);
   }

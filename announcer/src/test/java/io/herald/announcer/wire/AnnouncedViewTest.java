@@ -10,9 +10,9 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.Test;
 
-class AnnouncedTest {
-  private final Map<IpAddress, Answer> answers = new ConcurrentHashMap<>();
-  private final Announced announced = new Announced(answers);
+class AnnouncedViewTest {
+  private final Map<IpAddress, AddressEntry> answers = new ConcurrentHashMap<>();
+  private final AnnouncedView announced = new AnnouncedView(answers);
 
   @Test
   void addressesThatChangeWhileTheyAreRead_failNoReader() {
@@ -21,7 +21,7 @@ class AnnouncedTest {
     for (Collection<?> view : views) {
       for (int i = 1; i <= 100; i++) {
         IpAddress address = IpAddress.parse("192.0.2." + i);
-        answers.put(address, new Answer(address, LinkSelection.ALL));
+        answers.put(address, new AddressEntry(address, LinkSelection.ALL));
       }
       assertThat(view.stream().toList()).hasSize(100);
       assertThat(view.stream().peek(one -> answers.clear()).toList()).hasSizeBetween(1, 99);

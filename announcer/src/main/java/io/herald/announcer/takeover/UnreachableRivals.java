@@ -12,16 +12,16 @@ import java.util.Map;
  * own plan yields. If their plans differ, the lower node name yields after a while. Not
  * thread-safe; times are those of {@link System#nanoTime}.
  */
-final class UnheardRivals {
+final class UnreachableRivals {
 
   /** If claims do get through, they have resolved the conflict by then. */
-  private static final Duration TOLD = Duration.ofMillis(500);
+  private static final Duration CLAIM_TIMEOUT = Duration.ofMillis(500);
 
   /** If both speakers have the same plan, one has yielded by then. */
-  private static final Duration AT_ODDS = Duration.ofSeconds(3);
+  private static final Duration TIE_BREAK_AFTER = Duration.ofSeconds(3);
 
   /** Two speakers that both announce see each other about once a second. */
-  private static final Duration GONE = Duration.ofSeconds(4);
+  private static final Duration EXPIRY = Duration.ofSeconds(4);
 
   private record Seen(long first, long last) {}
 
@@ -36,12 +36,12 @@ final class UnheardRivals {
    */
   Claim claimOf(String rival, Claim mine, boolean planned, long now) {
     Seen before = seen.get(mine.address());
-    long first = before == null || now - before.last() > GONE.toNanos() ? now : before.first();
+    long first = before == null || now - before.last() > EXPIRY.toNanos() ? now : before.first();
     seen.put(mine.address(), new Seen(first, now));
     long epoch = Math.max(0, mine.epoch() - 1);
-    if (planned && now - first >= TOLD.toNanos()) {
+    if (planned && now - first >= CLAIM_TIMEOUT.toNanos()) {
       epoch = Claim.epochAfter(mine.epoch());
-    } else if (now - first >= AT_ODDS.toNanos()) {
+    } else if (now - first >= TIE_BREAK_AFTER.toNanos()) {
       epoch = mine.epoch();
     }
     return new Claim(mine.address(), rival, epoch, true, mine.doubtful());

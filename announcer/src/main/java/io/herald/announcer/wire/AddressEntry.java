@@ -12,7 +12,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 
 /** The state of an address that this node answers for, shared with the capture threads. */
-final class Answer {
+final class AddressEntry {
 
   /** The minimum time between two reactions to other hosts' claims. */
   private static final long CONFLICT_INTERVAL_NANOS = 1_000_000_000;
@@ -26,7 +26,7 @@ final class Answer {
   final LongAdder conflictsSeen = new LongAdder();
 
   private final AtomicLong nextReport = new AtomicLong(announcedAt);
-  private final AtomicLong nextSign = new AtomicLong(announcedAt);
+  private final AtomicLong nextProofOfLife = new AtomicLong(announcedAt);
   private volatile AnnouncedAddress announced;
   private volatile LinkSelection links;
 
@@ -36,14 +36,14 @@ final class Answer {
   /** Whether the address was withdrawn, which cancels its remaining announcements. */
   private volatile boolean ended;
 
-  Answer(AnnouncedAddress announced) {
+  AddressEntry(AnnouncedAddress announced) {
     this.address = announced.address();
     this.announced = announced;
     this.links = announced.links();
   }
 
   /** Creates an entry with a placeholder claim, for the warm-up and for tests. */
-  Answer(IpAddress address, LinkSelection links) {
+  AddressEntry(IpAddress address, LinkSelection links) {
     this(
         new AnnouncedAddress(
             new Claim(address, "none", 0, false),
@@ -65,7 +65,7 @@ final class Answer {
   }
 
   /** Returns whether gratuitous announcements are sent for it. */
-  boolean makesItselfKnown() {
+  boolean sendsGratuitous() {
     return announces() && !announced.retiring();
   }
 
@@ -92,8 +92,8 @@ final class Answer {
   }
 
   /** Returns whether a proof of life may be sent to a rival speaker now. */
-  boolean showsLifeAt(long now) {
-    return isDue(nextSign, now);
+  boolean provesLifeAt(long now) {
+    return isDue(nextProofOfLife, now);
   }
 
   private static boolean isDue(AtomicLong at, long now) {

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
-class RehearsalTest {
+class TakeoverWarmUpTest {
 
   @Test
   void run_goesAllTheWayToATakeover() {
-    assertThat(Rehearsal.run()).isInstanceOf(Decision.Provisional.class);
+    assertThat(TakeoverWarmUp.run()).isInstanceOf(Decision.Provisional.class);
   }
 }

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
  * Nodes "a" and "b" both announce an address, each a second sees that the other does, and neither
  * hears a word of the other.
  */
-class UnheardRivalsTest {
+class UnreachableRivalsTest {
   private static final IpAddress VIP = IpAddress.parse("192.0.2.10");
   private static final Duration SIGHTS = Duration.ofSeconds(1);
 

@@ -18,7 +18,7 @@ import java.util.stream.Stream;
  * reports and does not move addresses back, so a short loss would move them permanently. Not
  * thread-safe.
  */
-public final class SteadyLinks {
+public final class DebouncedLinks {
 
   private static final Comparator<Cidr> ORDER =
       Comparator.comparing(Cidr::address).thenComparing(Cidr::prefixLength);
@@ -36,22 +36,22 @@ public final class SteadyLinks {
   /** The parts that are missing but still reported, and since when. */
   private final Map<Part, Long> missing = new HashMap<>();
 
-  private Map<String, Link> counting = Map.of();
+  private Map<String, Link> reported = Map.of();
 
   /** Returns the interfaces to report, given their actual state at {@code now}. */
   public List<Link> update(List<Link> seen, long now) {
     Map<String, Link> next = new TreeMap<>();
     for (Link link : seen) {
-      next.put(link.name(), steady(link, Optional.ofNullable(counting.get(link.name())), now));
+      next.put(link.name(), steady(link, Optional.ofNullable(reported.get(link.name())), now));
     }
-    counting.forEach(
+    reported.forEach(
         (name, before) -> {
           if (!next.containsKey(name) && stillCounts(name, Whole.INTERFACE, now)) {
             next.put(name, before);
           }
         });
     missing.keySet().removeIf(part -> !next.containsKey(part.link()));
-    counting = next;
+    reported = next;
     return List.copyOf(next.values());
   }
 

@@ -18,21 +18,21 @@ import java.util.Set;
  *
  * <p>The capture thread writes it, and the announcing thread reads it.
  */
-final class ClientMemory {
+final class ClientCache {
 
   /** The source addresses of a client's request. */
   record Client(IpAddress address, MacAddress mac) {}
 
   private record Pair(IpAddress address, Client client) {}
 
-  private static final int PER_ADDRESS = 32;
+  private static final int MAX_PER_ADDRESS = 32;
 
   private final int capacity;
   private final Set<Pair> byAge = Collections.newSetFromMap(new LinkedHashMap<>());
   private final Map<IpAddress, LinkedHashSet<Client>> byAddress = new HashMap<>();
 
   /** Remembers up to {@code capacity} pairs of address and client. */
-  ClientMemory(int capacity) {
+  ClientCache(int capacity) {
     this.capacity = capacity;
   }
 
@@ -46,7 +46,7 @@ final class ClientMemory {
     }
     byAge.add(pair);
     clients.add(client);
-    if (clients.size() > PER_ADDRESS) {
+    if (clients.size() > MAX_PER_ADDRESS) {
       forget(new Pair(address, clients.iterator().next()));
     }
     if (byAge.size() > capacity) {
