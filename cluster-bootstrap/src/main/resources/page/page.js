@@ -1,14 +1,11 @@
 'use strict';
 
-/*
- * Asks the speaker for the cluster every two seconds and shows the answer. What comes from the
- * cluster is only ever set as text.
- */
+// Polls the cluster's state. To prevent injection, data from the cluster is only inserted as text.
 
-const PAUSE = 2000;
+const POLL_INTERVAL_MILLIS = 2000;
 const MAX_ROWS = 300;
 
-/** Every takeover seen while the page is open; the allocator keeps the last one of each address. */
+/** All takeovers seen since the page opened. The allocator keeps only each address's last. */
 const takeovers = new Map();
 
 let cluster = null;
@@ -18,15 +15,15 @@ function list(value) {
 }
 
 function element(name, text, className) {
-  const made = document.createElement(name);
-  made.textContent = text;
+  const created = document.createElement(name);
+  created.textContent = text;
   if (className) {
-    made.className = className;
+    created.className = className;
   }
-  return made;
+  return created;
 }
 
-/** Replaces the rows of a section's table, if anything changed. A cell is a text or an element. */
+/** Replaces the rows of a section's table, if anything changed. A cell is a string or an element. */
 function fill(id, rows) {
   const section = document.getElementById(id);
   const labels = [...section.querySelectorAll('th')].map(th => th.textContent);
@@ -54,7 +51,7 @@ function count(number, one, many) {
   return `${number} ${number === 1 ? one : many}`;
 }
 
-/** The members of the cluster, by node. */
+/** Returns the cluster's members, sorted by node name. */
 function nodes() {
   const named = new Map(list(cluster.speakers).map(report => [
     report.lane.replace(/:\d+#.*$/, '').replace(/^\[|\]$/g, ''), report.node]));
@@ -78,7 +75,7 @@ function nodes() {
     .sort((a, b) => a.name.localeCompare(b.name, 'en', {numeric: true}));
 }
 
-/** The failed check of each node, from any speaker: the node's own may not answer. */
+/** Collects failed node checks from all speakers, because a failing node may not respond. */
 function failures(all) {
   return new Map(all.flatMap(node => node.failedNodes).map(one => [one.node, one]));
 }
@@ -115,7 +112,7 @@ function problems(all, allocator) {
   return found;
 }
 
-/** An address or a prefix, so that they sort as people count. */
+/** Returns a key that sorts IPv4 addresses numerically, and before IPv6 addresses. */
 function sortable(address) {
   return address.includes(':') ? `~${address}`
     : address.split('.').map(part => part.padStart(6, '0')).join('.');
@@ -158,15 +155,15 @@ function addresses(all) {
 }
 
 function showAddresses() {
-  const wanted = document.getElementById('find').value.trim().toLowerCase();
+  const query = document.getElementById('find').value.trim().toLowerCase();
   const rows = addresses(nodes()).map(one => [
     one.address,
     one.services.join(', '),
     one.by.length ? one.by.join(', ') : element('span', 'nobody', 'bad'),
     one.candidates.filter(node => !one.by.includes(node)).join(', '),
   ]);
-  fill('addresses', rows.filter(row => !wanted
-    || row.some(cell => (cell.textContent || cell).toString().toLowerCase().includes(wanted))));
+  fill('addresses', rows.filter(row => !query
+    || row.some(cell => (cell.textContent || cell).toString().toLowerCase().includes(query))));
 }
 
 function showShares(all) {
@@ -211,17 +208,17 @@ function showTakeovers(allocator) {
 
 function show() {
   const all = nodes();
-  const deciding = all.find(node => node.allocator);
-  const allocator = deciding && deciding.allocator;
+  const allocatorNode = all.find(node => node.allocator);
+  const allocator = allocatorNode && allocatorNode.allocator;
   const number = list(cluster.plan && cluster.plan.assignments).length;
   document.getElementById('summary').textContent =
     `${count(all.length, 'node', 'nodes')}, ${count(number, 'address', 'addresses')}; `
-    + (deciding ? `${deciding.name} allocates` : 'nobody allocates');
+    + (allocatorNode ? `${allocatorNode.name} allocates` : 'nobody allocates');
 
-  const wrong = problems(all, allocator);
-  document.getElementById('problems').hidden = wrong.length === 0;
-  fill('problems', wrong);
-  document.title = wrong.length ? `(${wrong.length}) Herald` : 'Herald';
+  const problemRows = problems(all, allocator);
+  document.getElementById('problems').hidden = problemRows.length === 0;
+  fill('problems', problemRows);
+  document.title = problemRows.length ? `(${problemRows.length}) Herald` : 'Herald';
 
   const failed = failures(all);
   fill('nodes', all.map(node => [
@@ -240,7 +237,7 @@ function show() {
   showTakeovers(allocator);
 }
 
-function say(text, className) {
+function showStatus(text, className) {
   const line = document.getElementById('freshness');
   if (line.textContent !== text) {
     line.textContent = text;
@@ -248,20 +245,20 @@ function say(text, className) {
   }
 }
 
-async function look() {
+async function poll() {
   try {
-    const answer = await fetch('cluster', {cache: 'no-store'});
-    if (!answer.ok) {
-      throw new Error((await answer.text()) || `status ${answer.status}`);
+    const response = await fetch('cluster', {cache: 'no-store'});
+    if (!response.ok) {
+      throw new Error((await response.text()) || `status ${response.status}`);
     }
-    cluster = await answer.json();
+    cluster = await response.json();
     show();
-    say('Live', 'good');
+    showStatus('Live', 'good');
   } catch (error) {
-    say(`No answer, trying again; what stands here may have changed. ${error.message}`, 'bad');
+    showStatus(`No response, retrying. This page may be out of date. ${error.message}`, 'bad');
   }
-  setTimeout(look, PAUSE);
+  setTimeout(poll, POLL_INTERVAL_MILLIS);
 }
 
 document.getElementById('find').addEventListener('input', () => cluster && showAddresses());
-look();
+poll();

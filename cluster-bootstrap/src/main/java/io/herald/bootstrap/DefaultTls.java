@@ -4,15 +4,11 @@ import java.security.GeneralSecurityException;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
 
-/**
- * Keeps the JVM's default TLS context empty. Akka Streams load it with the first connection, even
- * without TLS, and it would read every certificate authority that the machine trusts: more than a
- * megabyte that no speaker needs. The Kubernetes client has its own context.
- */
+/** Empties the JVM's default TLS context. Akka Streams loads it for the first connection, even without TLS, and the system's CA certificates would waste more than a megabyte. The Kubernetes client has its own context. */
 public final class DefaultTls {
   private DefaultTls() {}
 
-  /** Call it once, before anything connects. */
+  /** Call this once, before any connection is opened. */
   public static void trustNobody() {
     try {
       var context = SSLContext.getInstance("TLS");

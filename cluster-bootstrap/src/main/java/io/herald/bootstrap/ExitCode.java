@@ -2,15 +2,15 @@ package io.herald.bootstrap;
 
 /** Exit statuses of {@code herald}; numbers above 2 are those of sysexits.h. */
 public enum ExitCode {
-  /** Ended as asked, addresses handed over. */
+  /** The process stopped on request. */
   OK(0),
-  /** The command line is wrong. */
+  /** The command line is invalid. */
   USAGE(2),
-  /** A port is taken, a capability or a network interface is missing. */
+  /** A port is in use, or a capability or a network interface is missing. */
   UNAVAILABLE(69),
-  /** A fault in Herald itself. */
+  /** An internal error occurred. */
   SOFTWARE(70),
-  /** The settings are wrong. */
+  /** The settings are invalid. */
   CONFIG(78);
 
   private final int status;

@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Probes kubelets over TCP. Each probe has a short-lived thread, since they are rare. */
+/** Probes kubelets over TCP. Each probe has a short-lived thread, since probes are rare. */
 public final class KubeletClient implements KubeletProbes {
 
   private static final Duration CONNECT_TIMEOUT = Duration.ofMillis(400);

@@ -18,9 +18,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** The wire of a lab without interfaces: keeps what is announced and sends nothing. */
+/** A wire for tests without interfaces, which records announcements and sends nothing. */
 final class LabWire implements AddressWire {
-  /** An interface to report, as a speaker without one counts as unable to answer. */
+  /** A placeholder interface, because a speaker without one is not eligible to announce. */
   static final List<Link> LINKS =
       List.of(
           new Link(

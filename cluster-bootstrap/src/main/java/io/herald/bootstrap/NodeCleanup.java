@@ -11,16 +11,13 @@ import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Removes a node's BGP routes and nftables rules when its speaker stops and no other follows.
- * Otherwise they stay for the next speaker.
- */
+/** Removes a node's BGP routes and nftables rules when its speaker stops permanently. Otherwise they stay for the next speaker. */
 final class NodeCleanup {
   private static final Logger LOG = LoggerFactory.getLogger(NodeCleanup.class);
 
   private NodeCleanup() {}
 
-  /** Runs it when the process is asked to stop, while the speaker hands over its addresses. */
+  /** Schedules the cleanup to run at shutdown, in parallel with the handover of addresses. */
   static void register(CoordinatedShutdown shutdown, ProcessParts parts, Settings settings) {
     if (parts.bgp().isEmpty() && parts.dataPath().isEmpty()) {
       return;

@@ -8,7 +8,7 @@ import java.net.InetSocketAddress;
 import java.net.NetworkInterface;
 import java.net.ServerSocket;
 
-/** Checks before the start that this process can listen where the settings say. */
+/** Checks at startup that this process can listen on the configured ports. */
 final class Ports {
   private Ports() {}
 

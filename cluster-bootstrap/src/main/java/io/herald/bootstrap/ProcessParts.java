@@ -49,12 +49,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * The parts that live as long as the process: the wire, the hello, the last plan. Each actor system
- * uses the same ones.
- *
- * <p>They are closed in reverse order after the last actor system has ended.
- */
+/** The components that outlive actor systems, such as the wire (ARP and NDP), the hello (heartbeats) and the last plan. They are closed in reverse order when the process stops. */
 public final class ProcessParts implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ProcessParts.class);
 
@@ -73,18 +68,14 @@ public final class ProcessParts implements AutoCloseable {
 
   private ProcessParts() {}
 
-  /**
-   * Opens all long-lived parts.
-   *
-   * @throws StartException naming the part that cannot work and the fix
-   */
+  /** Opens all components.
+ * @throws StartException with a message that names the failed component and the fix */
   public static ProcessParts open(SpeakerContext context) {
     var parts = new ProcessParts();
     parts.keep(context.keys());
     try {
-      // The wire comes first. When a process is killed, the kernel closes first what was opened
-      // last;
-      // so the hello's port, which tells the peers, does not wait for the wire's slow sockets.
+      // Open the wire first. The kernel closes a killed process's sockets in reverse order, so the
+      // heartbeat port, whose closing alerts the peers, does not wait for the wire's slow sockets.
       if (context.settings().lab().wireEnabled()) {
         parts.wire = parts.keep(openWire(context.settings(), parts.wireEvents));
       }
@@ -105,7 +96,7 @@ public final class ProcessParts implements AutoCloseable {
       throw e;
     }
     context.state().readiness("wire", parts::wireProblem);
-    // Threads that have ended or are stuck only come back with a new process.
+    // Only a restart recovers a thread that has terminated or is stuck.
     context.state().liveness("hello", parts.hello().service()::stuck);
     context.state().liveness("keys", context.keys()::stuck);
     parts.wire().ifPresent(wire -> context.state().liveness("wire", wire::stuck));
@@ -113,11 +104,7 @@ public final class ProcessParts implements AutoCloseable {
     return parts;
   }
 
-  /**
-   * Peers wait for {@code stalled-deadline} if only the kernel of a node answers. A speaker that
-   * stood still for that long asks the LAN before it answers for its addresses again. It counts an
-   * interval less, as the last hello may have gone out that long before the pause.
-   */
+  /** Makes the wire probe the LAN before it answers again after a stall, because peers take over after {@code stalled-deadline}. One interval is subtracted, because the last heartbeat may have been sent that long before the stall. */
   private void guard(Wire opened, Settings settings) {
     var liveness = settings.liveness();
     opened.expectBeats(liveness.stalledDeadline().minus(liveness.helloInterval()));
@@ -224,14 +211,14 @@ public final class ProcessParts implements AutoCloseable {
     }
   }
 
-  /** Why nothing can be announced from this node; empty when something can. */
+  /** Returns why this node cannot announce anything, or an empty string if it can. */
   private String wireProblem() {
     return wire == null || !wire.links().isEmpty()
         ? ""
         : wire.problems().stream().map(WireProblem::toString).collect(Collectors.joining("; "));
   }
 
-  /** Empty in a lab without interfaces. */
+  /** Returns the wire, which is absent in tests without interfaces. */
   public Optional<Wire> wire() {
     return Optional.ofNullable(wire);
   }
@@ -240,12 +227,11 @@ public final class ProcessParts implements AutoCloseable {
     return wire == null ? labWire : wire;
   }
 
-  /** Empty where Herald drives no router. */
   public Optional<NodeBgp> bgp() {
     return Optional.ofNullable(bgp);
   }
 
-  /** Empty unless this node takes part in spreading addresses. */
+  /** Returns the data path, if spreading is enabled on this node. */
   public Optional<DataPath> dataPath() {
     return Optional.ofNullable(dataPath);
   }
@@ -278,7 +264,7 @@ public final class ProcessParts implements AutoCloseable {
     return wireEvents;
   }
 
-  /** The part that was opened last is closed first. */
+  /** Registers a component to be closed with the process. */
   <T extends AutoCloseable> T keep(T part) {
     opened.push(part);
     return part;

@@ -13,11 +13,7 @@ import java.util.concurrent.CompletionStage;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * What a speaker does with its addresses before its actor system stops. If the process stops, it
- * hands them over, or leaves them to stand-ins when only its pod ends. If another actor system
- * follows, the wire goes on answering.
- */
+/** Deals with a speaker's addresses before its actor system stops. If the process stops, it hands them over, or leaves them to stand-ins if only the pod is replaced. If another actor system follows, the wire keeps answering. */
 final class Shutdown {
   private static final Logger LOG = LoggerFactory.getLogger(Shutdown.class);
 
@@ -27,9 +23,7 @@ final class Shutdown {
   private final ActorRef<Announcers.Command> announcers;
   private final Runnable handedOver;
 
-  /**
-   * @param handedOver called when the addresses were handed over, or the time for it is over
-   */
+  /** Calls {@code handedOver} when the handover has completed or timed out. */
   Shutdown(
       ActorSystem<?> system,
       SpeakerContext speaker,
@@ -43,14 +37,14 @@ final class Shutdown {
     this.handedOver = handedOver;
   }
 
-  /** Has it done before any other part of the actor system stops. */
+  /** Registers the tasks in the first phase of Akka's coordinated shutdown. */
   void prepare() {
     CoordinatedShutdown shutdown = CoordinatedShutdown.get(system);
     shutdown.addTask(
         CoordinatedShutdown.PhaseBeforeServiceUnbind(),
         "hand over addresses",
         () -> {
-          // Nobody here takes over an address until the next actor system has a plan.
+          // This node cannot take over addresses until the next actor system has a plan.
           parts.hello().service().setLeaving(true);
           return shutdown.getShutdownReason().filter(SpeakerProcess.Reason.STOP::equals).isPresent()
               ? depart()
@@ -92,7 +86,7 @@ final class Shutdown {
             });
   }
 
-  /** The time to stop in, without what finding the cause may have taken. */
+  /** Returns the time for the handover, which leaves a margin for looking up the stop reason. */
   private Duration shutdownTimeout() {
     return speaker.settings().cluster().leaveTimeout().multipliedBy(3).dividedBy(4);
   }

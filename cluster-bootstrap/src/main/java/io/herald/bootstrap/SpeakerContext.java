@@ -12,17 +12,14 @@ import io.herald.bootstrap.settings.Settings;
 import io.herald.kubernetes.KubernetesConnection;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 
-/**
- * What the parts of a speaker share as long as the process lives. All of it is thread-safe.
- *
- * @param settings validated; they never change
- * @param metrics where metrics are registered; served as {@code /metrics}
- * @param state where parts report what {@code /state}, {@code /ready} and {@code /alive} show
- * @param cluster the cluster that this speaker belongs to now
+/** The thread-safe objects that a speaker's components share for the life of the process.
+ * @param settings the validated, immutable settings
+ * @param metrics the registry that is served at {@code /metrics}
+ * @param state the registry that is served at {@code /state}, {@code /ready} and {@code /alive}
+ * @param cluster the cluster that this speaker currently belongs to
  * @param knownSpeakers the last known addresses of speakers
- * @param keys authenticate the speakers
- * @param control how a part asks the process to join another cluster or to stop
- */
+ * @param keys the keys that authenticate speakers
+ * @param control makes the process join another cluster or stop */
 public record SpeakerContext(
     Settings settings,
     PrometheusRegistry metrics,
@@ -32,13 +29,11 @@ public record SpeakerContext(
     SpeakerKeys keys,
     SpeakerControl control) {
 
-  /**
-   * Publishes a warning event about this speaker's Node, if there is an API server. Does not block.
-   */
+  /** Publishes a warning event on this speaker's Node in the background, if the API is enabled. */
   public void warnAboutNode(String reason, String message) {
     if (settings.kubernetes().enabled()) {
       String node = settings.node().name();
-      // The uid is the name, as in the kubelet's events, so that kubectl finds it.
+      // The uid is the name, as in the kubelet's events, so that kubectl finds the event.
       var event =
           new Event(
               new ObjectRef("v1", "Node", "", node, node),

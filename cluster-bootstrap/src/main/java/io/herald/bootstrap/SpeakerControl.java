@@ -3,22 +3,13 @@ package io.herald.bootstrap;
 import akka.actor.Address;
 import java.util.Set;
 
-/** What a part may ask of the process. Thread-safe; calls return at once. */
+/** Controls the speaker process. Its methods are thread-safe and do not block. */
 public interface SpeakerControl {
 
-  /**
-   * Leaves the present cluster and joins another one with a new actor system, while the {@link
-   * ProcessParts} go on. Ignored during another rejoin or a stop.
-   *
-   * @param seeds members of the other cluster, never empty, never this speaker
-   * @param reason for the log
-   */
+  /** Leaves the current cluster and joins another one with a new actor system, while the {@link ProcessParts} keep running. The call is ignored during another rejoin or a stop.
+ * @param seeds at least one member of the other cluster, excluding this speaker */
   void rejoin(Set<Address> seeds, String reason);
 
-  /**
-   * Hands addresses over, leaves the cluster and ends the process.
-   *
-   * @param reason for the log
-   */
+  /** Hands over the addresses, leaves the cluster and exits. The reason is logged. */
   void stop(String reason);
 }

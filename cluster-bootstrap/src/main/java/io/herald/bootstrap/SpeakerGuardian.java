@@ -64,18 +64,18 @@ import org.jspecify.annotations.Nullable;
  * actor system, before the speaker is a member of a cluster.
  *
  * <pre>
- *   allocator (one acts) ───plan──▶ every speaker: plan ──▶ announcers ──▶ announcer, one an address
+ *   active allocator     ───plan──▶ every speaker: plan ──▶ announcers ──▶ announcer per address
  *                ▲                                 reports ─┤       ▲
  *                └────────────── announced, conflicts ──────┘   liveness ◀── hello
  * </pre>
  */
 public final class SpeakerGuardian {
-  /** Members that have not confirmed a plan by then get it by gossip; nobody waits for that. */
+  /** Members that have not acknowledged a plan by then receive it through gossip. */
   private static final Duration PLAN_TIMEOUT = Duration.ofSeconds(1);
 
   public sealed interface Command {}
 
-  /** Answered with {@code true}; a root that does not answer is stuck. */
+  /** A liveness probe, to which the guardian replies {@code true}. */
   public record Ping(ActorRef<Boolean> replyTo) implements Command {}
 
   private record LinksChanged(List<Link> links) implements Command {}
@@ -110,7 +110,7 @@ public final class SpeakerGuardian {
   private boolean leaving;
   private final AtomicBoolean knowsPlan = new AtomicBoolean();
 
-  /** How many of two things this node lacks for a takeover: its lane and a plan. */
+  /** Counts the missing prerequisites for a takeover: this speaker's lane (shard) and a plan. */
   private final AtomicInteger missing = new AtomicInteger(2);
 
   private SpeakerGuardian(
@@ -178,25 +178,20 @@ public final class SpeakerGuardian {
     new Shutdown(system, speaker, parts, announcers, () -> self.tell(new Leaving())).prepare();
   }
 
-  /** Goes on from what an earlier actor system of this process knew. */
+  /** Restores the state from an earlier actor system of this process. */
   private void resume() {
     announcers.tell(new Announcers.Resume(parts.clusterState().plan()));
     parts.clusterState().listen(this::onPlan, this::onReports);
   }
 
-  /**
-   * Starts an actor with which the whole actor system ends ({@link #onPartEnded}). The process then
-   * starts the next one, and the wire goes on answering meanwhile.
-   */
+  /** Starts an actor whose termination stops the whole actor system ({@link #onPartEnded}). The process then starts a new one, while the wire keeps answering. */
   private <T> ActorRef<T> spawn(Behavior<T> behavior, String name) {
     ActorRef<T> part = context.spawn(behavior, name);
     context.watch(part);
     return part;
   }
 
-  /**
-   * @param failed gets the reason if the root fails, before the actor system ends with it
-   */
+  /** Creates the guardian. If it fails, {@code failed} gets the cause before the system stops. */
   public static Behavior<Command> create(
       SpeakerContext speaker, ProcessParts parts, Consumer<Throwable> failed) {
     return Behaviors.intercept(
@@ -248,7 +243,7 @@ public final class SpeakerGuardian {
     return Behaviors.same();
   }
 
-  /** With the reports of its nodes: this speaker cannot watch a node until it has its report. */
+  /** Reads the plan and the reports of its nodes, which are needed to monitor them. */
   private static CompletionStage<Plan> readFirstPlan(ActorSystem<?> system) {
     return new PlanReader(system)
         .readMajority()
@@ -271,11 +266,7 @@ public final class SpeakerGuardian {
         .thenApply(Optional::orElseThrow);
   }
 
-  /**
-   * No plan is followed before the members were asked for theirs, although the replica may have one
-   * from the last process. A node that starts asks the LAN before it follows its first plan, and
-   * trusts later ones, so the first must be the newest.
-   */
+  /** Starts following the plan only after the majority read, because the replica may hold a stale plan from the previous process. A starting node probes the LAN only for its first plan and trusts later ones, so the first must be the newest. */
   private Behavior<Command> onPlanRead(PlanRead read) {
     readiness.planIs(read.version());
     spawn(PlanParts.follow(this::onReplicatedPlan), "plan");
@@ -294,9 +285,7 @@ public final class SpeakerGuardian {
         "spread");
   }
 
-  /**
-   * Writes the last plan to the cluster, whose own may be older if this process changed clusters.
-   */
+  /** Writes the last known plan, because a newly joined cluster may have an older one. */
   private void bringPlan() {
     Plan known = parts.clusterState().plan();
     if (!known.version().equals(PlanVersion.NONE)) {
@@ -305,7 +294,7 @@ public final class SpeakerGuardian {
     }
   }
 
-  // ---- the report of this speaker
+  // ---- This speaker's report
 
   private Behavior<Command> onLinks(LinksChanged changed) {
     links = changed.links();
@@ -359,7 +348,7 @@ public final class SpeakerGuardian {
     return Lane.of(Cluster.get(system).selfMember().uniqueAddress());
   }
 
-  // ---- replicated data; on the followers' threads
+  // ---- Replicated data (called on the threads of the following actors)
 
   private void onReplicatedPlan(Plan plan) {
     if (!plan.version().equals(PlanVersion.NONE) && knowsPlan.compareAndSet(false, true)) {
@@ -374,10 +363,7 @@ public final class SpeakerGuardian {
     checks.tell(new NodeChecks.PlanChanged(newest));
   }
 
-  /**
-   * Called when the lane has started and when there is a plan. With both this node can take over
-   * addresses, and says so in its hello.
-   */
+  /** Called once when the lane starts and once when a plan arrives. After both, this node can take over addresses, and its heartbeats say so. */
   private void countOnThisNode() {
     if (missing.decrementAndGet() == 0) {
       boolean stays = CoordinatedShutdown.get(context.getSystem()).getShutdownReason().isEmpty();
@@ -400,7 +386,7 @@ public final class SpeakerGuardian {
     parts.dataPath().ifPresent(path -> path.reports(reports));
   }
 
-  /** On the wire's threads. */
+  /** Forwards events from the wire's threads to the actors. */
   private final class FromWire implements WireListener {
     private final ActorRef<Command> self;
 

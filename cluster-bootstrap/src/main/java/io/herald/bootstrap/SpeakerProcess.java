@@ -33,43 +33,27 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * One speaker: the parts that live as long as the process, and one actor system after another.
- *
- * <p>{@link #run} opens the {@link ProcessParts}, starts an actor system and waits for its end.
- * After {@link #stop} it closes the parts and returns. Otherwise it starts the next actor system:
- * after {@link #rejoin} that joins the given cluster; after any other end (the other side of a
- * partition removed this member, or seeds died while it joined) it goes through Cluster Bootstrap
- * like the first. So the end of an actor system ends neither the process nor the announcing, with
- * one exception: if one fails before this process was a member of any cluster, the start has
- * failed, as the next one would fail too.
- *
- * <p>Thread-safe: {@code run} blocks one thread, {@code stop} and {@code rejoin} may come from any.
- */
+/** Runs one speaker: its long-lived components, and one actor system at a time. <p>{@link #run} opens the {@link ProcessParts}, starts an actor system and waits for it to terminate. After {@link #stop}, it closes the components and returns. After {@link #rejoin}, a new actor system joins the given cluster. After any other termination, such as removal from the cluster or a join timeout, a new actor system goes through Cluster Bootstrap. Announcing continues meanwhile. However, a failure before this process has ever joined a cluster is fatal, because a retry would fail too. <p>Thread-safe: {@code run} blocks one thread, and any thread may call the other methods. */
 public final class SpeakerProcess implements SpeakerControl {
   private static final Logger LOG = LoggerFactory.getLogger(SpeakerProcess.class);
 
-  /** Between two attempts, so that a lasting fault does not spin. */
+  /** The delay between attempts, so that a persistent failure does not cause a busy loop. */
   private static final long PAUSE_MILLIS = 1000;
 
-  /**
-   * How long an actor system may take to end before the next one. On an overloaded node that is far
-   * longer than Akka's own timeout. Waiting costs nothing, as the wire goes on answering; the
-   * liveness probe would end the process after two minutes.
-   */
+  /** How long an actor system may take to terminate before the next one starts. An overloaded node needs far longer than Akka's own timeout, and the wire keeps answering meanwhile. The liveness probe would kill the process after two minutes. */
   private static final long END_SECONDS = 90;
 
-  /** The same when the process ends, which takes whatever is left with it. */
+  /** The timeout when the process exits, which stops any remaining threads anyway. */
   private static final long LAST_END_SECONDS = 1;
 
   private static final Optional<CoordinatedShutdown.Reason> JOIN_TIMED_OUT =
       Optional.of(CoordinatedShutdown.ClusterJoinUnsuccessfulReason$.MODULE$);
 
-  /** Why an actor system is ended. Before a rejoin nothing is handed over. */
+  /** The reason for shutting down an actor system. */
   public enum Reason implements CoordinatedShutdown.Reason {
-    /** The process ends: hand over first. */
+    /** The process exits after handing over its addresses. */
     STOP,
-    /** The process goes on in another cluster, and so does the wire. */
+    /** The process joins another cluster and keeps its addresses. */
     REJOIN
   }
 
@@ -80,7 +64,7 @@ public final class SpeakerProcess implements SpeakerControl {
   private Set<Address> seeds = Set.of();
   private @Nullable ActorSystem<SpeakerGuardian.Command> system;
 
-  /** Completes when the present actor system should have ended. */
+  /** Completes when the current actor system should have terminated. */
   private volatile CompletableFuture<Done> overdue = new CompletableFuture<>();
 
   private volatile @Nullable Throwable failure;
@@ -100,12 +84,10 @@ public final class SpeakerProcess implements SpeakerControl {
     context.state().section("cluster", () -> SummaryFormat.write(context.cluster().own()));
   }
 
-  /** What the parts of this speaker share. */
   public SpeakerContext context() {
     return context;
   }
 
-  /** The present actor system; empty while there is none. */
   Optional<ActorSystem<SpeakerGuardian.Command>> system() {
     synchronized (lock) {
       return Optional.ofNullable(system);
@@ -143,7 +125,7 @@ public final class SpeakerProcess implements SpeakerControl {
     }
   }
 
-  /** Returns whether this speaker is about to rejoin. */
+  /** Starts a rejoin, and returns false if the request is ignored. */
   private boolean leaveFor(Set<Address> seeds, String reason) {
     synchronized (lock) {
       if (stopping || !this.seeds.isEmpty() || system == null || seeds.isEmpty()) {
@@ -184,7 +166,7 @@ public final class SpeakerProcess implements SpeakerControl {
     return Done.getInstance();
   }
 
-  /** Starts the next actor system; returns false if the process is to end instead. */
+  /** Starts the next actor system, or returns false if the process is stopping. */
   private boolean startNext(ProcessParts parts, boolean first) {
     while (true) {
       try {
@@ -199,7 +181,7 @@ public final class SpeakerProcess implements SpeakerControl {
       } catch (RuntimeException e) {
         endFailedStart();
         if (first) {
-          // The root's failure may be the cause of this exception.
+          // The guardian's failure may be the real cause of this exception.
           throw startFailure(failure == null ? e : failure);
         }
         LOG.error("cannot start the next actor system, trying again", e);
@@ -238,7 +220,7 @@ public final class SpeakerProcess implements SpeakerControl {
 
   private void join(ActorSystem<?> system, Set<Address> seeds) {
     Cluster.get(system).registerOnMemberUp(() -> wasUp = true);
-    // Akka also ends an actor system by itself, as when its member was removed.
+    // Akka also shuts down by itself, for example when this member is removed.
     var deadline = overdue;
     CoordinatedShutdown.get(system)
         .addTask(
@@ -290,9 +272,7 @@ public final class SpeakerProcess implements SpeakerControl {
     return true;
   }
 
-  /**
-   * A thread of the actor system is stuck. The process can still stop, but not start the next one.
-   */
+  /** Handles a stuck actor system. The process can still exit, but cannot start another one. */
   private void giveUp(ActorSystem<?> running) {
     LOG.atError()
         .addKeyValue("left", ((ExtendedActorSystem) Adapter.toClassic(running)).printTree())

@@ -12,17 +12,14 @@ public final class SpeakerSetup extends Setup {
     this.context = context;
   }
 
-  /**
-   * The context of the speaker that {@code system} belongs to.
-   *
-   * @throws IllegalStateException if the system was not started by a speaker
-   */
+  /** Returns the context of the speaker that {@code system} belongs to.
+ * @throws IllegalStateException if the system was not started by a speaker */
   public static SpeakerContext of(ActorSystem system) {
     return find(system)
         .orElseThrow(() -> new IllegalStateException("not an actor system of a speaker"));
   }
 
-  /** Empty if {@code system} was not started by a speaker. */
+  /** Returns the context, or nothing if {@code system} was not started by a speaker. */
   public static Optional<SpeakerContext> find(ActorSystem system) {
     return system.settings().setup().get(SpeakerSetup.class).map(setup -> setup.context);
   }

@@ -7,12 +7,7 @@ import io.herald.bootstrap.state.ClusterState;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Whether this member could take over addresses, so that a rolling update may stop the next
- * speaker: the others know its lane, it knows the plan or that there is none, and the speakers
- * understand each other's hello. This needs neither an allocator nor the API server. Thread-safe;
- * each actor system has its own.
- */
+/** Reports whether this member could take over addresses, so that a rolling update may stop the next speaker. That requires a published lane (its shard), the current plan and a heartbeat key, but neither an allocator nor the API server. Thread-safe; each actor system has its own. */
 final class StandbyReadiness {
   private final ClusterState clusterState;
   private final String node;
@@ -43,7 +38,7 @@ final class StandbyReadiness {
     return least != null && !least.isAfter(clusterState.plan().version());
   }
 
-  /** The members have answered which plan they have; {@link PlanVersion#NONE} for none. */
+  /** Sets the plan version that a majority reported, which may be {@link PlanVersion#NONE}. */
   void planIs(PlanVersion version) {
     plan = version;
   }

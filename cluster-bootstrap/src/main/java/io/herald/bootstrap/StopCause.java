@@ -15,25 +15,19 @@ import java.util.concurrent.TimeoutException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Asks the API server why this speaker is told to stop. If only its pod is replaced, no address has
- * to move; if its node goes down, they all do.
- */
+/** Asks the API server why this speaker is stopping. If only its pod is replaced, no address has to move. If its node shuts down, they all do. */
 final class StopCause {
   private static final Logger LOG = LoggerFactory.getLogger(StopCause.class);
 
-  /** Waiting does no harm, as this speaker goes on answering. */
+  /** Waiting is harmless, because this speaker keeps answering. */
   private static final long LOOKUP_TIMEOUT_MILLIS = 2000;
 
-  /** Between two questions. By the first one most speakers have gone, as others are there. */
+  /** The polling interval. Most speakers have exited before the first poll. */
   private static final long REMOVAL_SECONDS = 2;
 
   private StopCause() {}
 
-  /**
-   * Asks on a thread of its own. Without an answer it is the pod: if the node does go down, others
-   * notice that it is dead, while a needless hand-over would cut every connection.
-   */
+  /** Looks up the reason on a new thread. Without a response, it assumes that only the pod stops: the others would detect a dead node, whereas a needless handover breaks every connection. */
   static CompletionStage<StopReason> find(Settings settings) {
     ServiceAccount account;
     try {
@@ -47,10 +41,7 @@ final class StopCause {
         .completeOnTimeout(StopReason.POD_DELETED, LOOKUP_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
   }
 
-  /**
-   * Completes when Herald is being removed, so that the speaker that stays to answer for all others
-   * does not wait for one to come back. The caller completes it when there is nothing to wait for.
-   */
+  /** Returns a future that completes when Herald is being uninstalled, so that the last speaker does not wait for a successor. The caller can complete it to stop the polling. */
   static CompletableFuture<Done> removal(Settings settings) {
     CompletableFuture<Done> over = new CompletableFuture<>();
     Threads.start("herald-farewell", () -> awaitRemoval(settings, over));
@@ -71,7 +62,7 @@ final class StopCause {
 
   private static void completeIfRemoved(Settings settings, CompletableFuture<Done> over) {
     try {
-      // Though its own node is deleted or gets no speaker any more, the other nodes count on it.
+      // Even if its own node gets no new speaker, the other nodes rely on this one.
       if (speakers(settings).hasLeftEverywhere()) {
         LOG.info("Herald is being removed: no speaker follows");
         over.complete(Done.getInstance());
@@ -81,7 +72,7 @@ final class StopCause {
     }
   }
 
-  /** Whether no other speaker will follow on this node. */
+  /** Returns whether no other speaker will start on this node. */
   static boolean noneFollows(Settings settings) throws IOException {
     return speakers(settings).hasLeft(settings.node().name());
   }

@@ -12,7 +12,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Passes what happens on the wire to the present actor system. Thread-safe. */
+/** Forwards the wire's events to the current actor system. Thread-safe. */
 public final class WireEvents implements WireListener {
   private static final Logger LOG = LoggerFactory.getLogger(WireEvents.class);
 
@@ -23,7 +23,6 @@ public final class WireEvents implements WireListener {
     this.speakerState = speakerState;
   }
 
-  /** Replaces the listener before. */
   public void listen(WireListener listener) {
     target.set(listener);
   }

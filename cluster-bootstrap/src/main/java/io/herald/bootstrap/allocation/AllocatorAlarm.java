@@ -12,11 +12,7 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Makes an allocator that cannot work visible: the condition {@code allocator} of {@code /ready}
- * fails, and an event says why. A pod that is not ready goes on announcing, while a restart would
- * take its addresses away and fix nothing.
- */
+/** Reports a failing allocator through the readiness condition {@code allocator} and an event. An unready pod keeps announcing, whereas a restart would interrupt its addresses and fix nothing. */
 final class AllocatorAlarm {
 
   private static final Logger LOG = LoggerFactory.getLogger(AllocatorAlarm.class);
@@ -39,7 +35,7 @@ final class AllocatorAlarm {
     speaker.state().readiness("allocator", () -> problem);
   }
 
-  /** {@code publish} must not block. */
+  /** Creates the actor. {@code publish} must not block. */
   static Behavior<?> create(
       SpeakerContext speaker, AllocatorHealth health, Consumer<Event> publish) {
     return Behaviors.<Look>withTimers(
@@ -66,7 +62,7 @@ final class AllocatorAlarm {
     return Behaviors.same();
   }
 
-  /** About the Lease: it is in Herald's namespace, where an operator looks first. */
+  /** Creates an event on the Lease, which is in Herald's namespace where operators look first. */
   private static Event event(Settings settings, String problem) {
     return new Event(
         new ObjectRef(

@@ -21,15 +21,15 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 
-/** Gives the allocator its way to the Kubernetes API. */
+/** Starts the allocator's actors and connects them to the Kubernetes API. */
 public final class AllocatorWiring {
 
-  /** Long enough for an operator to react, short enough for an address that came free. */
+  /** This gives an operator time to react, without withholding a freed address for long. */
   private static final Duration QUARANTINE = Duration.ofMinutes(10);
 
   private AllocatorWiring() {}
 
-  /** Without a Kubernetes API there is no allocator to start. */
+  /** Returns the relay to the allocator, or a no-op reference if the API is disabled. */
   public static ActorRef<AllocatorCommand> start(
       ActorContext<?> context, SpeakerContext speaker, ProcessParts parts) {
     ActorSystem<?> system = context.getSystem();
@@ -55,7 +55,7 @@ public final class AllocatorWiring {
             AllocatorAlarm.create(
                 speaker,
                 parts.allocatorHealth(),
-                // On its own thread: the same failure may have stopped the allocator's.
+                // Use a new thread, because the failure may have stopped the allocator's threads.
                 event ->
                     Threads.start(
                         "herald-alarm", () -> KubernetesConnection.publish(kubernetes, event))),

@@ -8,9 +8,7 @@ import io.herald.allocator.observation.ProxyHealth;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 
-/**
- * Asks at the port that Kubernetes gives each Service with {@code externalTrafficPolicy: Local}.
- */
+/** Queries the healthCheckNodePort of a Service with {@code externalTrafficPolicy: Local}. */
 final class KubeProxyClient implements ProxyHealth {
   private static final long LIMIT_MILLIS = 500;
 

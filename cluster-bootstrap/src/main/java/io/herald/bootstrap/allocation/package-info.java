@@ -1,7 +1,4 @@
-/**
- * Connects the allocator to its process: its way to the Kubernetes API and to kube-proxies, and the
- * alarm when it cannot work.
- */
+/** Connects the allocator to the Kubernetes API and kube-proxy, and reports when it fails. */
 @NullMarked
 package io.herald.bootstrap.allocation;
 

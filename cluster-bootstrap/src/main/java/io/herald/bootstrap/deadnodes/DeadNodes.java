@@ -81,7 +81,7 @@ public final class DeadNodes {
 
   private static final Duration RELEASE_POLL = Duration.ofMillis(100);
 
-  /** Between rounds while every node has a speaker. */
+  /** The interval between rounds while every node has a speaker. */
   private static final Duration IDLE_INTERVAL = Duration.ofSeconds(2);
 
   private static final int THREADS = 8;
@@ -110,7 +110,7 @@ public final class DeadNodes {
   private final WithdrawnPods withdrawnPods;
   private final Map<String, SilentNode> missed = new HashMap<>();
 
-  /** The nodes whose marks are being taken back. The next vote on one waits for that. */
+  /** The nodes whose pods are being marked ready again. A new vote on such a node waits. */
   private final Set<String> releasing = new HashSet<>();
 
   private NodeView nodes = NodeView.EMPTY;
@@ -150,7 +150,7 @@ public final class DeadNodes {
                             others.update(listing.getServiceInstances(KEY), context.getSelf())))));
   }
 
-  /** Without {@code kubernetes} this speaker only votes. */
+  /** Creates the actor. Without {@code kubernetes}, this speaker only votes. */
   static Behavior<DeadNodeCommand> create(
       String self,
       ClusterState speakers,
@@ -174,7 +174,7 @@ public final class DeadNodes {
                         .receive()));
   }
 
-  /** The behavior with real probes and a real API client. */
+  /** Creates the actor with real probes and a real API client. */
   public static Behavior<DeadNodeCommand> create(SpeakerContext speaker, ProcessParts parts) {
     Settings settings = speaker.settings();
     Executor aside = Threads.pool("herald-dead-nodes", THREADS, Integer.MAX_VALUE);
@@ -229,7 +229,7 @@ public final class DeadNodes {
     context.pipeToSelf(result, (value, failure) -> new Step(() -> next.accept(value, failure)));
   }
 
-  /** What to probe: the report of a node's speaker, or its address if it has none. */
+  /** Returns the probe target: the node's speaker report, or just its address if it has none. */
   private Optional<SpeakerReport> report(String node) {
     return speakerless.target(node).or(() -> Optional.ofNullable(speakers.speakers().get(node)));
   }
@@ -239,12 +239,12 @@ public final class DeadNodes {
         self, speakers.speakers(), currentList(), nodes, missed.keySet(), speakerless.reached());
   }
 
-  /** An allocator of an earlier release does not update the list. */
+  /** Ignores an outdated list, because an allocator of an earlier release does not update it. */
   private NodeList currentList() {
     return list.term() >= speakers.plan().version().term() ? list : NodeList.NONE;
   }
 
-  // ---- nodes without a speaker
+  // ---- Nodes without a speaker
 
   private void onList(NodeList next) {
     list = next;
@@ -287,7 +287,7 @@ public final class DeadNodes {
         .orElse(Map.of());
   }
 
-  /** A kubelet starts long after its kernel, so one that answers this soon has run all along. */
+  /** A kubelet starts long after its kernel, so an early response rules out a reboot. */
   private void onAnswers(SilentNode node, long now) {
     SpeakerReport target = speakerless.target(node.name).orElseThrow();
     boolean brief =
@@ -308,7 +308,7 @@ public final class DeadNodes {
     }
   }
 
-  // ---- whose turn it is
+  // ---- Taking turns
 
   private void onNodes(NodeView next) {
     NodeView before = nodes;
@@ -324,7 +324,7 @@ public final class DeadNodes {
                 onHeard(name, entry.hello());
               }
             });
-    // The first in turn does not wait for its next probe.
+    // When a node fails the kubelet check, do not wait for the next regular probe.
     missed.values().stream()
         .filter(node -> failsKubeletCheck(next, node.name) && !failsKubeletCheck(before, node.name))
         .filter(node -> node.stage == Stage.WAITING || node.stage == Stage.PROBING)
@@ -393,7 +393,7 @@ public final class DeadNodes {
     }
   }
 
-  // ---- probing and voting
+  // ---- Probing and voting
 
   private void probe(SilentNode node) {
     Optional<SpeakerReport> report = report(node.name);
@@ -413,7 +413,7 @@ public final class DeadNodes {
     }
   }
 
-  /** The address in an outdated list may no longer be the node's. */
+  /** Requires a majority and a current address, since an outdated one may have been reassigned. */
   private boolean mayJudge(SilentNode node) {
     return speakerless.hearsMajority(voters(), System.nanoTime())
         && (speakers.speakers().containsKey(node.name)
@@ -542,7 +542,7 @@ public final class DeadNodes {
     }
   }
 
-  // ---- marking pods
+  // ---- Marking pods not ready
 
   private void tellKubernetes(SilentNode node) {
     timers.cancel(node);
@@ -564,7 +564,7 @@ public final class DeadNodes {
             told(node, e == null ? outcome : new Outcome(List.of(), 0, String.valueOf(e), true)));
   }
 
-  /** Whether nothing shows that a missed node still serves, whoever's turn it is. */
+  /** Returns whether there is no evidence that a silent node still serves traffic. */
   private boolean mayBeDead(SilentNode node) {
     NodeView.Entry entry = nodes.entry(node.name);
     boolean kernelAnswers =
@@ -621,7 +621,7 @@ public final class DeadNodes {
     }
   }
 
-  // ---- taking marks back
+  // ---- Marking pods ready again
 
   /** After a reboot only the node's kubelet knows whether its pods are ready. */
   private void release(SilentNode node) {

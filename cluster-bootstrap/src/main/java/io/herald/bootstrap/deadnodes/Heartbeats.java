@@ -9,10 +9,7 @@ import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 
-/**
- * One round of probes of nodes without a speaker. Nothing blocks: the results wait in the kernel
- * until the next round, so a busy speaker cannot miss one. Not thread-safe.
- */
+/** One round of probes of nodes without a speaker. Nothing blocks: the results stay in the kernel until the next round, so a busy speaker cannot miss one. Not thread-safe. */
 final class Heartbeats {
   private final Function<IpAddress, PendingProbe> prober;
   private final Map<String, PendingProbe> pending = new HashMap<>();
@@ -21,10 +18,7 @@ final class Heartbeats {
     this.prober = prober;
   }
 
-  /**
-   * Connects to the speakers' port, which the kernel of such a node refuses. A kubelet would log
-   * every connection to its port.
-   */
+  /** Probes the mesh port, which such a node refuses. A kubelet would log probes of its own port. */
   static Heartbeats toPort(int port) {
     return new Heartbeats(
         address -> TcpProbe.start(new InetSocketAddress(address.toInetAddress(), port)));
@@ -34,7 +28,7 @@ final class Heartbeats {
     nodes.forEach((name, address) -> pending.put(name, prober.apply(address)));
   }
 
-  /** Ends the round, and reports for each node whether it has answered. */
+  /** Ends the round, and reports for each node whether it responded. */
   void finish(BiConsumer<String, Boolean> results) {
     pending.forEach((name, probe) -> results.accept(name, probe.result() != TcpProbe.Result.NONE));
     close();

@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 
-/** The hosts that this node's kernel knows, with the interfaces that lead to them. */
+/** Reads the kernel's neighbours and default gateways, with their interfaces. */
 final class KernelNeighborTable {
   private static final String NOBODY = "0x0";
   private static final String DEFAULT_IPV6 = "0".repeat(32) + " 00 ";
@@ -24,16 +24,16 @@ final class KernelNeighborTable {
 
   private final Path folder;
 
-  /** {@code folder} is {@code /proc/net}, or one like it. */
+  /** {@code folder} is {@code /proc/net}, except in tests. */
   KernelNeighborTable(Path folder) {
     this.folder = folder;
   }
 
-  /** What cannot be read is left out. */
+  /** Returns the known hosts, skipping files that cannot be read. */
   List<Neighbor> neighbors() {
     List<Neighbor> found = new ArrayList<>();
     for (String line : lines("route")) {
-      // Interface, destination, gateway, flags and more; addresses in the byte order of the host.
+      // The columns start with interface, destination and gateway, in host byte order.
       String[] fields = line.split("\\s+", -1);
       if (fields.length > 2 && isZero(fields[1]) && !isZero(fields[2])) {
         byte[] bytes = HexFormat.of().parseHex(fields[2]);
@@ -47,7 +47,7 @@ final class KernelNeighborTable {
       }
     }
     for (String line : lines("arp")) {
-      // Address, kind of hardware, flags, hardware address, mask, interface.
+      // The columns are address, hardware type, flags, MAC address, mask and interface.
       String[] fields = line.split("\\s+", -1);
       if (fields.length > ARP_DEVICE && !fields[2].equals(NOBODY)) {
         found.add(new Neighbor(IpAddress.parse(fields[0]), fields[ARP_DEVICE], false));
@@ -68,7 +68,7 @@ final class KernelNeighborTable {
     }
   }
 
-  /** The lines of a file without its column names. */
+  /** Returns the lines of a file without its header. */
   private List<String> lines(String file) {
     try {
       List<String> lines = new ArrayList<>(Files.readAllLines(folder.resolve(file)));

@@ -9,11 +9,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/**
- * Chooses the hosts whose answer shows that this node is not the one that is cut off. Pods,
- * containers and virtual machines on this node answer without a network. So only hosts on the
- * interfaces that lead to the silent node count, and only the router if there is one.
- */
+/** Chooses the hosts whose response shows that this node is not isolated. Local pods and virtual machines respond even without a network. So only hosts on the interfaces toward the silent node count, and only the router if there is one. */
 final class LanReference {
 
   private LanReference() {}
@@ -24,7 +20,7 @@ final class LanReference {
     List<Neighbor> others = neighbors.stream().filter(host -> !silent.has(host.address())).toList();
     List<Link> toward = own.stream().filter(link -> leadsTo(silent, self, link)).toList();
     if (toward.isEmpty()) {
-      // The speakers talk through a tunnel, which runs over the default route.
+      // The speakers communicate through a tunnel, which runs over the default route.
       return paths(silent, own, others.stream().filter(Neighbor::router).toList());
     }
     Set<String> names = toward.stream().map(Link::name).collect(Collectors.toSet());

@@ -16,14 +16,14 @@ final class OtherSpeakers {
     actors.remove(own);
   }
 
-  /** The addresses of the speakers that the cluster reaches. */
+  /** Returns the addresses of the reachable speakers. */
   Set<String> hosts() {
     return actors.stream()
         .map(actor -> Members.host(actor.path().address()))
         .collect(Collectors.toSet());
   }
 
-  /** Tells the speakers at these addresses. */
+  /** Sends a message to the speakers at these addresses. */
   void tell(Set<String> hosts, DeadNodeCommand message) {
     actors.stream()
         .filter(actor -> hosts.contains(Members.host(actor.path().address())))

@@ -18,15 +18,12 @@ import java.util.concurrent.Executor;
 /** Marks the pods of dead nodes through the Kubernetes API, without blocking an actor. */
 interface PodWithdrawal {
 
-  /** One silent node. */
+  /** The withdrawal of one silent node's pods. */
   interface Case {
-    /**
-     * Declares its pods not ready, as soon as they are known.
-     *
-     * @param silent all nodes that are failing
-     * @param announced the Services whose pods come first
-     * @param before the pods that an earlier attempt has marked
-     */
+    /** Marks the node's pods not ready, as soon as they are listed.
+ * @param silent all nodes that are failing
+ * @param announced the Services whose pods come first
+ * @param before the pods that an earlier attempt has marked */
     CompletionStage<Outcome> withdraw(
         Set<String> silent, Set<ServiceKey> announced, Collection<ObjectRef> before);
 
@@ -37,13 +34,13 @@ interface PodWithdrawal {
   /** Starts listing a node's pods, so that they are known when the vote ends. */
   Case open(String node);
 
-  /** Declares the pods of this speaker's own node ready that others have declared not ready. */
+  /** Marks the pods on this speaker's own node ready that other speakers marked not ready. */
   CompletionStage<Integer> takeBack(String node);
 
-  /** Ends this speaker's verdict on a node that is back, and declares {@code pods} ready again. */
+  /** Retracts this speaker's verdict on a recovered node, and marks {@code pods} ready again. */
   CompletionStage<Integer> release(String node, List<ObjectRef> pods);
 
-  /** Uses a connection of its own for each node. */
+  /** Returns an implementation that opens a separate connection for each node. */
   static PodWithdrawal over(KubernetesSettings settings, Executor aside) {
     return new PodWithdrawal() {
       @Override
@@ -88,7 +85,7 @@ interface PodWithdrawal {
     return result;
   }
 
-  /** The connection to the API server, from the start of the vote. */
+  /** A case with an API connection that is opened when the vote starts. */
   final class Connected implements Case {
     private final Executor aside;
     private final CompletableFuture<DeadEndpoints> endpoints;

@@ -40,7 +40,7 @@ class SignsOfLife {
 
   private static final Duration TIMEOUT = Duration.ofMillis(250);
 
-  /** A node that only ARP has found is not probed again for this long times the number of nodes. */
+  /** A node that responds only to ARP is not probed again for this time per node in the cluster. */
   private static final Duration REST_PER_NODE = Duration.ofMillis(500);
 
   /** Sends the probes. */
@@ -82,7 +82,7 @@ class SignsOfLife {
   private final Executor aside;
   private final KernelNeighborTable neighbours = new KernelNeighborTable(Path.of("/proc/net"));
 
-  /** {@code local} has the port between speakers, and {@code aside} runs what blocks. */
+  /** {@code local} is this node's mesh address, and {@code aside} runs the blocking calls. */
   SignsOfLife(
       InetSocketAddress local,
       Optional<Wire> wire,
@@ -102,7 +102,7 @@ class SignsOfLife {
     this.aside = aside;
   }
 
-  /** Whether the kernel of a speaker's node answers at once. */
+  /** Returns whether the node's kernel responds immediately. */
   CompletionStage<Boolean> atOnce(SpeakerReport node) {
     return connect(node, QUICK_TIMEOUT)
         .thenCompose(
@@ -112,7 +112,7 @@ class SignsOfLife {
                     : ask(node, QUICK_TIMEOUT).thenApply(Result.ANSWERED::equals));
   }
 
-  /** Whether the node answers any probe within a quarter of a second. */
+  /** Returns whether the node responds to any probe within a quarter of a second. */
   CompletionStage<Boolean> of(SpeakerReport node) {
     CompletionStage<Boolean> byTcp = connect(node, TIMEOUT);
     // If no probe could be sent, there is no proof that the node is silent.
@@ -130,12 +130,12 @@ class SignsOfLife {
     return any(List.of(byTcp, byLan));
   }
 
-  /** Whether the node's kubelet answers a TLS handshake. */
+  /** Returns whether the node's kubelet responds to a TLS handshake. */
   CompletionStage<Boolean> ofKubelet(SpeakerReport node) {
     return new KubeletClient(local.getAddress()).probe(node).thenApply(Kubelet.ANSWERS::equals);
   }
 
-  /** Whether another host answers on the network that leads to the node. */
+  /** Returns whether another host responds on the network that leads to the node. */
   CompletionStage<Boolean> ofOthersThan(SpeakerReport node) {
     List<NeighborPath> paths =
         LanReference.paths(

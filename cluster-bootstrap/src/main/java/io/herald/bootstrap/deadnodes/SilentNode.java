@@ -14,9 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
-/**
- * A node that misses its hello or its heartbeats, and the progress of the decision about its pods.
- */
+/** A node that has stopped responding, and the progress of the decision about its pods. */
 final class SilentNode {
 
   enum Stage {
@@ -44,7 +42,7 @@ final class SilentNode {
   final String name;
   final long missedAt;
 
-  /** The number of the speaker process that was missed; 0 if unknown. */
+  /** The ID of the speaker process that fell silent, or 0 if it is unknown. */
   final long process;
 
   Stage stage = Stage.WAITING;
@@ -70,7 +68,7 @@ final class SilentNode {
   /** Whether this speaker has tried to mark its pods. */
   boolean written;
 
-  /** Once the node is back: whether it is known not to have rebooted. */
+  /** Checks, once the node is back, whether it is known not to have rebooted. */
   Supplier<CompletionStage<Boolean>> sameBoot = MAY_HAVE_REBOOTED;
 
   /** Whether the vote is about the kubelet, since the node's kernel still answers. */
@@ -84,7 +82,7 @@ final class SilentNode {
 
   private OptionalLong silentSince = OptionalLong.empty();
 
-  /** Findings that are in the log already. */
+  /** The findings that have already been logged. */
   private final Set<String> logged = new HashSet<>();
 
   SilentNode(String name, long process, long now) {
@@ -93,7 +91,6 @@ final class SilentNode {
     missedAt = now;
   }
 
-  /** Begins a vote. */
   void ask(int seats, int asked, long now) {
     this.seats = seats;
     this.asked = asked;
@@ -104,7 +101,7 @@ final class SilentNode {
     stage = Stage.VOTING;
   }
 
-  /** This speaker got no answer. */
+  /** Records that this speaker's probe got no response. */
   void unanswered(long now) {
     silentSince = OptionalLong.of(silentSince.orElse(now));
   }
@@ -113,16 +110,13 @@ final class SilentNode {
     return Verdict.of(seats, asked, silentTo.size(), othersHeard);
   }
 
-  /**
-   * Whether to list the node's pods during the vote, to save time. Votes that end in another way
-   * are repeated, and must not load the API server.
-   */
+  /** Returns whether to list the node's pods during the vote, to save time. Votes with another outcome are repeated, and must not put load on the API server. */
   boolean isLikelyDead() {
     return lastVerdict.orElse(Verdict.DEAD) == Verdict.DEAD
         && Verdict.of(seats, asked, asked + 1, true) == Verdict.DEAD;
   }
 
-  /** The pause after an undecided vote; empty when Kubernetes has noticed by itself. */
+  /** Returns the delay after an undecided vote, or nothing once Kubernetes has noticed anyway. */
   Optional<Duration> pause(Duration min, long now) {
     Duration pause = silence(now).dividedBy(PAUSE_DIVISOR);
     return silence(now).compareTo(MAX_RETRYING) < 0
@@ -134,18 +128,18 @@ final class SilentNode {
     return Duration.ofNanos(now - silentSince.orElse(now));
   }
 
-  /** A speaker got an answer from the node. */
+  /** Records that a speaker got a response from the node. */
   void lives() {
     silentSince = OptionalLong.empty();
   }
 
-  /** Publishes the event, if any, and closes the connection about its pods. */
+  /** Publishes the event, if any, and closes the API connection. */
   void end(Optional<Event> event) {
     pods.ifPresent(open -> open.end(event));
     pods = Optional.empty();
   }
 
-  /** Whether the node itself is failing, as far as this speaker knows. */
+  /** Returns whether the node itself has stopped responding, not just its speaker. */
   boolean isSilent() {
     return silentSince.isPresent();
   }
@@ -154,12 +148,11 @@ final class SilentNode {
     return logged.add(finding);
   }
 
-  /** Whether all votes have arrived. */
   boolean isAnswered() {
     return silentTo.size() > asked;
   }
 
-  /** Whether a retry may succeed before Kubernetes notices by itself. */
+  /** Returns whether a retry may succeed before Kubernetes notices by itself. */
   boolean isWorthRetrying(Outcome outcome, long now) {
     return outcome.retryable() && silence(now).compareTo(MAX_RETRYING) < 0;
   }

@@ -17,14 +17,7 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/**
- * The nodes without a speaker, and whether their kernels answer. They send no hello, so three
- * speakers probe each of them in every round. The other speakers probe a node only until it has
- * answered once: a speaker that never reached a node knows nothing from its silence, and neither
- * starts nor joins a vote on it.
- *
- * <p>Pure and not thread-safe. Times are those of {@link System#nanoTime}.
- */
+/** Tracks whether the nodes without a speaker respond. They send no heartbeats, so three speakers probe each of them in every round. The other speakers probe a node only until it responds once. A speaker that has never reached a node neither starts nor joins a vote on it. <p>This class does no I/O and is not thread-safe. Times come from {@link System#nanoTime}. */
 final class SpeakerlessNodes {
 
   /** The time between two rounds, and so the timeout of a probe. */
@@ -33,7 +26,7 @@ final class SpeakerlessNodes {
   /** A silent node is probed in every round for this long. Few nodes reboot faster. */
   static final Duration BRIEF_SILENCE = Duration.ofSeconds(15);
 
-  /** One lost packet starts no vote. */
+  /** A single lost packet must not start a vote. */
   private static final int MISSES = 2;
 
   /** A first probe costs an ARP request, and switches limit those. */
@@ -71,12 +64,9 @@ final class SpeakerlessNodes {
 
   private final Map<String, Tracked> nodes = new TreeMap<>();
 
-  /**
-   * The address of each Node on which no speaker runs.
-   *
-   * @param own this speaker's address, whose family is used
-   * @param running the reports of the speakers that run, this one included
-   */
+  /** Returns the address of each Node on which no speaker runs.
+ * @param own this speaker's address, whose family is used
+ * @param running the reports of the running speakers, including this one */
   static Map<String, IpAddress> find(NodeList list, IpAddress own, List<SpeakerReport> running) {
     Set<String> names = running.stream().map(SpeakerReport::node).collect(Collectors.toSet());
     // The old Node of a renamed machine has the address of a speaker.
@@ -96,12 +86,9 @@ final class SpeakerlessNodes {
     return found;
   }
 
-  /**
-   * Takes the result of {@link #find}.
-   *
-   * @param hadSpeaker whether a node still has a speaker's report
-   * @return the silent nodes that were deleted, or have got a speaker or another address
-   */
+  /** Updates the tracked nodes with the result of {@link #find}.
+ * @param hadSpeaker whether a node still has a speaker's report
+ * @return the silent nodes that were deleted, or now have a speaker or another address */
   Set<String> update(
       Map<String, IpAddress> found, Predicate<String> hadSpeaker, Voters voters, long now) {
     Set<String> dropped = silent();
@@ -118,7 +105,7 @@ final class SpeakerlessNodes {
     return dropped;
   }
 
-  /** The nodes to probe in this round. Each needs a result before the next round. */
+  /** Returns the nodes to probe in this round. Each needs a result before the next round. */
   Map<String, IpAddress> due(long now) {
     Map<String, IpAddress> due = new HashMap<>();
     Map<String, Tracked> first = new HashMap<>();
@@ -161,12 +148,11 @@ final class SpeakerlessNodes {
     return nodes.isEmpty();
   }
 
-  /** Whether each node has been probed at least once. */
   boolean areAllTried() {
     return nodes.values().stream().allMatch(node -> node.tried);
   }
 
-  /** The nodes that have answered this speaker at any time. */
+  /** Returns the nodes that have ever responded to this speaker. */
   Set<String> reached() {
     return names(node -> node.reached);
   }
@@ -193,18 +179,14 @@ final class SpeakerlessNodes {
         .collect(Collectors.toCollection(HashSet::new));
   }
 
-  /** A report without interfaces, by which {@link SignsOfLife} probes a node that was reached. */
+  /** Returns a report without interfaces for {@link SignsOfLife}, if the node was ever reached. */
   Optional<SpeakerReport> target(String name) {
     return Optional.ofNullable(nodes.get(name))
         .filter(node -> node.reached)
         .map(node -> new SpeakerReport(name, new Lane(node.address + ":0#0"), List.of(), false));
   }
 
-  /**
-   * Whether this speaker hears more than half of all nodes. A majority of the speakers is not
-   * enough, since they may all be in one rack that is cut off. The nodes that it watches stand for
-   * all that have no speaker.
-   */
+  /** Returns whether this speaker reaches more than half of all nodes. A majority of the speakers is not enough, since they may all be in one isolated rack. The nodes that this speaker watches serve as a sample of all nodes without a speaker. */
   boolean hearsMajority(Voters voters, long now) {
     List<Tracked> counted =
         nodes.values().stream().filter(node -> node.answeredWithin(MAX_SILENCE, now)).toList();

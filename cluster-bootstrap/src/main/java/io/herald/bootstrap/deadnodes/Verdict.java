@@ -2,7 +2,7 @@ package io.herald.bootstrap.deadnodes;
 
 /** The outcome of the speakers' vote on a silent node. */
 enum Verdict {
-  /** Its pods cannot serve. */
+  /** The node's pods cannot serve traffic. */
   DEAD,
   /** At least one speaker got an answer. */
   ALIVE,
@@ -22,7 +22,7 @@ enum Verdict {
     return most ? DEAD : UNSURE;
   }
 
-  /** Whether this speaker is the only one, or the one that is left of two. */
+  /** Returns whether this speaker is the only one, or the survivor of two. */
   static boolean decidesAlone(int seats, int asked) {
     return seats <= 2 && asked == 0;
   }

@@ -12,13 +12,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 
-/**
- * The speakers that have a vote, identified by their addresses. Pure.
- *
+/** The speakers that have a vote, identified by their addresses.
  * @param self this speaker's address
- * @param ring all of them, in the order that every speaker sees
- * @param silent those that this speaker misses
- */
+ * @param ring all voters, in the same order on every speaker
+ * @param silent the voters that do not respond to this speaker */
 record Voters(String self, List<String> ring, Set<String> silent) {
 
   /** A large cluster counts only this many nodes, the silent one and the initiator included. */
@@ -27,14 +24,9 @@ record Voters(String self, List<String> ring, Set<String> silent) {
   /** This many speakers watch a node that has no speaker. */
   static final int WATCHERS = 3;
 
-  /**
-   * Finds the voters in the speakers' reports, which outlive their nodes by ten minutes. A renamed
-   * node has two reports and one vote. A node that is deleted, or that Kubernetes has given up on,
-   * has none unless its speaker is heard.
-   *
-   * @param missed the names of the nodes that this speaker misses
-   * @param speakerless the nodes that are known to run no speaker any more
-   */
+  /** Finds the voters in the speakers' reports, which outlive their nodes by ten minutes. A renamed node has two reports and one vote. A node that is deleted, or that Kubernetes has given up on, has no vote unless its heartbeats arrive.
+ * @param missed the names of the nodes that do not respond to this speaker
+ * @param speakerless the nodes that are known to no longer run a speaker */
   static Voters of(
       String self,
       Map<String, SpeakerReport> reports,
@@ -64,15 +56,12 @@ record Voters(String self, List<String> ring, Set<String> silent) {
     return new Voters(own == null ? "" : own.lane().host(), List.copyOf(ring), silent);
   }
 
-  /** How many votes a majority is measured against. */
+  /** Returns the number of votes against which a majority is measured. */
   int seats() {
     return Math.min(ring.size(), MAX_VOTERS);
   }
 
-  /**
-   * How many live speakers get their turn before this one. The node's predecessors in the ring come
-   * first, because they watch it in a cluster of any size.
-   */
+  /** Returns how many live speakers get their turn before this one. The node's predecessors in the ring come first, because they watch it in a cluster of any size. */
   int turn(String host) {
     int at = ring.indexOf(host);
     int turn = 0;
@@ -86,7 +75,7 @@ record Voters(String self, List<String> ring, Set<String> silent) {
     return turn;
   }
 
-  /** As {@link #turn}, for a node without a speaker. The result is at most {@link #WATCHERS}. */
+  /** Like {@link #turn}, but for a node without a speaker. Returns at most {@link #WATCHERS}. */
   int turnWithoutSpeaker(String node) {
     int turn = 0;
     for (int i = 0; i < ring.size() && turn < WATCHERS; i++) {
@@ -99,11 +88,7 @@ record Voters(String self, List<String> ring, Set<String> silent) {
     return WATCHERS;
   }
 
-  /**
-   * The speakers to ask about a node. In a large cluster they are spread evenly over the ring,
-   * because neighbours often share a rack. Nobody replaces a silent one, or a rack that is cut off
-   * could find a majority within itself.
-   */
+  /** Returns the speakers to ask about a node. In a large cluster they are spread evenly over the ring, because neighbours often share a rack. Silent ones are not replaced, or an isolated rack could find a majority within itself. */
   Set<String> witnesses(String host) {
     List<String> others = new ArrayList<>();
     int at = ring.indexOf(self);

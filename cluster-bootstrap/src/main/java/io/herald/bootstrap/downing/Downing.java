@@ -21,15 +21,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import scala.jdk.javaapi.CollectionConverters;
 
-/**
- * Looks at the membership several times a second and removes the members that {@link DowningRule}
- * names.
- */
+/** Polls the membership and removes the members that {@link DowningRule} selects. */
 final class Downing {
   private static final Logger LOG = LoggerFactory.getLogger(Downing.class);
   private static final Duration TICK = Duration.ofMillis(250);
 
-  /** Eight missed ticks: more than a busy machine delays, less than the failure detector allows. */
+  /** A gap of eight ticks exceeds normal delays, but is within the failure detector's timeout. */
   private static final Duration LATE = Duration.ofSeconds(2);
 
   private enum Command {
@@ -54,10 +51,9 @@ final class Downing {
     this.lanes = lanes;
   }
 
-  /**
-   * @param allocators gives the speakers in reach whose allocators hold the Lease
-   * @param lanes gives the lanes of all speakers that can announce; empty where nobody reports them
-   */
+  /** Creates the actor.
+ * @param allocators supplies the reachable speakers whose allocators hold the Lease
+ * @param lanes supplies the lanes (shards) of the speakers that can announce; empty if unknown */
   static Behavior<?> create(
       DowningRule.Timeouts timeouts, Supplier<Set<Address>> allocators, Supplier<Set<Lane>> lanes) {
     return Behaviors.<Command>setup(
@@ -74,7 +70,7 @@ final class Downing {
 
   private Behavior<Command> onLook() {
     var state = cluster.state();
-    // Nearly always everybody is in reach, and there may be hundreds.
+    // Skip the work in the usual case, in which all of possibly hundreds of members are reachable.
     boolean settled =
         state.unreachable().isEmpty() && cluster.selfMember().status().equals(MemberStatus.up());
     List<DowningRule.Seen<UniqueAddress>> members = settled ? List.of() : seen(state);
@@ -102,8 +98,8 @@ final class Downing {
   private List<DowningRule.Seen<UniqueAddress>> seen(CurrentClusterState state) {
     var seen = new ArrayList<DowningRule.Seen<UniqueAddress>>();
     var announcing = lanes.get();
-    // Akka's public state does not say who calls a member unreachable.
-    // Akka Management reads the same view.
+    // Akka's public state does not say which node marked a member unreachable. Akka Management
+    // reads the same view.
     var reachability = cluster.readView().reachability();
     for (Member member : Members.byAge(state)) {
       var address = member.uniqueAddress();

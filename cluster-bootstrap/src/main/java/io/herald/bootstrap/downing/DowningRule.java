@@ -10,50 +10,16 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Which members a speaker removes from its cluster, and when. Pure: time comes in as an argument.
- *
- * <p><b>Why.</b> A member out of reach does no harm, and a cut that heals needs nothing when nobody
- * was removed. But a cluster lets nobody join or leave while a member is out of reach. So one is
- * removed only when it is in somebody's way: of one that joins or leaves, of one whose last process
- * is still a member, or of one that has joined and cannot announce yet, since the oldest member,
- * which would give it its work, may be the lost one.
- *
- * <p>Nor can a lost member take back that it has called a living one unreachable, which would count
- * as out of sight for ever. Its word goes only with itself, so it is in that one's way as well.
- *
- * <p><b>By whom.</b> By one speaker alone, or both sides of a cut could remove each other: the one
- * whose allocator holds the Lease. Where nobody's has for a while, without an API server above all,
- * by the oldest speaker in reach of the larger part; of equal parts the one with the oldest of all
- * counts as the larger. A smaller part cannot tell a cut from the death of all others, so it does
- * not wait for ever: once somebody has waited for {@link Timeouts#unreachable()} plus {@link
- * #HEAD_START}, its oldest speaker decides, full member or not, and after each further timeout the
- * next one too. If both sides of a cut remove each other in this way, they merge when it heals.
- *
- * <p><b>When.</b> After {@link Timeouts#unreachable()} without a break, or {@link
- * Timeouts#silent()} if the hello holds it to be dead as well: two detectors that share neither
- * threads nor sockets agree. A member that somebody calls unreachable, but which has nevertheless
- * seen the newest gossip, is alive and only badly connected: it stays, whatever is reported of it.
- * A full member never removes itself. A speaker that has been on its way in or out for {@link
- * #GIVE_UP} longer than any of this takes does, whatever the cause, and starts over.
- *
- * <p>A process that did not run for a while (paused, starved, swapped) sees everybody unreachable
- * when it wakes. So when two looks lie further apart than {@code lateAfter}, all waiting starts
- * again: only what was watched counts.
- *
- * @param <M> identifies one incarnation of a member
- */
+/** Decides which members a speaker removes from its cluster, and when. The caller supplies the time. <p><b>Why.</b> An unreachable member is harmless, and a partition heals by itself if no member was removed. However, no member can join or leave while one is unreachable. So a member is removed only if it blocks another one that is joining, leaving, replacing its previous incarnation, or waiting for its shard from the oldest member. <p>A lost member also cannot retract its report that a live member is unreachable. Only its removal clears that report, so it counts as blocking that member too. <p><b>By whom.</b> Only one speaker decides, so that two sides of a partition do not remove each other: the one whose allocator holds the Lease. If none has held it for a while, the oldest reachable speaker of the majority decides; in a tie, the side with the oldest member wins. A minority cannot distinguish a partition from the death of all others. So once a member has been blocked for {@link Timeouts#unreachable()} plus {@link #HEAD_START}, the minority's oldest speaker decides, even if it is not a full member, and the next one after each further timeout. If both sides remove each other, they merge when the partition heals. <p><b>When.</b> A member must be continuously unreachable for {@link Timeouts#unreachable()}, or for {@link Timeouts#silent()} if Herald's independent heartbeats have stopped too. An unreachable member that has seen the latest gossip is alive, and stays. A full member never removes itself, but one that is stuck joining or leaving for an extra {@link #GIVE_UP} does, and starts over. <p>After a stall, a process sees all members as unreachable. So all timers restart if two calls are more than {@code lateAfter} apart.
+ * @param <M> identifies one incarnation of a member */
 public final class DowningRule<M> {
-  /**
-   * How long a silent member's word against a living one stands, at most. Where only the link
-   * between the two is cut, gossip through a third shows well within this time that both live.
-   */
+  /** How long a silent member may keep a live one marked unreachable. If only the link between them is down, gossip through a third member shows well within this time that both are alive. */
   private static final Duration LAST_WORD = Duration.ofSeconds(10);
 
-  /** A larger part that is only cut off acts this much sooner, so that its cluster survives. */
+  /** A majority acts this much sooner than a minority, so that its cluster survives. */
   private static final Duration HEAD_START = Duration.ofSeconds(15);
 
-  /** Far more than joining or leaving takes when nobody is in the way. */
+  /** This is far longer than joining or leaving takes when nothing blocks it. */
   private static final Duration GIVE_UP = Duration.ofSeconds(90);
 
   private final Timeouts timeouts;
@@ -66,41 +32,35 @@ public final class DowningRule<M> {
   private @Nullable Duration blockedSince;
   private @Nullable Duration selfWaitsSince;
 
-  /**
-   * @param timeouts how long a member must be unreachable before it is removed
-   * @param lateAfter time between two looks from which on this process counts as having stalled
-   * @param start the present, on a clock that never goes back
-   */
+  /** Creates the rule.
+ * @param lateAfter the gap between two calls above which this process counts as stalled
+ * @param start the current time on a monotonic clock */
   public DowningRule(Timeouts timeouts, Duration lateAfter, Duration start) {
     this.timeouts = timeouts;
     this.lateAfter = lateAfter;
     this.lastLook = start;
   }
 
-  /**
-   * How long members must be lost before they are removed.
-   *
-   * @param unreachable by the word of the cluster's own failure detector alone; also how long
-   *     nobody must have allocated before the larger part decides
-   * @param silent when the hello holds them to be dead, too
-   */
+  /** How long members must be lost before they are removed.
+ * @param unreachable applies if only Akka's failure detector reports them; also how long the Lease must have no holder before the majority decides
+ * @param silent applies if Herald's heartbeats have stopped too */
   public record Timeouts(Duration unreachable, Duration silent) {}
 
-  /** Where an allocator in reach holds the Lease. */
+  /** The location of a reachable allocator that holds the Lease. */
   public enum Allocator {
     HERE,
     ELSEWHERE,
     NOWHERE
   }
 
-  /** How far a member has come. */
+  /** A member's stage in its life cycle. */
   public enum Stage {
     UP,
-    /** A member that can announce nothing yet. */
+    /** The member is up but cannot announce yet. */
     STARTS,
-    /** On its way in or out, for which the cluster has to agree. */
+    /** The member is joining or leaving, which requires gossip convergence. */
     WAITS,
-    /** To be removed, as soon as the cluster agrees. */
+    /** The member is down, and will be removed once gossip converges. */
     GONE;
 
     boolean isMember() {
@@ -108,15 +68,12 @@ public final class DowningRule<M> {
     }
   }
 
-  /**
-   * One member as this speaker sees it.
-   *
-   * @param id its incarnation
-   * @param reachable whether nobody in the cluster calls it unreachable
-   * @param silent whether the hello considers it dead
-   * @param seenGossip whether it has the newest gossip, so is alive and connected
-   * @param accuses the members that it calls unreachable
-   */
+  /** One member as this speaker sees it.
+ * @param id its incarnation
+ * @param reachable whether no member has marked it unreachable
+ * @param silent whether Herald's heartbeats consider it dead
+ * @param seenGossip whether it has the latest gossip, and is therefore alive and connected
+ * @param accuses the members that it has marked unreachable */
   public record Seen<M>(
       M id,
       boolean self,
@@ -138,13 +95,9 @@ public final class DowningRule<M> {
     }
   }
 
-  /**
-   * Looks at the membership; to be called often, and on every change.
-   *
-   * @param members the oldest first
-   * @param now the present, on the clock of {@code start}
-   * @return the members to remove now, in the order given; often empty
-   */
+  /** Returns the members to remove now, in the given order. Call this often and on every change.
+ * @param members all members, the oldest first
+ * @param now the current time on the clock of {@code start} */
   public Set<M> look(List<Seen<M>> members, Allocator allocator, Duration now) {
     if (now.minus(lastLook).compareTo(lateAfter) > 0) {
       unreachableSince.clear();
@@ -187,7 +140,7 @@ public final class DowningRule<M> {
     return unreachable;
   }
 
-  /** The lost members that call one unreachable which is not lost. */
+  /** Returns the lost members that have marked a live member unreachable. */
   private static <M> Set<M> accusing(List<Seen<M>> members) {
     var living = members.stream().filter(Seen::takesPart).map(Seen::id).collect(Collectors.toSet());
     return members.stream()
@@ -212,7 +165,7 @@ public final class DowningRule<M> {
             now);
   }
 
-  /** Since when a condition has held without a break; {@code null} if it does not hold. */
+  /** Returns since when a condition has held continuously, or {@code null} if it does not hold. */
   private static @Nullable Duration since(@Nullable Duration before, boolean holds, Duration now) {
     return !holds ? null : before == null ? now : before;
   }
@@ -230,7 +183,7 @@ public final class DowningRule<M> {
             || (2 * here.size() == all.size() && all.get(0).takesPart()));
   }
 
-  /** Those that have been in the set without a break for long enough. */
+  /** Returns the members that have been in the set continuously for long enough. */
   private static <M> Set<M> lasting(
       Map<M, Duration> since, Set<M> now, Duration enough, Duration time) {
     since.keySet().retainAll(now);

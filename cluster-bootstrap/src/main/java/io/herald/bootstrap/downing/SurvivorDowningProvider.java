@@ -15,7 +15,7 @@ import scala.Option;
 import scala.concurrent.duration.FiniteDuration;
 import scala.jdk.javaapi.DurationConverters;
 
-/** Akka's plug-in around {@link DowningRule}; named in {@code herald-akka.conf}. */
+/** Plugs {@link DowningRule} into Akka. Named in {@code herald-akka.conf}. */
 public final class SurvivorDowningProvider extends DowningProvider {
   private final DowningRule.Timeouts timeouts;
   private final Supplier<Optional<ClusterView>> clusterView;

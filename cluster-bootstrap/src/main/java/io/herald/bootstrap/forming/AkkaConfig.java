@@ -13,18 +13,18 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Akka's configuration as it follows from Herald's settings. */
+/** Derives Akka's configuration from Herald's settings. */
 public final class AkkaConfig {
-  /** Name of every actor system; part of the addresses that speakers know each other by. */
+  /** The name of every actor system, which is part of the speakers' Akka addresses. */
   public static final String SYSTEM = "herald";
 
-  /** To members without this role, speakers of version 0.0.2 connect without encryption. */
+  /** Speakers of version 0.0.2 connect without encryption to members that lack this role. */
   private static final String ENCRYPTS = "encrypts";
 
-  /** Akka counts from when the next heartbeat was due, which is on average this much later. */
+  /** Akka measures a pause from when the next heartbeat was due, on average this much later. */
   private static final Duration BEFORE_THE_NEXT = Duration.ofSeconds(1);
 
-  /** Enough for some 200 speakers, and less than the heap has room for. */
+  /** This is enough for about 200 speakers, and fits in the heap. */
   private static final int MAX_CONNECTIONS = 1000;
 
   private AkkaConfig() {}
@@ -46,7 +46,7 @@ public final class AkkaConfig {
     values.put("akka.remote.artery.bind.port", network.meshPort());
     values.put("akka.loglevel", logLevel(settings.log().level()));
     if (settings.encryption().isOn()) {
-      // SpeakerTls does it.
+      // SpeakerTls provides the TLS engines.
       values.put("akka.remote.artery.transport", "tls-tcp");
       values.put("akka.cluster.roles", List.of(ENCRYPTS, MultiAddressGate.ROLE));
     } else {
@@ -86,13 +86,13 @@ public final class AkkaConfig {
     values.put(
         "akka.cluster.failure-detector.acceptable-heartbeat-pause",
         settings.cluster().unreachableAfter().minus(BEFORE_THE_NEXT));
-    // The hand-over before a planned stop; Akka would cut it off after its default of 5 s.
+    // The handover runs in this phase, which Akka would abort after 5 s by default.
     values.put(
         "akka.coordinated-shutdown.phases.before-service-unbind.timeout",
         settings.cluster().leaveTimeout());
     String folder = settings.cluster().stateFolder();
     if (!folder.isEmpty()) {
-      // Not in herald-akka.conf: the receptionist's replicator copies that and would write here.
+      // In herald-akka.conf, the receptionist's replicator would inherit these and write here too.
       values.put("akka.cluster.distributed-data.durable.keys", FileDurableStore.KEYS);
       values.put("akka.cluster.distributed-data.durable.folder", folder);
     }

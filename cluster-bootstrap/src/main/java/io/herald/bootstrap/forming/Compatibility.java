@@ -11,15 +11,12 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Whether this speaker can talk to those that it is about to join. If it cannot, an update has to
- * stop at its first node and say why.
- */
+/** Checks whether this speaker can communicate with the cluster that it is about to join. If it cannot, a rolling update must stop at the first node and log the reason. */
 final class Compatibility {
   private static final Logger LOG = LoggerFactory.getLogger(Compatibility.class);
   private static final int ANSWER_MILLIS = 1000;
 
-  /** Releases before version 0.0.2 have no page. */
+  /** Releases before version 0.0.2 do not serve the status page. */
   private static final String PAGE = "/herald/ui/";
 
   private static final String WAY =
@@ -33,7 +30,7 @@ final class Compatibility {
     this.settings = settings;
   }
 
-  /** Whether this speaker cannot join those; logs each new reason. Blocks as {@link #obstacle}. */
+  /** Returns whether there is an {@link #obstacle}, and logs it if it has changed. */
   boolean logObstacle(Collection<String> hosts) {
     String obstacle = obstacle(hosts).orElse("");
     if (!obstacle.isEmpty() && !obstacle.equals(lastObstacle)) {
@@ -43,7 +40,7 @@ final class Compatibility {
     return !obstacle.isEmpty();
   }
 
-  /** What is in the way, and the fix; empty when nothing is. Blocks for some seconds at most. */
+  /** Returns the incompatibility and its fix, if any. Blocks for a few seconds at most. */
   Optional<String> obstacle(Collection<String> hosts) {
     boolean encrypts = settings.encryption().isOn();
     for (String host : hosts) {
@@ -61,7 +58,7 @@ final class Compatibility {
         return Optional.of("the speaker at " + host + " is of a release that is too old" + WAY);
       }
       if (dialect == Dialect.ENCRYPTED) {
-        // Then all members do.
+        // If one member encrypts, all of them do.
         return Optional.empty();
       }
     }

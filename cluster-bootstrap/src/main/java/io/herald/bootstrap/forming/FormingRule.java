@@ -6,31 +6,8 @@ import java.util.HashSet;
 import java.util.Set;
 import java.util.SortedSet;
 
-/**
- * When a speaker that found no cluster may form one of its own. Time comes in as an argument.
- *
- * <p>Cluster Bootstrap's own rule waits until every listed contact point has answered, so one node
- * that is listed and switched off keeps all others out of a cluster for ever. A timeout alone is no
- * better: slow speakers miss each other's answers, and each forms a cluster. But the kernel accepts
- * a connection however slow the process is. So a speaker is <i>present</i> if its management port
- * is open, whether it has answered or not, and all agree on who is first.
- *
- * <ul>
- *   <li>An existing cluster, heard from anyone, is always joined.
- *   <li>The first present speaker in address order forms the cluster when the list has been the
- *       same for {@code stableMargin}, or for {@code missingNodeGrace} if a listed speaker is
- *       absent: switched off, not started yet, or behind a firewall.
- *   <li>It waits one turn, three times that grace, while a present speaker has not answered: that
- *       one may be in a cluster.
- *   <li>A first speaker that is stuck must not block the rest: the second goes ahead after two
- *       turns, the third after three, and so on, counted from when they first saw it.
- * </ul>
- *
- * <p>A speaker that does not hear itself is not on the list of the others; it never forms a
- * cluster, because nobody would find it.
- *
- * @param <A> a speaker's address
- */
+/** Decides when a speaker that found no cluster may form one. The caller supplies the time. <p>Cluster Bootstrap's default rule waits for every listed contact point, so one powered-off node blocks all others forever. A plain timeout lets slow speakers miss each other's responses and form separate clusters. However, the kernel accepts connections even for a slow process. A speaker therefore counts as <i>present</i> if its management port is open. <ul> <li>A speaker always joins an existing cluster if any speaker reports one. <li>The first present speaker in address order forms the cluster once the list has been stable for {@code stableMargin}, or for {@code missingNodeGrace} if a listed speaker is absent. <li>It waits one turn (three times that grace period) if a present speaker has not responded, because that speaker may be in a cluster. <li>In case the first speaker is stuck, the second proceeds after two turns, the third after three, and so on, counted from when they first saw it. </ul> <p>A speaker that does not discover itself never forms a cluster, because others would not find it.
+ * @param <A> a speaker's address */
 public final class FormingRule<A> {
   private static final int GRACES_PER_TURN = 3;
 
@@ -40,26 +17,21 @@ public final class FormingRule<A> {
   private Set<A> listed = Set.of();
   private Duration unchangedSince = Duration.ZERO;
 
-  /**
-   * @param stableMargin shortest time since the list of contact points last changed
-   * @param missingNodeGrace how long silent contact points are waited for; not less than the margin
-   */
+  /** Creates the rule.
+ * @param stableMargin how long the list of contact points must be unchanged
+ * @param missingNodeGrace how long to wait for absent speakers; at least the margin */
   public FormingRule(Duration stableMargin, Duration missingNodeGrace) {
     this.stableMargin = stableMargin;
     this.missingNodeGrace =
         missingNodeGrace.compareTo(stableMargin) < 0 ? stableMargin : missingNodeGrace;
   }
 
-  /**
-   * What one speaker sees.
-   *
-   * @param self this speaker's address as the others know it
-   * @param present the listed speakers that answer or accept connections, in the order that all
-   *     agree on
-   * @param silent those of them that have never answered
-   * @param absent the other listed speakers
-   * @param clusterMembers members of existing clusters that they told of, without this speaker
-   */
+  /** One speaker's view of the discovered speakers.
+ * @param self this speaker's address as the others know it
+ * @param present the listed speakers that respond or accept connections, in address order
+ * @param silent the present speakers that have never responded
+ * @param absent the other listed speakers
+ * @param clusterMembers the reported members of existing clusters, excluding this speaker */
   public record View<A>(
       A self,
       SortedSet<A> present,
@@ -67,14 +39,14 @@ public final class FormingRule<A> {
       Collection<A> absent,
       Collection<A> clusterMembers) {}
 
-  /** What to do. */
+  /** The speaker's next step. */
   public enum Decision {
     WAIT,
     JOIN,
     FORM
   }
 
-  /** {@code now} is on a clock that never goes back. */
+  /** Decides the next step. {@code now} must come from a monotonic clock. */
   public Decision decide(View<A> view, Duration now) {
     if (isNews(view)) {
       unchangedSince = now;
@@ -90,7 +62,7 @@ public final class FormingRule<A> {
         : Decision.WAIT;
   }
 
-  /** A speaker counts as a new first one only once, or one that keeps crashing would block all. */
+  /** A new first speaker restarts the wait only once, so that a crash loop cannot block others. */
   private boolean isNews(View<A> view) {
     Set<A> before = listed;
     listed = new HashSet<>(view.present());

@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
 public final class JoinWatch {
   private static final Logger LOG = LoggerFactory.getLogger(JoinWatch.class);
 
-  /** Joining takes a second or two. */
+  /** Joining normally takes a second or two. */
   private static final Duration INTERVAL = Duration.ofSeconds(6);
 
   private static final int MAX_CHECKED = 5;
@@ -39,7 +39,7 @@ public final class JoinWatch {
     this.compatibility = new Compatibility(settings);
   }
 
-  /** Ends by itself when the speaker is a full member, or with the actor system. */
+  /** Starts logging until the speaker is a full member or the actor system terminates. */
   public static void start(ActorSystem system, Settings settings, Set<Address> seeds) {
     new JoinWatch(system, settings, seeds).checkLater();
   }
@@ -66,7 +66,7 @@ public final class JoinWatch {
     }
   }
 
-  /** Blocks for some seconds. */
+  /** Blocks for a few seconds. */
   private void checkSeeds() {
     Set<Address> open =
         OpenPorts.among(seeds, seed -> new InetSocketAddress(Members.host(seed), meshPort));

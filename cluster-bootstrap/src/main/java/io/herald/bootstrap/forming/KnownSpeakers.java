@@ -5,13 +5,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/**
- * The last known addresses of speakers, for when the API server does not answer. Belongs to the
- * process. Thread-safe.
- *
- * <p>None is forgotten: looking for one that is gone for good costs some seconds, and missing one
- * that is there would make two clusters.
- */
+/** The last known addresses of speakers, for use while the API server is down. Thread-safe. <p>Addresses are never removed: probing a stale one costs a few seconds, whereas missing a live one would create two clusters. */
 public final class KnownSpeakers {
   private final Set<String> hosts = ConcurrentHashMap.newKeySet();
 

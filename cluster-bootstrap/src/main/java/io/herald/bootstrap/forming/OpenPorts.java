@@ -18,16 +18,16 @@ import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Finds out which TCP ports accept connections, all at the same time. */
+/** Checks in parallel which TCP ports accept connections. */
 public final class OpenPorts {
   private static final Logger LOG = LoggerFactory.getLogger(OpenPorts.class);
 
-  /** Kernels answer at once; a node that is switched off never does. */
+  /** A running kernel responds immediately, and a powered-off node never does. */
   private static final Duration TIMEOUT = Duration.ofMillis(500);
 
   private OpenPorts() {}
 
-  /** The targets whose port is open. Blocks for half a second at most, and for name lookups. */
+  /** Returns the targets whose port is open. Blocks for half a second at most, plus DNS time. */
   public static <T> Set<T> among(Collection<T> targets, Function<T, InetSocketAddress> port) {
     Map<SocketChannel, T> channels = new HashMap<>();
     Set<T> open = new HashSet<>();
@@ -58,7 +58,7 @@ public final class OpenPorts {
     return open;
   }
 
-  /** Returns whether the result is still to come. */
+  /** Starts connecting, and returns whether the connection is pending. */
   private static boolean connect(SocketChannel channel, InetSocketAddress to, Selector selector) {
     try {
       channel.configureBlocking(false);
@@ -77,7 +77,7 @@ public final class OpenPorts {
     try {
       ((SocketChannel) key.channel()).finishConnect();
     } catch (IOException e) {
-      // Refused: the channel stays unconnected.
+      // The connection was refused, so the channel stays unconnected.
     }
   }
 

@@ -33,14 +33,14 @@ import org.slf4j.LoggerFactory;
 import scala.concurrent.Future;
 import scala.jdk.javaapi.FutureConverters;
 
-/** Cluster Bootstrap's plug-in around {@link FormingRule}. Called from one actor at a time. */
+/** Applies {@link FormingRule} in Cluster Bootstrap. Called from one actor at a time. */
 public final class PatientJoinDecider implements JoinDecider {
   private static final Logger LOG = LoggerFactory.getLogger(PatientJoinDecider.class);
 
-  /** Cluster Bootstrap joins through any of these; more than a few add nothing. */
+  /** Cluster Bootstrap needs only one seed to respond, so a few are enough. */
   private static final int MAX_SEEDS = 5;
 
-  /** Between two port checks that end in waiting; each connects to every silent speaker. */
+  /** Limits the rate of port checks, each of which connects to every silent speaker. */
   private static final Duration PORT_CHECK_PAUSE = Duration.ofSeconds(2);
 
   private final FormingRule<Address> rule;
@@ -50,7 +50,7 @@ public final class PatientJoinDecider implements JoinDecider {
   private final Compatibility compatibility;
   private final WaitLog waitLog = new WaitLog(LOG, System::nanoTime);
 
-  /** The address that each contact point gave as its own, if it has ever answered. */
+  /** The Akka address that each contact point reported, if it has ever responded. */
   private final Map<ResolvedTarget, Address> answered = new HashMap<>();
 
   private long nextPortCheck = System.nanoTime();
@@ -71,7 +71,7 @@ public final class PatientJoinDecider implements JoinDecider {
     for (SeedNodesObservation observation : information.getSeedNodesObservations()) {
       answered.put(observation.contactPoint(), observation.sourceAddress());
     }
-    // Checking ports costs connections, so it is done only when it would otherwise be time to form.
+    // Port checks cost connections, so they run only just before forming a cluster.
     var view = view(information, Set.of());
     return switch (rule.decide(view, now())) {
       case WAIT -> keepProbing(view).asCompletedFuture();
@@ -103,10 +103,7 @@ public final class PatientJoinDecider implements JoinDecider {
     return KeepProbing.getInstance();
   }
 
-  /**
-   * Speakers that encrypt never form a cluster with others that they cannot talk to, so the reason
-   * is looked for only if joining takes long. Without encryption it has to be known before.
-   */
+  /** Joins the seeds. Without encryption, compatibility must be checked first. With encryption, an incompatible speaker cannot join, so the check runs only if joining is slow. */
   private Future<JoinDecision> join(Set<Address> seeds) {
     if (settings.encryption().isOn()) {
       return joinNow(seeds).asCompletedFuture();
@@ -124,13 +121,13 @@ public final class PatientJoinDecider implements JoinDecider {
     return new JoinOtherSeedNodes(seeds);
   }
 
-  /** Cluster Bootstrap asks for no other decision until this one is made. */
+  /** Cluster Bootstrap waits for this decision before it requests another. */
   private static Future<JoinDecision> inBackground(Supplier<JoinDecision> decision) {
     return FutureConverters.asScala(
         CompletableFuture.supplyAsync(decision, task -> Threads.start("herald-forming", task)));
   }
 
-  /** {@code open} are contact points that accept connections without having answered lately. */
+  /** {@code open} contains contact points that accept connections but have not responded lately. */
   private FormingRule.View<Address> view(
       SeedNodesInformation information, Set<ResolvedTarget> open) {
     var here = new HashSet<>(open);
@@ -153,7 +150,7 @@ public final class PatientJoinDecider implements JoinDecider {
     return new FormingRule.View<>(cluster.selfAddress(), present, silent, absent, members);
   }
 
-  /** Cluster Bootstrap's own times go by the time of day, which may jump. */
+  /** Returns monotonic time. Cluster Bootstrap's timestamps use the wall clock, which may jump. */
   private static Duration now() {
     return Duration.ofNanos(System.nanoTime());
   }

@@ -27,20 +27,11 @@ import scala.concurrent.duration.FiniteDuration;
 import scala.jdk.javaapi.CollectionConverters;
 import scala.jdk.javaapi.FutureConverters;
 
-/**
- * The method "kubernetes": the API server names the speakers' pods, which all have the same
- * management port. While it does not answer, every address that a speaker ever had is tried: a
- * speaker that starts again must find the others, or go on alone, without it. It replaces Akka's
- * own such method, which reads the service account's token once, so that it is refused after an
- * hour.
- *
- * <p>Each lookup has its own thread, one at a time. A list is reused for a time that grows with its
- * length, so that all speakers together ask for some ten lists a second, however many they are.
- */
+/** The discovery method "kubernetes", which lists the speakers' pods. While the API server is down, it returns all previously known addresses, so that a speaker can still rejoin. It replaces Akka's own method, which reads the service account token only once and fails after an hour. <p>Lookups run one at a time on their own threads. A result is cached for a time proportional to its length, so that all speakers together send about ten requests a second at any cluster size. */
 public final class PodDiscovery extends ServiceDiscovery {
   private static final Logger LOG = LoggerFactory.getLogger(PodDiscovery.class);
 
-  /** On a LAN; a node that is switched off never answers. */
+  /** This is enough on a LAN, and a powered-off node never responds. */
   private static final int ANSWER_TIMEOUT_MILLIS = 300;
 
   private static final Duration REUSE_PER_POD = Duration.ofMillis(100);
@@ -62,8 +53,7 @@ public final class PodDiscovery extends ServiceDiscovery {
 
   @Override
   public synchronized Future<Resolved> lookup(Lookup lookup, FiniteDuration resolveTimeout) {
-    // Bootstrap asks again after its timeout, while a slow machine may still be at the first
-    // lookup.
+    // Bootstrap retries after its timeout, while the first lookup may still be running.
     var answer = latest;
     if (answer == null || (answer.isDone() && System.nanoTime() - reuseUntil >= 0)) {
       answer =
@@ -106,7 +96,7 @@ public final class PodDiscovery extends ServiceDiscovery {
     }
   }
 
-  /** The last known addresses, for when the API server does not answer. */
+  /** Returns the last known addresses after a failed lookup. */
   private List<String> remember(Throwable failure) {
     var reason = failure.getCause() == null ? failure : failure.getCause();
     var addresses = known.all();
@@ -130,7 +120,7 @@ public final class PodDiscovery extends ServiceDiscovery {
     return new Resolved(name, CollectionConverters.asScala(targets).toVector());
   }
 
-  /** Logs once, until there is a pod again. */
+  /** Warns once when the list of pods becomes empty. */
   private void complain(boolean none) {
     if (complained.getAndSet(none) != none && none) {
       LOG.atWarn()

@@ -20,12 +20,7 @@ import org.jspecify.annotations.Nullable;
 import scala.concurrent.ExecutionContext;
 import scala.concurrent.duration.FiniteDuration;
 
-/**
- * Akka's timers on a thread that sleeps until one is due. Waking a thread costs a speaker at rest
- * more than the work that follows. Akka's own scheduler wakes 30 times a second, and each periodic
- * timer then wakes a dispatcher at a moment of its own. Here periodic timers fire together.
- * Thread-safe.
- */
+/** An Akka scheduler whose thread sleeps until a timer is due. Thread wake-ups dominate the CPU use of an idle speaker. Akka's default scheduler wakes 30 times a second, and each periodic timer wakes a dispatcher separately. This one aligns periodic timers to fire together. Thread-safe. */
 public final class TicklessScheduler extends AbstractScheduler implements Closeable {
   private static final BigInteger SECOND = BigInteger.valueOf(TimeUnit.SECONDS.toNanos(1));
 
@@ -34,18 +29,14 @@ public final class TicklessScheduler extends AbstractScheduler implements Closea
   private final Set<Timer> runOnClose = ConcurrentHashMap.newKeySet();
   private final long origin = System.nanoTime();
 
-  /** Called by Akka, as {@code akka.scheduler.implementation} says. */
+  /** Called by Akka through reflection; see {@code akka.scheduler.implementation}. */
   public TicklessScheduler(Config config, LoggingAdapter log, ThreadFactory threads) {
     this.log = log;
     clock = new ScheduledThreadPoolExecutor(1, threads);
     clock.setRemoveOnCancelPolicy(true);
   }
 
-  /**
-   * When a periodic timer that has just run is due again: after its delay, rounded to a beat that
-   * it shares with other timers. Only the first repetition moves, or one after a standstill, and by
-   * no more than half the delay or half a second.
-   */
+  /** Returns when a periodic timer is next due, rounded to a grid that it shares with other timers. Rounding moves only the first run, or one after a stall, by at most half the delay or 0.5 s. */
   static long nextBeat(long now, long delay) {
     long beat = SECOND.gcd(BigInteger.valueOf(delay)).longValue();
     return (now + delay + beat / 2) / beat * beat;
@@ -63,7 +54,7 @@ public final class TicklessScheduler extends AbstractScheduler implements Closea
     return new Timer(task, executor, due -> nextBeat(now(), nanos)).start(first);
   }
 
-  /** At a fixed rate. */
+  /** Schedules a task at a fixed rate. */
   @Override
   @SuppressWarnings("deprecation")
   public Cancellable schedule(
@@ -88,7 +79,7 @@ public final class TicklessScheduler extends AbstractScheduler implements Closea
     return System.nanoTime() - origin;
   }
 
-  /** Drops all timers but those that Akka needs to end its threads: they run at once. */
+  /** Drops all timers, but runs those that Akka needs to stop its threads. */
   @Override
   public void close() {
     clock.shutdownNow();
@@ -111,7 +102,7 @@ public final class TicklessScheduler extends AbstractScheduler implements Closea
     private final Runnable task;
     private final ExecutionContext executor;
 
-    /** From when it was due to when it is due again; {@code null} if it fires once. */
+    /** Maps one due time to the next. It is {@code null} for a one-shot timer. */
     private final @Nullable LongUnaryOperator next;
 
     private @Nullable Future<?> waiting;
@@ -134,7 +125,7 @@ public final class TicklessScheduler extends AbstractScheduler implements Closea
       return this;
     }
 
-    /** False once the scheduler is closed. */
+    /** Schedules the next run, or returns false if the scheduler is closed. */
     private synchronized boolean awaits(long due) {
       try {
         if (!over) {
@@ -159,11 +150,11 @@ public final class TicklessScheduler extends AbstractScheduler implements Closea
         task.run();
         awaits(again.applyAsLong(due));
       } catch (SchedulerException e) {
-        // That is how Akka ends the timer of an actor that has stopped.
+        // Akka throws this to cancel the timer of a stopped actor.
       }
     }
 
-    /** Whether this call has ended it. */
+    /** Finishes the timer, and returns false if it had already finished. */
     private synchronized boolean end() {
       boolean first = !over;
       over = true;

@@ -4,12 +4,9 @@ import java.time.Duration;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 
-/**
- * Logs what a speaker waits for: not during the first seconds, in which waiting is normal, and then
- * only when it has changed. Thread-safe.
- */
+/** Logs what a speaker waits for when that changes, except in the first seconds. Thread-safe. */
 final class WaitLog {
-  /** Before the first line, and between two. */
+  /** The delay before the first line, and the minimum interval between lines. */
   private static final Duration PAUSE = Duration.ofSeconds(5);
 
   private final Logger log;

@@ -6,13 +6,13 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 
-/** Says in an operator's words what keeps a speaker out of a cluster. */
+/** Explains to an operator why a speaker is not in a cluster yet. */
 final class WaitReason {
   private static final int MAX_NAMED = 5;
 
   private WaitReason() {}
 
-  /** What a speaker waits for that has found no cluster. */
+  /** Returns what a speaker waits for while it has found no cluster. */
   static String ofForming(FormingRule.View<Address> view, int managementPort) {
     Address self = view.self();
     if (view.absent().contains(self) || view.silent().contains(self)) {
@@ -31,7 +31,7 @@ final class WaitReason {
     return missing.isEmpty() ? founder : founder + ", and for " + unanswered;
   }
 
-  /** The line of a speaker that forms a cluster. */
+  /** Returns the log message for forming a cluster. */
   static String formsWithout(FormingRule.View<Address> view, int managementPort) {
     List<Address> missing = missing(view);
     return missing.isEmpty()
@@ -41,7 +41,7 @@ final class WaitReason {
             + " open that port between the nodes";
   }
 
-  /** What a speaker waits for that has asked {@code seeds} to let it join. */
+  /** Returns what a speaker waits for after sending a join request to {@code seeds}. */
   static String ofJoining(Collection<Address> seeds, boolean portOpen, int meshPort) {
     return portOpen
         ? names(seeds) + " to let this speaker join; its previous process may still be a member"
@@ -49,7 +49,7 @@ final class WaitReason {
             .formatted(meshPort, names(seeds));
   }
 
-  /** What a speaker waits for that has joined and is not a full member yet. */
+  /** Returns what a speaker waits for after joining, until it is a full member. */
   static String ofAdmission(Collection<Address> unreachable, int meshPort) {
     return unreachable.isEmpty()
         ? "all members to learn that this speaker has joined"

@@ -1,8 +1,4 @@
-/**
- * How speakers become one cluster: Akka Management Cluster Bootstrap with our own join decider,
- * which does not wait for ever for a listed speaker that is switched off, and the Akka
- * configuration that follows from the settings.
- */
+/** Forms the speakers' cluster with Akka Management Cluster Bootstrap. A custom join decider avoids waiting forever for a powered-off node. Akka's configuration is also derived here. */
 @NullMarked
 package io.herald.bootstrap.forming;
 

@@ -13,21 +13,21 @@ import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509TrustManager;
 
-/** What another speaker says on its port between speakers. */
+/** The transport that another speaker uses on its mesh port. */
 public enum Dialect {
-  /** It has a certificate. */
+  /** The speaker presents a certificate. */
   ENCRYPTED,
-  /** It ends a connection that begins with encryption. */
+  /** The speaker closes a connection that starts with a TLS handshake. */
   PLAIN,
-  /** It takes the connection and does not answer, which says nothing of how it would. */
+  /** The speaker accepts the connection but does not respond, so its transport is unknown. */
   SILENT,
-  /** Nobody is there. */
+  /** The connection fails. */
   NONE;
 
   private static final int CONNECT_MILLIS = 1000;
   private static final int ANSWER_MILLIS = 3000;
 
-  /** Goes as far as the speaker's certificate. Blocks for some seconds at most. */
+  /** Runs a TLS handshake up to the server's certificate. Blocks for a few seconds at most. */
   public static Dialect of(String host, int port) {
     AtomicBoolean encrypts = new AtomicBoolean();
     boolean connected = false;
@@ -52,12 +52,12 @@ public enum Dialect {
     }
   }
 
-  /** A speaker that stands still for a moment may encrypt all the same. */
+  /** Returns true for a silent speaker too, because it may only be stalled. */
   boolean mayEncrypt() {
     return this == ENCRYPTED || this == SILENT;
   }
 
-  /** Notes that there is a certificate, and trusts none. */
+  /** Records that the server presented a certificate, and rejects it. */
   private record Witness(AtomicBoolean seen) implements X509TrustManager {
     @Override
     public void checkServerTrusted(X509Certificate[] chain, String type)

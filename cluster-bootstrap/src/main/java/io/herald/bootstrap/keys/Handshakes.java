@@ -12,20 +12,10 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
 import scala.jdk.javaapi.CollectionConverters;
 
-/**
- * The connections to a port that have not completed the TLS handshake. Each costs some 100 KB, and
- * Akka would wait for them for ever.
- *
- * <p>Akka has no setting for that, and gives no access to a connection. But it asks for the TLS
- * engine in the very actor that has the connection, and that actor can be told that the network has
- * failed.
- */
+/** Limits the connections that have not completed the TLS handshake. Each uses about 100 KB, and Akka would wait for them forever. <p>Akka has no setting for this and does not expose its connections. However, it creates the TLS engine inside the connection's actor, and that actor stops on a network error message. */
 final class Handshakes {
 
-  /**
-   * A handshake takes some 10 ms, so a speaker gets through whatever comes in meanwhile. When a key
-   * ends, every other speaker opens its two connections anew within a second: this is room for 128.
-   */
+  /** When a key expires, each speaker reopens two connections, so this allows for 128 speakers. */
   private static final int MAX_HANDSHAKES = 256;
 
   private final ConnectionLimiter callers;
@@ -34,7 +24,7 @@ final class Handshakes {
     callers = ConnectionLimiter.of(system, MAX_HANDSHAKES);
   }
 
-  /** Call it where the engine of a new connection is made, which may stay after its handshake. */
+  /** Wraps the engine of a new connection. Call this on the thread that creates the engine. */
   SSLEngine watched(SSLEngine engine, WatchedEngine.Rules rules) {
     Optional<ActorRef> connection = current();
     var caller =
@@ -49,7 +39,7 @@ final class Handshakes {
     return new WatchedEngine(engine, rules, Optional.of(caller));
   }
 
-  /** The actor that this thread is creating. Its own constructor has covered it with a null. */
+  /** Returns the actor that this thread is creating. Akka pushes a null above it on the stack. */
   private static Optional<ActorRef> current() {
     for (ActorContext context : CollectionConverters.asJava(ActorCell.contextStack().get())) {
       if (context != null) {

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** A folder with keys: a Secret that was mounted, or what a speaker keeps for its next start. */
+/** A directory with keys: a mounted Secret, or the copy that a speaker keeps for a restart. */
 final class KeyFolder implements KeySource {
   private static final FileAttribute<?> FOR_THE_OWNER =
       PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"));
@@ -36,7 +36,7 @@ final class KeyFolder implements KeySource {
   }
 
   Map<String, byte[]> files() throws IOException {
-    // The kubelet replaces all files of a Secret at once, with another folder behind this link.
+    // The kubelet updates a Secret atomically by pointing this link at a new directory.
     Path mounted = folder.resolve("..data");
     Path at = Files.exists(mounted) ? mounted.toRealPath() : folder;
     Map<String, byte[]> files = new HashMap<>();

@@ -17,25 +17,22 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
-/** Makes a key for the speakers, with Java's keytool, which can write certificates. */
+/** Generates the speakers' key with keytool, since Java has no API to create certificates. */
 public final class KeyMaker {
   private static final String NAME = "speaker";
   private static final DateTimeFormatter TIME =
       DateTimeFormatter.ofPattern("yyyy/MM/dd HH:mm:ss").withZone(ZoneOffset.UTC);
 
-  /** Long enough: a key is replaced before, and one that was not goes on working. */
+  /** Keys are rotated much sooner, but one must keep working if rotation fails. */
   private static final String DAYS = "3650";
 
   private static final long KEYTOOL_TIMEOUT_SECONDS = 60;
 
   private KeyMaker() {}
 
-  /**
-   * Makes a key with a certificate of its own, as the files of a TLS Secret. Takes a second.
-   *
-   * @param since when the speakers begin to use it
-   * @param folder for temporary files
-   */
+  /** Generates a key and a self-signed certificate as the files of a TLS Secret.
+ * @param since the start of the certificate's validity
+ * @param folder the directory for temporary files */
   public static Map<String, byte[]> make(Instant since, Path folder) throws IOException {
     Path store = folder.resolve("new-key.p12");
     byte[] random = new byte[16];

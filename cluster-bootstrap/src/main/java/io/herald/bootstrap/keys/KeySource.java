@@ -3,17 +3,14 @@ package io.herald.bootstrap.keys;
 import java.io.IOException;
 import java.time.Instant;
 
-/** Where the speakers' keys come from. */
+/** A source of the speakers' keys. */
 interface KeySource {
 
-  /**
-   * The keys as they are there now. Blocks for some seconds at most, longer where one is made.
-   *
-   * @throws IOException saying what is in the way, and the fix
-   */
+  /** Reads the current keys. Blocks for a few seconds at most, unless it generates a key.
+ * @throws IOException with a message that names the problem and the fix */
   Keyring read() throws IOException;
 
-  /** The time by which the speakers change from one key to the next. */
+  /** Returns the time on the clock that key rotation follows. */
   default Instant now() {
     return Instant.now();
   }

@@ -16,19 +16,19 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * The speakers' key, and for a while the one before it. Pure: what holds follows from the time.
+ * The speakers' key and, during a rotation, the previous one. The caller supplies the time.
  *
  * <pre>
- *   made             since            until
- *   │ both accepted, │ both accepted, │ the new one alone
- *   │ the old used   │ the new used   │
+ *   created          since            until
+ *   │ both accepted, │ both accepted, │ only the new key
+ *   │ old key used   │ new key used   │
  * </pre>
  *
  * @param newest the key that the speakers have or are about to use
- * @param previous the one before it
- * @param since when the newest is used first
- * @param until when the previous one is refused
- * @param authorities who signed the newest, unless it is self-signed
+ * @param previous the key that it replaces
+ * @param since when the newest key is first used
+ * @param until when the previous key expires
+ * @param authorities the CAs of the newest key, unless it is self-signed
  */
 public record Keyring(
     SpeakerKey newest,
@@ -37,24 +37,20 @@ public record Keyring(
     Instant until,
     List<X509Certificate> authorities) {
 
-  /** Every speaker reads the Secret again within this time. */
+  /** The propagation time of a new key: every speaker rereads the Secret within this time. */
   static final Duration SPREAD = Duration.ofMinutes(15);
 
-  /**
-   * How long the old key is accepted after its last use. With the five minutes that it may take
-   * until somebody sees that the Secret was deleted, that makes half an hour.
-   */
+  /** How long the old key is accepted after its last use. Noticing a deleted Secret takes up to five minutes, so a whole rotation takes less than half an hour. */
   private static final Duration GRACE = Duration.ofMinutes(9);
 
-  /** The least that is left of the grace: the speakers do not all change in the same second. */
+  /** The speakers do not all switch keys at the same instant. */
   private static final Duration LEAST_GRACE = Duration.ofMinutes(1);
 
-  /** Most speakers read it again within this time; the others do when they are not understood. */
+  /** Most speakers reread the Secret within this time, and the rest when a handshake fails. */
   private static final Duration LEAST_SPREAD = Duration.ofMinutes(6);
 
   private static final Duration RENEW_AFTER = Duration.ofDays(90);
 
-  /** Clocks differ by less than this. */
   static final Duration CLOCKS = Duration.ofHours(1);
 
   private static final String KEY = "tls.key";
@@ -63,7 +59,7 @@ public record Keyring(
   private static final String PREVIOUS_KEY = "previous.key";
   private static final String PREVIOUS_CERTIFICATE = "previous.crt";
 
-  /** Times, as in 2030-01-31T12:00:00Z. */
+  /** These two files contain timestamps such as 2030-01-31T12:00:00Z. */
   private static final String SINCE = "since";
 
   private static final String PREVIOUS_UNTIL = "previous-until";
@@ -72,7 +68,7 @@ public record Keyring(
     authorities = List.copyOf(authorities);
   }
 
-  /** Reads the files of a Secret, by name. The exception names the file at fault. */
+  /** Parses the files of a Secret. The exception names the invalid file. */
   public static Keyring read(Map<String, byte[]> files) throws IOException {
     SpeakerKey newest = key(files, KEY, CERTIFICATE);
     Optional<SpeakerKey> previous =
@@ -112,14 +108,14 @@ public record Keyring(
     }
   }
 
-  /** The files of a first key, in use from {@code since} on. */
+  /** Returns the files for a first key, which is used from {@code since} on. */
   static Map<String, byte[]> first(Map<String, byte[]> made, Instant since) {
     Map<String, byte[]> files = new HashMap<>(made);
     files.put(SINCE, bytes(since));
     return files;
   }
 
-  /** The files of the keyring that follows {@code old} and brings the key {@code made}. */
+  /** Returns the files of the keyring that rotates from {@code old} to the key {@code made}. */
   static Map<String, byte[]> next(Map<String, byte[]> made, Map<String, byte[]> old, Instant now)
       throws IOException {
     Keyring before = read(old);
@@ -136,10 +132,7 @@ public record Keyring(
     return time.toString().getBytes(StandardCharsets.US_ASCII);
   }
 
-  /**
-   * Changes to the key of {@code next}. The previous key is then the one in use now: if the newest
-   * is not in use yet, it never will be, and the key before it gets no more time than it had.
-   */
+  /** Rotates to the key of {@code next}. The key in use becomes the previous key. If a rotation is still pending, its key is dropped, and the old key keeps its expiry time where possible. */
   private Keyring followedBy(Keyring next, Instant now) {
     Instant since = now.plus(SPREAD);
     Instant until = since.plus(GRACE);
@@ -159,10 +152,7 @@ public record Keyring(
     return one.isBefore(other) ? other : one;
   }
 
-  /**
-   * This keyring, as read after {@code before}. A key that somebody else issued comes without the
-   * one before it, and does not wait until everybody accepts it.
-   */
+  /** Combines this keyring with the one read before it. An externally issued key comes without its predecessor and without a propagation delay, so both are added here. */
   Keyring after(Keyring before, Instant now) {
     if (previous.isPresent()) {
       return this;
@@ -172,11 +162,7 @@ public record Keyring(
         : before.followedBy(this, now);
   }
 
-  /**
-   * Whether a key that was issued elsewhere replaces this one: it is newer, or a speaker made this
-   * one. The nodes see an issued key at different times, and the last one must not bring back an
-   * older key.
-   */
+  /** Returns whether an externally issued key replaces this one, because it is newer or this one is self-signed. Nodes see an issued key at different times, and must not restore an older one. */
   boolean givesWayTo(SpeakerKey issued) {
     X509Certificate own = newest.certificate();
     return !own.equals(issued.certificate())
@@ -184,15 +170,12 @@ public record Keyring(
             || issued.certificate().getNotBefore().after(own.getNotBefore()));
   }
 
-  /** Whether it is time for another key. A key for the far future was made by a wrong clock. */
+  /** Returns whether rotation is due. A start in the far future comes from a wrong clock. */
   boolean isOld(Instant now) {
     return since.plus(RENEW_AFTER).isBefore(now) || since.isAfter(now.plus(CLOCKS));
   }
 
-  /**
-   * How long the keys that are used and accepted stay the same, up to {@code most}. A change of the
-   * last second counts as one to come: whoever looked a moment ago may have missed it.
-   */
+  /** Returns the time until the used or accepted keys change, up to {@code most}. A change in the last second counts as due now, because the caller may have just missed it. */
   Duration unchangedFor(Instant now, Duration most) {
     return Stream.of(since, until)
         .filter(change -> previous.isPresent() && change.isAfter(now.minusSeconds(1)))
@@ -210,11 +193,7 @@ public record Keyring(
     return keys;
   }
 
-  /**
-   * The certificates to accept now. An authority vouches for keys that were taken back as well. So
-   * it counts only for a speaker that has just started, which does not know the others' key until
-   * they change to the one that was issued last.
-   */
+  /** Returns the certificates to accept now. A CA also validates revoked keys, so it is trusted only while a key is new and its predecessor, which other speakers may still use, is unknown. */
   Set<X509Certificate> trusted(Instant now) {
     Set<X509Certificate> trusted = new LinkedHashSet<>();
     accepted(now).forEach(key -> trusted.add(key.certificate()));

@@ -10,10 +10,7 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedKeyManager;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Shows the same certificate to everybody. Java's own key manager encrypts the key for its store
- * and decrypts it again: a second of processor time in a speaker that has just started.
- */
+/** A key manager for a single key. Java's own key manager encrypts and decrypts the key in a key store, which costs a second of CPU time at startup. */
 final class OneKey extends X509ExtendedKeyManager {
   private static final String ALIAS = "own";
 
@@ -27,7 +24,7 @@ final class OneKey extends X509ExtendedKeyManager {
     return new KeyManager[] {new OneKey(key)};
   }
 
-  /** The types are names of algorithms, some with that of the issuer's signature behind a "_". */
+  /** A type is an algorithm name, optionally followed by "_" and the issuer's algorithm. */
   private @Nullable String alias(String... types) {
     var algorithm = key.key().getAlgorithm();
     return Stream.of(types).anyMatch(type -> type.split("_", 2)[0].equals(algorithm))

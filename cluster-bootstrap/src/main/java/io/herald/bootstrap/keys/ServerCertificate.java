@@ -15,7 +15,7 @@ import javax.net.ssl.SSLEngine;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The certificate of a port for HTTPS, read again when its file has changed. Thread-safe. */
+/** The certificate of an HTTPS port, which is reloaded when its file changes. Thread-safe. */
 public final class ServerCertificate {
   private static final Logger LOG = LoggerFactory.getLogger(ServerCertificate.class);
 
@@ -24,11 +24,8 @@ public final class ServerCertificate {
   private SSLContext context;
   private FileTime changed;
 
-  /**
-   * The certificate in a folder with {@code tls.crt} and {@code tls.key}.
-   *
-   * @throws StartException when they cannot be used
-   */
+  /** Loads {@code tls.crt} and {@code tls.key} from the directory.
+ * @throws StartException if they are missing or invalid */
   public ServerCertificate(ActorSystem system, Path folder) {
     this.folder = folder;
     this.handshakes = new Handshakes(system);

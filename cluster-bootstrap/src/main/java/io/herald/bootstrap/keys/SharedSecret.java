@@ -12,19 +12,14 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * The Secret that all speakers read their keys from. A speaker that finds none makes it, and one
- * that finds an old key replaces it; if several do, the first counts. Keys that somebody else
- * issues come into use through the Secret as well, so that speakers with and without the issued key
- * understand each other meanwhile.
- */
+/** The Secret from which all speakers read their keys. Any speaker creates it if it is missing, and rotates an old key; the first write wins. Externally issued keys also go through the Secret, so that speakers can communicate while only some of them have the issued key. */
 final class SharedSecret implements KeySource {
   private static final Logger LOG = LoggerFactory.getLogger(SharedSecret.class);
 
-  /** The other speakers as this one finds them when it starts. */
+  /** The other speakers that are running when this one starts. */
   interface Others {
 
-    /** Whether any of them encrypts, and so has a key. */
+    /** Returns whether any of them encrypts, and therefore has a key. */
     boolean areEncrypting() throws IOException;
   }
 
@@ -35,10 +30,9 @@ final class SharedSecret implements KeySource {
   private final KeyFolder copy;
   private @Nullable Map<String, byte[]> known;
 
-  /**
-   * @param issued where the next key comes from; empty where the speakers make it
-   * @param folder of this speaker, for what the Secret held last
-   */
+  /** Creates the source.
+ * @param issued the directory with externally issued keys; empty if the speakers generate them
+ * @param folder this speaker's directory, in which it caches the Secret */
   SharedSecret(SharedFiles secret, Optional<KeyFolder> issued, Others others, Path folder) {
     this.secret = secret;
     this.issued = issued;
@@ -52,7 +46,7 @@ final class SharedSecret implements KeySource {
     return secret.now();
   }
 
-  /** A container that restarts while the API server is down goes on with the last keys. */
+  /** Falls back to the cached keys if the container restarts while the API server is down. */
   @Override
   public Keyring read() throws IOException {
     try {
@@ -65,7 +59,7 @@ final class SharedSecret implements KeySource {
           .addKeyValue("reason", e.getMessage())
           .log("the speakers' Secret cannot be read; going on with the keys that it had");
       Keyring keyring = copy.read();
-      // If the Secret turns out to be deleted, the next key is made, not another first one.
+      // If the Secret turns out to be deleted, this causes a rotation instead of a first key.
       known = copy.files();
       return keyring;
     }
@@ -100,7 +94,7 @@ final class SharedSecret implements KeySource {
     return keyring;
   }
 
-  /** A full folder does not keep a speaker from using the keys. */
+  /** Caches the keys. A failure, such as a full disk, does not prevent their use. */
   private void keep(Map<String, byte[]> files) {
     try {
       copy.write(files);
@@ -119,10 +113,7 @@ final class SharedSecret implements KeySource {
             .anyMatch(file -> !Arrays.equals(file.getValue(), before.get(file.getKey())));
   }
 
-  /**
-   * The keys in the Secret. If they cannot be used, the last good ones are put back: a speaker that
-   * starts has no other way to the keys.
-   */
+  /** Returns the keys in the Secret. If they are invalid, it restores the last valid ones, because a starting speaker has no other source of keys. */
   private Optional<Keyring> usable(Content content) throws IOException {
     try {
       return Optional.of(Keyring.read(content.files()));
@@ -145,7 +136,7 @@ final class SharedSecret implements KeySource {
   }
 
   private void create() throws IOException {
-    // If it was there before, somebody has deleted it to get another key.
+    // If the Secret existed before, it was deleted to request a rotation.
     Map<String, byte[]> files = known == null ? first() : Keyring.next(make(), known, now());
     if (secret.create(files)) {
       LOG.atInfo().addKeyValue("secret", secret).log("made a key for the speakers");
@@ -153,7 +144,7 @@ final class SharedSecret implements KeySource {
   }
 
   private Map<String, byte[]> first() throws IOException {
-    // The others would not understand this speaker's own key. An issued key they have as well.
+    // Running speakers would reject a new first key, unless it was issued to them as well.
     if (issued().isEmpty() && others.areEncrypting()) {
       throw new IOException(secret + " was deleted, and the speakers that run make the next one");
     }
@@ -165,7 +156,7 @@ final class SharedSecret implements KeySource {
     return from.isPresent() ? from.get() : KeyMaker.make(now().minus(Keyring.CLOCKS), folder);
   }
 
-  /** The issued key, as long as it can be used. */
+  /** Returns the externally issued key, if it is valid. */
   private Optional<Map<String, byte[]>> issued() {
     if (issued.isEmpty()) {
       return Optional.empty();
@@ -183,7 +174,7 @@ final class SharedSecret implements KeySource {
     }
   }
 
-  /** The files that replace these keys, if it is time. */
+  /** Returns the files that replace these keys, if rotation is due. */
   private Optional<Map<String, byte[]>> successor(Keyring keyring, Content content)
       throws IOException {
     Optional<Map<String, byte[]>> next = issued();

@@ -21,15 +21,11 @@ import java.util.regex.Pattern;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
-/**
- * A key of the speakers. It proves who they are to each other by its certificate; for signatures
- * that only speakers need to check, secrets are derived from it.
- *
+/** A key that the speakers share. They authenticate each other with its certificate, and derive secrets from it for signatures that only speakers verify.
  * @param key the private key
- * @param chain its certificate, and those between it and an authority
- */
+ * @param chain its certificate, followed by any intermediate certificates */
 public record SpeakerKey(PrivateKey key, List<X509Certificate> chain) {
-  /** The header with the {@link #token}. The API server's proxy passes it on. */
+  /** The HTTP header for the {@link #token}, which the API server's proxy forwards. */
   public static final String TOKEN_HEADER = "Herald-Token";
 
   private static final String HMAC = "HmacSHA256";
@@ -40,7 +36,7 @@ public record SpeakerKey(PrivateKey key, List<X509Certificate> chain) {
     chain = List.copyOf(chain);
   }
 
-  /** Reads a key and its certificates in PEM. */
+  /** Parses a key and its certificates in PEM format. */
   static SpeakerKey read(byte[] key, byte[] certificates) throws IOException {
     List<X509Certificate> chain = certificates(certificates);
     if (chain.isEmpty()) {
@@ -97,7 +93,7 @@ public record SpeakerKey(PrivateKey key, List<X509Certificate> chain) {
     return chain.get(0);
   }
 
-  /** What signs the hello. */
+  /** Returns the key that signs heartbeats. */
   public MeshKey hello() {
     return MeshKey.derive(secret());
   }
@@ -110,18 +106,18 @@ public record SpeakerKey(PrivateKey key, List<X509Certificate> chain) {
     return isSame(token(), text);
   }
 
-  /** Takes the same time for every difference. */
+  /** Compares in constant time. */
   private static boolean isSame(String own, String given) {
     return MessageDigest.isEqual(
         own.getBytes(StandardCharsets.US_ASCII), given.getBytes(StandardCharsets.UTF_8));
   }
 
-  /** Signs an answer to another speaker; hexadecimal. */
+  /** Returns the hexadecimal signature of a response to another speaker. */
   public String sign(String text) {
     return hmac("herald answer v1", text);
   }
 
-  /** What a client that is no speaker shows to a speaker's HTTP port. */
+  /** Returns the token with which other clients authenticate to a speaker's HTTP port. */
   public String token() {
     return hmac("herald token v1", "");
   }
@@ -148,7 +144,7 @@ public record SpeakerKey(PrivateKey key, List<X509Certificate> chain) {
     }
   }
 
-  /** Never shows the key. */
+  /** Omits the private key. */
   @Override
   public String toString() {
     return "SpeakerKey[" + certificate().getSerialNumber().toString(16) + "]";

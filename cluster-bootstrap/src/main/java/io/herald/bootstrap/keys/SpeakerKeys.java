@@ -27,23 +27,19 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * The speakers' keys as this process knows them, read again every few minutes. If the settings name
- * none, the speakers encrypt nothing. Thread-safe.
- */
+/** Holds the speakers' keys and rereads them every few minutes. If no keys are configured, the speakers do not encrypt. Thread-safe. */
 public final class SpeakerKeys implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(SpeakerKeys.class);
 
-  /** A third of {@link Keyring#SPREAD}, so that one failure does no harm. */
+  /** A third of {@link Keyring#SPREAD}, so that one failed read is harmless. */
   private static final Duration BETWEEN_READS = Duration.ofMinutes(5);
 
-  /** The least time between two reads, however often another speaker is not understood. */
+  /** Limits the rate of reads that failed handshakes trigger. */
   private static final Duration BETWEEN_ASKED_READS = Duration.ofSeconds(10);
 
-  /** No read takes this long. */
   private static final Duration STUCK = Duration.ofMinutes(3);
 
-  /** The kubelet waits longer for a speaker to start. */
+  /** This is shorter than the pod's startup probe allows. */
   private static final Duration STARTUP_TIMEOUT = Duration.ofSeconds(90);
 
   private final Settings settings;
@@ -62,11 +58,8 @@ public final class SpeakerKeys implements AutoCloseable {
     return settings.encryption().isOn();
   }
 
-  /**
-   * Waits for the keys, if the settings name any, until {@code stopping} is true.
-   *
-   * @throws StartException when they cannot be had, with the fix
-   */
+  /** Waits until the configured keys are available or {@code stopping} is true.
+ * @throws StartException if they cannot be read in time */
   public void open(BooleanSupplier stopping) {
     if (!areUsed()) {
       LOG.warn(
@@ -123,7 +116,7 @@ public final class SpeakerKeys implements AutoCloseable {
     }
   }
 
-  /** If all pods are deleted at once, one speaker stays until a new one has joined it. */
+  /** Includes terminating pods, because one speaker stays until a new one has joined it. */
   private boolean isAnotherEncrypting(SpeakerPods pods) throws IOException {
     var network = settings.network();
     for (String other : pods.addresses(beingDeleted -> true)) {
@@ -152,7 +145,7 @@ public final class SpeakerKeys implements AutoCloseable {
     TokenSecret published = tokenSecret;
     if (published != null) {
       published.publish(current().token());
-      // The keys in force may have changed during that request.
+      // The active keys may have changed during that request.
       listener.run();
     }
     progress.waits();
@@ -170,14 +163,11 @@ public final class SpeakerKeys implements AutoCloseable {
           .addKeyValue("reason", e.getMessage())
           .log("the speakers' keys cannot be read; going on with those that they have");
     }
-    // Which keys are in force also changes with time alone.
+    // The active keys also change with time, even if the Secret does not.
     listener.run();
   }
 
-  /**
-   * Waits no longer than the keys in force stay the same. The hello hears of keys only after a
-   * read, and a speaker that signs with one that the others refuse seems dead to them.
-   */
+  /** Waits for the next read, but not past a change of the active keys. Heartbeats switch keys only after a read, and a speaker that signs with an expired key appears dead to the others. */
   private void awaitNextRead() throws InterruptedException {
     long nanos = BETWEEN_READS.toNanos();
     Duration usual = Duration.ofNanos(ThreadLocalRandom.current().nextLong(nanos / 2, nanos));
@@ -192,13 +182,13 @@ public final class SpeakerKeys implements AutoCloseable {
     asked = false;
   }
 
-  /** Reads the keys without waiting for their turn: another speaker may have newer ones. */
+  /** Requests an early read, because another speaker may have newer keys. */
   void readSoon() {
     asked = true;
     loop.wake();
   }
 
-  /** Replaces the listener. It runs when the keys may have changed. */
+  /** Replaces the listener, which runs whenever the keys may have changed. */
   public void listen(Runnable next) {
     listener = next;
   }
@@ -211,17 +201,17 @@ public final class SpeakerKeys implements AutoCloseable {
     return Objects.requireNonNull(keyring, "opened, and in use");
   }
 
-  /** Only where keys are used. */
+  /** Returns the key in use. Call this only if {@link #areUsed}. */
   public SpeakerKey current() {
     return known().current(now());
   }
 
-  /** The newest first. */
+  /** Returns the accepted keys, the newest first. */
   public List<SpeakerKey> accepted() {
     return known().accepted(now());
   }
 
-  /** What signs the hello, and what else is accepted there; nothing where no keys are used. */
+  /** Returns the heartbeat signing key, then the other accepted keys; empty without keys. */
   public List<MeshKey> forHello() {
     return areUsed()
         ? Stream.concat(Stream.of(current()), accepted().stream())
@@ -235,7 +225,7 @@ public final class SpeakerKeys implements AutoCloseable {
     return known().trusted(now());
   }
 
-  /** Why the keys are no longer read; empty when they are. */
+  /** Returns why the thread that reads the keys is unhealthy, or an empty string. */
   public String stuck() {
     return loop.problem(STUCK);
   }

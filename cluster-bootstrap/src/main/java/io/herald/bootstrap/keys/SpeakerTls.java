@@ -26,18 +26,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import scala.Option;
 
-/**
- * Mutual TLS for Akka's connections between speakers: both sides show a certificate that the
- * speakers' keys vouch for. The keys may change at any time, and a connection ends when its other
- * side is no longer accepted. Thread-safe.
- */
+/** Mutual TLS for Akka's connections between speakers. The keys may change at any time, and a connection is closed when the peer's certificate is no longer accepted. Thread-safe. */
 public final class SpeakerTls implements SSLEngineProvider {
   private static final Logger LOG = LoggerFactory.getLogger(SpeakerTls.class);
 
-  /** Akka's streams close a connection in both directions at once, as this version does. */
+  /** Akka Streams closes both directions of a connection at once, as TLS 1.2 does. */
   private static final String[] PROTOCOLS = {"TLSv1.2"};
 
-  /** Between two looks at the keys for one connection, which each message would pay for. */
+  /** Checking the peer's certificate for every message would be too expensive. */
   private static final long RECHECK_NANOS = Duration.ofSeconds(1).toNanos();
 
   private static final LogPace PACE = new LogPace();
@@ -65,7 +61,7 @@ public final class SpeakerTls implements SSLEngineProvider {
         new Rules() {
           @Override
           public void failed(SSLException reason) {
-            // A failure within TLS has another type.
+            // An encrypted peer would fail with an SSLHandshakeException.
             if (!(reason instanceof SSLHandshakeException) && PACE.isNext()) {
               LOG.atWarn()
                   .addKeyValue("reason", reason.getMessage())
@@ -94,7 +90,7 @@ public final class SpeakerTls implements SSLEngineProvider {
     return Option.empty();
   }
 
-  /** A refused speaker tries again every second, and one line in ten seconds is enough. */
+  /** Allows one log line in ten seconds, because a rejected speaker retries every second. */
   private static final class LogPace {
     private static final long PAUSE_NANOS = Duration.ofSeconds(10).toNanos();
     private final AtomicLong last = new AtomicLong(System.nanoTime() - PAUSE_NANOS);
@@ -136,7 +132,7 @@ public final class SpeakerTls implements SSLEngineProvider {
     }
   }
 
-  /** Made again when the keys have changed. */
+  /** Returns the TLS context and its inputs, rebuilding them if the keys have changed. */
   private Material material() {
     SpeakerKey key = keys.current();
     Set<X509Certificate> trusted = keys.trusted();
@@ -159,7 +155,7 @@ public final class SpeakerTls implements SSLEngineProvider {
     }
   }
 
-  /** Java's own rules, and a line in the log where they refuse somebody. */
+  /** Applies Java's standard certificate validation and logs rejections. */
   private static final class Trust implements X509TrustManager {
     private final X509TrustManager rules;
 

@@ -10,15 +10,10 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Publishes the token for the speakers' read-only pages in a Secret of its own, so that users can
- * look at Herald without access to the speakers' key. Speakers never read the token from there.
- */
+/** Publishes the token for the speakers' read-only pages in a Secret of its own, so that users can inspect Herald without access to the speakers' key. Speakers never read the token from there. */
 public final class TokenSecret {
-  /** The Secret's name in Herald's namespace. */
   public static final String NAME = "herald-token";
 
-  /** The key of the token in the Secret's data. */
   public static final String KEY = "token";
 
   private static final Logger LOG = LoggerFactory.getLogger(TokenSecret.class);

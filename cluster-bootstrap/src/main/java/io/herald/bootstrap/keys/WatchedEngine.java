@@ -10,19 +10,16 @@ import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A TLS engine whose connection is judged by its {@link Rules} for as long as it lasts, not only
- * when it begins. Used by one thread at a time, like every engine.
- */
+/** A TLS engine that applies its {@link Rules} throughout the connection, not only during the handshake. Like every engine, it is used by one thread at a time. */
 final class WatchedEngine extends SSLEngine {
 
-  /** Judges the other side. By default everybody is accepted. */
+  /** Checks the peer. By default, every peer is accepted. */
   interface Rules {
 
-    /** Fails when the other side's certificate is no longer accepted. */
+    /** Throws if the peer's certificate is no longer accepted. */
     default void check(SSLSession session) throws SSLException {}
 
-    /** The handshake failed: one side does not accept the other's certificate, perhaps. */
+    /** Called when the handshake fails, for example because a certificate was rejected. */
     default void failed(SSLException reason) {}
   }
 
@@ -31,7 +28,7 @@ final class WatchedEngine extends SSLEngine {
   private final Optional<ConnectionLimiter.Connection> caller;
   private boolean established;
 
-  /** {@code caller} is told how the handshake goes, and released at its end. */
+  /** Reports the handshake's progress to {@code caller}, and releases it at the end. */
   WatchedEngine(SSLEngine tls, Rules rules, Optional<ConnectionLimiter.Connection> caller) {
     this.tls = tls;
     this.rules = rules;
@@ -76,7 +73,7 @@ final class WatchedEngine extends SSLEngine {
     }
   }
 
-  // ---- the rest is passed on
+  // The remaining methods only delegate.
 
   @Override
   public HandshakeStatus getHandshakeStatus() {

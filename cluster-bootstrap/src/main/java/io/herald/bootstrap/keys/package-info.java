@@ -1,10 +1,4 @@
-/**
- * The keys by which speakers know each other. Their connections are encrypted, and their hello and
- * the answers that others act on are signed.
- *
- * <p>All speakers have the same key, from a Secret that the first of them makes. Everybody accepts
- * a new key before anybody uses it, so it can be replaced while they run.
- */
+/** The keys with which speakers authenticate each other. Connections are encrypted, and heartbeats and cluster summaries are signed. <p>All speakers share one key, from a Secret that the first speaker creates. Every speaker accepts a new key before any speaker uses it, so keys rotate without a restart. */
 @NullMarked
 package io.herald.bootstrap.keys;
 

@@ -14,10 +14,10 @@ import java.util.TreeMap;
  * likely cause, and names the port. No I/O and no clock. Not thread-safe.
  */
 final class BlockedPorts {
-  /** A starting speaker opens its two ports some seconds apart. */
+  /** A starting speaker opens its two ports a few seconds apart. */
   private static final Duration ONE_PORT = Duration.ofSeconds(25);
 
-  /** A pod may still pull its image, or its speaker may wait for others before it joins. */
+  /** A pod may still be pulling its image, or its speaker may be waiting for others. */
   private static final Duration UNCLEAR = Duration.ofMinutes(2);
 
   private static final int MAX_NAMED = 5;
@@ -37,13 +37,13 @@ final class BlockedPorts {
     this.meshPort = meshPort;
   }
 
-  /** Notes listed speakers that are members. If one of them falls silent later, it is down. */
+  /** Records which listed speakers are members. If one stops responding later, it is just down. */
   void members(Set<String> listed, Set<String> members) {
     formerMembers.addAll(members);
     formerMembers.retainAll(listed);
   }
 
-  /** The messages that are due. Each finding is reported once, and again if it comes back. */
+  /** Returns the messages that are due. A finding is reported once, and again if it recurs. */
   List<String> see(Map<String, Open> outsiders, long nanos) {
     findings
         .entrySet()

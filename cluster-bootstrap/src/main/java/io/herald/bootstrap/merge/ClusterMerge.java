@@ -27,15 +27,12 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Keeps the {@link ClusterView} up to date. Every {@code merge-after} it asks the speakers that
- * {@link MergeProbes} names for their cluster, and carries out the verdict of {@link MergeRule}.
- */
+/** Keeps the {@link ClusterView} up to date. Every {@code merge-after}, it requests the cluster summary of the speakers that {@link MergeProbes} selects, and applies {@link MergeRule}. */
 public final class ClusterMerge {
   private static final Logger LOG = LoggerFactory.getLogger(ClusterMerge.class);
   private static final Duration BOARD_TICK = Duration.ofMillis(250);
 
-  /** What version 0.0.2 says of itself in {@code akka.cluster.app-version}. */
+  /** The {@code akka.cluster.app-version} of release 0.0.2. */
   private static final Version OLDEST = new Version("2.1.0");
 
   /** Messages that this actor sends itself. */
@@ -56,7 +53,7 @@ public final class ClusterMerge {
   private final SummaryClient client;
   private final MergeProbes probes;
 
-  /** Akka makes a new one for each change; most looks find the same. */
+  /** The last state seen. Akka creates a new instance for each change. */
   private @Nullable CurrentClusterState seen;
 
   private ClusterMerge(ActorContext<Command> context, SpeakerContext speaker) {
@@ -97,7 +94,7 @@ public final class ClusterMerge {
     return Behaviors.same();
   }
 
-  /** Whether a newcomer does not understand this cluster's plan. */
+  /** Returns whether a newer member runs a release too old to read this cluster's plan. */
   private boolean isTooOld(Member member) {
     var self = cluster.selfMember();
     return member.appVersion().compareTo(OLDEST) < 0
@@ -115,7 +112,7 @@ public final class ClusterMerge {
     cluster.down(member.address());
   }
 
-  /** A speaker on its way to another cluster must not draw that one's speakers to itself. */
+  /** A speaker that is moving to another cluster reports none, so that nobody joins it. */
   private Membership membership() {
     var reason = CoordinatedShutdown.get(context.getSystem()).getShutdownReason();
     return reason.filter(SpeakerProcess.Reason.REJOIN::equals).isPresent()

@@ -8,10 +8,7 @@ import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
-/**
- * The cluster that this speaker belongs to, and the speakers of other clusters that were heard.
- * Outlives the actor systems. Thread-safe.
- */
+/** This speaker's cluster, and the known speakers of other clusters. It outlives the actor systems. Thread-safe. */
 public final class ClusterView {
   private static final int MAX_FOREIGN_HOSTS = 64;
 
@@ -21,23 +18,17 @@ public final class ClusterView {
   private volatile Set<Lane> lanes = Set.of();
   private final Set<String> foreignHosts = ConcurrentHashMap.newKeySet();
 
-  /** The present cluster; {@link ClusterSummary#NONE} while there is none. */
+  /** Returns the current cluster, or {@link ClusterSummary#NONE} if there is none. */
   public ClusterSummary own() {
     return own;
   }
 
-  /**
-   * A speaker of another cluster was heard at this address. Its management port is asked for
-   * details.
-   */
+  /** Records a speaker of another cluster, whose management port will be queried. */
   public void foreign(String host) {
     foreignHosts.add(Membership.normalize(host));
   }
 
-  /**
-   * A host asked which cluster this is, as speakers of other clusters do. Anyone can ask, so only
-   * some are kept.
-   */
+  /** Records a host that requested the summary. Any client can, so the number is limited. */
   public void asked(String host) {
     if (foreignHosts.size() < MAX_FOREIGN_HOSTS) {
       foreignHosts.add(Membership.normalize(host));
@@ -48,7 +39,7 @@ public final class ClusterView {
     allocators = Set.copyOf(speakers);
   }
 
-  /** The speakers whose allocators hold the Lease, as far as speakers in reach have said. */
+  /** Returns the reachable speakers that report holding the allocator's Lease. */
   public Set<Address> allocators() {
     return allocators;
   }
@@ -57,12 +48,12 @@ public final class ClusterView {
     lanes = Set.copyOf(known);
   }
 
-  /** The lanes of the speakers that have reported one: only they can announce. */
+  /** Returns the lanes (shards) that speakers have reported. A speaker needs one to announce. */
   public Set<Lane> lanes() {
     return lanes;
   }
 
-  /** Replaces the listener, which gets each new identity of the own cluster. */
+  /** Replaces the listener, which is called whenever this cluster's identity changes. */
   public void onIdentity(Consumer<Optional<UUID>> listener) {
     identityListener = listener;
     listener.accept(own.identity());

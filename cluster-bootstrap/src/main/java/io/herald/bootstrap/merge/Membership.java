@@ -54,7 +54,7 @@ public record Membership(Lane self, List<Entry> members) {
             .toList());
   }
 
-  /** Sockets, Kubernetes and Akka spell the same IPv6 address differently. */
+  /** Sockets, Kubernetes and Akka format the same IPv6 address differently. */
   static String normalize(String host) {
     return IpAddress.tryParse(host).map(IpAddress::toString).orElse(host);
   }
@@ -67,7 +67,7 @@ public record Membership(Lane self, List<Entry> members) {
     return members.stream().anyMatch(member -> member.lane().equals(self) && member.full());
   }
 
-  /** Whether this speaker is the oldest of the full members that it can reach. */
+  /** Returns whether this speaker is the oldest of the full members that it can reach. */
   public boolean isOldestReachable() {
     return reachableFull().stream().limit(1).anyMatch(member -> member.lane().equals(self));
   }
@@ -80,7 +80,7 @@ public record Membership(Lane self, List<Entry> members) {
     return members.stream().map(Entry::host).collect(Collectors.toSet());
   }
 
-  /** {@link ClusterSummary#NONE} unless this speaker is a full member. */
+  /** Returns {@link ClusterSummary#NONE} unless this speaker is a full member. */
   public ClusterSummary summary() {
     if (!isFull()) {
       return ClusterSummary.NONE;

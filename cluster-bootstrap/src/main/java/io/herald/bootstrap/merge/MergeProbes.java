@@ -11,35 +11,26 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
 
-/**
- * Decides which speakers are asked for their cluster in each round, and when a verdict of {@link
- * MergeRule} has been repeated often enough to act on. No I/O and no clock.
- */
+/** Decides which speakers to query in each round, and when a verdict of {@link MergeRule} has been repeated often enough to act on. It uses no I/O and no clock. */
 public final class MergeProbes {
-  /** After so many unanswered probes a foreign speaker is forgotten; discovery finds it again. */
+  /** A foreign speaker is dropped after this many failed probes, until discovery finds it again. */
   private static final int MAX_FAILURES = 30;
 
   private static final int ROUNDS_TO_REJOIN = 2;
 
-  /** The other side asks back within a round, and needs another to spread what it has removed. */
+  /** The other cluster needs one round to query this one, and another to gossip its removals. */
   private static final int ROUNDS_TO_REJOIN_LATER = 4;
 
-  /**
-   * What is known of one speaker.
-   *
-   * @param rejoins in how many rounds in a row the verdict was to join the cluster {@code identity}
-   * @param failures probes without an answer since the last answer
-   */
+  /** The recent probe results for one speaker.
+ * @param rejoins the consecutive rounds whose verdict was to join the cluster {@code identity}
+ * @param failures the consecutive probes without a response */
   private record History(Verdict verdict, Optional<UUID> identity, int rejoins, int failures) {
     static final History NONE = new History(Verdict.SAME, Optional.empty(), 0, 0);
   }
 
-  /**
-   * The result of one answer.
-   *
-   * @param changed whether the last answer of this speaker had another verdict
-   * @param rejoinNow whether the verdict to rejoin is confirmed
-   */
+  /** The result of one response.
+ * @param changed whether the verdict differs from the previous one for this speaker
+ * @param rejoinNow whether the verdict to rejoin is confirmed */
   public record Outcome(Verdict verdict, boolean changed, boolean rejoinNow) {}
 
   private final ClusterView view;
@@ -48,21 +39,20 @@ public final class MergeProbes {
   private Set<String> behind = Set.of();
   private int turn;
 
-  /** {@code view} has the hosts that may be in another cluster. */
   public MergeProbes(ClusterView view) {
     this.view = view;
   }
 
-  /** Call it whenever the membership has changed. */
+  /** Call this whenever the membership changes. */
   public void update(Membership own) {
     view.own(own.summary());
     Set<String> present = own.hosts();
-    // A former member may live on in another cluster, behind a cut that heals.
+    // A former member may be alive in another cluster, behind a partition that will heal.
     members.stream().filter(host -> !present.contains(host)).forEach(view::foreign);
     members = present;
   }
 
-  /** The hosts to ask in this round: all foreign ones, and one doubtful member in turn. */
+  /** Returns the hosts to query: all foreign ones, and one suspect member in rotation. */
   public Set<String> nextRound(Membership own) {
     if (!own.hasJoined()) {
       return Set.of();
@@ -86,10 +76,7 @@ public final class MergeProbes {
     return hosts;
   }
 
-  /**
-   * The members that are unreachable, or have lacked our gossip for two rounds. One that has
-   * removed us before it ever had a connection to us goes on answering heartbeats.
-   */
+  /** Returns the members that are unreachable or have not seen our gossip for two rounds. A member that removed us before it ever connected to us still responds to heartbeats. */
   private List<String> doubtful(Membership own) {
     List<Entry> others = own.members().stream().filter(m -> !m.lane().equals(own.self())).toList();
     Set<String> before = behind;

@@ -7,46 +7,34 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/**
- * What a speaker does about the cluster that another speaker describes.
- *
- * <p>Of two clusters the one with fewer members gives way; of equals, the one with the lower
- * identity. Both sides compare the same two summaries, so exactly one moves. Every release compares
- * in this way, which is why the Lease is no criterion: it passes to the cluster that stays.
- *
- * <p>Two kinds of group cannot be compared. One without a reachable full member always gives way.
- * One that still lists speakers that have moved to the other cluster removes them first.
- */
+/** Decides what a speaker does about the cluster that another speaker describes. <p>The cluster with fewer members joins the other; in a tie, the one with the lower identity does. Both sides compare the same summaries, so exactly one moves. All releases must agree on this rule, so it ignores the Lease, which passes to the surviving cluster. <p>There are two exceptions. A group without a reachable full member always joins the other. A cluster that still lists speakers that have moved to the other cluster removes them first. */
 public final class MergeRule {
   private MergeRule() {}
 
-  /** What a speaker does about a cluster that it came to know of. */
+  /** The action to take about another speaker's cluster. */
   public enum Verdict {
-    /** It is our own cluster after all. */
+    /** Both speakers are in the same cluster. */
     SAME,
-    /** Too early, or the next step is another speaker's. */
+    /** It is too early to decide, or another speaker must act first. */
     WAIT,
-    /** The other side comes to us. */
+    /** The other cluster joins this one. */
     STAY,
-    /** We remove the members that have {@link #departed} to the other side. */
+    /** This cluster removes the members that have {@link #departed} to the other one. */
     REMOVE,
-    /** We go to the other side. */
+    /** This speaker joins the other cluster. */
     REJOIN,
-    /**
-     * The other side is larger only because it counts earlier incarnations of our members. We go
-     * there unless it removes them soon, which older releases do not.
-     */
+    /** The other cluster is larger only because it counts earlier incarnations of our members. This speaker joins it unless it removes them soon, which older releases do not. */
     REJOIN_LATER
   }
 
-  /** The verdict on the answer of the speaker at {@code host}. */
+  /** Returns the verdict on the summary from the speaker at {@code host}. */
   public static Verdict decide(Membership own, String host, ClusterSummary foreign) {
     if (!own.hasJoined() || foreign.identity().isEmpty()) {
       return Verdict.WAIT;
     }
     String self = own.self().id();
     if (foreign.members().contains(self) || foreign.joining().contains(self)) {
-      // If we have removed it, it finds out by asking us.
+      // If we have removed that speaker, it finds out when it queries us.
       return own.hosts().contains(host) ? Verdict.SAME : Verdict.WAIT;
     }
     List<Entry> reachable = own.reachableFull();
@@ -87,7 +75,7 @@ public final class MergeRule {
     return weaker(own, foreign) ? Verdict.REJOIN : Verdict.STAY;
   }
 
-  /** Our unreachable members at whose addresses the other cluster has a member. */
+  /** Returns our unreachable members at whose addresses the other cluster has a member. */
   public static List<Lane> departed(Membership own, ClusterSummary foreign) {
     Set<String> addresses =
         foreign.members().stream().map(id -> new Lane(id).hostPort()).collect(Collectors.toSet());

@@ -27,13 +27,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Finds clusters that formed apart from this one, as in a cold start during a partition: speakers
- * say hello only to those that they know of. Now and then the oldest reachable member, and only it,
- * asks discovery for all speakers and notes on the {@link ClusterView} those that are no members.
- * The founder of a cluster also does so soon after founding it, when a rival is most likely.
- * Speakers that stay outside are reported in an event that names the blocked port.
- */
+/** Finds clusters that formed separately, as in a cold start during a partition. Heartbeats cannot find them, because they go only to known speakers. The oldest reachable member periodically runs discovery and records non-members in the {@link ClusterView}. A founder also does so soon after forming its cluster. Speakers that stay outside are reported in an event with the blocked port. */
 public final class OutsiderWatch {
   private static final Logger LOG = LoggerFactory.getLogger(OutsiderWatch.class);
   private static final Duration LOOKUP_TIMEOUT = Duration.ofSeconds(3);
@@ -150,7 +144,7 @@ public final class OutsiderWatch {
     return Behaviors.same();
   }
 
-  /** Logs each change once: the API server may be away for long. */
+  /** Logs only when discovery starts or stops failing, because an outage may be long. */
   private void explain(@Nullable Throwable failure) {
     boolean fails = failure != null;
     if (fails != failing) {

@@ -15,20 +15,17 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 
-/**
- * Asks a speaker's management port which cluster it is in. Since this speaker may follow the
- * answer, the other one signs it, together with a number that was never used before.
- */
+/** Requests the cluster summary from a speaker's management port. This speaker may act on the response, so the other speaker signs it together with a nonce. */
 public final class SummaryClient {
-  /** The request's header with the number. */
+  /** The request header with the nonce. */
   public static final String NONCE = "Herald-Nonce";
 
-  /** The answer's header with the signature. */
+  /** The response header with the signature. */
   public static final String SIGNATURE = "Herald-Signature";
 
   private static final long REQUEST_TIMEOUT_MILLIS = 2000;
 
-  /** Enough for some 10,000 members. */
+  /** This is enough for about 10,000 members. */
   private static final long MAX_RESPONSE_BYTES = 1 << 20;
 
   private static final int NONCE_BYTES = 16;
@@ -45,7 +42,7 @@ public final class SummaryClient {
     this.keys = keys;
   }
 
-  /** Fails without a valid answer within two seconds. */
+  /** Requests the summary, and fails unless a valid response arrives within two seconds. */
   CompletionStage<ClusterSummary> ask(String host) {
     byte[] bytes = new byte[NONCE_BYTES];
     random.nextBytes(bytes);
@@ -60,7 +57,7 @@ public final class SummaryClient {
         .orTimeout(REQUEST_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
   }
 
-  /** Whether it is such a number, and so cannot change the meaning of what is signed after it. */
+  /** Returns whether the nonce is well-formed, so that it cannot alter the signed text after it. */
   public static boolean isNonce(String text) {
     return NUMBER.matcher(text).matches();
   }

@@ -9,7 +9,7 @@ import java.util.UUID;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** JSON of a {@link ClusterSummary}, as one speaker's management port tells another. */
+/** The JSON format in which speakers exchange a {@link ClusterSummary}. */
 public final class SummaryFormat {
   private static final Pattern LANE = Pattern.compile("[^\\s#@/]+:\\d{1,5}#-?\\d{1,19}");
 
@@ -43,7 +43,7 @@ public final class SummaryFormat {
     return Json.texts(summary, name).stream().map(SummaryFormat::lane).collect(Collectors.toSet());
   }
 
-  /** This speaker may go where it leads. */
+  /** Validates a member's address, because this speaker may connect to it. */
   private static String lane(String text) {
     if (!LANE.matcher(text).matches()) {
       throw new IllegalArgumentException("\"" + text + "\" is no member");

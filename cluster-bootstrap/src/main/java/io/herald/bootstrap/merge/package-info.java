@@ -1,10 +1,4 @@
-/**
- * How two clusters of the same speakers become one again.
- *
- * <p>The hello carries a summary of its speaker's cluster. If a foreign summary persists, one pure
- * rule, the same on both sides, says which side gives way. Its speakers replace their actor
- * systems, each as it hears of it, while their wires go on answering.
- */
+/** Merges two clusters of the same speakers. <p>Heartbeats carry the identity of the sender's cluster. If a foreign cluster persists, both sides apply the same pure rule to decide which one moves. Each of its speakers then replaces its actor system, while it keeps answering ARP and NDP. */
 @NullMarked
 package io.herald.bootstrap.merge;
 

@@ -12,12 +12,9 @@ import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.Stream;
 
-/**
- * The allocator, its pools and its configuration. Nodes whose allocator does not act export only
- * that it does not, so that sums over all nodes are right.
- */
+/** Metrics for the allocator, its pools and its configuration. Only the active allocator exports most of them, so that sums over all nodes are correct. */
 public final class AllocatorMetrics {
-  /** A host that answers for every address would make as many series as the pools are large. */
+  /** Limits the number of series if a host answers for every address in the pools. */
   private static final int MAX_QUARANTINED = 100;
 
   private final Registrar registrar;
@@ -28,7 +25,6 @@ public final class AllocatorMetrics {
     this.status = status;
   }
 
-  /** Call it once for each registry. */
   public static void register(Registrar registrar, SpeakerState state) {
     register(registrar, state::allocator, state.trend());
   }
@@ -54,7 +50,7 @@ public final class AllocatorMetrics {
     whileActing(Catalogue.PROBLEMS, AllocatorMetrics::errors);
     whileActing(Catalogue.UNASSIGNED, now -> now.unassigned().size());
     whileActing(Catalogue.PLAN_MESSAGE, AllocatorStatus::planMessageShare);
-    // Each reason has a series even at 0, so that an alert sees it rise.
+    // Each reason has a series even at 0, so that an alert can detect an increase.
     registrar.perItem(
         Catalogue.UNANNOUNCED,
         () -> status.get().holding() ? List.of(Unannounced.Cause.values()) : List.of(),
@@ -75,7 +71,7 @@ public final class AllocatorMetrics {
         one -> one.getValue().mac().map(MacAddress::toString).orElse(""));
   }
 
-  /** Problems that keep an earlier configuration in force. */
+  /** Counts the problems that keep an earlier configuration active. */
   private static long errors(AllocatorStatus status) {
     return status.problems().stream().filter(ConfigurationProblem::isError).count();
   }

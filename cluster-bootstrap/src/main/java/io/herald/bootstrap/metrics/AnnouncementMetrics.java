@@ -6,12 +6,12 @@ import io.herald.actors.snapshot.ServiceKey;
 import io.herald.announcer.takeover.AnnouncedAddress;
 import java.util.Map;
 
-/** The plan, what this node announces of it, and the nodes that fail a check. */
+/** Metrics for the plan, this node's announcements, and nodes that fail a check. */
 public final class AnnouncementMetrics {
   private static final String LAYER2 = "layer2";
   private static final String BGP = "bgp";
 
-  /** Seconds: most takeovers take milliseconds, after a question to the LAN tens of them. */
+  /** In seconds. Most takeovers take milliseconds, or tens of them after an ARP probe. */
   private static final double[] TAKEOVER_BOUNDS = {
     0.005, 0.01, 0.025, 0.05, 0.1, 0.2, 0.4, 0.8, 1.5, 3, 10
   };

@@ -7,18 +7,18 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 
-/** The other stations that were seen to claim an address that this node announces. Thread-safe. */
+/** The other hosts that recently claimed an address that this node announces. Thread-safe. */
 final class Answerers {
 
-  /** How long a station counts after it was seen: two refreshes, each of which asks for it. */
+  /** Covers two refresh intervals, each of which probes for other hosts. */
   static final Duration REMEMBERED = Duration.ofSeconds(150);
 
-  /** For each address: forged frames have a new hardware address each. */
+  /** The limit is per address, because each forged frame may have a new MAC address. */
   static final int MAX_STATIONS = 4;
 
   private final Map<IpAddress, Map<MacAddress, Long>> seen = new HashMap<>();
 
-  /** One station too many is ignored. */
+  /** Records a claim. Hosts beyond the limit are ignored. */
   synchronized void saw(IpAddress address, MacAddress mac, long nanos) {
     Map<MacAddress, Long> stations = seen.computeIfAbsent(address, unused -> new HashMap<>());
     forgetBefore(stations, nanos - REMEMBERED.toNanos());

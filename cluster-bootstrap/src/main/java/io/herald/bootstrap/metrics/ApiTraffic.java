@@ -23,10 +23,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
 
-/**
- * Counts the traffic with the Kubernetes API over all connections of this process, one at a time.
- * Thread-safe.
- */
+/** Counts Kubernetes API traffic over this process's successive connections. Thread-safe. */
 public final class ApiTraffic {
   private static final List<String> RESULTS = List.of("written", "conflict", "gone", "failed");
 
@@ -43,10 +40,7 @@ public final class ApiTraffic {
     }
   }
 
-  /**
-   * Counts what goes through the result until it is closed. {@code silence} is the time since the
-   * server last answered.
-   */
+  /** Wraps the API to count its traffic. {@code silence} is the time since the last response. */
   public KubernetesApi observe(KubernetesApi api, Supplier<Duration> silence) {
     Observed observed = new Observed(api, silence);
     open.set(Optional.of(observed));

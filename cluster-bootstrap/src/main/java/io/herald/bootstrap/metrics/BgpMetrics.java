@@ -3,11 +3,10 @@ package io.herald.bootstrap.metrics;
 import io.herald.bgp.Session;
 import io.herald.bgp.node.NodeBgp;
 
-/** The sessions of this node's router; registered only where there is one. */
+/** Metrics for this node's BGP sessions, which are registered only if BGP is enabled. */
 public final class BgpMetrics {
   private BgpMetrics() {}
 
-  /** Call it once for each registry. */
   public static void register(Registrar registrar, NodeBgp bgp) {
     registrar.perItem(
         Catalogue.BGP_SESSION_UP,

@@ -316,7 +316,7 @@ public final class Catalogue {
     return group;
   }
 
-  /** Metrics that belong together; {@code where} says which nodes export them. */
+  /** A group of related metrics. {@code where} says which nodes export them. */
   record Group(String title, String where, List<Metric> metrics) {
 
     private Metric counter(String name, String help, String... labels) {

@@ -9,15 +9,11 @@ import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/**
- * The text that {@code /metrics} serves. The library writes it and refuses a gauge that is called
- * {@code ..._total} and a counter that is not, so the {@code TYPE} lines of some of MetalLB's
- * metrics are corrected afterwards.
- */
+/** Renders {@code /metrics}. The client library requires that counters, and only counters, end in {@code _total}. Some MetalLB names break that rule, so their {@code TYPE} lines are corrected. */
 public final class Exposition {
   private static final String TYPE = "# TYPE ";
 
-  /** The type lines that the library writes, and what they should be. */
+  /** Maps the library's TYPE lines to the correct ones. */
   private static final Map<String, String> CORRECTIONS =
       Catalogue.metrics()
           .filter(metric -> metric.type() != metric.typeByName())
@@ -28,7 +24,7 @@ public final class Exposition {
 
   private Exposition() {}
 
-  /** In Prometheus's text format, version 0.0.4, in UTF-8. */
+  /** Returns the metrics in Prometheus text format 0.0.4, encoded as UTF-8. */
   public static byte[] scrape(PrometheusRegistry registry) {
     ByteArrayOutputStream out = new ByteArrayOutputStream(16384);
     try {

@@ -8,7 +8,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.function.Supplier;
 
-/** The hello and what it says of the peers. */
+/** Metrics for heartbeats and the status of peers. */
 public final class HelloMetrics {
   private HelloMetrics() {}
 

@@ -3,14 +3,9 @@ package io.herald.bootstrap.metrics;
 import java.util.List;
 import java.util.Locale;
 
-/**
- * One metric.
- *
- * @param name the name of its series
- * @param type as the {@code TYPE} line says
- * @param labels the names of its labels, in order
- * @param help what it means, in a sentence without its full stop
- */
+/** The definition of a metric.
+ * @param labels the label names, in order
+ * @param help the description, without a final period */
 public record Metric(String name, Type type, List<String> labels, String help) {
 
   /** The type of a metric. */
@@ -29,10 +24,7 @@ public record Metric(String name, Type type, List<String> labels, String help) {
     labels = List.copyOf(labels);
   }
 
-  /**
-   * The type that the client library gives a metric of this name: it takes all names that end in
-   * {@code _total} for counters, and no others.
-   */
+  /** Returns the type that the client library infers: only {@code _total} means a counter. */
   Type typeByName() {
     if (type == Type.HISTOGRAM) {
       return type;

@@ -11,15 +11,12 @@ import java.util.Map;
 import java.util.OptionalDouble;
 import java.util.Set;
 
-/**
- * How fast pools fill: a straight line from their use an hour ago to that of now. Starts again with
- * each term of the allocator. Thread-safe.
- */
+/** Extrapolates pool usage linearly over the last hour of an allocator's term. Thread-safe. */
 final class PoolTrend {
 
   static final Duration WINDOW = Duration.ofHours(1);
 
-  /** Earlier, one new Service would look like a flood. */
+  /** With a shorter history, one new Service would suggest rapid growth. */
   static final Duration SHORTEST = Duration.ofMinutes(5);
 
   private static final Duration STEP = Duration.ofMinutes(1);
@@ -45,7 +42,7 @@ final class PoolTrend {
     samples.keySet().retainAll(names);
   }
 
-  /** Keeps the last sample before the window, which says what was in use when it began. */
+  /** Drops old samples, except for the last one, which gives the usage at the window's start. */
   private static void forgetBefore(Deque<Sample> all, long start) {
     while (all.size() > 1) {
       Sample first = all.removeFirst();
@@ -56,10 +53,7 @@ final class PoolTrend {
     }
   }
 
-  /**
-   * Seconds until the pool has no address of some family left: 0 if there is none now, empty if its
-   * use does not grow or has not been watched for long enough.
-   */
+  /** Returns the seconds until the pool runs out of an IP family, or 0 if it already has. The result is empty if usage is not growing or the history is too short. */
   synchronized OptionalDouble secondsToExhaustion(String pool, long nanos) {
     Deque<Sample> all = samples.get(pool);
     if (all == null) {

@@ -14,15 +14,12 @@ import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.Stream;
 
-/**
- * Registers metrics of the {@link Catalogue}. Most are read at the moment of the scrape, on the
- * scraper's thread.
- */
+/** Registers {@link Catalogue} metrics. Most are read during the scrape, on its thread. */
 public final class Registrar {
 
   @FunctionalInterface
   interface Series {
-    /** The values of the labels are in the metric's order. */
+    /** Adds a series. The label values must be in the metric's order. */
     void add(double value, String... labels);
   }
 
@@ -32,12 +29,12 @@ public final class Registrar {
     this.registry = registry;
   }
 
-  /** A metric without labels. */
+  /** Registers a metric without labels. */
   public void value(Metric metric, DoubleSupplier value) {
     series(metric, series -> series.add(value.getAsDouble()));
   }
 
-  /** A metric with one label and a series for each entry. */
+  /** Registers a metric with one label and a series for each entry. */
   public void perKey(Metric metric, Supplier<? extends Map<?, ? extends Number>> values) {
     series(
         metric,
@@ -47,7 +44,7 @@ public final class Registrar {
                 .forEach((key, value) -> series.add(value.doubleValue(), String.valueOf(key))));
   }
 
-  /** A metric with a series for each item. */
+  /** Registers a metric with a series for each item. */
   @SafeVarargs
   final <T> void perItem(
       Metric metric,
@@ -87,10 +84,7 @@ public final class Registrar {
     }
   }
 
-  /**
-   * A metric that is told rather than read, on any thread. The bounds of its buckets ascend and
-   * leave out infinity.
-   */
+  /** Registers a histogram and returns its thread-safe recorder. Bounds must be ascending. */
   DoubleConsumer histogram(Metric metric, double... bounds) {
     return Histogram.builder()
             .name(metric.name())

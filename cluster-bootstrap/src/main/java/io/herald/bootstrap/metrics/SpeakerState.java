@@ -20,10 +20,10 @@ import java.util.function.DoubleConsumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
-/** What this speaker does now, for metrics and {@code /state}. Thread-safe. */
+/** This speaker's current activity, for metrics and {@code /state}. Thread-safe. */
 public final class SpeakerState implements AnnouncerListener {
 
-  /** A takeover follows the loss of a node within a second; a later one has another reason. */
+  /** A takeover that comes later than this after the loss of a node has another cause. */
   private static final Duration RECENT = Duration.ofSeconds(30);
 
   private final ClusterState cluster;
@@ -66,9 +66,7 @@ public final class SpeakerState implements AnnouncerListener {
     spread = source;
   }
 
-  /**
-   * The spread addresses, whose connections may be on this node although it does not announce them.
-   */
+  /** Returns the spread addresses, which this node may serve without announcing them. */
   public List<IpAddress> spread() {
     return spread.get();
   }
@@ -109,7 +107,7 @@ public final class SpeakerState implements AnnouncerListener {
     answerers.saw(address, mac, nanoTime.getAsLong());
   }
 
-  /** The other stations that claim an address that this node announces. */
+  /** Returns the other hosts that claim an address that this node announces. */
   Set<MacAddress> rivals(IpAddress address) {
     return answerers.others(address, nanoTime.getAsLong());
   }
@@ -118,7 +116,7 @@ public final class SpeakerState implements AnnouncerListener {
     return trend;
   }
 
-  /** {@code listener} gets the seconds that each takeover took. */
+  /** Sets the listener that receives the duration of each takeover in seconds. */
   void takeoverTimes(DoubleConsumer listener) {
     takeoverTimes = listener;
   }

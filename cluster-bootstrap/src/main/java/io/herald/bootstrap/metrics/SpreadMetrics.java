@@ -4,11 +4,10 @@ import io.herald.datapath.Shares.Share;
 import java.util.List;
 import java.util.function.Supplier;
 
-/** This node's part of the spread addresses; registered only where spreading is enabled. */
+/** Metrics for this node's share of spread addresses, if spreading is enabled. */
 public final class SpreadMetrics {
   private SpreadMetrics() {}
 
-  /** Call it once for each registry. */
   public static void register(
       Registrar registrar, Supplier<List<Share>> shares, Supplier<String> problem) {
     registrar.perItem(Catalogue.SPREAD_SHARE, shares, Share::ratio, Share::address);

@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
 
-/** What happens on the node's interfaces. */
+/** Metrics for ARP and NDP traffic on the node's interfaces. */
 public final class WireMetrics {
   private WireMetrics() {}
 

@@ -5,11 +5,11 @@ import io.herald.actors.protocol.DeadNodeCommand.Withdrawn;
 import io.herald.actors.snapshot.ObjectRef;
 import java.util.Optional;
 
-/** What users read about a dead node's pods. */
+/** Describes the withdrawal of a dead node's pods to users. */
 public final class WithdrawnText {
   private WithdrawnText() {}
 
-  /** One sentence, for the state and for events. */
+  /** Returns one sentence for {@code /state} and for events. */
   public static String of(Withdrawn news) {
     String silence = "no speaker hears the node, and its kubelet does not answer: ";
     if (!news.problem().isEmpty()) {
@@ -29,7 +29,7 @@ public final class WithdrawnText {
     return number == 1 ? "1 pod was" : number + " pods were";
   }
 
-  /** The event at the Node; none if there was nothing to do. */
+  /** Returns the event for the Node, or nothing if there were no pods and no problem. */
   public static Optional<Event> event(Withdrawn news) {
     if (news.pods() == 0 && news.problem().isEmpty()) {
       return Optional.empty();

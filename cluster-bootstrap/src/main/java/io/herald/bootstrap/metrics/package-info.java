@@ -1,11 +1,4 @@
-/**
- * What a speaker tells Prometheus.
- *
- * <p>{@link io.herald.bootstrap.metrics.Catalogue} has every metric; {@code docs/metrics.md} is
- * generated from it. Most values are read from other parts at the moment of the scrape, so a series
- * ends with the thing that it is about. Only what leaves no trace is counted: takeovers, and
- * traffic with the Kubernetes API.
- */
+/** The speaker's Prometheus metrics. <p>{@link io.herald.bootstrap.metrics.Catalogue} defines every metric, and {@code docs/metrics.md} is generated from it. Most values are read from other components during the scrape, so a series disappears with its subject. Only takeovers, withdrawals and API traffic are counted here. */
 @NullMarked
 package io.herald.bootstrap.metrics;
 

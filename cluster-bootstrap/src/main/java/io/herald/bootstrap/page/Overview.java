@@ -22,12 +22,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/**
- * What every member of the cluster says about itself, asked for when somebody looks, at most once a
- * second. Thread-safe.
- */
+/** Collects the state of all cluster members on demand, at most once a second. Thread-safe. */
 final class Overview {
-  /** The sections of {@code /state} that only the speaker itself knows. */
+  /** The sections of {@code /state} that are requested from each speaker. */
   private static final Set<String> OWN =
       Set.of(
           "speaker",
@@ -39,18 +36,18 @@ final class Overview {
           "failedNodes",
           "standsInFor");
 
-  /** The sections that are the same on all speakers, taken from this one. */
+  /** The sections that are the same on all speakers, and are read locally. */
   private static final Set<String> SHARED = Set.of("plan", "speakers", "deadNodes");
 
   private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(2);
   private static final long FRESH_NANOS = Duration.ofSeconds(1).toNanos();
 
-  /** Enough for some 50,000 addresses of one node. */
+  /** This is enough for about 50,000 addresses on one node. */
   private static final long MAX_RESPONSE_BYTES = 16 << 20;
 
   private static final String SILENT = "it does not answer";
 
-  /** Speakers that have not answered yet: a dead node is asked once, not every second. */
+  /** The hosts with a request in flight, so that requests to a dead node do not pile up. */
   private final Set<String> open = ConcurrentHashMap.newKeySet();
 
   private final ActorSystem system;
@@ -63,7 +60,7 @@ final class Overview {
     this.speaker = speaker;
   }
 
-  /** At most a second old. */
+  /** Returns the cluster's state, which is cached for a second. */
   synchronized CompletionStage<JsonObject> now() {
     long now = System.nanoTime();
     CompletableFuture<JsonObject> answer = last;
@@ -133,13 +130,13 @@ final class Overview {
                     : member(host, "silence", reason(failure)));
   }
 
-  /** A library's own message would mean nothing to the reader. */
+  /** Hides library messages, which would mean nothing to the user. */
   static String reason(Throwable failure) {
     Throwable cause = failure.getCause() == null ? failure : failure.getCause();
     return cause instanceof RefusedException ? cause.getMessage() : SILENT;
   }
 
-  /** A speaker answers, but not with its state. */
+  /** A speaker responded with an error status. */
   static final class RefusedException extends RuntimeException {
     RefusedException(String message) {
       super(message);

@@ -5,7 +5,7 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.util.Map;
 
-/** A file of the page, and how it is served. The page asks for {@link #DATA} again and again. */
+/** A static file of the status page, which polls {@link #DATA}. */
 public enum PageFile {
   INDEX("", "index.html", "text/html"),
   STYLE("page.css", "page.css", "text/css"),
@@ -14,10 +14,7 @@ public enum PageFile {
   /** The path of the data that the page shows. */
   public static final String DATA = "cluster";
 
-  /**
-   * The headers of every answer: text from the cluster can never run, and nothing is loaded from
-   * elsewhere.
-   */
+  /** These response headers prevent script injection and loading from other origins. */
   public static final Map<String, String> HEADERS =
       Map.of(
           "Content-Security-Policy",

@@ -19,10 +19,7 @@ import io.herald.bootstrap.SpeakerSetup;
 import io.herald.bootstrap.http.Access;
 import java.util.List;
 
-/**
- * The page at {@code /herald/ui/}, for those who may read the state. Named in {@code
- * herald-akka.conf}.
- */
+/** Serves the status page at {@code /herald/ui/}. Named in {@code herald-akka.conf}. */
 public final class PageRoutes extends AllDirectives implements ManagementRouteProvider {
   private static final List<HttpHeader> HEADERS =
       PageFile.HEADERS.entrySet().stream()

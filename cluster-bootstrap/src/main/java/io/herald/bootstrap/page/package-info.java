@@ -1,4 +1,4 @@
-/** The page that shows the cluster in a browser, and what it is made of. */
+/** The status page, which shows the cluster in a browser. */
 @NullMarked
 package io.herald.bootstrap.page;
 

@@ -17,10 +17,7 @@ public final class ClusterState {
   private Consumer<Plan> planListener = next -> {};
   private Consumer<Map<String, SpeakerReport>> speakersListener = next -> {};
 
-  /**
-   * Replaces the listeners of an earlier actor system, and gives the new ones the current values.
-   * They must not block.
-   */
+  /** Replaces the listeners of an earlier actor system, and calls the new ones with the current values. They must not block. */
   public synchronized void listen(
       Consumer<Plan> onPlan, Consumer<Map<String, SpeakerReport>> onSpeakers) {
     planListener = onPlan;
@@ -29,7 +26,7 @@ public final class ClusterState {
     onPlan.accept(plan);
   }
 
-  /** Takes a plan, unless the current one is newer. */
+  /** Stores the plan, unless the current one is newer. */
   public synchronized void plan(Plan next) {
     if (!plan.version().isAfter(next.version())) {
       plan = next;

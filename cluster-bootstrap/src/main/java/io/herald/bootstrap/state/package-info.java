@@ -1,4 +1,4 @@
-/** What this speaker knows about the cluster. It belongs to the process, not to an actor system. */
+/** This speaker's view of the cluster, which outlives its actor systems. */
 @NullMarked
 package io.herald.bootstrap.state;
 
