@@ -13,7 +13,7 @@ import akka.actor.typed.javadsl.TimerScheduler;
 import io.herald.actors.api.AllocatorLease;
 import io.herald.actors.api.KubernetesApi;
 import io.herald.actors.protocol.AllocatorCommand;
-import io.herald.actors.watchdog.FailureWitness;
+import io.herald.actors.watchdog.FailureInterceptor;
 import io.herald.actors.watchdog.Threads;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;

@@ -45,7 +45,7 @@ final class ExtraConfiguration {
       if (!line.matches("[ -~]*")) {
         problems.add(
             "\"%s\" is not printable ASCII"
-                .formatted(SecretText.without(PeerSelection.printable(line))));
+                .formatted(SecretText.redact(PeerSelection.printable(line))));
         continue;
       }
       if (topLevel && indented && !line.startsWith("exit")) {

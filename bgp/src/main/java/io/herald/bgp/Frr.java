@@ -344,7 +344,7 @@ final class Frr implements AutoCloseable {
     String where = part.path().isEmpty() ? "" : " in \"" + String.join(" / ", part.path()) + "\"";
     return "FRR refuses \"%s\"%s: %s"
         .formatted(
-            SecretText.without(line), where, SecretText.without(answer.replaceAll("\\s+", " ")));
+            SecretText.redact(line), where, SecretText.redact(answer.replaceAll("\\s+", " ")));
   }
 
   /** Returns bgpd's description of its neighbours as JSON. */

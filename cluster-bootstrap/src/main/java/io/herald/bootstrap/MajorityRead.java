@@ -12,7 +12,7 @@ import java.util.function.Supplier;
 
 /** Reads replicated data from a majority of the members, retrying until they respond. Gossip also delivers the data, but cannot distinguish late data from data that does not exist. */
 final class MajorityRead {
-  private static final Duration PAUSE = Duration.ofMillis(200);
+  private static final Duration RETRY_DELAY = Duration.ofMillis(200);
 
   private MajorityRead() {}
 
@@ -21,12 +21,12 @@ final class MajorityRead {
   static <T> Behavior<Optional<T>> create(Supplier<CompletionStage<T>> read, Consumer<T> done) {
     return Behaviors.setup(
         context -> {
-          tell(context, read.get());
+          pipe(context, read.get());
           return Behaviors.receiveMessage(
               answer -> {
                 if (answer.isEmpty()) {
                   var system = context.getSystem().classicSystem();
-                  tell(context, Patterns.after(PAUSE, system, read::get));
+                  pipe(context, Patterns.after(RETRY_DELAY, system, read::get));
                   return Behaviors.same();
                 }
                 done.accept(answer.get());
@@ -35,7 +35,7 @@ final class MajorityRead {
         });
   }
 
-  private static <T> void tell(ActorContext<Optional<T>> context, CompletionStage<T> read) {
+  private static <T> void pipe(ActorContext<Optional<T>> context, CompletionStage<T> read) {
     context.pipeToSelf(read, (value, failure) -> Optional.ofNullable(value));
   }
 }

@@ -72,14 +72,14 @@ public final class ProcessParts implements AutoCloseable {
  * @throws StartException with a message that names the failed component and the fix */
   public static ProcessParts open(SpeakerContext context) {
     var parts = new ProcessParts();
-    parts.keep(context.keys());
+    parts.closeOnExit(context.keys());
     try {
       // Open the wire first. The kernel closes a killed process's sockets in reverse order, so the
       // heartbeat port, whose closing alerts the peers, does not wait for the wire's slow sockets.
       if (context.settings().lab().wireEnabled()) {
-        parts.wire = parts.keep(openWire(context.settings(), parts.wireEvents));
+        parts.wire = parts.closeOnExit(openWire(context.settings(), parts.wireEvents));
       }
-      parts.hello = parts.keep(openHello(context.settings()));
+      parts.hello = parts.closeOnExit(openHello(context.settings()));
       var hello = parts.hello.service();
       new HelloKeys(context.keys()::forHello).now().ifPresent(hello::updateKeys);
       context
@@ -88,7 +88,7 @@ public final class ProcessParts implements AutoCloseable {
               identity ->
                   hello.updateCluster(
                       identity.map(ClusterIdentity::of).orElse(ClusterIdentity.NONE)));
-      parts.wire().ifPresent(wire -> parts.guard(wire, context.settings()));
+      parts.wire().ifPresent(wire -> parts.detectStalls(wire, context.settings()));
       parts.openBgp(context.settings());
       parts.wire().ifPresent(wire -> parts.openDataPath(wire, context.settings()));
     } catch (RuntimeException e) {
@@ -100,24 +100,24 @@ public final class ProcessParts implements AutoCloseable {
     context.state().liveness("hello", parts.hello().service()::stuck);
     context.state().liveness("keys", context.keys()::stuck);
     parts.wire().ifPresent(wire -> context.state().liveness("wire", wire::stuck));
-    parts.show(context);
+    parts.registerStatus(context);
     return parts;
   }
 
   /** Makes the wire probe the LAN before it answers again after a stall, because peers take over after {@code stalled-deadline}. One interval is subtracted, because the last heartbeat may have been sent that long before the stall. */
-  private void guard(Wire opened, Settings settings) {
+  private void detectStalls(Wire opened, Settings settings) {
     var liveness = settings.liveness();
     opened.expectBeats(liveness.stalledDeadline().minus(liveness.helloInterval()));
     hello().service().everyRound(opened::beat);
   }
 
-  private void show(SpeakerContext context) {
+  private void registerStatus(SpeakerContext context) {
     var peers = new PeerViews(hello().service());
     speakerState.announced(addresses().announced()::values);
     registerMetrics(context, peers);
     StateSections.register(context.state(), speakerState, wire(), peers);
     StateSections.register(context.state(), deadNodes);
-    dataPath().ifPresent(path -> showSpreading(context, path));
+    dataPath().ifPresent(path -> registerSpreadStatus(context, path));
     StateSections.register(context.state(), context.settings());
     bgp()
         .ifPresent(
@@ -127,7 +127,7 @@ public final class ProcessParts implements AutoCloseable {
             });
   }
 
-  private void showSpreading(SpeakerContext context, DataPath path) {
+  private void registerSpreadStatus(SpeakerContext context, DataPath path) {
     var shares = new Shares(context.settings().node().name(), path);
     Supplier<String> problem = () -> path.status().problem();
     speakerState.spread(() -> path.table().stream().map(SpreadAddress::address).toList());
@@ -149,13 +149,13 @@ public final class ProcessParts implements AutoCloseable {
     bgp().ifPresent(router -> BgpMetrics.register(registrar, router));
     registrar.value(Catalogue.ALLOCATOR_FAILURES, allocatorHealth::failures);
     registrar.value(Catalogue.WITHDRAWN_PODS, deadNodes::pods);
-    registrar.perKey(Catalogue.ERRORS, keep(ErrorCount.begin())::errors);
+    registrar.perKey(Catalogue.ERRORS, closeOnExit(ErrorCount.begin())::errors);
   }
 
   private void openDataPath(Wire opened, Settings settings) {
     if (settings.spread().enabled()) {
       dataPath =
-          keep(DataPath.start(settings.node().name(), Nft.INSTALLED, probe -> send(opened, probe)));
+          closeOnExit(DataPath.start(settings.node().name(), Nft.INSTALLED, probe -> send(opened, probe)));
     }
   }
 
@@ -175,7 +175,7 @@ public final class ProcessParts implements AutoCloseable {
     String sockets = settings.bgp().frrSockets();
     if (!sockets.isEmpty()) {
       boolean exclusive = settings.bgp().exclusive();
-      bgp = keep(NodeBgp.open(settings.node().name(), Path.of(sockets), exclusive));
+      bgp = closeOnExit(NodeBgp.open(settings.node().name(), Path.of(sockets), exclusive));
     }
   }
 
@@ -265,7 +265,7 @@ public final class ProcessParts implements AutoCloseable {
   }
 
   /** Registers a component to be closed with the process. */
-  <T extends AutoCloseable> T keep(T part) {
+  <T extends AutoCloseable> T closeOnExit(T part) {
     opened.push(part);
     return part;
   }

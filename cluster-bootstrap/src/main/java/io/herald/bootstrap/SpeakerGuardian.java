@@ -29,7 +29,7 @@ import io.herald.actors.replication.PlanReader;
 import io.herald.actors.replication.ReplicatedReports;
 import io.herald.actors.replication.ReplicatedTable;
 import io.herald.actors.replication.TableReplica;
-import io.herald.actors.watchdog.FailureWitness;
+import io.herald.actors.watchdog.FailureInterceptor;
 import io.herald.announcer.Announcers;
 import io.herald.announcer.NodeChecks;
 import io.herald.announcer.Replicas;
@@ -195,7 +195,7 @@ public final class SpeakerGuardian {
   public static Behavior<Command> create(
       SpeakerContext speaker, ProcessParts parts, Consumer<Throwable> failed) {
     return Behaviors.intercept(
-        () -> new FailureWitness<>(Command.class, failed),
+        () -> new FailureInterceptor<>(Command.class, failed),
         Behaviors.setup(context -> new SpeakerGuardian(context, speaker, parts).receive()));
   }
 
@@ -233,7 +233,7 @@ public final class SpeakerGuardian {
     } else {
       agreeOnSecret();
     }
-    bringPlan();
+    writeKnownPlan();
     ActorRef<Command> self = context.getSelf();
     ActorSystem<?> system = context.getSystem();
     context.spawn(
@@ -286,7 +286,7 @@ public final class SpeakerGuardian {
   }
 
   /** Writes the last known plan, because a newly joined cluster may have an older one. */
-  private void bringPlan() {
+  private void writeKnownPlan() {
     Plan known = parts.clusterState().plan();
     if (!known.version().equals(PlanVersion.NONE)) {
       ActorSystem<?> system = context.getSystem();
@@ -315,7 +315,7 @@ public final class SpeakerGuardian {
 
   private Behavior<Command> onLaneReady() {
     laneReady = true;
-    countOnThisNode();
+    onPrerequisiteMet();
     return report();
   }
 
@@ -352,7 +352,7 @@ public final class SpeakerGuardian {
 
   private void onReplicatedPlan(Plan plan) {
     if (!plan.version().equals(PlanVersion.NONE) && knowsPlan.compareAndSet(false, true)) {
-      countOnThisNode();
+      onPrerequisiteMet();
     }
     parts.clusterState().plan(plan);
   }
@@ -364,7 +364,7 @@ public final class SpeakerGuardian {
   }
 
   /** Called once when the lane starts and once when a plan arrives. After both, this node can take over addresses, and its heartbeats say so. */
-  private void countOnThisNode() {
+  private void onPrerequisiteMet() {
     if (missing.decrementAndGet() == 0) {
       boolean stays = CoordinatedShutdown.get(context.getSystem()).getShutdownReason().isEmpty();
       parts.hello().service().setLeaving(!stays);

@@ -38,13 +38,13 @@ public final class SpeakerProcess implements SpeakerControl {
   private static final Logger LOG = LoggerFactory.getLogger(SpeakerProcess.class);
 
   /** The delay between attempts, so that a persistent failure does not cause a busy loop. */
-  private static final long PAUSE_MILLIS = 1000;
+  private static final long RETRY_DELAY_MILLIS = 1000;
 
   /** How long an actor system may take to terminate before the next one starts. An overloaded node needs far longer than Akka's own timeout, and the wire keeps answering meanwhile. The liveness probe would kill the process after two minutes. */
-  private static final long END_SECONDS = 90;
+  private static final long TERMINATION_TIMEOUT_SECONDS = 90;
 
   /** The timeout when the process exits, which stops any remaining threads anyway. */
-  private static final long LAST_END_SECONDS = 1;
+  private static final long EXIT_TIMEOUT_SECONDS = 1;
 
   private static final Optional<CoordinatedShutdown.Reason> JOIN_TIMED_OUT =
       Optional.of(CoordinatedShutdown.ClusterJoinUnsuccessfulReason$.MODULE$);
@@ -106,7 +106,7 @@ public final class SpeakerProcess implements SpeakerControl {
       boolean first = true;
       while (startNext(parts, first)) {
         first = false;
-        awaitEnd();
+        awaitTermination();
       }
     }
     LOG.info("speaker ended");
@@ -120,13 +120,13 @@ public final class SpeakerProcess implements SpeakerControl {
 
   @Override
   public void rejoin(Set<Address> seeds, String reason) {
-    if (leaveFor(seeds, reason)) {
+    if (startRejoin(seeds, reason)) {
       metrics.rejoined();
     }
   }
 
   /** Starts a rejoin, and returns false if the request is ignored. */
-  private boolean leaveFor(Set<Address> seeds, String reason) {
+  private boolean startRejoin(Set<Address> seeds, String reason) {
     synchronized (lock) {
       if (stopping || !this.seeds.isEmpty() || system == null || seeds.isEmpty()) {
         return false;
@@ -155,7 +155,7 @@ public final class SpeakerProcess implements SpeakerControl {
 
   private void shutDown(ActorSystem<?> system, Reason reason) {
     var deadline = overdue;
-    long seconds = reason == Reason.STOP ? LAST_END_SECONDS : END_SECONDS;
+    long seconds = reason == Reason.STOP ? EXIT_TIMEOUT_SECONDS : TERMINATION_TIMEOUT_SECONDS;
     CoordinatedShutdown.get(system)
         .runAll(reason)
         .whenComplete((done, fault) -> expire(deadline, seconds));
@@ -226,7 +226,7 @@ public final class SpeakerProcess implements SpeakerControl {
         .addTask(
             CoordinatedShutdown.PhaseBeforeActorSystemTerminate(),
             "limit the wait for the end",
-            () -> CompletableFuture.completedFuture(expire(deadline, END_SECONDS)));
+            () -> CompletableFuture.completedFuture(expire(deadline, TERMINATION_TIMEOUT_SECONDS)));
     MetricsPort.open(system, context);
     ManagementPort.open(system, context);
     if (seeds.isEmpty()) {
@@ -243,7 +243,7 @@ public final class SpeakerProcess implements SpeakerControl {
     return taken;
   }
 
-  private void awaitEnd() {
+  private void awaitTermination() {
     var running = system;
     if (running == null) {
       return;
@@ -260,7 +260,7 @@ public final class SpeakerProcess implements SpeakerControl {
       asked = stopping || !seeds.isEmpty();
     }
     if (!asked) {
-      explainEnd(failure, !shutdown.getShutdownReason().equals(JOIN_TIMED_OUT));
+      logTermination(failure, !shutdown.getShutdownReason().equals(JOIN_TIMED_OUT));
       pause();
     }
   }
@@ -282,7 +282,7 @@ public final class SpeakerProcess implements SpeakerControl {
     }
   }
 
-  private void explainEnd(@Nullable Throwable cause, boolean joined) {
+  private void logTermination(@Nullable Throwable cause, boolean joined) {
     if (cause == null) {
       LOG.warn(
           joined
@@ -303,7 +303,7 @@ public final class SpeakerProcess implements SpeakerControl {
     }
     if (failed != null) {
       failed.terminate();
-      expire(overdue, END_SECONDS);
+      expire(overdue, TERMINATION_TIMEOUT_SECONDS);
       CompletableFuture.anyOf(failed.getWhenTerminated().toCompletableFuture(), overdue).join();
     }
   }
@@ -312,7 +312,7 @@ public final class SpeakerProcess implements SpeakerControl {
     synchronized (lock) {
       try {
         if (!stopping) {
-          lock.wait(PAUSE_MILLIS);
+          lock.wait(RETRY_DELAY_MILLIS);
         }
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();

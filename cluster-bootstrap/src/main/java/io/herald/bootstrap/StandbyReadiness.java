@@ -34,8 +34,8 @@ final class StandbyReadiness {
   }
 
   private boolean planKnown() {
-    var least = plan;
-    return least != null && !least.isAfter(clusterState.plan().version());
+    var required = plan;
+    return required != null && !required.isAfter(clusterState.plan().version());
   }
 
   /** Sets the plan version that a majority reported, which may be {@link PlanVersion#NONE}. */

@@ -23,7 +23,7 @@ final class StopCause {
   private static final long LOOKUP_TIMEOUT_MILLIS = 2000;
 
   /** The polling interval. Most speakers have exited before the first poll. */
-  private static final long REMOVAL_SECONDS = 2;
+  private static final long REMOVAL_POLL_SECONDS = 2;
 
   private StopCause() {}
 
@@ -51,7 +51,7 @@ final class StopCause {
   private static void awaitRemoval(Settings settings, CompletableFuture<Done> over) {
     while (!over.isDone()) {
       try {
-        over.get(REMOVAL_SECONDS, TimeUnit.SECONDS);
+        over.get(REMOVAL_POLL_SECONDS, TimeUnit.SECONDS);
       } catch (TimeoutException e) {
         completeIfRemoved(settings, over);
       } catch (InterruptedException | ExecutionException e) {

@@ -2,7 +2,7 @@ package io.herald.commands;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.herald.bootstrap.keys.KeyMaker;
+import io.herald.bootstrap.keys.KeytoolGenerator;
 import io.herald.bootstrap.keys.Keyring;
 import io.herald.commands.FakeCluster.Answer;
 import java.io.IOException;
@@ -38,7 +38,7 @@ class PermissionsTest {
 
   @BeforeAll
   static void makeKey(@TempDir Path scratch) throws IOException {
-    Map<String, byte[]> files = KeyMaker.make(Instant.now(), scratch);
+    Map<String, byte[]> files = KeytoolGenerator.generate(Instant.now(), scratch);
     token = Keyring.read(files).newest().token();
     secret =
         files.entrySet().stream()

@@ -157,7 +157,7 @@ public final class DataPath implements AutoCloseable {
     hooked = installer.hooked();
     publish(reached, now);
     if (reached && inputs.get().equals(seen)) {
-      progress.waits();
+      progress.markIdle();
       LockSupport.parkNanos(
           this, (table().isEmpty() && status.settled() ? RETRY_INTERVAL : INTERVAL).toNanos());
     }

@@ -1,6 +1,6 @@
 package io.herald.lab;
 
-import io.herald.bootstrap.keys.KeyMaker;
+import io.herald.bootstrap.keys.KeytoolGenerator;
 import io.herald.lab.network.Daemon;
 import io.herald.lab.network.Host;
 import io.herald.lab.node.Node;
@@ -107,7 +107,7 @@ final class Speakers {
   static Path makeKeys(Path folder) {
     try {
       Files.createDirectories(folder);
-      for (var file : KeyMaker.make(Instant.now(), folder).entrySet()) {
+      for (var file : KeytoolGenerator.generate(Instant.now(), folder).entrySet()) {
         Files.write(folder.resolve(file.getKey()), file.getValue());
       }
       return folder;

@@ -76,11 +76,11 @@ public final class SecretText {
     this.text = text;
   }
 
-  public static String without(String text) {
-    return without(text, 0);
+  public static String redact(String text) {
+    return redact(text, 0);
   }
 
-  private static String without(String text, int depth) {
+  private static String redact(String text, int depth) {
     String open = URL.matcher(text).replaceAll(SecretText::withoutUser);
     open = WEB_TOKEN.matcher(open).replaceAll(LEFT_OUT);
     return new SecretText(depth < MAX_NESTING ? withoutBase64(open, depth) : open).read();
@@ -148,7 +148,7 @@ public final class SecretText {
         plain
             .chars()
             .allMatch(c -> (c >= ' ' && c != 0xfffd) || c == '\n' || c == '\t' || c == '\r');
-    return readable && !without(plain, depth + 1).equals(plain) ? LEFT_OUT : found;
+    return readable && !redact(plain, depth + 1).equals(plain) ? LEFT_OUT : found;
   }
 
   private String read() {

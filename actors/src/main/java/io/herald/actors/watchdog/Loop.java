@@ -31,7 +31,7 @@ public final class Loop implements AutoCloseable {
   private final Round round;
   private final Thread thread;
   private final Progress progress;
-  private final Complaints complaints = new Complaints(LOG);
+  private final ThrottledErrorLog errorLog = new ThrottledErrorLog(LOG);
   private final long origin = System.nanoTime();
   private volatile boolean closed;
 
@@ -50,17 +50,17 @@ public final class Loop implements AutoCloseable {
     long pause = MIN_BACKOFF_NANOS;
     while (!closed) {
       try {
-        progress.begins();
+        progress.markBusy();
         round.run(progress);
-        progress.waits();
-        progress.succeeds();
+        progress.markIdle();
+        progress.recordSuccess();
         pause = MIN_BACKOFF_NANOS;
       } catch (InterruptedException e) {
         LOG.trace("{} was interrupted", thread.getName(), e);
       } catch (Throwable e) {
         if (!closed) {
-          progress.fails(e);
-          complaints.tell(
+          progress.recordFailure(e);
+          errorLog.error(
               thread.getName() + " failed, trying again", e, System.nanoTime() - origin);
           LockSupport.parkNanos(this, pause);
           pause = Math.min(2 * pause, MAX_BACKOFF_NANOS);

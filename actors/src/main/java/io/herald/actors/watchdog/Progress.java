@@ -21,22 +21,22 @@ public final class Progress {
     this.thread = thread;
   }
 
-  public void begins() {
+  public void markBusy() {
     begun = System.nanoTime();
     busy = true;
   }
 
-  public void waits() {
+  public void markIdle() {
     busy = false;
   }
 
   /** Clears earlier failures. */
-  public void succeeds() {
+  public void recordSuccess() {
     failure = null;
   }
 
   /** Records a failure that the thread will retry. */
-  public void fails(Throwable cause) {
+  public void recordFailure(Throwable cause) {
     Failure before = failure;
     failure = new Failure(before == null ? System.nanoTime() : before.since, cause);
     busy = false;

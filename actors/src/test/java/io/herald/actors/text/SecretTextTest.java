@@ -62,15 +62,15 @@ class SecretTextTest {
         "private_key: hunter2",
       })
   void secret_inWhateverForm_isLeftOut(String text) {
-    assertThat(SecretText.without(text)).doesNotContain("hunter2").contains("(left out)");
-    assertThat(SecretText.without("before\n" + text + "\nafter: 1\n"))
+    assertThat(SecretText.redact(text)).doesNotContain("hunter2").contains("(left out)");
+    assertThat(SecretText.redact("before\n" + text + "\nafter: 1\n"))
         .startsWith("before\n")
         .doesNotContain("hunter2");
     String base64 =
         Base64.getEncoder().encodeToString((text + "\n").getBytes(StandardCharsets.UTF_8));
-    assertThat(SecretText.without("x: " + base64)).isEqualTo("x: (left out)");
-    assertThat(SecretText.without("config=" + base64 + " x")).isEqualTo("config=(left out) x");
-    assertThat(SecretText.without(base64 + "\n")).doesNotContain(base64.substring(0, 12));
+    assertThat(SecretText.redact("x: " + base64)).isEqualTo("x: (left out)");
+    assertThat(SecretText.redact("config=" + base64 + " x")).isEqualTo("config=(left out) x");
+    assertThat(SecretText.redact(base64 + "\n")).doesNotContain(base64.substring(0, 12));
   }
 
   @ParameterizedTest
@@ -90,14 +90,14 @@ class SecretTextTest {
         "a\n\n  b\nc",
       })
   void whatHelps_stays(String text) {
-    assertThat(SecretText.without(text)).isEqualTo(text);
+    assertThat(SecretText.redact(text)).isEqualTo(text);
   }
 
   @Test
   void whatFollowsAValue_stays() {
-    assertThat(SecretText.without("a: 1\npassword: |-\n  hunter2\n\nmy-asn: 1\n"))
+    assertThat(SecretText.redact("a: 1\npassword: |-\n  hunter2\n\nmy-asn: 1\n"))
         .isEqualTo("a: 1\npassword: (left out)\nmy-asn: 1\n");
-    assertThat(SecretText.without("{\"password\":\"hunter2\",\"peerPort\":179}"))
+    assertThat(SecretText.redact("{\"password\":\"hunter2\",\"peerPort\":179}"))
         .isEqualTo("{\"password\":\"(left out)\",\"peerPort\":179}");
   }
 }

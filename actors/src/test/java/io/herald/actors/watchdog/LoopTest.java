@@ -36,8 +36,8 @@ class LoopTest {
   }
 
   private static void hang(Progress progress) throws InterruptedException {
-    progress.succeeds();
-    progress.waits();
+    progress.recordSuccess();
+    progress.markIdle();
     new CountDownLatch(1).await();
   }
 

@@ -1,6 +1,6 @@
 package io.herald.announcer.hello;
 
-import io.herald.actors.watchdog.Complaints;
+import io.herald.actors.watchdog.ThrottledErrorLog;
 import io.herald.actors.watchdog.Progress;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -57,7 +57,7 @@ public final class HelloService implements AutoCloseable {
   private final ByteBuffer in = ByteBuffer.allocateDirect(NoteCodec.MAX_LENGTH + 1);
   private final Thread thread;
   private final HelloCounters counters = new HelloCounters();
-  private final Complaints complaints = new Complaints(log);
+  private final ThrottledErrorLog errorLog = new ThrottledErrorLog(log);
   private HelloCodec codec;
   private NoteCodec notes;
   private PeerSet peers = PeerSet.EMPTY;
@@ -247,19 +247,19 @@ public final class HelloService implements AutoCloseable {
   /** A failure in one round must not prevent the next. */
   private void attemptRound() {
     try {
-      progress.begins();
+      progress.markBusy();
       round();
       failed = false;
-      progress.succeeds();
+      progress.recordSuccess();
     } catch (IOException | ClosedSelectorException e) {
       failed = true;
-      progress.fails(e);
-      complaints.tell("hello lost its sockets, reopening them", e, now());
+      progress.recordFailure(e);
+      errorLog.error("hello lost its sockets, reopening them", e, now());
       reopen();
     } catch (RuntimeException e) {
       failed = true;
-      progress.fails(e);
-      complaints.tell("hello round failed", e, now());
+      progress.recordFailure(e);
+      errorLog.error("hello round failed", e, now());
       pause(PAUSE_NANOS);
     }
   }
@@ -273,7 +273,7 @@ public final class HelloService implements AutoCloseable {
         connect();
         return;
       } catch (IOException | RuntimeException e) {
-        complaints.tell("hello cannot open its sockets: nobody hears this node", e, now());
+        errorLog.error("hello cannot open its sockets: nobody hears this node", e, now());
       }
     }
   }
@@ -319,7 +319,7 @@ public final class HelloService implements AutoCloseable {
     try {
       command.run();
     } catch (RuntimeException e) {
-      complaints.tell("hello command failed", e, now());
+      errorLog.error("hello command failed", e, now());
     }
   }
 
@@ -429,7 +429,7 @@ public final class HelloService implements AutoCloseable {
       try {
         listener.accept(observation);
       } catch (RuntimeException e) {
-        complaints.tell("hello listener failed on " + observation, e, now());
+        errorLog.error("hello listener failed on " + observation, e, now());
       }
     }
   }

@@ -94,10 +94,10 @@ final class LinkMonitor implements Executor, AutoCloseable {
       boolean changed = signal.await(retry || !hasKernelEvents() ? POLL_INTERVAL : RESYNC_INTERVAL);
       woken.set(false);
       for (Runnable task = tasks.poll(); task != null && !closed; task = tasks.poll()) {
-        progress.begins();
+        progress.markBusy();
         guarded(task);
       }
-      progress.begins();
+      progress.markBusy();
       long now = System.nanoTime();
       boolean late =
           now - scannedAt

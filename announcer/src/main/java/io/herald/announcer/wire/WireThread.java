@@ -50,13 +50,13 @@ final class WireThread implements Executor, AutoCloseable {
   private void run() {
     while (!closed) {
       for (Runnable next = commands.poll(); next != null; next = commands.poll()) {
-        progress.begins();
+        progress.markBusy();
         guarded(next);
       }
-      progress.begins();
+      progress.markBusy();
       long now = System.nanoTime();
       long due = guardedPump(now);
-      progress.waits();
+      progress.markIdle();
       if (commands.isEmpty() && !closed) {
         if (due == Long.MAX_VALUE) {
           LockSupport.park(this);

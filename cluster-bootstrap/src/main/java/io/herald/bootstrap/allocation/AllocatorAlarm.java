@@ -18,7 +18,7 @@ final class AllocatorAlarm {
   private static final Logger LOG = LoggerFactory.getLogger(AllocatorAlarm.class);
   private static final Duration INTERVAL = Duration.ofSeconds(2);
 
-  private enum Look {
+  private enum Poll {
     NOW
   }
 
@@ -26,7 +26,7 @@ final class AllocatorAlarm {
   private final AllocatorHealth health;
   private final Consumer<Event> publish;
   private volatile String problem = "";
-  private long lastLook = System.nanoTime();
+  private long lastPoll = System.nanoTime();
 
   private AllocatorAlarm(SpeakerContext speaker, AllocatorHealth health, Consumer<Event> publish) {
     this.speaker = speaker;
@@ -38,21 +38,21 @@ final class AllocatorAlarm {
   /** Creates the actor. {@code publish} must not block. */
   static Behavior<?> create(
       SpeakerContext speaker, AllocatorHealth health, Consumer<Event> publish) {
-    return Behaviors.<Look>withTimers(
+    return Behaviors.<Poll>withTimers(
         timers -> {
-          timers.startTimerWithFixedDelay(Look.NOW, INTERVAL);
+          timers.startTimerWithFixedDelay(Poll.NOW, INTERVAL);
           AllocatorAlarm alarm = new AllocatorAlarm(speaker, health, publish);
-          return Behaviors.receive(Look.class).onMessageEquals(Look.NOW, alarm::onLook).build();
+          return Behaviors.receive(Poll.class).onMessageEquals(Poll.NOW, alarm::onPoll).build();
         });
   }
 
-  private Behavior<Look> onLook() {
+  private Behavior<Poll> onPoll() {
     long now = System.nanoTime();
     if (now - lastLook > INTERVAL.multipliedBy(3).toNanos()) {
       // The whole process was starved, so the allocator is not to blame.
       health.heartbeat();
     }
-    lastLook = now;
+    lastPoll = now;
     String found = health.problem();
     if (!found.isEmpty() && problem.isEmpty()) {
       LOG.error("{}; addresses stay announced, new Services get none from here", found);

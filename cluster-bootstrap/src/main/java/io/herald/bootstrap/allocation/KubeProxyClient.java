@@ -10,7 +10,7 @@ import java.util.concurrent.TimeUnit;
 
 /** Queries the healthCheckNodePort of a Service with {@code externalTrafficPolicy: Local}. */
 final class KubeProxyClient implements ProxyHealth {
-  private static final long LIMIT_MILLIS = 500;
+  private static final long TIMEOUT_MILLIS = 500;
 
   private final ActorSystem<?> system;
 
@@ -28,6 +28,6 @@ final class KubeProxyClient implements ProxyHealth {
               return response.status().isSuccess();
             })
         .toCompletableFuture()
-        .orTimeout(LIMIT_MILLIS, TimeUnit.MILLISECONDS);
+        .orTimeout(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
   }
 }

@@ -103,7 +103,7 @@ public final class DeadNodes {
   private final String self;
   private final ClusterState speakers;
   private final OtherSpeakers others = new OtherSpeakers();
-  private final SignsOfLife signs;
+  private final NodeProber signs;
   private final Heartbeats heartbeats;
   private final SpeakerlessNodes speakerless = new SpeakerlessNodes();
   private final Optional<PodWithdrawal> kubernetes;
@@ -122,7 +122,7 @@ public final class DeadNodes {
       TimerScheduler<DeadNodeCommand> timers,
       String self,
       ClusterState speakers,
-      SignsOfLife signs,
+      NodeProber signs,
       Heartbeats heartbeats,
       Optional<PodWithdrawal> kubernetes,
       WithdrawnPods withdrawnPods) {
@@ -154,7 +154,7 @@ public final class DeadNodes {
   static Behavior<DeadNodeCommand> create(
       String self,
       ClusterState speakers,
-      SignsOfLife signs,
+      NodeProber signs,
       Heartbeats heartbeats,
       Optional<PodWithdrawal> kubernetes,
       WithdrawnPods withdrawnPods) {
@@ -177,21 +177,21 @@ public final class DeadNodes {
   /** Creates the actor with real probes and a real API client. */
   public static Behavior<DeadNodeCommand> create(SpeakerContext speaker, ProcessParts parts) {
     Settings settings = speaker.settings();
-    Executor aside = Threads.pool("herald-dead-nodes", THREADS, Integer.MAX_VALUE);
+    Executor executor = Threads.pool("herald-dead-nodes", THREADS, Integer.MAX_VALUE);
     Settings.Kubernetes kubernetes = settings.kubernetes();
     Behavior<DeadNodeCommand> behavior =
         create(
             settings.node().name(),
             parts.clusterState(),
-            new SignsOfLife(
+            new NodeProber(
                 parts.hello().local(),
                 parts.wire(),
                 () -> parts.clusterState().speakers().values(),
-                aside),
+                executor),
             Heartbeats.toPort(parts.hello().local().getPort()),
             kubernetes.enabled() && kubernetes.withdrawDeadEndpoints()
                 ? Optional.of(
-                    PodWithdrawal.over(AllocatorWiring.kubernetesSettings(settings), aside))
+                    PodWithdrawal.over(AllocatorWiring.kubernetesSettings(settings), executor))
                 : Optional.empty(),
             parts.deadNodes());
     return Behaviors.setup(
@@ -206,18 +206,18 @@ public final class DeadNodes {
 
   private Behavior<DeadNodeCommand> receive() {
     return Behaviors.receive(DeadNodeCommand.class)
-        .onMessage(Step.class, does(step -> step.task().run()))
-        .onMessage(NodesChanged.class, does(changed -> onNodes(changed.nodes())))
-        .onMessage(NodesListed.class, does(listed -> onList(listed.list())))
-        .onMessage(Examine.class, does(this::onExamine))
-        .onMessage(Examined.class, does(this::onExamined))
-        .onMessage(Withdrawn.class, does(this::onWithdrawn))
-        .onMessage(TakeBack.class, does(marks -> takeBack()))
-        .onSignal(PostStop.class, does(stop -> heartbeats.close()))
+        .onMessage(Step.class, handler(step -> step.task().run()))
+        .onMessage(NodesChanged.class, handler(changed -> onNodes(changed.nodes())))
+        .onMessage(NodesListed.class, handler(listed -> onList(listed.list())))
+        .onMessage(Examine.class, handler(this::onExamine))
+        .onMessage(Examined.class, handler(this::onExamined))
+        .onMessage(Withdrawn.class, handler(this::onWithdrawn))
+        .onMessage(TakeBack.class, handler(marks -> takeBack()))
+        .onSignal(PostStop.class, handler(stop -> heartbeats.close()))
         .build();
   }
 
-  private static <M> Function<M, Behavior<DeadNodeCommand>> does(Consumer<M> handler) {
+  private static <M> Function<M, Behavior<DeadNodeCommand>> handler(Consumer<M> handler) {
     return message -> {
       handler.accept(message);
       return Behaviors.same();
@@ -292,7 +292,7 @@ public final class DeadNodes {
     SpeakerReport target = speakerless.target(node.name).orElseThrow();
     boolean brief =
         node.process == 0 && now - node.missedAt < SpeakerlessNodes.BRIEF_SILENCE.toNanos();
-    onBack(node.name, brief ? () -> signs.ofKubelet(target) : SilentNode.MAY_HAVE_REBOOTED);
+    onBack(node.name, brief ? () -> signs.kubeletResponds(target) : SilentNode.MAY_HAVE_REBOOTED);
   }
 
   private void logCoverage() {
@@ -408,7 +408,7 @@ public final class DeadNodes {
       } else if (node.kubeletFailed) {
         probed(node, false);
       } else {
-        then(signs.atOnce(report.get()), (alive, e) -> probed(node, e != null || alive));
+        then(signs.respondsQuickly(report.get()), (alive, e) -> probed(node, e != null || alive));
       }
     }
   }
@@ -433,7 +433,7 @@ public final class DeadNodes {
   }
 
   private void probeAgain(SilentNode node) {
-    node.lives();
+    node.responded();
     node.stage = Stage.PROBING;
     probeIn(PROBE_INTERVAL, node);
   }
@@ -451,7 +451,7 @@ public final class DeadNodes {
         (alive, e) -> onExamined(new Examined(node.name, self, e != null || alive)));
     if (Verdict.decidesAlone(node.seats, node.asked)) {
       then(
-          signs.ofOthersThan(report),
+          signs.otherHostResponds(report),
           (heard, e) -> {
             node.othersHeard = e == null && heard;
             decideEarly(node);
@@ -489,7 +489,7 @@ public final class DeadNodes {
     }
     boolean heard =
         nodes.watched().contains(report.node()) && nodes.entry(report.node()).hello().isHeard();
-    return heard ? CompletableFuture.completedFuture(true) : signs.ofKubelet(report);
+    return heard ? CompletableFuture.completedFuture(true) : signs.kubeletResponds(report);
   }
 
   private void onExamined(Examined examined) {
@@ -520,7 +520,7 @@ public final class DeadNodes {
   }
 
   private void conclude(SilentNode node, Verdict verdict) {
-    if (node.isNews(verdict.name())) {
+    if (node.isNewFinding(verdict.name())) {
       LOG.atInfo()
           .addKeyValue("node", node.name)
           .addKeyValue("verdict", verdict)
@@ -529,7 +529,7 @@ public final class DeadNodes {
     }
     node.lastVerdict = Optional.of(verdict);
     if (verdict == Verdict.DEAD) {
-      tellKubernetes(node);
+      withdrawPods(node);
       return;
     }
     node.end(Optional.empty());
@@ -544,7 +544,7 @@ public final class DeadNodes {
 
   // ---- Marking pods not ready
 
-  private void tellKubernetes(SilentNode node) {
+  private void withdrawPods(SilentNode node) {
     timers.cancel(node);
     node.stage = Stage.WITHDRAWING;
     node.written = true;
@@ -561,7 +561,7 @@ public final class DeadNodes {
     then(
         node.pods.orElseThrow().withdraw(silent, announced, List.copyOf(node.withdrawn)),
         (outcome, e) ->
-            told(node, e == null ? outcome : new Outcome(List.of(), 0, String.valueOf(e), true)));
+            onWithdrawalOutcome(node, e == null ? outcome : new Outcome(List.of(), 0, String.valueOf(e), true)));
   }
 
   /** Returns whether there is no evidence that a silent node still serves traffic. */
@@ -575,12 +575,12 @@ public final class DeadNodes {
         || (!kernelAnswers && node.stage != Stage.PROBING);
   }
 
-  private void told(SilentNode node, Outcome outcome) {
+  private void onWithdrawalOutcome(SilentNode node, Outcome outcome) {
     node.withdrawn.addAll(outcome.withdrawn());
     withdrawnPods.count(outcome.withdrawn().size());
     boolean missing = missed.containsValue(node);
     if (missing && node.isWorthRetrying(outcome, System.nanoTime())) {
-      if (node.isNews(outcome.problem())) {
+      if (node.isNewFinding(outcome.problem())) {
         LOG.atWarn()
             .addKeyValue("node", node.name)
             .addKeyValue("reason", outcome.problem())
@@ -592,7 +592,7 @@ public final class DeadNodes {
       return;
     }
     node.stage = Stage.CLOSED;
-    Withdrawn news =
+    Withdrawn result =
         new Withdrawn(
             node.name,
             Instant.now(),
@@ -600,20 +600,20 @@ public final class DeadNodes {
             node.withdrawn.size(),
             outcome.kept(),
             outcome.problem());
-    LOG.atWarn().addKeyValue("node", node.name).log("{}", WithdrawnText.of(news));
-    node.end(WithdrawnText.event(news));
+    LOG.atWarn().addKeyValue("node", node.name).log("{}", WithdrawnText.of(result));
+    node.end(WithdrawnText.event(result));
     if (missing) {
-      withdrawnPods.withdrawn(news);
-      others.tellAll(news);
+      withdrawnPods.withdrawn(result);
+      others.tellAll(result);
     } else {
       // Its speaker returned while the pods were being marked.
       release(node);
     }
   }
 
-  private void onWithdrawn(Withdrawn news) {
-    withdrawnPods.withdrawn(news);
-    SilentNode node = missed.get(news.node());
+  private void onWithdrawn(Withdrawn result) {
+    withdrawnPods.withdrawn(result);
+    SilentNode node = missed.get(result.node());
     if (node != null && node.stage != Stage.WITHDRAWING) {
       timers.cancel(node);
       node.end(Optional.empty());

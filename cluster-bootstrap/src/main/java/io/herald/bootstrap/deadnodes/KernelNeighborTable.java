@@ -12,7 +12,7 @@ import java.util.List;
 
 /** Reads the kernel's neighbours and default gateways, with their interfaces. */
 final class KernelNeighborTable {
-  private static final String NOBODY = "0x0";
+  private static final String INCOMPLETE = "0x0";
   private static final String DEFAULT_IPV6 = "0".repeat(32) + " 00 ";
   private static final int IPV6_NEXT_HOP = 4;
 
@@ -49,7 +49,7 @@ final class KernelNeighborTable {
     for (String line : lines("arp")) {
       // The columns are address, hardware type, flags, MAC address, mask and interface.
       String[] fields = line.split("\\s+", -1);
-      if (fields.length > ARP_DEVICE && !fields[2].equals(NOBODY)) {
+      if (fields.length > ARP_DEVICE && !fields[2].equals(INCOMPLETE)) {
         found.add(new Neighbor(IpAddress.parse(fields[0]), fields[ARP_DEVICE], false));
       }
     }

@@ -30,7 +30,7 @@ final class OtherSpeakers {
         .forEach(actor -> actor.tell(message));
   }
 
-  void tellAll(DeadNodeCommand news) {
-    actors.forEach(actor -> actor.tell(news));
+  void tellAll(DeadNodeCommand message) {
+    actors.forEach(actor -> actor.tell(message));
   }
 }

@@ -41,17 +41,17 @@ interface PodWithdrawal {
   CompletionStage<Integer> release(String node, List<ObjectRef> pods);
 
   /** Returns an implementation that opens a separate connection for each node. */
-  static PodWithdrawal over(KubernetesSettings settings, Executor aside) {
+  static PodWithdrawal over(KubernetesSettings settings, Executor executor) {
     return new PodWithdrawal() {
       @Override
       public Case open(String node) {
-        return new Connected(settings, node, aside);
+        return new Connected(settings, node, executor);
       }
 
       @Override
       public CompletionStage<Integer> takeBack(String node) {
         return run(
-            aside,
+            executor,
             () -> {
               try (DeadEndpoints endpoints = DeadEndpoints.open(settings, node)) {
                 return endpoints.revertMarks();
@@ -62,7 +62,7 @@ interface PodWithdrawal {
       @Override
       public CompletionStage<Integer> release(String node, List<ObjectRef> pods) {
         return run(
-            aside,
+            executor,
             () -> {
               try (DeadEndpoints endpoints = DeadEndpoints.open(settings, node)) {
                 return endpoints.release(pods);
@@ -72,9 +72,9 @@ interface PodWithdrawal {
     };
   }
 
-  private static <T> CompletableFuture<T> run(Executor aside, Callable<T> work) {
+  private static <T> CompletableFuture<T> run(Executor executor, Callable<T> work) {
     CompletableFuture<T> result = new CompletableFuture<>();
-    aside.execute(
+    executor.execute(
         () -> {
           try {
             result.complete(work.call());
@@ -87,21 +87,21 @@ interface PodWithdrawal {
 
   /** A case with an API connection that is opened when the vote starts. */
   final class Connected implements Case {
-    private final Executor aside;
+    private final Executor executor;
     private final CompletableFuture<DeadEndpoints> endpoints;
     private final CompletableFuture<DeadEndpoints.Survey> survey;
 
-    private Connected(KubernetesSettings settings, String node, Executor aside) {
-      this.aside = aside;
-      endpoints = run(aside, () -> DeadEndpoints.open(settings, node));
-      survey = endpoints.thenCompose(open -> run(aside, open::survey));
+    private Connected(KubernetesSettings settings, String node, Executor executor) {
+      this.executor = executor;
+      endpoints = run(executor, () -> DeadEndpoints.open(settings, node));
+      survey = endpoints.thenCompose(open -> run(executor, open::survey));
     }
 
     @Override
     public CompletionStage<Outcome> withdraw(
         Set<String> silent, Set<ServiceKey> announced, Collection<ObjectRef> before) {
       return survey
-          .thenApplyAsync(found -> found.withdraw(silent, announced, before), aside)
+          .thenApplyAsync(found -> found.withdraw(silent, announced, before), executor)
           .exceptionally(
               failure -> {
                 Throwable cause = failure.getCause() == null ? failure : failure.getCause();
@@ -116,7 +116,7 @@ interface PodWithdrawal {
             event.ifPresent(open::publish);
             open.close();
           },
-          aside);
+          executor);
     }
   }
 }

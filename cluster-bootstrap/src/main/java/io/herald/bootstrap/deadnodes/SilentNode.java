@@ -129,7 +129,7 @@ final class SilentNode {
   }
 
   /** Records that a speaker got a response from the node. */
-  void lives() {
+  void responded() {
     silentSince = OptionalLong.empty();
   }
 
@@ -144,11 +144,11 @@ final class SilentNode {
     return silentSince.isPresent();
   }
 
-  boolean isNews(String finding) {
+  boolean isNewFinding(String finding) {
     return logged.add(finding);
   }
 
-  boolean isAnswered() {
+  boolean hasAllVotes() {
     return silentTo.size() > asked;
   }
 

@@ -179,7 +179,7 @@ final class SpeakerlessNodes {
         .collect(Collectors.toCollection(HashSet::new));
   }
 
-  /** Returns a report without interfaces for {@link SignsOfLife}, if the node was ever reached. */
+  /** Returns a report without interfaces for {@link NodeProber}, if the node was ever reached. */
   Optional<SpeakerReport> target(String name) {
     return Optional.ofNullable(nodes.get(name))
         .filter(node -> node.reached)

@@ -27,10 +27,10 @@ final class Downing {
   private static final Duration TICK = Duration.ofMillis(250);
 
   /** A gap of eight ticks exceeds normal delays, but is within the failure detector's timeout. */
-  private static final Duration LATE = Duration.ofSeconds(2);
+  private static final Duration STALL_THRESHOLD = Duration.ofSeconds(2);
 
   private enum Command {
-    LOOK
+    POLL
   }
 
   private final Cluster cluster;
@@ -45,7 +45,7 @@ final class Downing {
       Supplier<Set<Address>> allocators,
       Supplier<Set<Lane>> lanes) {
     this.cluster = Cluster.get(system);
-    this.rule = new DowningRule<>(timeouts, LATE, now());
+    this.rule = new DowningRule<>(timeouts, STALL_THRESHOLD, now());
     this.liveMembers = LiveMembers.of(system);
     this.allocators = allocators;
     this.lanes = lanes;
@@ -63,12 +63,12 @@ final class Downing {
                   timers.startTimerWithFixedDelay(Command.LOOK, TICK);
                   var downing = new Downing(context.getSystem(), timeouts, allocators, lanes);
                   return Behaviors.receive(Command.class)
-                      .onMessageEquals(Command.LOOK, downing::onLook)
+                      .onMessageEquals(Command.LOOK, downing::onPoll)
                       .build();
                 }));
   }
 
-  private Behavior<Command> onLook() {
+  private Behavior<Command> onPoll() {
     var state = cluster.state();
     // Skip the work in the usual case, in which all of possibly hundreds of members are reachable.
     boolean settled =

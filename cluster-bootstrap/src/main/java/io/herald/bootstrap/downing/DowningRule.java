@@ -10,35 +10,35 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Decides which members a speaker removes from its cluster, and when. The caller supplies the time. <p><b>Why.</b> An unreachable member is harmless, and a partition heals by itself if no member was removed. However, no member can join or leave while one is unreachable. So a member is removed only if it blocks another one that is joining, leaving, replacing its previous incarnation, or waiting for its shard from the oldest member. <p>A lost member also cannot retract its report that a live member is unreachable. Only its removal clears that report, so it counts as blocking that member too. <p><b>By whom.</b> Only one speaker decides, so that two sides of a partition do not remove each other: the one whose allocator holds the Lease. If none has held it for a while, the oldest reachable speaker of the majority decides; in a tie, the side with the oldest member wins. A minority cannot distinguish a partition from the death of all others. So once a member has been blocked for {@link Timeouts#unreachable()} plus {@link #HEAD_START}, the minority's oldest speaker decides, even if it is not a full member, and the next one after each further timeout. If both sides remove each other, they merge when the partition heals. <p><b>When.</b> A member must be continuously unreachable for {@link Timeouts#unreachable()}, or for {@link Timeouts#silent()} if Herald's independent heartbeats have stopped too. An unreachable member that has seen the latest gossip is alive, and stays. A full member never removes itself, but one that is stuck joining or leaving for an extra {@link #GIVE_UP} does, and starts over. <p>After a stall, a process sees all members as unreachable. So all timers restart if two calls are more than {@code lateAfter} apart.
+/** Decides which members a speaker removes from its cluster, and when. The caller supplies the time. <p><b>Why.</b> An unreachable member is harmless, and a partition heals by itself if no member was removed. However, no member can join or leave while one is unreachable. So a member is removed only if it blocks another one that is joining, leaving, replacing its previous incarnation, or waiting for its shard from the oldest member. <p>A lost member also cannot retract its report that a live member is unreachable. Only its removal clears that report, so it counts as blocking that member too. <p><b>By whom.</b> Only one speaker decides, so that two sides of a partition do not remove each other: the one whose allocator holds the Lease. If none has held it for a while, the oldest reachable speaker of the majority decides; in a tie, the side with the oldest member wins. A minority cannot distinguish a partition from the death of all others. So once a member has been blocked for {@link Timeouts#unreachable()} plus {@link #HEAD_START}, the minority's oldest speaker decides, even if it is not a full member, and the next one after each further timeout. If both sides remove each other, they merge when the partition heals. <p><b>When.</b> A member must be continuously unreachable for {@link Timeouts#unreachable()}, or for {@link Timeouts#silent()} if Herald's independent heartbeats have stopped too. An unreachable member that has seen the latest gossip is alive, and stays. A full member never removes itself, but one that is stuck joining or leaving for an extra {@link #STUCK_TIMEOUT} does, and starts over. <p>After a stall, a process sees all members as unreachable. So all timers restart if two calls are more than {@code stallThreshold} apart.
  * @param <M> identifies one incarnation of a member */
 public final class DowningRule<M> {
   /** How long a silent member may keep a live one marked unreachable. If only the link between them is down, gossip through a third member shows well within this time that both are alive. */
-  private static final Duration LAST_WORD = Duration.ofSeconds(10);
+  private static final Duration STALE_REPORT_TIMEOUT = Duration.ofSeconds(10);
 
   /** A majority acts this much sooner than a minority, so that its cluster survives. */
   private static final Duration HEAD_START = Duration.ofSeconds(15);
 
   /** This is far longer than joining or leaving takes when nothing blocks it. */
-  private static final Duration GIVE_UP = Duration.ofSeconds(90);
+  private static final Duration STUCK_TIMEOUT = Duration.ofSeconds(90);
 
   private final Timeouts timeouts;
-  private final Duration lateAfter;
+  private final Duration stallThreshold;
   private final Map<M, Duration> unreachableSince = new HashMap<>();
   private final Map<M, Duration> silentSince = new HashMap<>();
   private final Map<M, Duration> accusingSince = new HashMap<>();
-  private Duration lastLook;
+  private Duration lastCall;
   private @Nullable Duration nobodyAllocatesSince;
   private @Nullable Duration blockedSince;
   private @Nullable Duration selfWaitsSince;
 
   /** Creates the rule.
- * @param lateAfter the gap between two calls above which this process counts as stalled
+ * @param stallThreshold the gap between two calls above which this process counts as stalled
  * @param start the current time on a monotonic clock */
-  public DowningRule(Timeouts timeouts, Duration lateAfter, Duration start) {
+  public DowningRule(Timeouts timeouts, Duration stallThreshold, Duration start) {
     this.timeouts = timeouts;
-    this.lateAfter = lateAfter;
-    this.lastLook = start;
+    this.stallThreshold = stallThreshold;
+    this.lastCall = start;
   }
 
   /** How long members must be lost before they are removed.
@@ -99,7 +99,7 @@ public final class DowningRule<M> {
  * @param members all members, the oldest first
  * @param now the current time on the clock of {@code start} */
   public Set<M> look(List<Seen<M>> members, Allocator allocator, Duration now) {
-    if (now.minus(lastLook).compareTo(lateAfter) > 0) {
+    if (now.minus(lastCall).compareTo(stallThreshold) > 0) {
       unreachableSince.clear();
       silentSince.clear();
       accusingSince.clear();
@@ -107,13 +107,13 @@ public final class DowningRule<M> {
       blockedSince = null;
       selfWaitsSince = null;
     }
-    lastLook = now;
+    lastCall = now;
     boolean somebodyWaits = members.stream().anyMatch(Seen::waits);
     var selfWaiting = members.stream().filter(m -> m.self() && m.stage() == Stage.WAITS).findAny();
     nobodyAllocatesSince = since(nobodyAllocatesSince, allocator == Allocator.NOWHERE, now);
     blockedSince = since(blockedSince, somebodyWaits && members.stream().anyMatch(Seen::lost), now);
     selfWaitsSince = since(selfWaitsSince, selfWaiting.isPresent(), now);
-    if (hasLasted(selfWaitsSince, timeouts.unreachable().plus(GIVE_UP), now)) {
+    if (hasLasted(selfWaitsSince, timeouts.unreachable().plus(STUCK_TIMEOUT), now)) {
       return Set.of(selfWaiting.orElseThrow().id());
     }
     var unreachable = new LinkedHashSet<M>();
@@ -128,7 +128,7 @@ public final class DowningRule<M> {
     var byBoth = lasting(silentSince, silent, timeouts.silent(), now);
     var accusing = accusing(members);
     var forLong = lasting(accusingSince, accusing, timeouts.unreachable(), now);
-    var forAWhile = lasting(accusingSince, accusing, LAST_WORD, now);
+    var forAWhile = lasting(accusingSince, accusing, STALE_REPORT_TIMEOUT, now);
     if (!decides(members, allocator, now)) {
       return Set.of();
     }
@@ -153,15 +153,15 @@ public final class DowningRule<M> {
     if (!hasLasted(nobodyAllocatesSince, timeouts.unreachable(), now)) {
       return allocator == Allocator.HERE;
     }
-    long olderInReach =
+    long olderReachable =
         members.stream()
             .takeWhile(member -> !member.self())
             .filter(member -> !member.lost() && member.stage() != Stage.GONE)
             .count();
-    return leadsLargerPart(members)
+    return leadsMajority(members)
         || hasLasted(
             blockedSince,
-            timeouts.unreachable().multipliedBy(olderInReach + 1).plus(HEAD_START),
+            timeouts.unreachable().multipliedBy(olderReachable + 1).plus(HEAD_START),
             now);
   }
 
@@ -174,7 +174,7 @@ public final class DowningRule<M> {
     return since != null && now.minus(since).compareTo(enough) >= 0;
   }
 
-  private static <M> boolean leadsLargerPart(List<Seen<M>> members) {
+  private static <M> boolean leadsMajority(List<Seen<M>> members) {
     var all = members.stream().filter(member -> member.stage().isMember()).toList();
     var here = all.stream().filter(Seen::takesPart).toList();
     return !here.isEmpty()

@@ -22,7 +22,7 @@ public final class AkkaConfig {
   private static final String ENCRYPTS = "encrypts";
 
   /** Akka measures a pause from when the next heartbeat was due, on average this much later. */
-  private static final Duration BEFORE_THE_NEXT = Duration.ofSeconds(1);
+  private static final Duration MEAN_HEARTBEAT_DELAY = Duration.ofSeconds(1);
 
   /** This is enough for about 200 speakers, and fits in the heap. */
   private static final int MAX_CONNECTIONS = 1000;
@@ -85,7 +85,7 @@ public final class AkkaConfig {
   private static void cluster(Settings settings, Map<String, Object> values) {
     values.put(
         "akka.cluster.failure-detector.acceptable-heartbeat-pause",
-        settings.cluster().unreachableAfter().minus(BEFORE_THE_NEXT));
+        settings.cluster().unreachableAfter().minus(MEAN_HEARTBEAT_DELAY));
     // The handover runs in this phase, which Akka would abort after 5 s by default.
     values.put(
         "akka.coordinated-shutdown.phases.before-service-unbind.timeout",

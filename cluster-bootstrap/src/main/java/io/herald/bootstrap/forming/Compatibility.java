@@ -1,7 +1,7 @@
 package io.herald.bootstrap.forming;
 
 import io.herald.actors.net.Hosts;
-import io.herald.bootstrap.keys.Dialect;
+import io.herald.bootstrap.keys.MeshTransport;
 import io.herald.bootstrap.settings.Settings;
 import java.io.IOException;
 import java.net.HttpURLConnection;
@@ -14,12 +14,12 @@ import org.slf4j.LoggerFactory;
 /** Checks whether this speaker can communicate with the cluster that it is about to join. If it cannot, a rolling update must stop at the first node and log the reason. */
 final class Compatibility {
   private static final Logger LOG = LoggerFactory.getLogger(Compatibility.class);
-  private static final int ANSWER_MILLIS = 1000;
+  private static final int TIMEOUT_MILLIS = 1000;
 
   /** Releases before version 0.0.2 do not serve the status page. */
-  private static final String PAGE = "/herald/ui/";
+  private static final String STATUS_PAGE = "/herald/ui/";
 
-  private static final String WAY =
+  private static final String UPGRADE_ADVICE =
       ": install version 0.0.2 with its own manifests on every node first, then this version"
           + " (docs/upgrade.md)";
 
@@ -44,20 +44,20 @@ final class Compatibility {
   Optional<String> obstacle(Collection<String> hosts) {
     boolean encrypts = settings.encryption().isOn();
     for (String host : hosts) {
-      Dialect dialect = Dialect.of(host, settings.network().meshPort());
-      if (dialect == Dialect.PLAIN && encrypts) {
-        return Optional.of("the speaker at " + host + " does not encrypt, and this one does" + WAY);
+      MeshTransport transport = MeshTransport.of(host, settings.network().meshPort());
+      if (transport == MeshTransport.PLAIN && encrypts) {
+        return Optional.of("the speaker at " + host + " does not encrypt, and this one does" + UPGRADE_ADVICE);
       }
-      if (dialect == Dialect.ENCRYPTED && !encrypts) {
+      if (transport == MeshTransport.ENCRYPTED && !encrypts) {
         return Optional.of(
             "the speaker at %s encrypts, and this one does not: set herald.encryption.secret, as"
                     .formatted(host)
                 + " Herald's manifests do");
       }
-      if (dialect == Dialect.PLAIN && isBeforeThePage(host)) {
-        return Optional.of("the speaker at " + host + " is of a release that is too old" + WAY);
+      if (transport == MeshTransport.PLAIN && lacksStatusPage(host)) {
+        return Optional.of("the speaker at " + host + " is of a release that is too old" + UPGRADE_ADVICE);
       }
-      if (dialect == Dialect.ENCRYPTED) {
+      if (transport == MeshTransport.ENCRYPTED) {
         // If one member encrypts, all of them do.
         return Optional.empty();
       }
@@ -65,14 +65,14 @@ final class Compatibility {
     return Optional.empty();
   }
 
-  private boolean isBeforeThePage(String host) {
+  private boolean lacksStatusPage(String host) {
     URI page =
         URI.create(
-            "http://" + Hosts.inUrl(host) + ":" + settings.network().managementPort() + PAGE);
+            "http://" + Hosts.inUrl(host) + ":" + settings.network().managementPort() + STATUS_PAGE);
     try {
       HttpURLConnection connection = (HttpURLConnection) page.toURL().openConnection();
-      connection.setConnectTimeout(ANSWER_MILLIS);
-      connection.setReadTimeout(ANSWER_MILLIS);
+      connection.setConnectTimeout(TIMEOUT_MILLIS);
+      connection.setReadTimeout(TIMEOUT_MILLIS);
       connection.setInstanceFollowRedirects(false);
       try {
         return connection.getResponseCode() == HttpURLConnection.HTTP_NOT_FOUND;

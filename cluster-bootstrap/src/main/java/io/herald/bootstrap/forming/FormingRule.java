@@ -48,7 +48,7 @@ public final class FormingRule<A> {
 
   /** Decides the next step. {@code now} must come from a monotonic clock. */
   public Decision decide(View<A> view, Duration now) {
-    if (isNews(view)) {
+    if (hasChanged(view)) {
       unchangedSince = now;
     }
     if (!view.clusterMembers().isEmpty()) {
@@ -63,7 +63,7 @@ public final class FormingRule<A> {
   }
 
   /** A new first speaker restarts the wait only once, so that a crash loop cannot block others. */
-  private boolean isNews(View<A> view) {
+  private boolean hasChanged(View<A> view) {
     Set<A> before = listed;
     listed = new HashSet<>(view.present());
     listed.addAll(view.absent());

@@ -32,13 +32,13 @@ public final class PodDiscovery extends ServiceDiscovery {
   private static final Logger LOG = LoggerFactory.getLogger(PodDiscovery.class);
 
   /** This is enough on a LAN, and a powered-off node never responds. */
-  private static final int ANSWER_TIMEOUT_MILLIS = 300;
+  private static final int CONNECT_TIMEOUT_MILLIS = 300;
 
-  private static final Duration REUSE_PER_POD = Duration.ofMillis(100);
+  private static final Duration CACHE_TIME_PER_POD = Duration.ofMillis(100);
 
   private final Settings settings;
   private final KnownSpeakers known;
-  private final AtomicBoolean complained = new AtomicBoolean();
+  private final AtomicBoolean warnedEmpty = new AtomicBoolean();
   private final AtomicBoolean unanswered = new AtomicBoolean();
 
   private @Nullable CompletableFuture<List<String>> latest;
@@ -57,18 +57,18 @@ public final class PodDiscovery extends ServiceDiscovery {
     var answer = latest;
     if (answer == null || (answer.isDone() && System.nanoTime() - reuseUntil >= 0)) {
       answer =
-          CompletableFuture.supplyAsync(this::ask, task -> Threads.start("herald-discovery", task));
+          CompletableFuture.supplyAsync(this::listPods, task -> Threads.start("herald-discovery", task));
       latest = answer;
     }
     return FutureConverters.asScala(
         answer
             .copy()
             .orTimeout(resolveTimeout.toMillis(), TimeUnit.MILLISECONDS)
-            .exceptionally(this::remember)
+            .exceptionally(this::knownAddresses)
             .thenApply(addresses -> resolved(lookup.serviceName(), addresses)));
   }
 
-  private List<String> ask() {
+  private List<String> listPods() {
     try {
       var pods =
           new SpeakerPods(
@@ -76,10 +76,10 @@ public final class PodDiscovery extends ServiceDiscovery {
               settings.node().namespace(),
               settings.discovery().podLabelSelector());
       var addresses = pods.addresses(this::answers);
-      complain(addresses.isEmpty());
+      warnIfEmpty(addresses.isEmpty());
       known.add(addresses);
       unanswered.set(false);
-      reuseUntil = System.nanoTime() + REUSE_PER_POD.multipliedBy(addresses.size()).toNanos();
+      reuseUntil = System.nanoTime() + CACHE_TIME_PER_POD.multipliedBy(addresses.size()).toNanos();
       return addresses;
     } catch (IOException e) {
       throw new CompletionException(e);
@@ -89,7 +89,7 @@ public final class PodDiscovery extends ServiceDiscovery {
   private boolean answers(String address) {
     try (var socket = new Socket()) {
       var port = settings.network().managementPort();
-      socket.connect(new InetSocketAddress(address, port), ANSWER_TIMEOUT_MILLIS);
+      socket.connect(new InetSocketAddress(address, port), CONNECT_TIMEOUT_MILLIS);
       return true;
     } catch (IOException e) {
       return false;
@@ -97,7 +97,7 @@ public final class PodDiscovery extends ServiceDiscovery {
   }
 
   /** Returns the last known addresses after a failed lookup. */
-  private List<String> remember(Throwable failure) {
+  private List<String> knownAddresses(Throwable failure) {
     var reason = failure.getCause() == null ? failure : failure.getCause();
     var addresses = known.all();
     if (!unanswered.getAndSet(true)) {
@@ -121,8 +121,8 @@ public final class PodDiscovery extends ServiceDiscovery {
   }
 
   /** Warns once when the list of pods becomes empty. */
-  private void complain(boolean none) {
-    if (complained.getAndSet(none) != none && none) {
+  private void warnIfEmpty(boolean none) {
+    if (warnedEmpty.getAndSet(none) != none && none) {
       LOG.atWarn()
           .addKeyValue("namespace", settings.node().namespace())
           .addKeyValue("selector", settings.discovery().podLabelSelector())

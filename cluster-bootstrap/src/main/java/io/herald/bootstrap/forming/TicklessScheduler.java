@@ -107,7 +107,7 @@ public final class TicklessScheduler extends AbstractScheduler implements Closea
 
     private @Nullable Future<?> waiting;
     private boolean cancelled;
-    private boolean over;
+    private boolean finished;
 
     Timer(Runnable task, ExecutionContext executor, @Nullable LongUnaryOperator next) {
       this.task = task;
@@ -119,16 +119,16 @@ public final class TicklessScheduler extends AbstractScheduler implements Closea
       if (task instanceof Scheduler.TaskRunOnClose) {
         runOnClose.add(this);
       }
-      if (!awaits(now() + delay.toNanos()) && cancel()) {
+      if (!scheduleAt(now() + delay.toNanos()) && cancel()) {
         throw new IllegalStateException("the scheduler is closed");
       }
       return this;
     }
 
     /** Schedules the next run, or returns false if the scheduler is closed. */
-    private synchronized boolean awaits(long due) {
+    private synchronized boolean scheduleAt(long due) {
       try {
-        if (!over) {
+        if (!finished) {
           waiting = clock.schedule(() -> fire(due), due - now(), TimeUnit.NANOSECONDS);
         }
         return true;
@@ -148,7 +148,7 @@ public final class TicklessScheduler extends AbstractScheduler implements Closea
     private void repeat(LongUnaryOperator again, long due) {
       try {
         task.run();
-        awaits(again.applyAsLong(due));
+        scheduleAt(again.applyAsLong(due));
       } catch (SchedulerException e) {
         // Akka throws this to cancel the timer of a stopped actor.
       }
@@ -156,8 +156,8 @@ public final class TicklessScheduler extends AbstractScheduler implements Closea
 
     /** Finishes the timer, and returns false if it had already finished. */
     private synchronized boolean end() {
-      boolean first = !over;
-      over = true;
+      boolean first = !finished;
+      finished = true;
       runOnClose.remove(this);
       return first;
     }

@@ -18,17 +18,17 @@ final class Handshakes {
   /** When a key expires, each speaker reopens two connections, so this allows for 128 speakers. */
   private static final int MAX_HANDSHAKES = 256;
 
-  private final ConnectionLimiter callers;
+  private final ConnectionLimiter limiter;
 
   Handshakes(ActorSystem system) {
-    callers = ConnectionLimiter.of(system, MAX_HANDSHAKES);
+    limiter = ConnectionLimiter.of(system, MAX_HANDSHAKES);
   }
 
   /** Wraps the engine of a new connection. Call this on the thread that creates the engine. */
   SSLEngine watched(SSLEngine engine, WatchedEngine.Rules rules) {
     Optional<ActorRef> connection = current();
-    var caller =
-        callers.enter(
+    var permit =
+        limiter.enter(
             () ->
                 connection.ifPresent(
                     actor ->
@@ -36,7 +36,7 @@ final class Handshakes {
                             new FanIn.OnError(
                                 TLSActor.TransportIn(), new SSLException("no handshake in time")),
                             ActorRef.noSender())));
-    return new WatchedEngine(engine, rules, Optional.of(caller));
+    return new WatchedEngine(engine, rules, Optional.of(permit));
   }
 
   /** Returns the actor that this thread is creating. Akka pushes a null above it on the stack. */

@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 
 /** A directory with keys: a mounted Secret, or the copy that a speaker keeps for a restart. */
 final class KeyFolder implements KeySource {
-  private static final FileAttribute<?> FOR_THE_OWNER =
+  private static final FileAttribute<?> OWNER_ONLY =
       PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"));
 
   private final Path folder;
@@ -64,7 +64,7 @@ final class KeyFolder implements KeySource {
     for (Map.Entry<String, byte[]> file : files.entrySet()) {
       Path next = folder.resolve("." + file.getKey());
       Files.deleteIfExists(next);
-      Files.createFile(next, FOR_THE_OWNER);
+      Files.createFile(next, OWNER_ONLY);
       Files.write(next, file.getValue());
       Files.move(next, folder.resolve(file.getKey()), StandardCopyOption.ATOMIC_MOVE);
     }

@@ -38,20 +38,20 @@ public record Keyring(
     List<X509Certificate> authorities) {
 
   /** The propagation time of a new key: every speaker rereads the Secret within this time. */
-  static final Duration SPREAD = Duration.ofMinutes(15);
+  static final Duration PROPAGATION = Duration.ofMinutes(15);
 
   /** How long the old key is accepted after its last use. Noticing a deleted Secret takes up to five minutes, so a whole rotation takes less than half an hour. */
   private static final Duration GRACE = Duration.ofMinutes(9);
 
   /** The speakers do not all switch keys at the same instant. */
-  private static final Duration LEAST_GRACE = Duration.ofMinutes(1);
+  private static final Duration MIN_GRACE = Duration.ofMinutes(1);
 
   /** Most speakers reread the Secret within this time, and the rest when a handshake fails. */
-  private static final Duration LEAST_SPREAD = Duration.ofMinutes(6);
+  private static final Duration MIN_PROPAGATION = Duration.ofMinutes(6);
 
   private static final Duration RENEW_AFTER = Duration.ofDays(90);
 
-  static final Duration CLOCKS = Duration.ofHours(1);
+  static final Duration MAX_CLOCK_SKEW = Duration.ofHours(1);
 
   private static final String KEY = "tls.key";
   private static final String CERTIFICATE = "tls.crt";
@@ -109,19 +109,19 @@ public record Keyring(
   }
 
   /** Returns the files for a first key, which is used from {@code since} on. */
-  static Map<String, byte[]> first(Map<String, byte[]> made, Instant since) {
-    Map<String, byte[]> files = new HashMap<>(made);
+  static Map<String, byte[]> first(Map<String, byte[]> generated, Instant since) {
+    Map<String, byte[]> files = new HashMap<>(generated);
     files.put(SINCE, bytes(since));
     return files;
   }
 
-  /** Returns the files of the keyring that rotates from {@code old} to the key {@code made}. */
-  static Map<String, byte[]> next(Map<String, byte[]> made, Map<String, byte[]> old, Instant now)
+  /** Returns the files of the keyring that rotates from {@code old} to the key {@code generated}. */
+  static Map<String, byte[]> next(Map<String, byte[]> generated, Map<String, byte[]> old, Instant now)
       throws IOException {
     Keyring before = read(old);
-    Keyring after = before.followedBy(read(made), now);
+    Keyring after = before.followedBy(read(generated), now);
     boolean wasUsed = after.previous.equals(Optional.of(before.newest));
-    Map<String, byte[]> files = first(made, after.since);
+    Map<String, byte[]> files = first(generated, after.since);
     files.put(PREVIOUS_KEY, old.get(wasUsed ? KEY : PREVIOUS_KEY));
     files.put(PREVIOUS_CERTIFICATE, old.get(wasUsed ? CERTIFICATE : PREVIOUS_CERTIFICATE));
     files.put(PREVIOUS_UNTIL, bytes(after.until));
@@ -134,12 +134,12 @@ public record Keyring(
 
   /** Rotates to the key of {@code next}. The key in use becomes the previous key. If a rotation is still pending, its key is dropped, and the old key keeps its expiry time where possible. */
   private Keyring followedBy(Keyring next, Instant now) {
-    Instant since = now.plus(SPREAD);
+    Instant since = now.plus(PROPAGATION);
     Instant until = since.plus(GRACE);
     if (!current(now).equals(newest)) {
       until = min(this.until, until);
-      since = max(min(since, until.minus(LEAST_GRACE)), now.plus(LEAST_SPREAD));
-      until = max(since.plus(LEAST_GRACE), until);
+      since = max(min(since, until.minus(MIN_GRACE)), now.plus(MIN_PROPAGATION));
+      until = max(since.plus(MIN_GRACE), until);
     }
     return new Keyring(next.newest, Optional.of(current(now)), since, until, next.authorities);
   }
@@ -163,7 +163,7 @@ public record Keyring(
   }
 
   /** Returns whether an externally issued key replaces this one, because it is newer or this one is self-signed. Nodes see an issued key at different times, and must not restore an older one. */
-  boolean givesWayTo(SpeakerKey issued) {
+  boolean isReplacedBy(SpeakerKey issued) {
     X509Certificate own = newest.certificate();
     return !own.equals(issued.certificate())
         && (own.getIssuerX500Principal().equals(own.getSubjectX500Principal())
@@ -172,15 +172,15 @@ public record Keyring(
 
   /** Returns whether rotation is due. A start in the far future comes from a wrong clock. */
   boolean isOld(Instant now) {
-    return since.plus(RENEW_AFTER).isBefore(now) || since.isAfter(now.plus(CLOCKS));
+    return since.plus(RENEW_AFTER).isBefore(now) || since.isAfter(now.plus(MAX_CLOCK_SKEW));
   }
 
-  /** Returns the time until the used or accepted keys change, up to {@code most}. A change in the last second counts as due now, because the caller may have just missed it. */
-  Duration unchangedFor(Instant now, Duration most) {
+  /** Returns the time until the used or accepted keys change, up to {@code limit}. A change in the last second counts as due now, because the caller may have just missed it. */
+  Duration unchangedFor(Instant now, Duration limit) {
     return Stream.of(since, until)
         .filter(change -> previous.isPresent() && change.isAfter(now.minusSeconds(1)))
         .map(change -> Duration.between(now, max(now, change)))
-        .reduce(most, (one, other) -> one.compareTo(other) < 0 ? one : other);
+        .reduce(limit, (one, other) -> one.compareTo(other) < 0 ? one : other);
   }
 
   public SpeakerKey current(Instant now) {
@@ -197,7 +197,7 @@ public record Keyring(
   Set<X509Certificate> trusted(Instant now) {
     Set<X509Certificate> trusted = new LinkedHashSet<>();
     accepted(now).forEach(key -> trusted.add(key.certificate()));
-    if (previous.isEmpty() && now.isBefore(since.plus(SPREAD.multipliedBy(2)))) {
+    if (previous.isEmpty() && now.isBefore(since.plus(PROPAGATION.multipliedBy(2)))) {
       trusted.addAll(authorities);
     }
     return trusted;

@@ -46,7 +46,7 @@ public final class ServerCertificate {
     SpeakerKey key = new KeyFolder(folder).read().newest();
     try {
       SSLContext made = SSLContext.getInstance("TLS");
-      made.init(OneKey.managers(key), null, null);
+      made.init(SingleKeyManager.managers(key), null, null);
       return made;
     } catch (GeneralSecurityException e) {
       throw new IOException("the certificate cannot be used: " + e.getMessage(), e);

@@ -50,7 +50,7 @@ final class SharedSecret implements KeySource {
   @Override
   public Keyring read() throws IOException {
     try {
-      return ask();
+      return readOrRotate();
     } catch (IOException e) {
       if (known != null || !copy.exists()) {
         throw e;
@@ -65,7 +65,7 @@ final class SharedSecret implements KeySource {
     }
   }
 
-  private Keyring ask() throws IOException {
+  private Keyring readOrRotate() throws IOException {
     Optional<Content> found = secret.read();
     if (found.isEmpty()) {
       create();
@@ -74,7 +74,7 @@ final class SharedSecret implements KeySource {
       if (usable.isPresent()) {
         Optional<Map<String, byte[]>> next = successor(usable.get(), found.get());
         if (next.isEmpty()) {
-          return taken(found.get(), usable.get());
+          return accept(found.get(), usable.get());
         }
         if (secret.replace(found.get(), next.get())) {
           LOG.atInfo().addKeyValue("secret", secret).log("made the speakers' next key");
@@ -83,19 +83,19 @@ final class SharedSecret implements KeySource {
     }
     Content content =
         secret.read().orElseThrow(() -> new IOException(secret + " was deleted just now"));
-    return taken(content, Keyring.read(content.files()));
+    return accept(content, Keyring.read(content.files()));
   }
 
-  private Keyring taken(Content content, Keyring keyring) {
+  private Keyring accept(Content content, Keyring keyring) {
     if (isChanged(content.files())) {
-      keep(content.files());
+      cache(content.files());
     }
     known = content.files();
     return keyring;
   }
 
   /** Caches the keys. A failure, such as a full disk, does not prevent their use. */
-  private void keep(Map<String, byte[]> files) {
+  private void cache(Map<String, byte[]> files) {
     try {
       copy.write(files);
     } catch (IOException e) {
@@ -126,8 +126,8 @@ final class SharedSecret implements KeySource {
               .log("the speakers' Secret could not be used; put a key in it that can");
         }
         return Optional.empty();
-      } catch (IOException obstacle) {
-        e.addSuppressed(obstacle);
+      } catch (IOException writeFailure) {
+        e.addSuppressed(writeFailure);
         throw new IOException(
             "%s: %s; delete it, and the speakers make another".formatted(secret, e.getMessage()),
             e);
@@ -137,7 +137,7 @@ final class SharedSecret implements KeySource {
 
   private void create() throws IOException {
     // If the Secret existed before, it was deleted to request a rotation.
-    Map<String, byte[]> files = known == null ? first() : Keyring.next(make(), known, now());
+    Map<String, byte[]> files = known == null ? first() : Keyring.next(newKey(), known, now());
     if (secret.create(files)) {
       LOG.atInfo().addKeyValue("secret", secret).log("made a key for the speakers");
     }
@@ -148,12 +148,12 @@ final class SharedSecret implements KeySource {
     if (issued().isEmpty() && others.areEncrypting()) {
       throw new IOException(secret + " was deleted, and the speakers that run make the next one");
     }
-    return Keyring.first(make(), now().minus(Keyring.CLOCKS));
+    return Keyring.first(newKey(), now().minus(Keyring.MAX_CLOCK_SKEW));
   }
 
-  private Map<String, byte[]> make() throws IOException {
+  private Map<String, byte[]> newKey() throws IOException {
     Optional<Map<String, byte[]>> from = issued();
-    return from.isPresent() ? from.get() : KeyMaker.make(now().minus(Keyring.CLOCKS), folder);
+    return from.isPresent() ? from.get() : KeytoolGenerator.generate(now().minus(Keyring.MAX_CLOCK_SKEW), folder);
   }
 
   /** Returns the externally issued key, if it is valid. */
@@ -180,8 +180,8 @@ final class SharedSecret implements KeySource {
     Optional<Map<String, byte[]>> next = issued();
     boolean isOld =
         next.isPresent()
-            ? keyring.givesWayTo(Keyring.read(next.get()).newest())
+            ? keyring.isReplacedBy(Keyring.read(next.get()).newest())
             : keyring.isOld(now());
-    return isOld ? Optional.of(Keyring.next(make(), content.files(), now())) : Optional.empty();
+    return isOld ? Optional.of(Keyring.next(newKey(), content.files(), now())) : Optional.empty();
   }
 }

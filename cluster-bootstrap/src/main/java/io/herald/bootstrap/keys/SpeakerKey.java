@@ -48,9 +48,9 @@ public record SpeakerKey(PrivateKey key, List<X509Certificate> chain) {
     }
     try {
       var encoded = new PKCS8EncodedKeySpec(Base64.getMimeDecoder().decode(pem.group(2)));
-      PublicKey shown = chain.get(0).getPublicKey();
-      PrivateKey own = KeyFactory.getInstance(shown.getAlgorithm()).generatePrivate(encoded);
-      if (!belongTogether(own, shown)) {
+      PublicKey publicKey = chain.get(0).getPublicKey();
+      PrivateKey own = KeyFactory.getInstance(publicKey.getAlgorithm()).generatePrivate(encoded);
+      if (!isKeyPair(own, publicKey)) {
         throw new IOException("the private key is not that of the certificate");
       }
       return new SpeakerKey(own, chain);
@@ -59,20 +59,20 @@ public record SpeakerKey(PrivateKey key, List<X509Certificate> chain) {
     }
   }
 
-  private static boolean belongTogether(PrivateKey own, PublicKey shown)
+  private static boolean isKeyPair(PrivateKey own, PublicKey publicKey)
       throws GeneralSecurityException {
     String algorithm =
-        switch (shown.getAlgorithm()) {
+        switch (publicKey.getAlgorithm()) {
           case "EC" -> "SHA256withECDSA";
           case "RSA" -> "SHA256withRSA";
-          default -> shown.getAlgorithm();
+          default -> publicKey.getAlgorithm();
         };
     byte[] text = {1};
     Signature signature = Signature.getInstance(algorithm);
     signature.initSign(own);
     signature.update(text);
     byte[] signed = signature.sign();
-    signature.initVerify(shown);
+    signature.initVerify(publicKey);
     signature.update(text);
     return signature.verify(signed);
   }

@@ -31,13 +31,13 @@ import org.slf4j.LoggerFactory;
 public final class SpeakerKeys implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(SpeakerKeys.class);
 
-  /** A third of {@link Keyring#SPREAD}, so that one failed read is harmless. */
-  private static final Duration BETWEEN_READS = Duration.ofMinutes(5);
+  /** A third of {@link Keyring#PROPAGATION}, so that one failed read is harmless. */
+  private static final Duration READ_INTERVAL = Duration.ofMinutes(5);
 
   /** Limits the rate of reads that failed handshakes trigger. */
-  private static final Duration BETWEEN_ASKED_READS = Duration.ofSeconds(10);
+  private static final Duration MIN_READ_INTERVAL = Duration.ofSeconds(10);
 
-  private static final Duration STUCK = Duration.ofMinutes(3);
+  private static final Duration STUCK_TIMEOUT = Duration.ofMinutes(3);
 
   /** This is shorter than the pod's startup probe allows. */
   private static final Duration STARTUP_TIMEOUT = Duration.ofSeconds(90);
@@ -48,7 +48,7 @@ public final class SpeakerKeys implements AutoCloseable {
   private volatile @Nullable TokenSecret tokenSecret;
   private volatile @Nullable Keyring keyring;
   private volatile Runnable listener = () -> {};
-  private volatile boolean asked;
+  private volatile boolean readRequested;
 
   public SpeakerKeys(Settings settings) {
     this.settings = settings;
@@ -70,7 +70,7 @@ public final class SpeakerKeys implements AutoCloseable {
     KeySource opened = source();
     source = opened;
     long since = System.nanoTime();
-    String complaint = "";
+    String loggedReason = "";
     while (keyring == null && !stopping.getAsBoolean()) {
       try {
         keyring = opened.read();
@@ -78,9 +78,9 @@ public final class SpeakerKeys implements AutoCloseable {
         if (System.nanoTime() - since > STARTUP_TIMEOUT.toNanos()) {
           throw new StartException(ExitCode.UNAVAILABLE, "no keys: " + e.getMessage(), e);
         }
-        if (!complaint.equals(e.getMessage())) {
-          complaint = String.valueOf(e.getMessage());
-          LOG.atWarn().addKeyValue("reason", complaint).log("waiting for the speakers' keys");
+        if (!loggedReason.equals(e.getMessage())) {
+          loggedReason = String.valueOf(e.getMessage());
+          LOG.atWarn().addKeyValue("reason", loggedReason).log("waiting for the speakers' keys");
         }
         pause();
       }
@@ -120,7 +120,7 @@ public final class SpeakerKeys implements AutoCloseable {
   private boolean isAnotherEncrypting(SpeakerPods pods) throws IOException {
     var network = settings.network();
     for (String other : pods.addresses(beingDeleted -> true)) {
-      if (!other.equals(network.host()) && Dialect.of(other, network.meshPort()).mayEncrypt()) {
+      if (!other.equals(network.host()) && MeshTransport.of(other, network.meshPort()).mayEncrypt()) {
         return true;
       }
     }
@@ -141,16 +141,16 @@ public final class SpeakerKeys implements AutoCloseable {
   }
 
   private void round(Progress progress) throws InterruptedException {
-    progress.begins();
+    progress.markBusy();
     TokenSecret published = tokenSecret;
     if (published != null) {
       published.publish(current().token());
       // The active keys may have changed during that request.
       listener.run();
     }
-    progress.waits();
+    progress.markIdle();
     awaitNextRead();
-    progress.begins();
+    progress.markBusy();
     Keyring before = known();
     try {
       Keyring read = Objects.requireNonNull(source, "opened").read();
@@ -169,22 +169,22 @@ public final class SpeakerKeys implements AutoCloseable {
 
   /** Waits for the next read, but not past a change of the active keys. Heartbeats switch keys only after a read, and a speaker that signs with an expired key appears dead to the others. */
   private void awaitNextRead() throws InterruptedException {
-    long nanos = BETWEEN_READS.toNanos();
+    long nanos = READ_INTERVAL.toNanos();
     Duration usual = Duration.ofNanos(ThreadLocalRandom.current().nextLong(nanos / 2, nanos));
     long end = System.nanoTime() + known().unchangedFor(now(), usual).toNanos();
-    TimeUnit.MILLISECONDS.sleep(BETWEEN_ASKED_READS.toMillis());
-    while (!asked && System.nanoTime() - end < 0) {
+    TimeUnit.MILLISECONDS.sleep(MIN_READ_INTERVAL.toMillis());
+    while (!readRequested && System.nanoTime() - end < 0) {
       LockSupport.parkNanos(this, end - System.nanoTime());
       if (Thread.interrupted()) {
         throw new InterruptedException();
       }
     }
-    asked = false;
+    readRequested = false;
   }
 
   /** Requests an early read, because another speaker may have newer keys. */
   void readSoon() {
-    asked = true;
+    readRequested = true;
     loop.wake();
   }
 
@@ -227,7 +227,7 @@ public final class SpeakerKeys implements AutoCloseable {
 
   /** Returns why the thread that reads the keys is unhealthy, or an empty string. */
   public String stuck() {
-    return loop.problem(STUCK);
+    return loop.problem(STUCK_TIMEOUT);
   }
 
   @Override

@@ -36,7 +36,7 @@ public final class SpeakerTls implements SSLEngineProvider {
   /** Checking the peer's certificate for every message would be too expensive. */
   private static final long RECHECK_NANOS = Duration.ofSeconds(1).toNanos();
 
-  private static final LogPace PACE = new LogPace();
+  private static final LogThrottle THROTTLE = new LogThrottle();
 
   private final SpeakerKeys keys;
   private final Handshakes handshakes;
@@ -62,7 +62,7 @@ public final class SpeakerTls implements SSLEngineProvider {
           @Override
           public void failed(SSLException reason) {
             // An encrypted peer would fail with an SSLHandshakeException.
-            if (!(reason instanceof SSLHandshakeException) && PACE.isNext()) {
+            if (!(reason instanceof SSLHandshakeException) && THROTTLE.tryAcquire()) {
               LOG.atWarn()
                   .addKeyValue("reason", reason.getMessage())
                   .log("refused a connection between speakers: it is not encrypted");
@@ -91,11 +91,11 @@ public final class SpeakerTls implements SSLEngineProvider {
   }
 
   /** Allows one log line in ten seconds, because a rejected speaker retries every second. */
-  private static final class LogPace {
+  private static final class LogThrottle {
     private static final long PAUSE_NANOS = Duration.ofSeconds(10).toNanos();
     private final AtomicLong last = new AtomicLong(System.nanoTime() - PAUSE_NANOS);
 
-    boolean isNext() {
+    boolean tryAcquire() {
       long now = System.nanoTime();
       long before = last.get();
       return now - before >= PAUSE_NANOS && last.compareAndSet(before, now);
@@ -138,17 +138,17 @@ public final class SpeakerTls implements SSLEngineProvider {
     Set<X509Certificate> trusted = keys.trusted();
     Material known = material;
     if (known == null || !known.key().equals(key) || !known.trusted().equals(trusted)) {
-      known = make(key, trusted);
+      known = build(key, trusted);
       material = known;
     }
     return known;
   }
 
-  private static Material make(SpeakerKey key, Set<X509Certificate> trusted) {
+  private static Material build(SpeakerKey key, Set<X509Certificate> trusted) {
     try {
       Trust trust = new Trust(trusted);
       SSLContext context = SSLContext.getInstance("TLS");
-      context.init(OneKey.managers(key), new TrustManager[] {trust}, null);
+      context.init(SingleKeyManager.managers(key), new TrustManager[] {trust}, null);
       return new Material(key, trusted, context, trust);
     } catch (GeneralSecurityException | IOException e) {
       throw new IllegalStateException("the speakers' key cannot be used: " + e.getMessage(), e);
@@ -177,7 +177,7 @@ public final class SpeakerTls implements SSLEngineProvider {
       try {
         rules.checkClientTrusted(chain, type);
       } catch (CertificateException e) {
-        throw explained(chain[0], e);
+        throw logRejection(chain[0], e);
       }
     }
 
@@ -187,12 +187,12 @@ public final class SpeakerTls implements SSLEngineProvider {
       try {
         rules.checkServerTrusted(chain, type);
       } catch (CertificateException e) {
-        throw explained(chain[0], e);
+        throw logRejection(chain[0], e);
       }
     }
 
-    private static CertificateException explained(X509Certificate refused, CertificateException e) {
-      if (PACE.isNext()) {
+    private static CertificateException logRejection(X509Certificate refused, CertificateException e) {
+      if (THROTTLE.tryAcquire()) {
         LOG.atWarn()
             .addKeyValue("certificate", refused.getSerialNumber().toString(16))
             .addKeyValue("subject", refused.getSubjectX500Principal())

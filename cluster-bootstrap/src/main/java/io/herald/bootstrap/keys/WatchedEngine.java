@@ -25,14 +25,14 @@ final class WatchedEngine extends SSLEngine {
 
   private final SSLEngine tls;
   private final Rules rules;
-  private final Optional<ConnectionLimiter.Connection> caller;
+  private final Optional<ConnectionLimiter.Connection> permit;
   private boolean established;
 
-  /** Reports the handshake's progress to {@code caller}, and releases it at the end. */
-  WatchedEngine(SSLEngine tls, Rules rules, Optional<ConnectionLimiter.Connection> caller) {
+  /** Reports the handshake's progress to {@code permit}, and releases it at the end. */
+  WatchedEngine(SSLEngine tls, Rules rules, Optional<ConnectionLimiter.Connection> permit) {
     this.tls = tls;
     this.rules = rules;
-    this.caller = caller;
+    this.permit = permit;
   }
 
   @Override
@@ -41,32 +41,32 @@ final class WatchedEngine extends SSLEngine {
     if (established) {
       rules.check(tls.getSession());
     }
-    return noted(() -> tls.unwrap(in, out, offset, length));
+    return track(() -> tls.unwrap(in, out, offset, length));
   }
 
   @Override
   public SSLEngineResult wrap(ByteBuffer[] in, int offset, int length, ByteBuffer out)
       throws SSLException {
-    return noted(() -> tls.wrap(in, offset, length, out));
+    return track(() -> tls.wrap(in, offset, length, out));
   }
 
   private interface Step {
     SSLEngineResult take() throws SSLException;
   }
 
-  private SSLEngineResult noted(Step step) throws SSLException {
+  private SSLEngineResult track(Step step) throws SSLException {
     try {
       SSLEngineResult result = step.take();
       if (!established && result.getHandshakeStatus() == HandshakeStatus.FINISHED) {
         established = true;
-        caller.ifPresent(ConnectionLimiter.Connection::release);
+        permit.ifPresent(ConnectionLimiter.Connection::release);
       } else if (!established && result.bytesConsumed() > 0) {
-        caller.ifPresent(ConnectionLimiter.Connection::onData);
+        permit.ifPresent(ConnectionLimiter.Connection::onData);
       }
       return result;
     } catch (SSLException e) {
       if (!established) {
-        caller.ifPresent(ConnectionLimiter.Connection::release);
+        permit.ifPresent(ConnectionLimiter.Connection::release);
         rules.failed(e);
       }
       throw e;

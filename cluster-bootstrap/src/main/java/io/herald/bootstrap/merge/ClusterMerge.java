@@ -30,17 +30,17 @@ import org.slf4j.LoggerFactory;
 /** Keeps the {@link ClusterView} up to date. Every {@code merge-after}, it requests the cluster summary of the speakers that {@link MergeProbes} selects, and applies {@link MergeRule}. */
 public final class ClusterMerge {
   private static final Logger LOG = LoggerFactory.getLogger(ClusterMerge.class);
-  private static final Duration BOARD_TICK = Duration.ofMillis(250);
+  private static final Duration VIEW_INTERVAL = Duration.ofMillis(250);
 
   /** The {@code akka.cluster.app-version} of release 0.0.2. */
-  private static final Version OLDEST = new Version("2.1.0");
+  private static final Version MIN_VERSION = new Version("2.1.0");
 
   /** Messages that this actor sends itself. */
   public sealed interface Command {}
 
   private enum Tick implements Command {
-    BOARD,
-    LOOK
+    UPDATE_VIEW,
+    PROBE
   }
 
   private record Answered(
@@ -73,17 +73,17 @@ public final class ClusterMerge {
 
   private static Behavior<Command> start(
       ActorContext<Command> context, TimerScheduler<Command> timers, SpeakerContext speaker) {
-    timers.startTimerWithFixedDelay(Tick.BOARD, BOARD_TICK);
+    timers.startTimerWithFixedDelay(Tick.BOARD, VIEW_INTERVAL);
     timers.startTimerWithFixedDelay(Tick.LOOK, speaker.settings().cluster().mergeAfter());
     var merge = new ClusterMerge(context, speaker);
     return Behaviors.receive(Command.class)
-        .onMessageEquals(Tick.BOARD, merge::onBoard)
-        .onMessageEquals(Tick.LOOK, merge::onLook)
+        .onMessageEquals(Tick.BOARD, merge::onUpdateView)
+        .onMessageEquals(Tick.LOOK, merge::onProbe)
         .onMessage(Answered.class, merge::onAnswered)
         .build();
   }
 
-  private Behavior<Command> onBoard() {
+  private Behavior<Command> onUpdateView() {
     var state = cluster.state();
     if (state == seen) {
       return Behaviors.same();
@@ -97,7 +97,7 @@ public final class ClusterMerge {
   /** Returns whether a newer member runs a release too old to read this cluster's plan. */
   private boolean isTooOld(Member member) {
     var self = cluster.selfMember();
-    return member.appVersion().compareTo(OLDEST) < 0
+    return member.appVersion().compareTo(MIN_VERSION) < 0
         && !member.status().equals(MemberStatus.down())
         && self.status().equals(MemberStatus.up())
         && self.isOlderThan(member);
@@ -120,7 +120,7 @@ public final class ClusterMerge {
         : Membership.of(cluster.selfUniqueAddress(), cluster.state());
   }
 
-  private Behavior<Command> onLook() {
+  private Behavior<Command> onProbe() {
     probes.nextRound(membership()).forEach(this::ask);
     return Behaviors.same();
   }
@@ -138,12 +138,12 @@ public final class ClusterMerge {
           .setCause(answer.failure())
           .log("foreign speaker did not answer");
     } else {
-      judge(answer.host(), answer.foreign());
+      applyVerdict(answer.host(), answer.foreign());
     }
     return Behaviors.same();
   }
 
-  private void judge(String host, ClusterSummary foreign) {
+  private void applyVerdict(String host, ClusterSummary foreign) {
     var own = membership();
     var outcome = probes.answered(own, host, foreign);
     if (outcome.rejoinNow()) {

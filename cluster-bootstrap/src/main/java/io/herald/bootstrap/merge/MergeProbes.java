@@ -57,27 +57,27 @@ public final class MergeProbes {
     if (!own.hasJoined()) {
       return Set.of();
     }
-    List<String> doubtful = doubtful(own);
-    Set<String> sound = new HashSet<>(own.hosts());
-    doubtful.forEach(sound::remove);
-    sound.add(Membership.normalize(own.self().host()));
-    sound.forEach(view::forget);
+    List<String> suspects = suspects(own);
+    Set<String> healthy = new HashSet<>(own.hosts());
+    suspects.forEach(healthy::remove);
+    healthy.add(Membership.normalize(own.self().host()));
+    healthy.forEach(view::forget);
     Set<String> hosts = new TreeSet<>(view.foreignHosts());
-    histories.keySet().removeIf(host -> !hosts.contains(host) && !doubtful.contains(host));
+    histories.keySet().removeIf(host -> !hosts.contains(host) && !suspects.contains(host));
     histories.forEach(
         (host, history) -> {
           if (history.rejoins() > 0) {
             hosts.add(host);
           }
         });
-    if (!doubtful.isEmpty()) {
-      hosts.add(doubtful.get(Math.floorMod(turn++, doubtful.size())));
+    if (!suspects.isEmpty()) {
+      hosts.add(suspects.get(Math.floorMod(turn++, suspects.size())));
     }
     return hosts;
   }
 
   /** Returns the members that are unreachable or have not seen our gossip for two rounds. A member that removed us before it ever connected to us still responds to heartbeats. */
-  private List<String> doubtful(Membership own) {
+  private List<String> suspects(Membership own) {
     List<Entry> others = own.members().stream().filter(m -> !m.lane().equals(own.self())).toList();
     Set<String> before = behind;
     behind = Set.copyOf(others.stream().filter(m -> !m.seenGossip()).map(Entry::host).toList());

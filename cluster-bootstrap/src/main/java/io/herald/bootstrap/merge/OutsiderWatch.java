@@ -99,7 +99,7 @@ public final class OutsiderWatch {
   }
 
   private Behavior<Command> onFound(Found found) {
-    explain(found.failure());
+    logFailure(found.failure());
     if (found.speakers() == null) {
       return Behaviors.same();
     }
@@ -145,7 +145,7 @@ public final class OutsiderWatch {
   }
 
   /** Logs only when discovery starts or stops failing, because an outage may be long. */
-  private void explain(@Nullable Throwable failure) {
+  private void logFailure(@Nullable Throwable failure) {
     boolean fails = failure != null;
     if (fails != failing) {
       failing = fails;

@@ -29,7 +29,7 @@ public final class SummaryClient {
   private static final long MAX_RESPONSE_BYTES = 1 << 20;
 
   private static final int NONCE_BYTES = 16;
-  private static final Pattern NUMBER = Pattern.compile("[0-9a-f]{" + 2 * NONCE_BYTES + "}");
+  private static final Pattern NONCE_FORMAT = Pattern.compile("[0-9a-f]{" + 2 * NONCE_BYTES + "}");
 
   private final ActorSystem<?> system;
   private final int port;
@@ -59,7 +59,7 @@ public final class SummaryClient {
 
   /** Returns whether the nonce is well-formed, so that it cannot alter the signed text after it. */
   public static boolean isNonce(String text) {
-    return NUMBER.matcher(text).matches();
+    return NONCE_FORMAT.matcher(text).matches();
   }
 
   private CompletionStage<ClusterSummary> read(HttpResponse response, String nonce) {

@@ -31,25 +31,25 @@ public final class AllocatorMetrics {
 
   static void register(Registrar registrar, Supplier<AllocatorStatus> status, PoolTrend trend) {
     AllocatorMetrics metrics = new AllocatorMetrics(registrar, status);
-    metrics.standing();
-    metrics.acting();
+    metrics.registerElection();
+    metrics.registerActive();
     metrics.pools(trend);
   }
 
-  private void standing() {
+  private void registerElection() {
     registrar.value(Catalogue.HOLDING, () -> flag(status.get().holding()));
     registrar.value(
         Catalogue.WAITING, () -> flag(status.get().running() && !status.get().holding()));
     when(Catalogue.TERM, AllocatorStatus::running, AllocatorStatus::term);
   }
 
-  private void acting() {
-    whileActing(Catalogue.CONFIG_LOADED, now -> flag(now.configured()));
-    whileActing(Catalogue.CONFIG_STALE, now -> flag(now.configured() && errors(now) > 0));
-    whileActing(Catalogue.API_REACHABLE, now -> flag(now.apiReachable()));
-    whileActing(Catalogue.PROBLEMS, AllocatorMetrics::errors);
-    whileActing(Catalogue.UNASSIGNED, now -> now.unassigned().size());
-    whileActing(Catalogue.PLAN_MESSAGE, AllocatorStatus::planMessageShare);
+  private void registerActive() {
+    whileActive(Catalogue.CONFIG_LOADED, now -> flag(now.configured()));
+    whileActive(Catalogue.CONFIG_STALE, now -> flag(now.configured() && errors(now) > 0));
+    whileActive(Catalogue.API_REACHABLE, now -> flag(now.apiReachable()));
+    whileActive(Catalogue.PROBLEMS, AllocatorMetrics::errors);
+    whileActive(Catalogue.UNASSIGNED, now -> now.unassigned().size());
+    whileActive(Catalogue.PLAN_MESSAGE, AllocatorStatus::planMessageShare);
     // Each reason has a series even at 0, so that an alert can detect an increase.
     registrar.perItem(
         Catalogue.UNANNOUNCED,
@@ -99,7 +99,7 @@ public final class AllocatorMetrics {
     registrar.perItem(metric, () -> status.get().pools(), value, PoolUsage::pool);
   }
 
-  private void whileActing(Metric metric, ToDoubleFunction<AllocatorStatus> value) {
+  private void whileActive(Metric metric, ToDoubleFunction<AllocatorStatus> value) {
     when(metric, AllocatorStatus::holding, value);
   }
 

@@ -17,7 +17,7 @@ final class PoolTrend {
   static final Duration WINDOW = Duration.ofHours(1);
 
   /** With a shorter history, one new Service would suggest rapid growth. */
-  static final Duration SHORTEST = Duration.ofMinutes(5);
+  static final Duration MIN_HISTORY = Duration.ofMinutes(5);
 
   private static final Duration STEP = Duration.ofMinutes(1);
   private static final double SECOND = 1e9;
@@ -75,7 +75,7 @@ final class PoolTrend {
     if (now > 0 && available == 0) {
       return 0;
     }
-    return now <= then || elapsed < SHORTEST.toNanos()
+    return now <= then || elapsed < MIN_HISTORY.toNanos()
         ? Double.POSITIVE_INFINITY
         : (double) available / (now - then) * (elapsed / SECOND);
   }

@@ -30,7 +30,7 @@ public final class SpeakerState implements AnnouncerListener {
   private final LongSupplier nanoTime;
   private final LongAdder takeovers = new LongAdder();
   private final Map<String, Long> lost = new ConcurrentHashMap<>();
-  private final Answerers answerers = new Answerers();
+  private final ConflictingHosts conflictingHosts = new ConflictingHosts();
   private final PoolTrend trend = new PoolTrend();
   private volatile DoubleConsumer takeoverTimes = seconds -> {};
 
@@ -81,7 +81,7 @@ public final class SpeakerState implements AnnouncerListener {
 
   @Override
   public void stopped(IpAddress address) {
-    answerers.forget(address);
+    conflictingHosts.forget(address);
   }
 
   @Override
@@ -104,12 +104,12 @@ public final class SpeakerState implements AnnouncerListener {
 
   @Override
   public void claimed(IpAddress address, MacAddress mac) {
-    answerers.saw(address, mac, nanoTime.getAsLong());
+    conflictingHosts.saw(address, mac, nanoTime.getAsLong());
   }
 
   /** Returns the other hosts that claim an address that this node announces. */
   Set<MacAddress> rivals(IpAddress address) {
-    return answerers.others(address, nanoTime.getAsLong());
+    return conflictingHosts.others(address, nanoTime.getAsLong());
   }
 
   PoolTrend trend() {

@@ -12,9 +12,9 @@ public final class WithdrawnPods {
   private final LongAdder withdrawn = new LongAdder();
 
   /** Records a withdrawal. A result without pods does not replace one with pods. */
-  public void withdrawn(Withdrawn news) {
+  public void withdrawn(Withdrawn result) {
     dead.merge(
-        news.node(), news, (known, next) -> known.pods() > 0 && next.pods() == 0 ? known : next);
+        result.node(), result, (known, next) -> known.pods() > 0 && next.pods() == 0 ? known : next);
   }
 
   /** Counts pods that this speaker has marked not ready. */

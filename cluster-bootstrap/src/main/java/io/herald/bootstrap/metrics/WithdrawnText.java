@@ -10,17 +10,17 @@ public final class WithdrawnText {
   private WithdrawnText() {}
 
   /** Returns one sentence for {@code /state} and for events. */
-  public static String of(Withdrawn news) {
+  public static String of(Withdrawn result) {
     String silence = "no speaker hears the node, and its kubelet does not answer: ";
-    if (!news.problem().isEmpty()) {
+    if (!result.problem().isEmpty()) {
       return silence
           + "Services go on sending connections to its pods until Kubernetes notices, for "
-          + news.problem();
+          + result.problem();
     }
     String left =
-        news.kept() == 0 ? "" : "; " + pods(news.kept()) + " left alone, as the last of a Service";
+        result.kept() == 0 ? "" : "; " + pods(result.kept()) + " left alone, as the last of a Service";
     return silence
-        + pods(news.pods())
+        + pods(result.pods())
         + " declared not ready, so that Services send no connections there"
         + left;
   }
@@ -30,17 +30,17 @@ public final class WithdrawnText {
   }
 
   /** Returns the event for the Node, or nothing if there were no pods and no problem. */
-  public static Optional<Event> event(Withdrawn news) {
-    if (news.pods() == 0 && news.problem().isEmpty()) {
+  public static Optional<Event> event(Withdrawn result) {
+    if (result.pods() == 0 && result.problem().isEmpty()) {
       return Optional.empty();
     }
     return Optional.of(
         new Event(
-            new ObjectRef("v1", "Node", "", news.node(), news.node()),
+            new ObjectRef("v1", "Node", "", result.node(), result.node()),
             Event.Type.WARNING,
-            news.problem().isEmpty() ? "EndpointsWithdrawn" : "EndpointsNotWithdrawn",
-            of(news),
+            result.problem().isEmpty() ? "EndpointsWithdrawn" : "EndpointsNotWithdrawn",
+            of(result),
             Event.SPEAKER,
-            news.by()));
+            result.by()));
   }
 }

@@ -40,7 +40,7 @@ final class Overview {
   private static final Set<String> SHARED = Set.of("plan", "speakers", "deadNodes");
 
   private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(2);
-  private static final long FRESH_NANOS = Duration.ofSeconds(1).toNanos();
+  private static final long CACHE_NANOS = Duration.ofSeconds(1).toNanos();
 
   /** This is enough for about 50,000 addresses on one node. */
   private static final long MAX_RESPONSE_BYTES = 16 << 20;
@@ -48,12 +48,12 @@ final class Overview {
   private static final String SILENT = "it does not answer";
 
   /** The hosts with a request in flight, so that requests to a dead node do not pile up. */
-  private final Set<String> open = ConcurrentHashMap.newKeySet();
+  private final Set<String> inFlight = ConcurrentHashMap.newKeySet();
 
   private final ActorSystem system;
   private final SpeakerContext speaker;
   private @Nullable CompletableFuture<JsonObject> last;
-  private long lastAsked;
+  private long lastFetched;
 
   Overview(ActorSystem system, SpeakerContext speaker) {
     this.system = system;
@@ -64,23 +64,23 @@ final class Overview {
   synchronized CompletionStage<JsonObject> now() {
     long now = System.nanoTime();
     CompletableFuture<JsonObject> answer = last;
-    if (answer == null || (answer.isDone() && now - lastAsked > FRESH_NANOS)) {
-      answer = ask();
+    if (answer == null || (answer.isDone() && now - lastFetched > CACHE_NANOS)) {
+      answer = fetch();
       last = answer;
-      lastAsked = now;
+      lastFetched = now;
     }
     return answer;
   }
 
-  private CompletableFuture<JsonObject> ask() {
+  private CompletableFuture<JsonObject> fetch() {
     String own = speaker.settings().network().host();
     List<CompletableFuture<JsonObject>> answers = new ArrayList<>();
     answers.add(CompletableFuture.completedFuture(member(own, "state", sections(OWN))));
     for (String host : hosts()) {
       if (!host.equals(own)) {
         answers.add(
-            open.add(host)
-                ? ask(host)
+            inFlight.add(host)
+                ? fetch(host)
                 : CompletableFuture.completedFuture(member(host, "silence", SILENT)));
       }
     }
@@ -105,21 +105,21 @@ final class Overview {
     return sections;
   }
 
-  private CompletableFuture<JsonObject> ask(String host) {
+  private CompletableFuture<JsonObject> fetch(String host) {
     String sections = OWN.stream().sorted().collect(Collectors.joining("&section="));
-    HttpRequest question =
+    HttpRequest unauthenticated =
         HttpRequest.GET(
             "http://%s:%d/state?section=%s"
                 .formatted(
                     Hosts.inUrl(host), speaker.settings().network().managementPort(), sections));
     HttpRequest request =
         speaker.keys().areUsed()
-            ? question.addHeader(
+            ? unauthenticated.addHeader(
                 RawHeader.create(SpeakerKey.TOKEN_HEADER, speaker.keys().current().token()))
-            : question;
+            : unauthenticated;
     return Http.get(system)
         .singleRequest(request)
-        .whenComplete((response, failure) -> open.remove(host))
+        .whenComplete((response, failure) -> inFlight.remove(host))
         .thenCompose(this::read)
         .toCompletableFuture()
         .orTimeout(REQUEST_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)

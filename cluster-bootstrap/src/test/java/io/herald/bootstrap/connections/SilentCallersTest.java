@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.herald.actors.testing.FreePorts;
 import io.herald.bootstrap.Loopback;
 import io.herald.bootstrap.SpeakerThread;
-import io.herald.bootstrap.keys.KeyMaker;
+import io.herald.bootstrap.keys.KeytoolGenerator;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -72,7 +72,7 @@ class SilentCallersTest {
 
   @Test
   void silentConnections_endSoon_andKeepNobodyOut() throws Exception {
-    for (var file : KeyMaker.make(Instant.now(), folder).entrySet()) {
+    for (var file : KeytoolGenerator.generate(Instant.now(), folder).entrySet()) {
       Files.write(folder.resolve(file.getKey()), file.getValue());
     }
     int metrics = FreePorts.next();
@@ -97,7 +97,7 @@ class SilentCallersTest {
   /** There the silence comes before anything of HTTP. */
   @Test
   void silentConnections_toThePortForMetricsOverTls_endSoon() throws Exception {
-    for (var file : KeyMaker.make(Instant.now(), folder).entrySet()) {
+    for (var file : KeytoolGenerator.generate(Instant.now(), folder).entrySet()) {
       Files.write(folder.resolve(file.getKey()), file.getValue());
     }
     int metrics = FreePorts.next();

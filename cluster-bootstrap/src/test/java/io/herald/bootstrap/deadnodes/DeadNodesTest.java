@@ -114,13 +114,13 @@ class DeadNodesTest {
     }
   }
 
-  private final class Signs extends SignsOfLife {
+  private final class Signs extends NodeProber {
     Signs() {
       super(new InetSocketAddress("127.0.0.1", 1), Optional.empty(), List::of, Runnable::run);
     }
 
     @Override
-    CompletionStage<Boolean> atOnce(SpeakerReport node) {
+    CompletionStage<Boolean> respondsQuickly(SpeakerReport node) {
       return CompletableFuture.completedFuture(alive);
     }
 
@@ -130,12 +130,12 @@ class DeadNodesTest {
     }
 
     @Override
-    CompletionStage<Boolean> ofKubelet(SpeakerReport node) {
+    CompletionStage<Boolean> kubeletResponds(SpeakerReport node) {
       return CompletableFuture.completedFuture(kubeletAnswers);
     }
 
     @Override
-    CompletionStage<Boolean> ofOthersThan(SpeakerReport node) {
+    CompletionStage<Boolean> otherHostResponds(SpeakerReport node) {
       return CompletableFuture.completedFuture(othersHeard);
     }
   }

@@ -7,7 +7,7 @@ import akka.http.javadsl.model.HttpRequest;
 import akka.http.javadsl.model.RemoteAddress;
 import akka.http.javadsl.model.headers.RawHeader;
 import io.herald.bootstrap.Loopback;
-import io.herald.bootstrap.keys.KeyMaker;
+import io.herald.bootstrap.keys.KeytoolGenerator;
 import io.herald.bootstrap.keys.SpeakerKey;
 import io.herald.bootstrap.keys.SpeakerKeys;
 import java.net.InetAddress;
@@ -25,7 +25,7 @@ class AccessTest {
 
   @Test
   void isAllowed_whoIsOnTheNode_orShowsTheToken_whateverTheAddress() throws Exception {
-    for (var file : KeyMaker.make(Instant.now(), folder).entrySet()) {
+    for (var file : KeytoolGenerator.generate(Instant.now(), folder).entrySet()) {
       Files.write(folder.resolve(file.getKey()), file.getValue());
     }
     var settings =

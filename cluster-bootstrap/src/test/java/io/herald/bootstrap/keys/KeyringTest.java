@@ -168,7 +168,7 @@ class KeyringTest {
     for (Keyring keyring : List.of(after, later)) {
       assertThat(keyring.current(noticed)).isEqualTo(before.newest());
       assertThat(keyring.accepted(noticed)).hasSize(2);
-      assertThat(keyring.current(noticed.plus(Keyring.SPREAD))).isEqualTo(keyring.newest());
+      assertThat(keyring.current(noticed.plus(Keyring.PROPAGATION))).isEqualTo(keyring.newest());
     }
   }
 
@@ -217,9 +217,9 @@ class KeyringTest {
     SpeakerKey first = key(issued.get(0));
     SpeakerKey second = key(issued.get(1));
 
-    assertThat(Keyring.read(issued.get(0)).givesWayTo(second)).isTrue();
-    assertThat(Keyring.read(issued.get(1)).givesWayTo(first)).isFalse();
-    assertThat(Keyring.read(issued.get(1)).givesWayTo(second)).isFalse();
-    assertThat(Keyring.read(Keys.SECOND).givesWayTo(first)).as("made by a speaker").isTrue();
+    assertThat(Keyring.read(issued.get(0)).isReplacedBy(second)).isTrue();
+    assertThat(Keyring.read(issued.get(1)).isReplacedBy(first)).isFalse();
+    assertThat(Keyring.read(issued.get(1)).isReplacedBy(second)).isFalse();
+    assertThat(Keyring.read(Keys.SECOND).isReplacedBy(first)).as("made by a speaker").isTrue();
   }
 }

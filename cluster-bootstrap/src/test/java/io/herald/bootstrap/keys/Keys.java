@@ -36,7 +36,7 @@ public final class Keys {
 
   private static Map<String, byte[]> make(Instant since) {
     try {
-      return KeyMaker.make(since, Files.createTempDirectory("keys"));
+      return KeytoolGenerator.generate(since, Files.createTempDirectory("keys"));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

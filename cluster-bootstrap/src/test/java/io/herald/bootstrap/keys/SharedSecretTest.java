@@ -73,7 +73,7 @@ class SharedSecretTest {
 
     assertThat(next.newest()).isNotEqualTo(first.newest());
     assertThat(next.current(later)).isEqualTo(first.newest());
-    assertThat(next.current(later.plus(Keyring.SPREAD))).isEqualTo(next.newest());
+    assertThat(next.current(later.plus(Keyring.PROPAGATION))).isEqualTo(next.newest());
     assertThat(speaker("two").read().newest()).isEqualTo(next.newest());
   }
 
@@ -87,7 +87,7 @@ class SharedSecretTest {
     Keyring next = speaker.read();
 
     assertThat(next.current(NOW)).isEqualTo(first.newest());
-    assertThat(next.accepted(NOW.plus(Keyring.SPREAD.multipliedBy(2))))
+    assertThat(next.accepted(NOW.plus(Keyring.PROPAGATION.multipliedBy(2))))
         .containsExactly(next.newest())
         .doesNotContain(first.newest());
   }
@@ -193,7 +193,7 @@ class SharedSecretTest {
 
     assertThat(next.newest()).isEqualTo(Keyring.read(Keys.SECOND).newest());
     assertThat(next.current(NOW)).isEqualTo(before.newest());
-    assertThat(next.current(NOW.plus(Keyring.SPREAD))).isEqualTo(next.newest());
+    assertThat(next.current(NOW.plus(Keyring.PROPAGATION))).isEqualTo(next.newest());
     assertThat(other.read()).isEqualTo(next);
     assertThat(withIssuedKey(Keys.SECOND).read()).isEqualTo(next);
   }

@@ -25,7 +25,7 @@ class SpeakerKeysTest {
     try (var keys = new SpeakerKeys(new Loopback().settings(variables, 1, 1))) {
       var told = new CompletableFuture<List<MeshKey>>();
       keys.listen(() -> told.complete(keys.forHello()));
-      Instant made = Instant.now().plusSeconds(8).minus(Keyring.SPREAD);
+      Instant made = Instant.now().plusSeconds(8).minus(Keyring.PROPAGATION);
       Keys.write(folder, Keyring.next(Keys.SECOND, Keys.FIRST, made));
 
       keys.open(() -> false);

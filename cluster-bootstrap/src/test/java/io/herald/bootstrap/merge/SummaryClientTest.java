@@ -7,7 +7,7 @@ import akka.actor.testkit.typed.javadsl.ActorTestKit;
 import com.sun.net.httpserver.HttpServer;
 import com.typesafe.config.ConfigFactory;
 import io.herald.bootstrap.Loopback;
-import io.herald.bootstrap.keys.KeyMaker;
+import io.herald.bootstrap.keys.KeytoolGenerator;
 import io.herald.bootstrap.keys.SpeakerKeys;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -48,7 +48,7 @@ class SummaryClientTest {
 
   @BeforeEach
   void openKeys() throws IOException {
-    for (var file : KeyMaker.make(Instant.now(), folder).entrySet()) {
+    for (var file : KeytoolGenerator.generate(Instant.now(), folder).entrySet()) {
       Files.write(folder.resolve(file.getKey()), file.getValue());
     }
     keys =

@@ -69,7 +69,7 @@ public final class Redaction {
   /** Removes passwords and e-mail addresses. */
   public String text(String text) {
     return EMAIL
-        .matcher(SecretText.without(text))
+        .matcher(SecretText.redact(text))
         .replaceAll(found -> Matcher.quoteReplacement(withoutEmail(found.group())));
   }
 

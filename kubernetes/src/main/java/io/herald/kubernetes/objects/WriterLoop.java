@@ -67,7 +67,7 @@ final class WriterLoop implements AutoCloseable {
   }
 
   private void round(Progress progress) throws InterruptedException {
-    progress.waits();
+    progress.markIdle();
     wake.acquire();
     TimeUnit.NANOSECONDS.sleep(debounce.toNanos());
     wake.drainPermits();

@@ -77,7 +77,7 @@ public final class ClusterWatch implements AutoCloseable {
 
   private void round(Progress progress) throws InterruptedException {
     long wait = configuration.millisUntilDue().orElse(IDLE_MILLIS);
-    progress.waits();
+    progress.markIdle();
     boolean changed = store.await(Math.min(wait, IDLE_MILLIS));
     if (closed) {
       return;

@@ -92,7 +92,7 @@ public final class ListWatch<T> implements AutoCloseable {
       }
       if (version == null) {
         list();
-        progress.succeeds();
+        progress.recordSuccess();
       }
       watch(progress);
     } catch (ApiException e) {
@@ -137,15 +137,15 @@ public final class ListWatch<T> implements AutoCloseable {
     Optional<ApiProblem> end = Optional.empty();
     try (EventStream events = connection.watch(call, kind.selection())) {
       answered = true;
-      progress.waits();
+      progress.markIdle();
       for (var event = events.next();
           end.isEmpty() && event.isPresent();
           event = end.isEmpty() ? events.next() : event) {
         progress.begins();
         end = handleEvent(event.get());
         useful |= end.isEmpty();
-        progress.waits();
-        progress.succeeds();
+        progress.markIdle();
+        progress.recordSuccess();
       }
     } finally {
       running = null;

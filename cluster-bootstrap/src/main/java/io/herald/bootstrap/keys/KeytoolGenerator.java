@@ -18,22 +18,22 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /** Generates the speakers' key with keytool, since Java has no API to create certificates. */
-public final class KeyMaker {
+public final class KeytoolGenerator {
   private static final String NAME = "speaker";
   private static final DateTimeFormatter TIME =
       DateTimeFormatter.ofPattern("yyyy/MM/dd HH:mm:ss").withZone(ZoneOffset.UTC);
 
   /** Keys are rotated much sooner, but one must keep working if rotation fails. */
-  private static final String DAYS = "3650";
+  private static final String VALIDITY_DAYS = "3650";
 
   private static final long KEYTOOL_TIMEOUT_SECONDS = 60;
 
-  private KeyMaker() {}
+  private KeytoolGenerator() {}
 
   /** Generates a key and a self-signed certificate as the files of a TLS Secret.
  * @param since the start of the certificate's validity
  * @param folder the directory for temporary files */
-  public static Map<String, byte[]> make(Instant since, Path folder) throws IOException {
+  public static Map<String, byte[]> generate(Instant since, Path folder) throws IOException {
     Path store = folder.resolve("new-key.p12");
     byte[] random = new byte[16];
     new SecureRandom().nextBytes(random);
@@ -71,7 +71,7 @@ public final class KeyMaker {
                 "-startdate",
                 TIME.format(since),
                 "-validity",
-                DAYS,
+                VALIDITY_DAYS,
                 "-storetype",
                 "PKCS12",
                 "-keystore",
@@ -81,11 +81,11 @@ public final class KeyMaker {
     command.environment().put("PASSWORD", password);
     Process keytool = command.redirectErrorStream(true).start();
     keytool.getOutputStream().close();
-    String said = new String(keytool.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    String output = new String(keytool.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     try {
       if (!keytool.waitFor(KEYTOOL_TIMEOUT_SECONDS, TimeUnit.SECONDS) || keytool.exitValue() != 0) {
         keytool.destroyForcibly();
-        throw new IOException("keytool has made no key: " + said.strip());
+        throw new IOException("keytool has made no key: " + output.strip());
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

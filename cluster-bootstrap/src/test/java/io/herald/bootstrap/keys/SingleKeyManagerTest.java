@@ -21,7 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 @Tag("io")
-class OneKeyTest {
+class SingleKeyManagerTest {
   private static final char[] PASSWORD = "changeit".toCharArray();
 
   @TempDir private Path folder;
@@ -36,7 +36,7 @@ class OneKeyTest {
     var trust = TrustManagerFactory.getInstance("PKIX");
     trust.init(trusting(certificate));
     var context = SSLContext.getInstance("TLS");
-    context.init(OneKey.managers(key), trust.getTrustManagers(), null);
+    context.init(SingleKeyManager.managers(key), trust.getTrustManagers(), null);
 
     var loopback = InetAddress.getLoopbackAddress();
     try (var server =

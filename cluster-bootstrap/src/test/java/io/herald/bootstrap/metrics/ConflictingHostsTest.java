@@ -6,12 +6,12 @@ import io.herald.actors.net.IpAddress;
 import io.herald.actors.net.MacAddress;
 import org.junit.jupiter.api.Test;
 
-class AnswerersTest {
+class ConflictingHostsTest {
   private static final IpAddress ADDRESS = IpAddress.parse("192.0.2.1");
   private static final MacAddress OTHER_HOST = new MacAddress(9);
-  private static final long REMEMBERED = Answerers.REMEMBERED.toNanos();
+  private static final long REMEMBERED = ConflictingHosts.RETENTION.toNanos();
 
-  private final Answerers answerers = new Answerers();
+  private final ConflictingHosts answerers = new ConflictingHosts();
 
   @Test
   void others_stationSeen_countsUntilItIsForgotten() {
@@ -29,7 +29,7 @@ class AnswerersTest {
     }
     answerers.saw(ADDRESS, OTHER_HOST, 2);
 
-    assertThat(answerers.others(ADDRESS, 2)).hasSize(Answerers.MAX_STATIONS).contains(OTHER_HOST);
+    assertThat(answerers.others(ADDRESS, 2)).hasSize(ConflictingHosts.MAX_HOSTS).contains(OTHER_HOST);
     assertThat(answerers.others(ADDRESS, REMEMBERED + 2)).containsExactly(OTHER_HOST);
   }
 

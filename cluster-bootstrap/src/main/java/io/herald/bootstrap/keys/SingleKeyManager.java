@@ -11,17 +11,17 @@ import javax.net.ssl.X509ExtendedKeyManager;
 import org.jspecify.annotations.Nullable;
 
 /** A key manager for a single key. Java's own key manager encrypts and decrypts the key in a key store, which costs a second of CPU time at startup. */
-final class OneKey extends X509ExtendedKeyManager {
+final class SingleKeyManager extends X509ExtendedKeyManager {
   private static final String ALIAS = "own";
 
   private final SpeakerKey key;
 
-  private OneKey(SpeakerKey key) {
+  private SingleKeyManager(SpeakerKey key) {
     this.key = key;
   }
 
   static KeyManager[] managers(SpeakerKey key) {
-    return new KeyManager[] {new OneKey(key)};
+    return new KeyManager[] {new SingleKeyManager(key)};
   }
 
   /** A type is an algorithm name, optionally followed by "_" and the issuer's algorithm. */

@@ -6,25 +6,25 @@ import org.slf4j.Logger;
  * Logs errors that may occur many times a second. It writes at most one line every ten seconds,
  * with the number of suppressed errors. Not thread-safe.
  */
-public final class Complaints {
+public final class ThrottledErrorLog {
   private static final long INTERVAL_NANOS = 10_000_000_000L;
 
   private final Logger log;
   private long next = Long.MIN_VALUE;
-  private int leftOut;
+  private int suppressed;
 
-  public Complaints(Logger log) {
+  public ThrottledErrorLog(Logger log) {
     this.log = log;
   }
 
   /** Logs or counts the error. {@code now} is in nanoseconds since any fixed moment. */
-  public void tell(String message, Throwable cause, long now) {
+  public void error(String message, Throwable cause, long now) {
     if (now < next) {
-      leftOut++;
+      suppressed++;
       return;
     }
-    log.atError().addKeyValue("leftOut", leftOut).setCause(cause).log(message);
+    log.atError().addKeyValue("leftOut", suppressed).setCause(cause).log(message);
     next = now + INTERVAL_NANOS;
-    leftOut = 0;
+    suppressed = 0;
   }
 }

@@ -34,14 +34,14 @@ import java.util.function.Supplier;
  * <p>A report without interfaces describes a node without a speaker. Any answer for its host
  * address counts.
  */
-class SignsOfLife {
+class NodeProber {
   /** If only the speaker has crashed, the kernel refuses at once. */
   private static final Duration QUICK_TIMEOUT = Duration.ofMillis(50);
 
   private static final Duration TIMEOUT = Duration.ofMillis(250);
 
   /** A node that responds only to ARP is not probed again for this time per node in the cluster. */
-  private static final Duration REST_PER_NODE = Duration.ofMillis(500);
+  private static final Duration COOLDOWN_PER_NODE = Duration.ofMillis(500);
 
   /** Sends the probes. */
   interface Network {
@@ -78,12 +78,12 @@ class SignsOfLife {
   private final InetSocketAddress local;
   private final Network network;
   private final Supplier<Collection<SpeakerReport>> reports;
-  private final Map<String, Long> restsUntil = new ConcurrentHashMap<>();
-  private final Executor aside;
+  private final Map<String, Long> cooldownUntil = new ConcurrentHashMap<>();
+  private final Executor executor;
   private final KernelNeighborTable neighbours = new KernelNeighborTable(Path.of("/proc/net"));
 
-  /** {@code local} is this node's mesh address, and {@code aside} runs the blocking calls. */
-  SignsOfLife(
+  /** {@code local} is this node's mesh address, and {@code executor} runs the blocking calls. */
+  NodeProber(
       InetSocketAddress local,
       Optional<Wire> wire,
       Supplier<Collection<SpeakerReport>> reports,
@@ -103,13 +103,13 @@ class SignsOfLife {
   }
 
   /** Returns whether the node's kernel responds immediately. */
-  CompletionStage<Boolean> atOnce(SpeakerReport node) {
+  CompletionStage<Boolean> respondsQuickly(SpeakerReport node) {
     return connect(node, QUICK_TIMEOUT)
         .thenCompose(
             alive ->
                 alive
                     ? CompletableFuture.completedStage(true)
-                    : ask(node, QUICK_TIMEOUT).thenApply(Result.ANSWERED::equals));
+                    : probeLan(node, QUICK_TIMEOUT).thenApply(Result.ANSWERED::equals));
   }
 
   /** Returns whether the node responds to any probe within a quarter of a second. */
@@ -125,18 +125,18 @@ class SignsOfLife {
                 alive ->
                     alive
                         ? CompletableFuture.completedStage(true)
-                        : ask(node, TIMEOUT.minus(QUICK_TIMEOUT))
+                        : probeLan(node, TIMEOUT.minus(QUICK_TIMEOUT))
                             .thenApply(result -> result != Result.SILENT));
     return any(List.of(byTcp, byLan));
   }
 
   /** Returns whether the node's kubelet responds to a TLS handshake. */
-  CompletionStage<Boolean> ofKubelet(SpeakerReport node) {
+  CompletionStage<Boolean> kubeletResponds(SpeakerReport node) {
     return new KubeletClient(local.getAddress()).probe(node).thenApply(Kubelet.ANSWERS::equals);
   }
 
   /** Returns whether another host responds on the network that leads to the node. */
-  CompletionStage<Boolean> ofOthersThan(SpeakerReport node) {
+  CompletionStage<Boolean> otherHostResponds(SpeakerReport node) {
     List<NeighborPath> paths =
         LanReference.paths(
             NodeIdentity.of(node, reports.get()),
@@ -157,7 +157,7 @@ class SignsOfLife {
           try {
             boolean answers = network.connect(ports, timeout) != TcpProbe.Result.NONE;
             if (answers) {
-              restsUntil.remove(node.node());
+              cooldownUntil.remove(node.node());
             }
             return answers;
           } catch (IOException e) {
@@ -165,14 +165,14 @@ class SignsOfLife {
             return true;
           }
         },
-        aside);
+        executor);
   }
 
   /** Probes the node's own interfaces by ARP or NDP. */
-  private CompletionStage<Result> ask(SpeakerReport node, Duration timeout) {
+  private CompletionStage<Result> probeLan(SpeakerReport node, Duration timeout) {
     long now = System.nanoTime();
-    restsUntil.values().removeIf(end -> now - end >= 0);
-    if (restsUntil.containsKey(node.node())) {
+    cooldownUntil.values().removeIf(end -> now - end >= 0);
+    if (cooldownUntil.containsKey(node.node())) {
       return CompletableFuture.completedStage(Result.ANSWERED);
     }
     Collection<SpeakerReport> all = reports.get();
@@ -181,7 +181,7 @@ class SignsOfLife {
         .thenApply(
             result -> {
               if (result == Result.ANSWERED) {
-                restsUntil.put(node.node(), now + REST_PER_NODE.multipliedBy(all.size()).toNanos());
+                cooldownUntil.put(node.node(), now + COOLDOWN_PER_NODE.multipliedBy(all.size()).toNanos());
               }
               return result;
             });
@@ -191,9 +191,9 @@ class SignsOfLife {
   private static CompletionStage<Boolean> any(List<CompletionStage<Boolean>> probes) {
     CompletableFuture<Boolean> found = new CompletableFuture<>();
     List<CompletableFuture<Void>> ended = new ArrayList<>();
-    for (CompletionStage<Boolean> look : probes) {
+    for (CompletionStage<Boolean> probe : probes) {
       ended.add(
-          look.thenAccept(
+          probe.thenAccept(
                   yes -> {
                     if (yes) {
                       found.complete(true);

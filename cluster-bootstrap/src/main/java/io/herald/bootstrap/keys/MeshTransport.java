@@ -14,7 +14,7 @@ import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509TrustManager;
 
 /** The transport that another speaker uses on its mesh port. */
-public enum Dialect {
+public enum MeshTransport {
   /** The speaker presents a certificate. */
   ENCRYPTED,
   /** The speaker closes a connection that starts with a TLS handshake. */
@@ -24,18 +24,18 @@ public enum Dialect {
   /** The connection fails. */
   NONE;
 
-  private static final int CONNECT_MILLIS = 1000;
-  private static final int ANSWER_MILLIS = 3000;
+  private static final int CONNECT_TIMEOUT_MILLIS = 1000;
+  private static final int READ_TIMEOUT_MILLIS = 3000;
 
   /** Runs a TLS handshake up to the server's certificate. Blocks for a few seconds at most. */
-  public static Dialect of(String host, int port) {
+  public static MeshTransport of(String host, int port) {
     AtomicBoolean encrypts = new AtomicBoolean();
     boolean connected = false;
     try (Socket socket = new Socket()) {
       SSLContext context = SSLContext.getInstance("TLS");
-      context.init(null, new TrustManager[] {new Witness(encrypts)}, null);
-      socket.connect(new InetSocketAddress(host, port), CONNECT_MILLIS);
-      socket.setSoTimeout(ANSWER_MILLIS);
+      context.init(null, new TrustManager[] {new CertificateDetector(encrypts)}, null);
+      socket.connect(new InetSocketAddress(host, port), CONNECT_TIMEOUT_MILLIS);
+      socket.setSoTimeout(READ_TIMEOUT_MILLIS);
       connected = true;
       try (SSLSocket tls =
           (SSLSocket) context.getSocketFactory().createSocket(socket, host, port, true)) {
@@ -58,7 +58,7 @@ public enum Dialect {
   }
 
   /** Records that the server presented a certificate, and rejects it. */
-  private record Witness(AtomicBoolean seen) implements X509TrustManager {
+  private record CertificateDetector(AtomicBoolean seen) implements X509TrustManager {
     @Override
     public void checkServerTrusted(X509Certificate[] chain, String type)
         throws CertificateException {

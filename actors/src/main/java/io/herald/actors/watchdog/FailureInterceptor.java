@@ -12,7 +12,7 @@ import java.util.function.Supplier;
  * except OutOfMemoryError, in ordinary exceptions. Otherwise Akka would exit the process and stop
  * every announcement.
  */
-public final class FailureWitness<T> extends BehaviorInterceptor<T, T> {
+public final class FailureInterceptor<T> extends BehaviorInterceptor<T, T> {
   private final Consumer<Throwable> onFailure;
 
   /**
@@ -20,7 +20,7 @@ public final class FailureWitness<T> extends BehaviorInterceptor<T, T> {
    *
    * @param onFailure called on the actor's thread, before its supervisor decides
    */
-  public FailureWitness(Class<T> messages, Consumer<Throwable> onFailure) {
+  public FailureInterceptor(Class<T> messages, Consumer<Throwable> onFailure) {
     super(messages);
     this.onFailure = onFailure;
   }
