@@ -4,7 +4,11 @@ import java.security.GeneralSecurityException;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
 
-/** Empties the JVM's default TLS context. Akka Streams loads it for the first connection, even without TLS, and the system's CA certificates would waste more than a megabyte. The Kubernetes client has its own context. */
+/**
+ * Empties the JVM's default TLS context. Akka Streams loads it for the first connection, even
+ * without TLS, and the system's CA certificates would waste more than a megabyte. The Kubernetes
+ * client has its own context.
+ */
 public final class DefaultTls {
   private DefaultTls() {}
 

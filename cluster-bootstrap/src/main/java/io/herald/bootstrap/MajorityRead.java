@@ -10,14 +10,20 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** Reads replicated data from a majority of the members, retrying until they respond. Gossip also delivers the data, but cannot distinguish late data from data that does not exist. */
+/**
+ * Reads replicated data from a majority of the members, retrying until they respond. Gossip also
+ * delivers the data, but cannot distinguish late data from data that does not exist.
+ */
 final class MajorityRead {
   private static final Duration RETRY_DELAY = Duration.ofMillis(200);
 
   private MajorityRead() {}
 
-  /** Creates the actor, which stops after a successful read. Start it once this node is a member.
- * @param done called on the actor's thread when this node's replica has the data */
+  /**
+   * Creates the actor, which stops after a successful read. Start it once this node is a member.
+   *
+   * @param done called on the actor's thread when this node's replica has the data
+   */
   static <T> Behavior<Optional<T>> create(Supplier<CompletionStage<T>> read, Consumer<T> done) {
     return Behaviors.setup(
         context -> {

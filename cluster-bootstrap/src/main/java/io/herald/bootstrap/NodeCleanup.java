@@ -11,7 +11,10 @@ import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Removes a node's BGP routes and nftables rules when its speaker stops permanently. Otherwise they stay for the next speaker. */
+/**
+ * Removes a node's BGP routes and nftables rules when its speaker stops permanently. Otherwise they
+ * stay for the next speaker.
+ */
 final class NodeCleanup {
   private static final Logger LOG = LoggerFactory.getLogger(NodeCleanup.class);
 
@@ -42,7 +45,9 @@ final class NodeCleanup {
         parts.dataPath().ifPresent(DataPath::leave);
       }
     } catch (IOException e) {
-      LOG.info("this node's routes and rules stay: it is not known whether a speaker follows", e);
+      LOG.info(
+          "this node's routes and rules stay: cannot determine whether another speaker will start",
+          e);
     }
     return Done.getInstance();
   }

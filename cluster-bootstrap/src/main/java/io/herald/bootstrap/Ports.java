@@ -14,13 +14,12 @@ final class Ports {
 
   static void check(Settings settings) {
     var network = settings.network();
-    check(
-        network.bindHost(), network.meshPort(), "herald.network.mesh-port", "on every node alike");
+    check(network.bindHost(), network.meshPort(), "herald.network.mesh-port", "on every node");
     check(
         network.bindHost(),
         network.managementPort(),
         "herald.network.management-port",
-        "on every node alike");
+        "on every node");
     if (settings.metrics().port() != 0) {
       check(network.bindHost(), settings.metrics().port(), "herald.metrics.port", "or --port");
     }
@@ -40,7 +39,7 @@ final class Ports {
 
   private static String reason(String host, int port, String key, String where) {
     if (!isOurs(host)) {
-      return ("herald.network.host: %s is on no interface of this node; give the node's own address"
+      return ("herald.network.host: %s is not on any interface of this node; give the node's own address"
               + " (in a manifest: fieldRef status.hostIP) or leave it empty")
           .formatted(host);
     }

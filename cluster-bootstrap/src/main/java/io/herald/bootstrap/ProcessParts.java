@@ -49,7 +49,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The components that outlive actor systems, such as the wire (ARP and NDP), the hello (heartbeats) and the last plan. They are closed in reverse order when the process stops. */
+/**
+ * The components that outlive actor systems, such as the wire (ARP and NDP), the hello (heartbeats)
+ * and the last plan. They are closed in reverse order when the process stops.
+ */
 public final class ProcessParts implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ProcessParts.class);
 
@@ -68,8 +71,11 @@ public final class ProcessParts implements AutoCloseable {
 
   private ProcessParts() {}
 
-  /** Opens all components.
- * @throws StartException with a message that names the failed component and the fix */
+  /**
+   * Opens all components.
+   *
+   * @throws StartException with a message that names the failed component and the fix
+   */
   public static ProcessParts open(SpeakerContext context) {
     var parts = new ProcessParts();
     parts.closeOnExit(context.keys());
@@ -104,7 +110,11 @@ public final class ProcessParts implements AutoCloseable {
     return parts;
   }
 
-  /** Makes the wire probe the LAN before it answers again after a stall, because peers take over after {@code stalled-deadline}. One interval is subtracted, because the last heartbeat may have been sent that long before the stall. */
+  /**
+   * Makes the wire probe the LAN before it answers again after a stall, because peers take over
+   * after {@code stalled-deadline}. One interval is subtracted, because the last heartbeat may have
+   * been sent that long before the stall.
+   */
   private void detectStalls(Wire opened, Settings settings) {
     var liveness = settings.liveness();
     opened.expectBeats(liveness.stalledDeadline().minus(liveness.helloInterval()));
@@ -155,7 +165,8 @@ public final class ProcessParts implements AutoCloseable {
   private void openDataPath(Wire opened, Settings settings) {
     if (settings.spread().enabled()) {
       dataPath =
-          closeOnExit(DataPath.start(settings.node().name(), Nft.INSTALLED, probe -> send(opened, probe)));
+          closeOnExit(
+              DataPath.start(settings.node().name(), Nft.INSTALLED, probe -> send(opened, probe)));
     }
   }
 
@@ -277,7 +288,10 @@ public final class ProcessParts implements AutoCloseable {
       try {
         part.close();
       } catch (Exception e) {
-        LOG.atWarn().addKeyValue("part", part.getClass().getSimpleName()).setCause(e).log("close");
+        LOG.atWarn()
+            .addKeyValue("part", part.getClass().getSimpleName())
+            .setCause(e)
+            .log("cannot close a component");
       }
     }
   }

@@ -13,7 +13,11 @@ import java.util.concurrent.CompletionStage;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Deals with a speaker's addresses before its actor system stops. If the process stops, it hands them over, or leaves them to stand-ins if only the pod is replaced. If another actor system follows, the wire keeps answering. */
+/**
+ * Deals with a speaker's addresses before its actor system stops. If the process stops, it hands
+ * them over, or leaves them to stand-ins if only the pod is replaced. If another actor system
+ * follows, the wire keeps answering.
+ */
 final class Shutdown {
   private static final Logger LOG = LoggerFactory.getLogger(Shutdown.class);
 
@@ -79,7 +83,9 @@ final class Shutdown {
         .handle(
             (drained, failure) -> {
               if (failure != null) {
-                LOG.atWarn().addKeyValue("timeout", timeout).log("not every address handed over");
+                LOG.atWarn()
+                    .addKeyValue("timeout", timeout)
+                    .log("not every address was handed over in time");
               }
               handedOver.run();
               return Done.getInstance();

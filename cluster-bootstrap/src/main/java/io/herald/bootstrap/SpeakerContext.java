@@ -12,14 +12,17 @@ import io.herald.bootstrap.settings.Settings;
 import io.herald.kubernetes.KubernetesConnection;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 
-/** The thread-safe objects that a speaker's components share for the life of the process.
+/**
+ * The thread-safe objects that a speaker's components share for the life of the process.
+ *
  * @param settings the validated, immutable settings
  * @param metrics the registry that is served at {@code /metrics}
  * @param state the registry that is served at {@code /state}, {@code /ready} and {@code /alive}
  * @param cluster the cluster that this speaker currently belongs to
  * @param knownSpeakers the last known addresses of speakers
  * @param keys the keys that authenticate speakers
- * @param control makes the process join another cluster or stop */
+ * @param control makes the process join another cluster or stop
+ */
 public record SpeakerContext(
     Settings settings,
     PrometheusRegistry metrics,

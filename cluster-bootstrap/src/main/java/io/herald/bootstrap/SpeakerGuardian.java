@@ -184,7 +184,10 @@ public final class SpeakerGuardian {
     parts.clusterState().listen(this::onPlan, this::onReports);
   }
 
-  /** Starts an actor whose termination stops the whole actor system ({@link #onPartEnded}). The process then starts a new one, while the wire keeps answering. */
+  /**
+   * Starts an actor whose termination stops the whole actor system ({@link #onPartEnded}). The
+   * process then starts a new one, while the wire keeps answering.
+   */
   private <T> ActorRef<T> spawn(Behavior<T> behavior, String name) {
     ActorRef<T> part = context.spawn(behavior, name);
     context.watch(part);
@@ -266,7 +269,11 @@ public final class SpeakerGuardian {
         .thenApply(Optional::orElseThrow);
   }
 
-  /** Starts following the plan only after the majority read, because the replica may hold a stale plan from the previous process. A starting node probes the LAN only for its first plan and trusts later ones, so the first must be the newest. */
+  /**
+   * Starts following the plan only after the majority read, because the replica may hold a stale
+   * plan from the previous process. A starting node probes the LAN only for its first plan and
+   * trusts later ones, so the first must be the newest.
+   */
   private Behavior<Command> onPlanRead(PlanRead read) {
     readiness.planIs(read.version());
     spawn(PlanParts.follow(this::onReplicatedPlan), "plan");
@@ -363,7 +370,10 @@ public final class SpeakerGuardian {
     checks.tell(new NodeChecks.PlanChanged(newest));
   }
 
-  /** Called once when the lane starts and once when a plan arrives. After both, this node can take over addresses, and its heartbeats say so. */
+  /**
+   * Called once when the lane starts and once when a plan arrives. After both, this node can take
+   * over addresses, and its heartbeats say so.
+   */
   private void onPrerequisiteMet() {
     if (missing.decrementAndGet() == 0) {
       boolean stays = CoordinatedShutdown.get(context.getSystem()).getShutdownReason().isEmpty();

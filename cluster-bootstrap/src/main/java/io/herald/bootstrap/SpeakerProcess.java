@@ -33,14 +33,29 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Runs one speaker: its long-lived components, and one actor system at a time. <p>{@link #run} opens the {@link ProcessParts}, starts an actor system and waits for it to terminate. After {@link #stop}, it closes the components and returns. After {@link #rejoin}, a new actor system joins the given cluster. After any other termination, such as removal from the cluster or a join timeout, a new actor system goes through Cluster Bootstrap. Announcing continues meanwhile. However, a failure before this process has ever joined a cluster is fatal, because a retry would fail too. <p>Thread-safe: {@code run} blocks one thread, and any thread may call the other methods. */
+/**
+ * Runs one speaker: its long-lived components, and one actor system at a time.
+ *
+ * <p>{@link #run} opens the {@link ProcessParts}, starts an actor system and waits for it to
+ * terminate. After {@link #stop}, it closes the components and returns. After {@link #rejoin}, a
+ * new actor system joins the given cluster. After any other termination, such as removal from the
+ * cluster or a join timeout, a new actor system goes through Cluster Bootstrap. Announcing
+ * continues meanwhile. However, a failure before this process has ever joined a cluster is fatal,
+ * because a retry would fail too.
+ *
+ * <p>Thread-safe: {@code run} blocks one thread, and any thread may call the other methods.
+ */
 public final class SpeakerProcess implements SpeakerControl {
   private static final Logger LOG = LoggerFactory.getLogger(SpeakerProcess.class);
 
   /** The delay between attempts, so that a persistent failure does not cause a busy loop. */
   private static final long RETRY_DELAY_MILLIS = 1000;
 
-  /** How long an actor system may take to terminate before the next one starts. An overloaded node needs far longer than Akka's own timeout, and the wire keeps answering meanwhile. The liveness probe would kill the process after two minutes. */
+  /**
+   * How long an actor system may take to terminate before the next one starts. An overloaded node
+   * needs far longer than Akka's own timeout, and the wire keeps answering meanwhile. The liveness
+   * probe would kill the process after two minutes.
+   */
   private static final long TERMINATION_TIMEOUT_SECONDS = 90;
 
   /** The timeout when the process exits, which stops any remaining threads anyway. */
@@ -225,7 +240,7 @@ public final class SpeakerProcess implements SpeakerControl {
     CoordinatedShutdown.get(system)
         .addTask(
             CoordinatedShutdown.PhaseBeforeActorSystemTerminate(),
-            "limit the wait for the end",
+            "start the termination timeout",
             () -> CompletableFuture.completedFuture(expire(deadline, TERMINATION_TIMEOUT_SECONDS)));
     MetricsPort.open(system, context);
     ManagementPort.open(system, context);
@@ -276,9 +291,9 @@ public final class SpeakerProcess implements SpeakerControl {
   private void giveUp(ActorSystem<?> running) {
     LOG.atError()
         .addKeyValue("left", ((ExtendedActorSystem) Adapter.toClassic(running)).printTree())
-        .log("the actor system does not end");
+        .log("the actor system does not terminate");
     if (!isStopping()) {
-      throw startFailure(new IllegalStateException("the last actor system does not end"));
+      throw startFailure(new IllegalStateException("the last actor system does not terminate"));
     }
   }
 

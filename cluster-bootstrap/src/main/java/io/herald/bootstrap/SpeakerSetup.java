@@ -12,8 +12,11 @@ public final class SpeakerSetup extends Setup {
     this.context = context;
   }
 
-  /** Returns the context of the speaker that {@code system} belongs to.
- * @throws IllegalStateException if the system was not started by a speaker */
+  /**
+   * Returns the context of the speaker that {@code system} belongs to.
+   *
+   * @throws IllegalStateException if the system was not started by a speaker
+   */
   public static SpeakerContext of(ActorSystem system) {
     return find(system)
         .orElseThrow(() -> new IllegalStateException("not an actor system of a speaker"));

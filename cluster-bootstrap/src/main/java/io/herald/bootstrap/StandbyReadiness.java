@@ -7,7 +7,11 @@ import io.herald.bootstrap.state.ClusterState;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Reports whether this member could take over addresses, so that a rolling update may stop the next speaker. That requires a published lane (its shard), the current plan and a heartbeat key, but neither an allocator nor the API server. Thread-safe; each actor system has its own. */
+/**
+ * Reports whether this member could take over addresses, so that a rolling update may stop the next
+ * speaker. That requires a published lane (its shard), the current plan and a heartbeat key, but
+ * neither an allocator nor the API server. Thread-safe; each actor system has its own.
+ */
 final class StandbyReadiness {
   private final ClusterState clusterState;
   private final String node;
@@ -24,7 +28,7 @@ final class StandbyReadiness {
   /** Replaces the conditions of an earlier actor system. */
   void register(StateRegistry state) {
     state.readiness("lane", () -> laneKnown() ? "" : "the other speakers do not know of this one");
-    state.readiness("plan", () -> planKnown() ? "" : "the members have not told the plan yet");
+    state.readiness("plan", () -> planKnown() ? "" : "the members have not reported the plan yet");
     state.readiness("hello", () -> secretKnown ? "" : "no key has been agreed on for the hello");
   }
 

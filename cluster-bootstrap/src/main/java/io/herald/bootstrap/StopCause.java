@@ -15,7 +15,10 @@ import java.util.concurrent.TimeoutException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Asks the API server why this speaker is stopping. If only its pod is replaced, no address has to move. If its node shuts down, they all do. */
+/**
+ * Asks the API server why this speaker is stopping. If only its pod is replaced, no address has to
+ * move. If its node shuts down, they all do.
+ */
 final class StopCause {
   private static final Logger LOG = LoggerFactory.getLogger(StopCause.class);
 
@@ -27,7 +30,10 @@ final class StopCause {
 
   private StopCause() {}
 
-  /** Looks up the reason on a new thread. Without a response, it assumes that only the pod stops: the others would detect a dead node, whereas a needless handover breaks every connection. */
+  /**
+   * Looks up the reason on a new thread. Without a response, it assumes that only the pod stops:
+   * the others would detect a dead node, whereas a needless handover breaks every connection.
+   */
   static CompletionStage<StopReason> find(Settings settings) {
     ServiceAccount account;
     try {
@@ -41,7 +47,10 @@ final class StopCause {
         .completeOnTimeout(StopReason.POD_DELETED, LOOKUP_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
   }
 
-  /** Returns a future that completes when Herald is being uninstalled, so that the last speaker does not wait for a successor. The caller can complete it to stop the polling. */
+  /**
+   * Returns a future that completes when Herald is being uninstalled, so that the last speaker does
+   * not wait for a successor. The caller can complete it to stop the polling.
+   */
   static CompletableFuture<Done> removal(Settings settings) {
     CompletableFuture<Done> over = new CompletableFuture<>();
     Threads.start("herald-farewell", () -> awaitRemoval(settings, over));
@@ -68,7 +77,7 @@ final class StopCause {
         over.complete(Done.getInstance());
       }
     } catch (IOException e) {
-      LOG.debug("whether a speaker follows is not known", e);
+      LOG.debug("cannot determine whether another speaker will start", e);
     }
   }
 

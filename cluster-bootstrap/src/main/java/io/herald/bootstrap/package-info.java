@@ -1,4 +1,13 @@
-/** The speaker process. <p>The command {@code herald speaker} runs a {@link io.herald.bootstrap.SpeakerProcess}. It owns the long-lived {@link io.herald.bootstrap.ProcessParts} and a replaceable actor system. An actor system cannot move to another cluster, so a speaker that was removed from its cluster, or that has to join another one, starts a new actor system while it keeps answering ARP and NDP. <p>{@link io.herald.bootstrap.SpeakerGuardian} is the root of each actor system. */
+/**
+ * The speaker process.
+ *
+ * <p>The command {@code herald speaker} runs a {@link io.herald.bootstrap.SpeakerProcess}. It owns
+ * the long-lived {@link io.herald.bootstrap.ProcessParts} and a replaceable actor system. An actor
+ * system cannot move to another cluster, so a speaker that was removed from its cluster, or that
+ * has to join another one, starts a new actor system while it keeps answering ARP and NDP.
+ *
+ * <p>{@link io.herald.bootstrap.SpeakerGuardian} is the root of each actor system.
+ */
 @NullMarked
 package io.herald.bootstrap;
 

@@ -46,7 +46,8 @@ class SpeakerProcessTest {
 
     assertThatThrownBy(() -> new SpeakerProcess(settings).run())
         .isInstanceOf(StartException.class)
-        .hasMessageContaining("herald.network.host: 192.0.2.1 is on no interface of this node");
+        .hasMessageContaining(
+            "herald.network.host: 192.0.2.1 is not on any interface of this node");
   }
 
   @Test

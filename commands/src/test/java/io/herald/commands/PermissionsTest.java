@@ -2,8 +2,8 @@ package io.herald.commands;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.herald.bootstrap.keys.KeytoolGenerator;
 import io.herald.bootstrap.keys.Keyring;
+import io.herald.bootstrap.keys.KeytoolGenerator;
 import io.herald.commands.FakeCluster.Answer;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -60,8 +60,7 @@ public final class Loop implements AutoCloseable {
       } catch (Throwable e) {
         if (!closed) {
           progress.recordFailure(e);
-          errorLog.error(
-              thread.getName() + " failed, trying again", e, System.nanoTime() - origin);
+          errorLog.error(thread.getName() + " failed, trying again", e, System.nanoTime() - origin);
           LockSupport.parkNanos(this, pause);
           pause = Math.min(2 * pause, MAX_BACKOFF_NANOS);
         }

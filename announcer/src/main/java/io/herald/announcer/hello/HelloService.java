@@ -1,7 +1,7 @@
 package io.herald.announcer.hello;
 
-import io.herald.actors.watchdog.ThrottledErrorLog;
 import io.herald.actors.watchdog.Progress;
+import io.herald.actors.watchdog.ThrottledErrorLog;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.PortUnreachableException;

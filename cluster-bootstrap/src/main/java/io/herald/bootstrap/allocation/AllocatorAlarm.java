@@ -12,7 +12,10 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Reports a failing allocator through the readiness condition {@code allocator} and an event. An unready pod keeps announcing, whereas a restart would interrupt its addresses and fix nothing. */
+/**
+ * Reports a failing allocator through the readiness condition {@code allocator} and an event. An
+ * unready pod keeps announcing, whereas a restart would interrupt its addresses and fix nothing.
+ */
 final class AllocatorAlarm {
 
   private static final Logger LOG = LoggerFactory.getLogger(AllocatorAlarm.class);
@@ -55,7 +58,7 @@ final class AllocatorAlarm {
     lastPoll = now;
     String found = health.problem();
     if (!found.isEmpty() && problem.isEmpty()) {
-      LOG.error("{}; addresses stay announced, new Services get none from here", found);
+      LOG.error("{}; addresses stay announced, but this speaker cannot allocate new ones", found);
       publish.accept(event(speaker.settings(), found));
     }
     problem = found;
@@ -77,7 +80,7 @@ final class AllocatorAlarm {
             + settings.node().name()
             + ": "
             + problem
-            + "; addresses stay announced, and another speaker is to allocate",
+            + "; addresses stay announced, and another speaker should take over allocation",
         Event.ALLOCATOR,
         settings.node().name());
   }

@@ -561,7 +561,8 @@ public final class DeadNodes {
     then(
         node.pods.orElseThrow().withdraw(silent, announced, List.copyOf(node.withdrawn)),
         (outcome, e) ->
-            onWithdrawalOutcome(node, e == null ? outcome : new Outcome(List.of(), 0, String.valueOf(e), true)));
+            onWithdrawalOutcome(
+                node, e == null ? outcome : new Outcome(List.of(), 0, String.valueOf(e), true)));
   }
 
   /** Returns whether there is no evidence that a silent node still serves traffic. */

@@ -9,7 +9,10 @@ import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 
-/** One round of probes of nodes without a speaker. Nothing blocks: the results stay in the kernel until the next round, so a busy speaker cannot miss one. Not thread-safe. */
+/**
+ * One round of probes of nodes without a speaker. Nothing blocks: the results stay in the kernel
+ * until the next round, so a busy speaker cannot miss one. Not thread-safe.
+ */
 final class Heartbeats {
   private final Function<IpAddress, PendingProbe> prober;
   private final Map<String, PendingProbe> pending = new HashMap<>();
@@ -18,7 +21,9 @@ final class Heartbeats {
     this.prober = prober;
   }
 
-  /** Probes the mesh port, which such a node refuses. A kubelet would log probes of its own port. */
+  /**
+   * Probes the mesh port, which such a node refuses. A kubelet would log probes of its own port.
+   */
   static Heartbeats toPort(int port) {
     return new Heartbeats(
         address -> TcpProbe.start(new InetSocketAddress(address.toInetAddress(), port)));

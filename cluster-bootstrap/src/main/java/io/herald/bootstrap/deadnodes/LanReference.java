@@ -9,7 +9,11 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** Chooses the hosts whose response shows that this node is not isolated. Local pods and virtual machines respond even without a network. So only hosts on the interfaces toward the silent node count, and only the router if there is one. */
+/**
+ * Chooses the hosts whose response shows that this node is not isolated. Local pods and virtual
+ * machines respond even without a network. So only hosts on the interfaces toward the silent node
+ * count, and only the router if there is one.
+ */
 final class LanReference {
 
   private LanReference() {}

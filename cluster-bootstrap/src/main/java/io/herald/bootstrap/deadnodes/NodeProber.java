@@ -181,7 +181,8 @@ class NodeProber {
         .thenApply(
             result -> {
               if (result == Result.ANSWERED) {
-                cooldownUntil.put(node.node(), now + COOLDOWN_PER_NODE.multipliedBy(all.size()).toNanos());
+                cooldownUntil.put(
+                    node.node(), now + COOLDOWN_PER_NODE.multipliedBy(all.size()).toNanos());
               }
               return result;
             });
@@ -193,7 +194,8 @@ class NodeProber {
     List<CompletableFuture<Void>> ended = new ArrayList<>();
     for (CompletionStage<Boolean> probe : probes) {
       ended.add(
-          probe.thenAccept(
+          probe
+              .thenAccept(
                   yes -> {
                     if (yes) {
                       found.complete(true);

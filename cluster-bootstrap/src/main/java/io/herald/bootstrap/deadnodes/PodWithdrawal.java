@@ -20,10 +20,13 @@ interface PodWithdrawal {
 
   /** The withdrawal of one silent node's pods. */
   interface Case {
-    /** Marks the node's pods not ready, as soon as they are listed.
- * @param silent all nodes that are failing
- * @param announced the Services whose pods come first
- * @param before the pods that an earlier attempt has marked */
+    /**
+     * Marks the node's pods not ready, as soon as they are listed.
+     *
+     * @param silent all nodes that are failing
+     * @param announced the Services whose pods come first
+     * @param before the pods that an earlier attempt has marked
+     */
     CompletionStage<Outcome> withdraw(
         Set<String> silent, Set<ServiceKey> announced, Collection<ObjectRef> before);
 

@@ -110,7 +110,10 @@ final class SilentNode {
     return Verdict.of(seats, asked, silentTo.size(), othersHeard);
   }
 
-  /** Returns whether to list the node's pods during the vote, to save time. Votes with another outcome are repeated, and must not put load on the API server. */
+  /**
+   * Returns whether to list the node's pods during the vote, to save time. Votes with another
+   * outcome are repeated, and must not put load on the API server.
+   */
   boolean isLikelyDead() {
     return lastVerdict.orElse(Verdict.DEAD) == Verdict.DEAD
         && Verdict.of(seats, asked, asked + 1, true) == Verdict.DEAD;

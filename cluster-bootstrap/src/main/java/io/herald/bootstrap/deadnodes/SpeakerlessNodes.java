@@ -17,7 +17,13 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/** Tracks whether the nodes without a speaker respond. They send no heartbeats, so three speakers probe each of them in every round. The other speakers probe a node only until it responds once. A speaker that has never reached a node neither starts nor joins a vote on it. <p>This class does no I/O and is not thread-safe. Times come from {@link System#nanoTime}. */
+/**
+ * Tracks whether the nodes without a speaker respond. They send no heartbeats, so three speakers
+ * probe each of them in every round. The other speakers probe a node only until it responds once. A
+ * speaker that has never reached a node neither starts nor joins a vote on it.
+ *
+ * <p>This class does no I/O and is not thread-safe. Times come from {@link System#nanoTime}.
+ */
 final class SpeakerlessNodes {
 
   /** The time between two rounds, and so the timeout of a probe. */
@@ -64,9 +70,12 @@ final class SpeakerlessNodes {
 
   private final Map<String, Tracked> nodes = new TreeMap<>();
 
-  /** Returns the address of each Node on which no speaker runs.
- * @param own this speaker's address, whose family is used
- * @param running the reports of the running speakers, including this one */
+  /**
+   * Returns the address of each Node on which no speaker runs.
+   *
+   * @param own this speaker's address, whose family is used
+   * @param running the reports of the running speakers, including this one
+   */
   static Map<String, IpAddress> find(NodeList list, IpAddress own, List<SpeakerReport> running) {
     Set<String> names = running.stream().map(SpeakerReport::node).collect(Collectors.toSet());
     // The old Node of a renamed machine has the address of a speaker.
@@ -86,9 +95,12 @@ final class SpeakerlessNodes {
     return found;
   }
 
-  /** Updates the tracked nodes with the result of {@link #find}.
- * @param hadSpeaker whether a node still has a speaker's report
- * @return the silent nodes that were deleted, or now have a speaker or another address */
+  /**
+   * Updates the tracked nodes with the result of {@link #find}.
+   *
+   * @param hadSpeaker whether a node still has a speaker's report
+   * @return the silent nodes that were deleted, or now have a speaker or another address
+   */
   Set<String> update(
       Map<String, IpAddress> found, Predicate<String> hadSpeaker, Voters voters, long now) {
     Set<String> dropped = silent();
@@ -186,7 +198,11 @@ final class SpeakerlessNodes {
         .map(node -> new SpeakerReport(name, new Lane(node.address + ":0#0"), List.of(), false));
   }
 
-  /** Returns whether this speaker reaches more than half of all nodes. A majority of the speakers is not enough, since they may all be in one isolated rack. The nodes that this speaker watches serve as a sample of all nodes without a speaker. */
+  /**
+   * Returns whether this speaker reaches more than half of all nodes. A majority of the speakers is
+   * not enough, since they may all be in one isolated rack. The nodes that this speaker watches
+   * serve as a sample of all nodes without a speaker.
+   */
   boolean hearsMajority(Voters voters, long now) {
     List<Tracked> counted =
         nodes.values().stream().filter(node -> node.answeredWithin(MAX_SILENCE, now)).toList();

@@ -12,10 +12,13 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** The speakers that have a vote, identified by their addresses.
+/**
+ * The speakers that have a vote, identified by their addresses.
+ *
  * @param self this speaker's address
  * @param ring all voters, in the same order on every speaker
- * @param silent the voters that do not respond to this speaker */
+ * @param silent the voters that do not respond to this speaker
+ */
 record Voters(String self, List<String> ring, Set<String> silent) {
 
   /** A large cluster counts only this many nodes, the silent one and the initiator included. */
@@ -24,9 +27,14 @@ record Voters(String self, List<String> ring, Set<String> silent) {
   /** This many speakers watch a node that has no speaker. */
   static final int WATCHERS = 3;
 
-  /** Finds the voters in the speakers' reports, which outlive their nodes by ten minutes. A renamed node has two reports and one vote. A node that is deleted, or that Kubernetes has given up on, has no vote unless its heartbeats arrive.
- * @param missed the names of the nodes that do not respond to this speaker
- * @param speakerless the nodes that are known to no longer run a speaker */
+  /**
+   * Finds the voters in the speakers' reports, which outlive their nodes by ten minutes. A renamed
+   * node has two reports and one vote. A node that is deleted, or that Kubernetes has given up on,
+   * has no vote unless its heartbeats arrive.
+   *
+   * @param missed the names of the nodes that do not respond to this speaker
+   * @param speakerless the nodes that are known to no longer run a speaker
+   */
   static Voters of(
       String self,
       Map<String, SpeakerReport> reports,
@@ -61,7 +69,10 @@ record Voters(String self, List<String> ring, Set<String> silent) {
     return Math.min(ring.size(), MAX_VOTERS);
   }
 
-  /** Returns how many live speakers get their turn before this one. The node's predecessors in the ring come first, because they watch it in a cluster of any size. */
+  /**
+   * Returns how many live speakers get their turn before this one. The node's predecessors in the
+   * ring come first, because they watch it in a cluster of any size.
+   */
   int turn(String host) {
     int at = ring.indexOf(host);
     int turn = 0;
@@ -88,7 +99,11 @@ record Voters(String self, List<String> ring, Set<String> silent) {
     return WATCHERS;
   }
 
-  /** Returns the speakers to ask about a node. In a large cluster they are spread evenly over the ring, because neighbours often share a rack. Silent ones are not replaced, or an isolated rack could find a majority within itself. */
+  /**
+   * Returns the speakers to ask about a node. In a large cluster they are spread evenly over the
+   * ring, because neighbours often share a rack. Silent ones are not replaced, or an isolated rack
+   * could find a majority within itself.
+   */
   Set<String> witnesses(String host) {
     List<String> others = new ArrayList<>();
     int at = ring.indexOf(self);

@@ -51,19 +51,22 @@ final class Downing {
     this.lanes = lanes;
   }
 
-  /** Creates the actor.
- * @param allocators supplies the reachable speakers whose allocators hold the Lease
- * @param lanes supplies the lanes (shards) of the speakers that can announce; empty if unknown */
+  /**
+   * Creates the actor.
+   *
+   * @param allocators supplies the reachable speakers whose allocators hold the Lease
+   * @param lanes supplies the lanes (shards) of the speakers that can announce; empty if unknown
+   */
   static Behavior<?> create(
       DowningRule.Timeouts timeouts, Supplier<Set<Address>> allocators, Supplier<Set<Lane>> lanes) {
     return Behaviors.<Command>setup(
         context ->
             Behaviors.withTimers(
                 timers -> {
-                  timers.startTimerWithFixedDelay(Command.LOOK, TICK);
+                  timers.startTimerWithFixedDelay(Command.POLL, TICK);
                   var downing = new Downing(context.getSystem(), timeouts, allocators, lanes);
                   return Behaviors.receive(Command.class)
-                      .onMessageEquals(Command.LOOK, downing::onPoll)
+                      .onMessageEquals(Command.POLL, downing::onPoll)
                       .build();
                 }));
   }

@@ -10,10 +10,41 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Decides which members a speaker removes from its cluster, and when. The caller supplies the time. <p><b>Why.</b> An unreachable member is harmless, and a partition heals by itself if no member was removed. However, no member can join or leave while one is unreachable. So a member is removed only if it blocks another one that is joining, leaving, replacing its previous incarnation, or waiting for its shard from the oldest member. <p>A lost member also cannot retract its report that a live member is unreachable. Only its removal clears that report, so it counts as blocking that member too. <p><b>By whom.</b> Only one speaker decides, so that two sides of a partition do not remove each other: the one whose allocator holds the Lease. If none has held it for a while, the oldest reachable speaker of the majority decides; in a tie, the side with the oldest member wins. A minority cannot distinguish a partition from the death of all others. So once a member has been blocked for {@link Timeouts#unreachable()} plus {@link #HEAD_START}, the minority's oldest speaker decides, even if it is not a full member, and the next one after each further timeout. If both sides remove each other, they merge when the partition heals. <p><b>When.</b> A member must be continuously unreachable for {@link Timeouts#unreachable()}, or for {@link Timeouts#silent()} if Herald's independent heartbeats have stopped too. An unreachable member that has seen the latest gossip is alive, and stays. A full member never removes itself, but one that is stuck joining or leaving for an extra {@link #STUCK_TIMEOUT} does, and starts over. <p>After a stall, a process sees all members as unreachable. So all timers restart if two calls are more than {@code stallThreshold} apart.
- * @param <M> identifies one incarnation of a member */
+/**
+ * Decides which members a speaker removes from its cluster, and when. The caller supplies the time.
+ *
+ * <p><b>Why.</b> An unreachable member is harmless, and a partition heals by itself if no member
+ * was removed. However, no member can join or leave while one is unreachable. So a member is
+ * removed only if it blocks another one that is joining, leaving, replacing its previous
+ * incarnation, or waiting for its shard from the oldest member.
+ *
+ * <p>A lost member also cannot retract its report that a live member is unreachable. Only its
+ * removal clears that report, so it counts as blocking that member too.
+ *
+ * <p><b>By whom.</b> Only one speaker decides, so that two sides of a partition do not remove each
+ * other: the one whose allocator holds the Lease. If none has held it for a while, the oldest
+ * reachable speaker of the majority decides; in a tie, the side with the oldest member wins. A
+ * minority cannot distinguish a partition from the death of all others. So once a member has been
+ * blocked for {@link Timeouts#unreachable()} plus {@link #HEAD_START}, the minority's oldest
+ * speaker decides, even if it is not a full member, and the next one after each further timeout. If
+ * both sides remove each other, they merge when the partition heals.
+ *
+ * <p><b>When.</b> A member must be continuously unreachable for {@link Timeouts#unreachable()}, or
+ * for {@link Timeouts#silent()} if Herald's independent heartbeats have stopped too. An unreachable
+ * member that has seen the latest gossip is alive, and stays. A full member never removes itself,
+ * but one that is stuck joining or leaving for an extra {@link #STUCK_TIMEOUT} does, and starts
+ * over.
+ *
+ * <p>After a stall, a process sees all members as unreachable. So all timers restart if two calls
+ * are more than {@code stallThreshold} apart.
+ *
+ * @param <M> identifies one incarnation of a member
+ */
 public final class DowningRule<M> {
-  /** How long a silent member may keep a live one marked unreachable. If only the link between them is down, gossip through a third member shows well within this time that both are alive. */
+  /**
+   * How long a silent member may keep a live one marked unreachable. If only the link between them
+   * is down, gossip through a third member shows well within this time that both are alive.
+   */
   private static final Duration STALE_REPORT_TIMEOUT = Duration.ofSeconds(10);
 
   /** A majority acts this much sooner than a minority, so that its cluster survives. */
@@ -32,18 +63,25 @@ public final class DowningRule<M> {
   private @Nullable Duration blockedSince;
   private @Nullable Duration selfWaitsSince;
 
-  /** Creates the rule.
- * @param stallThreshold the gap between two calls above which this process counts as stalled
- * @param start the current time on a monotonic clock */
+  /**
+   * Creates the rule.
+   *
+   * @param stallThreshold the gap between two calls above which this process counts as stalled
+   * @param start the current time on a monotonic clock
+   */
   public DowningRule(Timeouts timeouts, Duration stallThreshold, Duration start) {
     this.timeouts = timeouts;
     this.stallThreshold = stallThreshold;
     this.lastCall = start;
   }
 
-  /** How long members must be lost before they are removed.
- * @param unreachable applies if only Akka's failure detector reports them; also how long the Lease must have no holder before the majority decides
- * @param silent applies if Herald's heartbeats have stopped too */
+  /**
+   * How long members must be lost before they are removed.
+   *
+   * @param unreachable applies if only Akka's failure detector reports them; also how long the
+   *     Lease must have no holder before the majority decides
+   * @param silent applies if Herald's heartbeats have stopped too
+   */
   public record Timeouts(Duration unreachable, Duration silent) {}
 
   /** The location of a reachable allocator that holds the Lease. */
@@ -68,12 +106,15 @@ public final class DowningRule<M> {
     }
   }
 
-  /** One member as this speaker sees it.
- * @param id its incarnation
- * @param reachable whether no member has marked it unreachable
- * @param silent whether Herald's heartbeats consider it dead
- * @param seenGossip whether it has the latest gossip, and is therefore alive and connected
- * @param accuses the members that it has marked unreachable */
+  /**
+   * One member as this speaker sees it.
+   *
+   * @param id its incarnation
+   * @param reachable whether no member has marked it unreachable
+   * @param silent whether Herald's heartbeats consider it dead
+   * @param seenGossip whether it has the latest gossip, and is therefore alive and connected
+   * @param accuses the members that it has marked unreachable
+   */
   public record Seen<M>(
       M id,
       boolean self,
@@ -95,9 +136,12 @@ public final class DowningRule<M> {
     }
   }
 
-  /** Returns the members to remove now, in the given order. Call this often and on every change.
- * @param members all members, the oldest first
- * @param now the current time on the clock of {@code start} */
+  /**
+   * Returns the members to remove now, in the given order. Call this often and on every change.
+   *
+   * @param members all members, the oldest first
+   * @param now the current time on the clock of {@code start}
+   */
   public Set<M> look(List<Seen<M>> members, Allocator allocator, Duration now) {
     if (now.minus(lastCall).compareTo(stallThreshold) > 0) {
       unreachableSince.clear();

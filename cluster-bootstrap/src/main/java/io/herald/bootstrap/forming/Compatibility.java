@@ -11,7 +11,10 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Checks whether this speaker can communicate with the cluster that it is about to join. If it cannot, a rolling update must stop at the first node and log the reason. */
+/**
+ * Checks whether this speaker can communicate with the cluster that it is about to join. If it
+ * cannot, a rolling update must stop at the first node and log the reason.
+ */
 final class Compatibility {
   private static final Logger LOG = LoggerFactory.getLogger(Compatibility.class);
   private static final int TIMEOUT_MILLIS = 1000;
@@ -46,7 +49,8 @@ final class Compatibility {
     for (String host : hosts) {
       MeshTransport transport = MeshTransport.of(host, settings.network().meshPort());
       if (transport == MeshTransport.PLAIN && encrypts) {
-        return Optional.of("the speaker at " + host + " does not encrypt, and this one does" + UPGRADE_ADVICE);
+        return Optional.of(
+            "the speaker at " + host + " does not encrypt, and this one does" + UPGRADE_ADVICE);
       }
       if (transport == MeshTransport.ENCRYPTED && !encrypts) {
         return Optional.of(
@@ -55,7 +59,8 @@ final class Compatibility {
                 + " Herald's manifests do");
       }
       if (transport == MeshTransport.PLAIN && lacksStatusPage(host)) {
-        return Optional.of("the speaker at " + host + " is of a release that is too old" + UPGRADE_ADVICE);
+        return Optional.of(
+            "the speaker at " + host + " runs a release that is too old" + UPGRADE_ADVICE);
       }
       if (transport == MeshTransport.ENCRYPTED) {
         // If one member encrypts, all of them do.
@@ -68,7 +73,11 @@ final class Compatibility {
   private boolean lacksStatusPage(String host) {
     URI page =
         URI.create(
-            "http://" + Hosts.inUrl(host) + ":" + settings.network().managementPort() + STATUS_PAGE);
+            "http://"
+                + Hosts.inUrl(host)
+                + ":"
+                + settings.network().managementPort()
+                + STATUS_PAGE);
     try {
       HttpURLConnection connection = (HttpURLConnection) page.toURL().openConnection();
       connection.setConnectTimeout(TIMEOUT_MILLIS);

@@ -5,7 +5,12 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** The last known addresses of speakers, for use while the API server is down. Thread-safe. <p>Addresses are never removed: probing a stale one costs a few seconds, whereas missing a live one would create two clusters. */
+/**
+ * The last known addresses of speakers, for use while the API server is down. Thread-safe.
+ *
+ * <p>Addresses are never removed: probing a stale one costs a few seconds, whereas missing a live
+ * one would create two clusters.
+ */
 public final class KnownSpeakers {
   private final Set<String> hosts = ConcurrentHashMap.newKeySet();
 

@@ -103,7 +103,10 @@ public final class PatientJoinDecider implements JoinDecider {
     return KeepProbing.getInstance();
   }
 
-  /** Joins the seeds. Without encryption, compatibility must be checked first. With encryption, an incompatible speaker cannot join, so the check runs only if joining is slow. */
+  /**
+   * Joins the seeds. Without encryption, compatibility must be checked first. With encryption, an
+   * incompatible speaker cannot join, so the check runs only if joining is slow.
+   */
   private Future<JoinDecision> join(Set<Address> seeds) {
     if (settings.encryption().isOn()) {
       return joinNow(seeds).asCompletedFuture();

@@ -27,7 +27,14 @@ import scala.concurrent.duration.FiniteDuration;
 import scala.jdk.javaapi.CollectionConverters;
 import scala.jdk.javaapi.FutureConverters;
 
-/** The discovery method "kubernetes", which lists the speakers' pods. While the API server is down, it returns all previously known addresses, so that a speaker can still rejoin. It replaces Akka's own method, which reads the service account token only once and fails after an hour. <p>Lookups run one at a time on their own threads. A result is cached for a time proportional to its length, so that all speakers together send about ten requests a second at any cluster size. */
+/**
+ * The discovery method "kubernetes", which lists the speakers' pods. While the API server is down,
+ * it returns all previously known addresses, so that a speaker can still rejoin. It replaces Akka's
+ * own method, which reads the service account token only once and fails after an hour.
+ *
+ * <p>Lookups run one at a time on their own threads. A result is cached for a time proportional to
+ * its length, so that all speakers together send about ten requests a second at any cluster size.
+ */
 public final class PodDiscovery extends ServiceDiscovery {
   private static final Logger LOG = LoggerFactory.getLogger(PodDiscovery.class);
 
@@ -57,7 +64,8 @@ public final class PodDiscovery extends ServiceDiscovery {
     var answer = latest;
     if (answer == null || (answer.isDone() && System.nanoTime() - reuseUntil >= 0)) {
       answer =
-          CompletableFuture.supplyAsync(this::listPods, task -> Threads.start("herald-discovery", task));
+          CompletableFuture.supplyAsync(
+              this::listPods, task -> Threads.start("herald-discovery", task));
       latest = answer;
     }
     return FutureConverters.asScala(
@@ -106,8 +114,8 @@ public final class PodDiscovery extends ServiceDiscovery {
           .addKeyValue("speakers", addresses)
           .log(
               addresses.isEmpty()
-                  ? "waiting for the API server to name the speakers"
-                  : "the API server does not name the speakers; looking where they were");
+                  ? "waiting for the API server to list the speakers"
+                  : "cannot list the speakers; using their last known addresses");
     }
     if (addresses.isEmpty()) {
       throw new CompletionException(reason);
@@ -127,7 +135,7 @@ public final class PodDiscovery extends ServiceDiscovery {
           .addKeyValue("namespace", settings.node().namespace())
           .addKeyValue("selector", settings.discovery().podLabelSelector())
           .log(
-              "no pod of a speaker, not even this one's: correct herald.discovery.pod-label-selector");
+              "found no speaker pods: correct herald.discovery.pod-label-selector");
     }
   }
 
@@ -138,7 +146,7 @@ public final class PodDiscovery extends ServiceDiscovery {
           Option.apply(settings.network().managementPort()),
           Option.apply(InetAddress.getByName(address)));
     } catch (IOException e) {
-      throw new CompletionException(new IOException("no address of a pod: " + address, e));
+      throw new CompletionException(new IOException("invalid pod address: " + address, e));
     }
   }
 }

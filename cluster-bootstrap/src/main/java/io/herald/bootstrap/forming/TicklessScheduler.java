@@ -20,7 +20,11 @@ import org.jspecify.annotations.Nullable;
 import scala.concurrent.ExecutionContext;
 import scala.concurrent.duration.FiniteDuration;
 
-/** An Akka scheduler whose thread sleeps until a timer is due. Thread wake-ups dominate the CPU use of an idle speaker. Akka's default scheduler wakes 30 times a second, and each periodic timer wakes a dispatcher separately. This one aligns periodic timers to fire together. Thread-safe. */
+/**
+ * An Akka scheduler whose thread sleeps until a timer is due. Thread wake-ups dominate the CPU use
+ * of an idle speaker. Akka's default scheduler wakes 30 times a second, and each periodic timer
+ * wakes a dispatcher separately. This one aligns periodic timers to fire together. Thread-safe.
+ */
 public final class TicklessScheduler extends AbstractScheduler implements Closeable {
   private static final BigInteger SECOND = BigInteger.valueOf(TimeUnit.SECONDS.toNanos(1));
 
@@ -36,7 +40,10 @@ public final class TicklessScheduler extends AbstractScheduler implements Closea
     clock.setRemoveOnCancelPolicy(true);
   }
 
-  /** Returns when a periodic timer is next due, rounded to a grid that it shares with other timers. Rounding moves only the first run, or one after a stall, by at most half the delay or 0.5 s. */
+  /**
+   * Returns when a periodic timer is next due, rounded to a grid that it shares with other timers.
+   * Rounding moves only the first run, or one after a stall, by at most half the delay or 0.5 s.
+   */
   static long nextBeat(long now, long delay) {
     long beat = SECOND.gcd(BigInteger.valueOf(delay)).longValue();
     return (now + delay + beat / 2) / beat * beat;

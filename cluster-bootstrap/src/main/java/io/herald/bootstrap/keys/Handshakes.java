@@ -12,7 +12,13 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
 import scala.jdk.javaapi.CollectionConverters;
 
-/** Limits the connections that have not completed the TLS handshake. Each uses about 100 KB, and Akka would wait for them forever. <p>Akka has no setting for this and does not expose its connections. However, it creates the TLS engine inside the connection's actor, and that actor stops on a network error message. */
+/**
+ * Limits the connections that have not completed the TLS handshake. Each uses about 100 KB, and
+ * Akka would wait for them forever.
+ *
+ * <p>Akka has no setting for this and does not expose its connections. However, it creates the TLS
+ * engine inside the connection's actor, and that actor stops on a network error message.
+ */
 final class Handshakes {
 
   /** When a key expires, each speaker reopens two connections, so this allows for 128 speakers. */

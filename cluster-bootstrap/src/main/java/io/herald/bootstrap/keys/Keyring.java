@@ -40,7 +40,10 @@ public record Keyring(
   /** The propagation time of a new key: every speaker rereads the Secret within this time. */
   static final Duration PROPAGATION = Duration.ofMinutes(15);
 
-  /** How long the old key is accepted after its last use. Noticing a deleted Secret takes up to five minutes, so a whole rotation takes less than half an hour. */
+  /**
+   * How long the old key is accepted after its last use. Noticing a deleted Secret takes up to five
+   * minutes, so a whole rotation takes less than half an hour.
+   */
   private static final Duration GRACE = Duration.ofMinutes(9);
 
   /** The speakers do not all switch keys at the same instant. */
@@ -90,7 +93,8 @@ public record Keyring(
     try {
       return text.isEmpty() ? Optional.empty() : Optional.of(Instant.parse(text));
     } catch (DateTimeParseException e) {
-      throw new IOException(name + ": \"" + text + "\" is no time like 2030-01-31T12:00:00Z", e);
+      throw new IOException(
+          name + ": \"" + text + "\" is not a timestamp such as 2030-01-31T12:00:00Z", e);
     }
   }
 
@@ -115,9 +119,11 @@ public record Keyring(
     return files;
   }
 
-  /** Returns the files of the keyring that rotates from {@code old} to the key {@code generated}. */
-  static Map<String, byte[]> next(Map<String, byte[]> generated, Map<String, byte[]> old, Instant now)
-      throws IOException {
+  /**
+   * Returns the files of the keyring that rotates from {@code old} to the key {@code generated}.
+   */
+  static Map<String, byte[]> next(
+      Map<String, byte[]> generated, Map<String, byte[]> old, Instant now) throws IOException {
     Keyring before = read(old);
     Keyring after = before.followedBy(read(generated), now);
     boolean wasUsed = after.previous.equals(Optional.of(before.newest));
@@ -132,7 +138,10 @@ public record Keyring(
     return time.toString().getBytes(StandardCharsets.US_ASCII);
   }
 
-  /** Rotates to the key of {@code next}. The key in use becomes the previous key. If a rotation is still pending, its key is dropped, and the old key keeps its expiry time where possible. */
+  /**
+   * Rotates to the key of {@code next}. The key in use becomes the previous key. If a rotation is
+   * still pending, its key is dropped, and the old key keeps its expiry time where possible.
+   */
   private Keyring followedBy(Keyring next, Instant now) {
     Instant since = now.plus(PROPAGATION);
     Instant until = since.plus(GRACE);
@@ -152,7 +161,10 @@ public record Keyring(
     return one.isBefore(other) ? other : one;
   }
 
-  /** Combines this keyring with the one read before it. An externally issued key comes without its predecessor and without a propagation delay, so both are added here. */
+  /**
+   * Combines this keyring with the one read before it. An externally issued key comes without its
+   * predecessor and without a propagation delay, so both are added here.
+   */
   Keyring after(Keyring before, Instant now) {
     if (previous.isPresent()) {
       return this;
@@ -162,7 +174,10 @@ public record Keyring(
         : before.followedBy(this, now);
   }
 
-  /** Returns whether an externally issued key replaces this one, because it is newer or this one is self-signed. Nodes see an issued key at different times, and must not restore an older one. */
+  /**
+   * Returns whether an externally issued key replaces this one, because it is newer or this one is
+   * self-signed. Nodes see an issued key at different times, and must not restore an older one.
+   */
   boolean isReplacedBy(SpeakerKey issued) {
     X509Certificate own = newest.certificate();
     return !own.equals(issued.certificate())
@@ -175,7 +190,10 @@ public record Keyring(
     return since.plus(RENEW_AFTER).isBefore(now) || since.isAfter(now.plus(MAX_CLOCK_SKEW));
   }
 
-  /** Returns the time until the used or accepted keys change, up to {@code limit}. A change in the last second counts as due now, because the caller may have just missed it. */
+  /**
+   * Returns the time until the used or accepted keys change, up to {@code limit}. A change in the
+   * last second counts as due now, because the caller may have just missed it.
+   */
   Duration unchangedFor(Instant now, Duration limit) {
     return Stream.of(since, until)
         .filter(change -> previous.isPresent() && change.isAfter(now.minusSeconds(1)))
@@ -193,7 +211,10 @@ public record Keyring(
     return keys;
   }
 
-  /** Returns the certificates to accept now. A CA also validates revoked keys, so it is trusted only while a key is new and its predecessor, which other speakers may still use, is unknown. */
+  /**
+   * Returns the certificates to accept now. A CA also validates revoked keys, so it is trusted only
+   * while a key is new and its predecessor, which other speakers may still use, is unknown.
+   */
   Set<X509Certificate> trusted(Instant now) {
     Set<X509Certificate> trusted = new LinkedHashSet<>();
     accepted(now).forEach(key -> trusted.add(key.certificate()));

@@ -30,9 +30,12 @@ public final class KeytoolGenerator {
 
   private KeytoolGenerator() {}
 
-  /** Generates a key and a self-signed certificate as the files of a TLS Secret.
- * @param since the start of the certificate's validity
- * @param folder the directory for temporary files */
+  /**
+   * Generates a key and a self-signed certificate as the files of a TLS Secret.
+   *
+   * @param since the start of the certificate's validity
+   * @param folder the directory for temporary files
+   */
   public static Map<String, byte[]> generate(Instant since, Path folder) throws IOException {
     Path store = folder.resolve("new-key.p12");
     byte[] random = new byte[16];
@@ -44,7 +47,7 @@ public final class KeytoolGenerator {
       run(store, password, since);
       return read(store, password);
     } catch (GeneralSecurityException e) {
-      throw new IOException("keytool has made no key: " + e.getMessage(), e);
+      throw new IOException("keytool could not generate a key: " + e.getMessage(), e);
     } finally {
       Files.deleteIfExists(store);
     }
@@ -85,7 +88,7 @@ public final class KeytoolGenerator {
     try {
       if (!keytool.waitFor(KEYTOOL_TIMEOUT_SECONDS, TimeUnit.SECONDS) || keytool.exitValue() != 0) {
         keytool.destroyForcibly();
-        throw new IOException("keytool has made no key: " + output.strip());
+        throw new IOException("keytool could not generate a key: " + output.strip());
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

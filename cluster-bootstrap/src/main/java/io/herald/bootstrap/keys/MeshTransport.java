@@ -63,13 +63,13 @@ public enum MeshTransport {
     public void checkServerTrusted(X509Certificate[] chain, String type)
         throws CertificateException {
       seen.set(true);
-      throw new CertificateException("only to be seen");
+      throw new CertificateException("the probe trusts no certificate");
     }
 
     @Override
     public void checkClientTrusted(X509Certificate[] chain, String type)
         throws CertificateException {
-      throw new CertificateException("no server");
+      throw new CertificateException("the probe is not a server");
     }
 
     @Override

@@ -24,8 +24,11 @@ public final class ServerCertificate {
   private SSLContext context;
   private FileTime changed;
 
-  /** Loads {@code tls.crt} and {@code tls.key} from the directory.
- * @throws StartException if they are missing or invalid */
+  /**
+   * Loads {@code tls.crt} and {@code tls.key} from the directory.
+   *
+   * @throws StartException if they are missing or invalid
+   */
   public ServerCertificate(ActorSystem system, Path folder) {
     this.folder = folder;
     this.handshakes = new Handshakes(system);
@@ -68,7 +71,7 @@ public final class ServerCertificate {
       LOG.atWarn()
           .addKeyValue("folder", folder)
           .addKeyValue("reason", e.getMessage())
-          .log("going on with the certificate that was there");
+          .log("cannot reload the certificate; keeping the previous one");
     }
     SSLEngine engine = context.createSSLEngine();
     engine.setUseClientMode(false);

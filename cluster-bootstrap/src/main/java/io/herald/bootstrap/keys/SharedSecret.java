@@ -12,7 +12,11 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The Secret from which all speakers read their keys. Any speaker creates it if it is missing, and rotates an old key; the first write wins. Externally issued keys also go through the Secret, so that speakers can communicate while only some of them have the issued key. */
+/**
+ * The Secret from which all speakers read their keys. Any speaker creates it if it is missing, and
+ * rotates an old key; the first write wins. Externally issued keys also go through the Secret, so
+ * that speakers can communicate while only some of them have the issued key.
+ */
 final class SharedSecret implements KeySource {
   private static final Logger LOG = LoggerFactory.getLogger(SharedSecret.class);
 
@@ -30,9 +34,12 @@ final class SharedSecret implements KeySource {
   private final KeyFolder copy;
   private @Nullable Map<String, byte[]> known;
 
-  /** Creates the source.
- * @param issued the directory with externally issued keys; empty if the speakers generate them
- * @param folder this speaker's directory, in which it caches the Secret */
+  /**
+   * Creates the source.
+   *
+   * @param issued the directory with externally issued keys; empty if the speakers generate them
+   * @param folder this speaker's directory, in which it caches the Secret
+   */
   SharedSecret(SharedFiles secret, Optional<KeyFolder> issued, Others others, Path folder) {
     this.secret = secret;
     this.issued = issued;
@@ -57,7 +64,7 @@ final class SharedSecret implements KeySource {
       }
       LOG.atWarn()
           .addKeyValue("reason", e.getMessage())
-          .log("the speakers' Secret cannot be read; going on with the keys that it had");
+          .log("the speakers' Secret cannot be read; using the cached keys");
       Keyring keyring = copy.read();
       // If the Secret turns out to be deleted, this causes a rotation instead of a first key.
       known = copy.files();
@@ -77,7 +84,7 @@ final class SharedSecret implements KeySource {
           return accept(found.get(), usable.get());
         }
         if (secret.replace(found.get(), next.get())) {
-          LOG.atInfo().addKeyValue("secret", secret).log("made the speakers' next key");
+          LOG.atInfo().addKeyValue("secret", secret).log("rotated the speakers' key");
         }
       }
     }
@@ -101,7 +108,7 @@ final class SharedSecret implements KeySource {
     } catch (IOException e) {
       LOG.atWarn()
           .addKeyValue("reason", e.toString())
-          .log("cannot keep the speakers' keys: after a restart they need the API server");
+          .log("cannot cache the speakers' keys: after a restart they need the API server");
     }
   }
 
@@ -113,7 +120,10 @@ final class SharedSecret implements KeySource {
             .anyMatch(file -> !Arrays.equals(file.getValue(), before.get(file.getKey())));
   }
 
-  /** Returns the keys in the Secret. If they are invalid, it restores the last valid ones, because a starting speaker has no other source of keys. */
+  /**
+   * Returns the keys in the Secret. If they are invalid, it restores the last valid ones, because a
+   * starting speaker has no other source of keys.
+   */
   private Optional<Keyring> usable(Content content) throws IOException {
     try {
       return Optional.of(Keyring.read(content.files()));
@@ -123,13 +133,14 @@ final class SharedSecret implements KeySource {
           LOG.atWarn()
               .addKeyValue("secret", secret)
               .addKeyValue("reason", e.getMessage())
-              .log("the speakers' Secret could not be used; put a key in it that can");
+              .log("the speakers' Secret was invalid; wrote a valid key to it");
         }
         return Optional.empty();
       } catch (IOException writeFailure) {
         e.addSuppressed(writeFailure);
         throw new IOException(
-            "%s: %s; delete it, and the speakers make another".formatted(secret, e.getMessage()),
+            "%s: %s; delete it, and the speakers create a new one"
+                .formatted(secret, e.getMessage()),
             e);
       }
     }
@@ -139,21 +150,23 @@ final class SharedSecret implements KeySource {
     // If the Secret existed before, it was deleted to request a rotation.
     Map<String, byte[]> files = known == null ? first() : Keyring.next(newKey(), known, now());
     if (secret.create(files)) {
-      LOG.atInfo().addKeyValue("secret", secret).log("made a key for the speakers");
+      LOG.atInfo().addKeyValue("secret", secret).log("created a key for the speakers");
     }
   }
 
   private Map<String, byte[]> first() throws IOException {
     // Running speakers would reject a new first key, unless it was issued to them as well.
     if (issued().isEmpty() && others.areEncrypting()) {
-      throw new IOException(secret + " was deleted, and the speakers that run make the next one");
+      throw new IOException(secret + " was deleted, and the running speakers will create it again");
     }
     return Keyring.first(newKey(), now().minus(Keyring.MAX_CLOCK_SKEW));
   }
 
   private Map<String, byte[]> newKey() throws IOException {
     Optional<Map<String, byte[]>> from = issued();
-    return from.isPresent() ? from.get() : KeytoolGenerator.generate(now().minus(Keyring.MAX_CLOCK_SKEW), folder);
+    return from.isPresent()
+        ? from.get()
+        : KeytoolGenerator.generate(now().minus(Keyring.MAX_CLOCK_SKEW), folder);
   }
 
   /** Returns the externally issued key, if it is valid. */
@@ -169,7 +182,7 @@ final class SharedSecret implements KeySource {
       LOG.atWarn()
           .addKeyValue("folder", issued.get())
           .addKeyValue("reason", e.getMessage())
-          .log("passing over the key that was issued for the speakers: it cannot be used");
+          .log("ignoring the key that was issued for the speakers: it is invalid");
       return Optional.empty();
     }
   }

@@ -10,7 +10,10 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedKeyManager;
 import org.jspecify.annotations.Nullable;
 
-/** A key manager for a single key. Java's own key manager encrypts and decrypts the key in a key store, which costs a second of CPU time at startup. */
+/**
+ * A key manager for a single key. Java's own key manager encrypts and decrypts the key in a key
+ * store, which costs a second of CPU time at startup.
+ */
 final class SingleKeyManager extends X509ExtendedKeyManager {
   private static final String ALIAS = "own";
 

@@ -21,9 +21,13 @@ import java.util.regex.Pattern;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
-/** A key that the speakers share. They authenticate each other with its certificate, and derive secrets from it for signatures that only speakers verify.
+/**
+ * A key that the speakers share. They authenticate each other with its certificate, and derive
+ * secrets from it for signatures that only speakers verify.
+ *
  * @param key the private key
- * @param chain its certificate, followed by any intermediate certificates */
+ * @param chain its certificate, followed by any intermediate certificates
+ */
 public record SpeakerKey(PrivateKey key, List<X509Certificate> chain) {
   /** The HTTP header for the {@link #token}, which the API server's proxy forwards. */
   public static final String TOKEN_HEADER = "Herald-Token";
@@ -51,11 +55,11 @@ public record SpeakerKey(PrivateKey key, List<X509Certificate> chain) {
       PublicKey publicKey = chain.get(0).getPublicKey();
       PrivateKey own = KeyFactory.getInstance(publicKey.getAlgorithm()).generatePrivate(encoded);
       if (!isKeyPair(own, publicKey)) {
-        throw new IOException("the private key is not that of the certificate");
+        throw new IOException("the private key does not match the certificate");
       }
       return new SpeakerKey(own, chain);
     } catch (GeneralSecurityException | IllegalArgumentException e) {
-      throw new IOException("the private key does not go with the certificate", e);
+      throw new IOException("the private key is invalid for this certificate", e);
     }
   }
 

@@ -27,7 +27,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Holds the speakers' keys and rereads them every few minutes. If no keys are configured, the speakers do not encrypt. Thread-safe. */
+/**
+ * Holds the speakers' keys and rereads them every few minutes. If no keys are configured, the
+ * speakers do not encrypt. Thread-safe.
+ */
 public final class SpeakerKeys implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(SpeakerKeys.class);
 
@@ -58,12 +61,15 @@ public final class SpeakerKeys implements AutoCloseable {
     return settings.encryption().isOn();
   }
 
-  /** Waits until the configured keys are available or {@code stopping} is true.
- * @throws StartException if they cannot be read in time */
+  /**
+   * Waits until the configured keys are available or {@code stopping} is true.
+   *
+   * @throws StartException if they cannot be read in time
+   */
   public void open(BooleanSupplier stopping) {
     if (!areUsed()) {
       LOG.warn(
-          "what the speakers tell each other is not encrypted: set herald.encryption.secret, as"
+          "traffic between speakers is not encrypted: set herald.encryption.secret, as"
               + " Herald's manifests do");
       return;
     }
@@ -120,7 +126,8 @@ public final class SpeakerKeys implements AutoCloseable {
   private boolean isAnotherEncrypting(SpeakerPods pods) throws IOException {
     var network = settings.network();
     for (String other : pods.addresses(beingDeleted -> true)) {
-      if (!other.equals(network.host()) && MeshTransport.of(other, network.meshPort()).mayEncrypt()) {
+      if (!other.equals(network.host())
+          && MeshTransport.of(other, network.meshPort()).mayEncrypt()) {
         return true;
       }
     }
@@ -156,18 +163,21 @@ public final class SpeakerKeys implements AutoCloseable {
       Keyring read = Objects.requireNonNull(source, "opened").read();
       keyring = read.after(before, now());
       if (!read.newest().equals(before.newest())) {
-        LOG.atInfo().addKeyValue("since", known().since()).log("the speakers have another key");
+        LOG.atInfo().addKeyValue("since", known().since()).log("the speakers have a new key");
       }
     } catch (IOException e) {
       LOG.atWarn()
           .addKeyValue("reason", e.getMessage())
-          .log("the speakers' keys cannot be read; going on with those that they have");
+          .log("the speakers' keys cannot be read; keeping the current ones");
     }
     // The active keys also change with time, even if the Secret does not.
     listener.run();
   }
 
-  /** Waits for the next read, but not past a change of the active keys. Heartbeats switch keys only after a read, and a speaker that signs with an expired key appears dead to the others. */
+  /**
+   * Waits for the next read, but not past a change of the active keys. Heartbeats switch keys only
+   * after a read, and a speaker that signs with an expired key appears dead to the others.
+   */
   private void awaitNextRead() throws InterruptedException {
     long nanos = READ_INTERVAL.toNanos();
     Duration usual = Duration.ofNanos(ThreadLocalRandom.current().nextLong(nanos / 2, nanos));

@@ -26,7 +26,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import scala.Option;
 
-/** Mutual TLS for Akka's connections between speakers. The keys may change at any time, and a connection is closed when the peer's certificate is no longer accepted. Thread-safe. */
+/**
+ * Mutual TLS for Akka's connections between speakers. The keys may change at any time, and a
+ * connection is closed when the peer's certificate is no longer accepted. Thread-safe.
+ */
 public final class SpeakerTls implements SSLEngineProvider {
   private static final Logger LOG = LoggerFactory.getLogger(SpeakerTls.class);
 
@@ -191,7 +194,8 @@ public final class SpeakerTls implements SSLEngineProvider {
       }
     }
 
-    private static CertificateException logRejection(X509Certificate refused, CertificateException e) {
+    private static CertificateException logRejection(
+        X509Certificate refused, CertificateException e) {
       if (THROTTLE.tryAcquire()) {
         LOG.atWarn()
             .addKeyValue("certificate", refused.getSerialNumber().toString(16))

@@ -10,7 +10,10 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Publishes the token for the speakers' read-only pages in a Secret of its own, so that users can inspect Herald without access to the speakers' key. Speakers never read the token from there. */
+/**
+ * Publishes the token for the speakers' read-only pages in a Secret of its own, so that users can
+ * inspect Herald without access to the speakers' key. Speakers never read the token from there.
+ */
 public final class TokenSecret {
   public static final String NAME = "herald-token";
 

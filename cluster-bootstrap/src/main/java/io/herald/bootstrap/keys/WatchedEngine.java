@@ -10,7 +10,10 @@ import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
-/** A TLS engine that applies its {@link Rules} throughout the connection, not only during the handshake. Like every engine, it is used by one thread at a time. */
+/**
+ * A TLS engine that applies its {@link Rules} throughout the connection, not only during the
+ * handshake. Like every engine, it is used by one thread at a time.
+ */
 final class WatchedEngine extends SSLEngine {
 
   /** Checks the peer. By default, every peer is accepted. */

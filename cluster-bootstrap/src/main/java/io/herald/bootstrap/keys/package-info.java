@@ -1,4 +1,10 @@
-/** The keys with which speakers authenticate each other. Connections are encrypted, and heartbeats and cluster summaries are signed. <p>All speakers share one key, from a Secret that the first speaker creates. Every speaker accepts a new key before any speaker uses it, so keys rotate without a restart. */
+/**
+ * The keys with which speakers authenticate each other. Connections are encrypted, and heartbeats
+ * and cluster summaries are signed.
+ *
+ * <p>All speakers share one key, from a Secret that the first speaker creates. Every speaker
+ * accepts a new key before any speaker uses it, so keys rotate without a restart.
+ */
 @NullMarked
 package io.herald.bootstrap.keys;
 

@@ -27,7 +27,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Keeps the {@link ClusterView} up to date. Every {@code merge-after}, it requests the cluster summary of the speakers that {@link MergeProbes} selects, and applies {@link MergeRule}. */
+/**
+ * Keeps the {@link ClusterView} up to date. Every {@code merge-after}, it requests the cluster
+ * summary of the speakers that {@link MergeProbes} selects, and applies {@link MergeRule}.
+ */
 public final class ClusterMerge {
   private static final Logger LOG = LoggerFactory.getLogger(ClusterMerge.class);
   private static final Duration VIEW_INTERVAL = Duration.ofMillis(250);
@@ -73,12 +76,12 @@ public final class ClusterMerge {
 
   private static Behavior<Command> start(
       ActorContext<Command> context, TimerScheduler<Command> timers, SpeakerContext speaker) {
-    timers.startTimerWithFixedDelay(Tick.BOARD, VIEW_INTERVAL);
-    timers.startTimerWithFixedDelay(Tick.LOOK, speaker.settings().cluster().mergeAfter());
+    timers.startTimerWithFixedDelay(Tick.UPDATE_VIEW, VIEW_INTERVAL);
+    timers.startTimerWithFixedDelay(Tick.PROBE, speaker.settings().cluster().mergeAfter());
     var merge = new ClusterMerge(context, speaker);
     return Behaviors.receive(Command.class)
-        .onMessageEquals(Tick.BOARD, merge::onUpdateView)
-        .onMessageEquals(Tick.LOOK, merge::onProbe)
+        .onMessageEquals(Tick.UPDATE_VIEW, merge::onUpdateView)
+        .onMessageEquals(Tick.PROBE, merge::onProbe)
         .onMessage(Answered.class, merge::onAnswered)
         .build();
   }
@@ -159,7 +162,7 @@ public final class ClusterMerge {
           .addKeyValue("verdict", outcome.verdict().name().toLowerCase(Locale.ROOT))
           .addKeyValue("ownMembers", own.summary().members())
           .addKeyValue("foreignMembers", foreign.members())
-          .log("another cluster of the same speakers");
+          .log("found another cluster of the same speakers");
     }
   }
 

@@ -8,7 +8,10 @@ import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
-/** This speaker's cluster, and the known speakers of other clusters. It outlives the actor systems. Thread-safe. */
+/**
+ * This speaker's cluster, and the known speakers of other clusters. It outlives the actor systems.
+ * Thread-safe.
+ */
 public final class ClusterView {
   private static final int MAX_FOREIGN_HOSTS = 64;
 

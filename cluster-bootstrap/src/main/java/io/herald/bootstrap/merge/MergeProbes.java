@@ -11,7 +11,10 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
 
-/** Decides which speakers to query in each round, and when a verdict of {@link MergeRule} has been repeated often enough to act on. It uses no I/O and no clock. */
+/**
+ * Decides which speakers to query in each round, and when a verdict of {@link MergeRule} has been
+ * repeated often enough to act on. It uses no I/O and no clock.
+ */
 public final class MergeProbes {
   /** A foreign speaker is dropped after this many failed probes, until discovery finds it again. */
   private static final int MAX_FAILURES = 30;
@@ -21,16 +24,22 @@ public final class MergeProbes {
   /** The other cluster needs one round to query this one, and another to gossip its removals. */
   private static final int ROUNDS_TO_REJOIN_LATER = 4;
 
-  /** The recent probe results for one speaker.
- * @param rejoins the consecutive rounds whose verdict was to join the cluster {@code identity}
- * @param failures the consecutive probes without a response */
+  /**
+   * The recent probe results for one speaker.
+   *
+   * @param rejoins the consecutive rounds whose verdict was to join the cluster {@code identity}
+   * @param failures the consecutive probes without a response
+   */
   private record History(Verdict verdict, Optional<UUID> identity, int rejoins, int failures) {
     static final History NONE = new History(Verdict.SAME, Optional.empty(), 0, 0);
   }
 
-  /** The result of one response.
- * @param changed whether the verdict differs from the previous one for this speaker
- * @param rejoinNow whether the verdict to rejoin is confirmed */
+  /**
+   * The result of one response.
+   *
+   * @param changed whether the verdict differs from the previous one for this speaker
+   * @param rejoinNow whether the verdict to rejoin is confirmed
+   */
   public record Outcome(Verdict verdict, boolean changed, boolean rejoinNow) {}
 
   private final ClusterView view;
@@ -76,7 +85,10 @@ public final class MergeProbes {
     return hosts;
   }
 
-  /** Returns the members that are unreachable or have not seen our gossip for two rounds. A member that removed us before it ever connected to us still responds to heartbeats. */
+  /**
+   * Returns the members that are unreachable or have not seen our gossip for two rounds. A member
+   * that removed us before it ever connected to us still responds to heartbeats.
+   */
   private List<String> suspects(Membership own) {
     List<Entry> others = own.members().stream().filter(m -> !m.lane().equals(own.self())).toList();
     Set<String> before = behind;

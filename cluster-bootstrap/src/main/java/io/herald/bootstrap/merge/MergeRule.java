@@ -7,7 +7,16 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** Decides what a speaker does about the cluster that another speaker describes. <p>The cluster with fewer members joins the other; in a tie, the one with the lower identity does. Both sides compare the same summaries, so exactly one moves. All releases must agree on this rule, so it ignores the Lease, which passes to the surviving cluster. <p>There are two exceptions. A group without a reachable full member always joins the other. A cluster that still lists speakers that have moved to the other cluster removes them first. */
+/**
+ * Decides what a speaker does about the cluster that another speaker describes.
+ *
+ * <p>The cluster with fewer members joins the other; in a tie, the one with the lower identity
+ * does. Both sides compare the same summaries, so exactly one moves. All releases must agree on
+ * this rule, so it ignores the Lease, which passes to the surviving cluster.
+ *
+ * <p>There are two exceptions. A group without a reachable full member always joins the other. A
+ * cluster that still lists speakers that have moved to the other cluster removes them first.
+ */
 public final class MergeRule {
   private MergeRule() {}
 
@@ -23,7 +32,10 @@ public final class MergeRule {
     REMOVE,
     /** This speaker joins the other cluster. */
     REJOIN,
-    /** The other cluster is larger only because it counts earlier incarnations of our members. This speaker joins it unless it removes them soon, which older releases do not. */
+    /**
+     * The other cluster is larger only because it counts earlier incarnations of our members. This
+     * speaker joins it unless it removes them soon, which older releases do not.
+     */
     REJOIN_LATER
   }
 

@@ -27,7 +27,12 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Finds clusters that formed separately, as in a cold start during a partition. Heartbeats cannot find them, because they go only to known speakers. The oldest reachable member periodically runs discovery and records non-members in the {@link ClusterView}. A founder also does so soon after forming its cluster. Speakers that stay outside are reported in an event with the blocked port. */
+/**
+ * Finds clusters that formed separately, as in a cold start during a partition. Heartbeats cannot
+ * find them, because they go only to known speakers. The oldest reachable member periodically runs
+ * discovery and records non-members in the {@link ClusterView}. A founder also does so soon after
+ * forming its cluster. Speakers that stay outside are reported in an event with the blocked port.
+ */
 public final class OutsiderWatch {
   private static final Logger LOG = LoggerFactory.getLogger(OutsiderWatch.class);
   private static final Duration LOOKUP_TIMEOUT = Duration.ofSeconds(3);
@@ -152,7 +157,7 @@ public final class OutsiderWatch {
       if (fails) {
         LOG.atWarn()
             .addKeyValue("reason", reason(failure))
-            .log("discovery fails: a cluster formed apart from this one is not found");
+            .log("discovery fails: cannot look for separately formed clusters");
       } else {
         LOG.info("discovery works again");
       }

@@ -15,7 +15,10 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 
-/** Requests the cluster summary from a speaker's management port. This speaker may act on the response, so the other speaker signs it together with a nonce. */
+/**
+ * Requests the cluster summary from a speaker's management port. This speaker may act on the
+ * response, so the other speaker signs it together with a nonce.
+ */
 public final class SummaryClient {
   /** The request header with the nonce. */
   public static final String NONCE = "Herald-Nonce";

@@ -46,7 +46,7 @@ public final class SummaryFormat {
   /** Validates a member's address, because this speaker may connect to it. */
   private static String lane(String text) {
     if (!LANE.matcher(text).matches()) {
-      throw new IllegalArgumentException("\"" + text + "\" is no member");
+      throw new IllegalArgumentException("\"" + text + "\" is not a member address");
     }
     return text;
   }

@@ -12,7 +12,10 @@ import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.Stream;
 
-/** Metrics for the allocator, its pools and its configuration. Only the active allocator exports most of them, so that sums over all nodes are correct. */
+/**
+ * Metrics for the allocator, its pools and its configuration. Only the active allocator exports
+ * most of them, so that sums over all nodes are correct.
+ */
 public final class AllocatorMetrics {
   /** Limits the number of series if a host answers for every address in the pools. */
   private static final int MAX_QUARANTINED = 100;

@@ -9,7 +9,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/** Renders {@code /metrics}. The client library requires that counters, and only counters, end in {@code _total}. Some MetalLB names break that rule, so their {@code TYPE} lines are corrected. */
+/**
+ * Renders {@code /metrics}. The client library requires that counters, and only counters, end in
+ * {@code _total}. Some MetalLB names break that rule, so their {@code TYPE} lines are corrected.
+ */
 public final class Exposition {
   private static final String TYPE = "# TYPE ";
 

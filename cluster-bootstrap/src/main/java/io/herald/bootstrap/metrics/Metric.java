@@ -3,9 +3,12 @@ package io.herald.bootstrap.metrics;
 import java.util.List;
 import java.util.Locale;
 
-/** The definition of a metric.
+/**
+ * The definition of a metric.
+ *
  * @param labels the label names, in order
- * @param help the description, without a final period */
+ * @param help the description, without a final period
+ */
 public record Metric(String name, Type type, List<String> labels, String help) {
 
   /** The type of a metric. */

@@ -53,7 +53,10 @@ final class PoolTrend {
     }
   }
 
-  /** Returns the seconds until the pool runs out of an IP family, or 0 if it already has. The result is empty if usage is not growing or the history is too short. */
+  /**
+   * Returns the seconds until the pool runs out of an IP family, or 0 if it already has. The result
+   * is empty if usage is not growing or the history is too short.
+   */
   synchronized OptionalDouble secondsToExhaustion(String pool, long nanos) {
     Deque<Sample> all = samples.get(pool);
     if (all == null) {

@@ -14,7 +14,9 @@ public final class WithdrawnPods {
   /** Records a withdrawal. A result without pods does not replace one with pods. */
   public void withdrawn(Withdrawn result) {
     dead.merge(
-        result.node(), result, (known, next) -> known.pods() > 0 && next.pods() == 0 ? known : next);
+        result.node(),
+        result,
+        (known, next) -> known.pods() > 0 && next.pods() == 0 ? known : next);
   }
 
   /** Counts pods that this speaker has marked not ready. */

@@ -14,11 +14,13 @@ public final class WithdrawnText {
     String silence = "no speaker hears the node, and its kubelet does not answer: ";
     if (!result.problem().isEmpty()) {
       return silence
-          + "Services go on sending connections to its pods until Kubernetes notices, for "
+          + "Services go on sending connections to its pods until Kubernetes notices, because "
           + result.problem();
     }
     String left =
-        result.kept() == 0 ? "" : "; " + pods(result.kept()) + " left alone, as the last of a Service";
+        result.kept() == 0
+            ? ""
+            : "; " + pods(result.kept()) + " left alone, as the last of a Service";
     return silence
         + pods(result.pods())
         + " declared not ready, so that Services send no connections there"

@@ -46,7 +46,7 @@ public enum PageFile {
   byte[] read() {
     try (InputStream file = PageFile.class.getResourceAsStream("/page/" + resource)) {
       if (file == null) {
-        throw new IllegalStateException("/page/" + resource + " is not in the program");
+        throw new IllegalStateException("/page/" + resource + " is not on the class path");
       }
       return file.readAllBytes();
     } catch (IOException e) {

@@ -17,7 +17,10 @@ public final class ClusterState {
   private Consumer<Plan> planListener = next -> {};
   private Consumer<Map<String, SpeakerReport>> speakersListener = next -> {};
 
-  /** Replaces the listeners of an earlier actor system, and calls the new ones with the current values. They must not block. */
+  /**
+   * Replaces the listeners of an earlier actor system, and calls the new ones with the current
+   * values. They must not block.
+   */
   public synchronized void listen(
       Consumer<Plan> onPlan, Consumer<Map<String, SpeakerReport>> onSpeakers) {
     planListener = onPlan;

@@ -64,7 +64,7 @@ class CompatibilityTest {
 
   @ParameterizedTest
   @CsvSource({
-    "404, '',    127.0.0.1 is of a release that is too old: install version 0.0.2",
+    "404, '',    127.0.0.1 runs a release that is too old: install version 0.0.2",
     "404, /keys, '127.0.0.1 does not encrypt, and this one does: install version 0.0.2'",
     "200, /keys, '127.0.0.1 does not encrypt, and this one does: install version 0.0.2'"
   })

@@ -71,7 +71,8 @@ class EncryptionTest {
     var two = start(2, Keys.FIRST);
     await().atMost(LONG).until(() -> one.up().size() == 2 && two.up().size() == 2);
 
-    assertThat(MeshTransport.of(Loopback.host(1), network.meshPort())).isEqualTo(MeshTransport.ENCRYPTED);
+    assertThat(MeshTransport.of(Loopback.host(1), network.meshPort()))
+        .isEqualTo(MeshTransport.ENCRYPTED);
 
     var otherKey = start(3, Keys.SECOND);
     await()
@@ -123,10 +124,13 @@ class EncryptionTest {
   void dialect_ofWhoeverIsThere() throws Exception {
     start(1, "");
     await().atMost(LONG).until(() -> speakers.get(0).up().size() == 1);
-    assertThat(MeshTransport.of(Loopback.host(1), network.meshPort())).isEqualTo(MeshTransport.PLAIN);
-    assertThat(MeshTransport.of(Loopback.host(3), network.meshPort())).isEqualTo(MeshTransport.NONE);
+    assertThat(MeshTransport.of(Loopback.host(1), network.meshPort()))
+        .isEqualTo(MeshTransport.PLAIN);
+    assertThat(MeshTransport.of(Loopback.host(3), network.meshPort()))
+        .isEqualTo(MeshTransport.NONE);
     try (var busy = new ServerSocket(0, 1, InetAddress.getByName(Loopback.host(1)))) {
-      assertThat(MeshTransport.of(Loopback.host(1), busy.getLocalPort())).isEqualTo(MeshTransport.SILENT);
+      assertThat(MeshTransport.of(Loopback.host(1), busy.getLocalPort()))
+          .isEqualTo(MeshTransport.SILENT);
     }
   }
 

@@ -138,7 +138,7 @@ class KeyringTest {
 
     assertThatIOException()
         .isThrownBy(() -> Keyring.read(mixed))
-        .withMessage("tls.crt and tls.key: the private key is not that of the certificate");
+        .withMessage("tls.crt and tls.key: the private key does not match the certificate");
   }
 
   private static String name(SpeakerKey key) {
@@ -193,7 +193,7 @@ class KeyringTest {
     time.put("since", "tomorrow".getBytes(StandardCharsets.US_ASCII));
     assertThatIOException()
         .isThrownBy(() -> Keyring.read(time))
-        .withMessageContaining("\"tomorrow\" is no time like 2030-01-31T12:00:00Z");
+        .withMessageContaining("\"tomorrow\" is not a timestamp such as 2030-01-31T12:00:00Z");
   }
 
   @Test

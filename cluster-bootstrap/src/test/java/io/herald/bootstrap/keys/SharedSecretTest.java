@@ -103,7 +103,7 @@ class SharedSecretTest {
 
     assertThatIOException()
         .isThrownBy(starting::read)
-        .withMessage("the Secret was deleted, and the speakers that run make the next one");
+        .withMessage("the Secret was deleted, and the running speakers will create it again");
     running.read();
 
     assertThat(starting.read().current(NOW)).isEqualTo(first.newest());
@@ -158,7 +158,7 @@ class SharedSecretTest {
       assertThatIOException()
           .isThrownBy(() -> speaker("starting" + useless.size()).read())
           .withMessageStartingWith("the Secret: t")
-          .withMessageEndingWith("; delete it, and the speakers make another");
+          .withMessageEndingWith("; delete it, and the speakers create a new one");
 
       assertThat(running.read()).isEqualTo(known);
       assertThat(speaker("starting" + useless.size()).read()).isEqualTo(known);

@@ -110,7 +110,7 @@ class SummaryClientTest {
     for (var member : List.of("10.0.0.9:7946", "", "#1", "evil@10.0.0.9:7946#1")) {
       body = "{\"members\":[\"" + member + "\"]}";
       assertThatThrownBy(() -> ask(nonce -> keys.current().sign(nonce + body)))
-          .hasMessageContaining("\"" + member + "\" is no member");
+          .hasMessageContaining("\"" + member + "\" is not a member address");
       server.removeContext("/herald/cluster");
     }
   }

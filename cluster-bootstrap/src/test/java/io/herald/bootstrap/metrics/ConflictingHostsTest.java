@@ -29,7 +29,9 @@ class ConflictingHostsTest {
     }
     answerers.saw(ADDRESS, OTHER_HOST, 2);
 
-    assertThat(answerers.others(ADDRESS, 2)).hasSize(ConflictingHosts.MAX_HOSTS).contains(OTHER_HOST);
+    assertThat(answerers.others(ADDRESS, 2))
+        .hasSize(ConflictingHosts.MAX_HOSTS)
+        .contains(OTHER_HOST);
     assertThat(answerers.others(ADDRESS, REMEMBERED + 2)).containsExactly(OTHER_HOST);
   }
 
