@@ -96,7 +96,8 @@ final class Allocator {
                     timers -> new Allocator(context, timers, settings, ports).waiting(0)));
     Behavior<AllocatorCommand> monitored =
         Behaviors.intercept(
-            () -> new FailureWitness<>(AllocatorCommand.class, ports.health()::failed), behavior);
+            () -> new FailureInterceptor<>(AllocatorCommand.class, ports.health()::failed),
+            behavior);
     return Behaviors.supervise(monitored)
         .onFailure(SupervisorStrategy.restartWithBackoff(MIN_BACKOFF, MAX_BACKOFF, 0.2));
   }

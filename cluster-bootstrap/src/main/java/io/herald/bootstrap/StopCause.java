@@ -101,7 +101,7 @@ final class StopCause {
               settings.node().namespace(),
               settings.discovery().podLabelSelector(),
               settings.node().name());
-      // Stand-ins would wait for a speaker that never comes, and then cut the connections anyway.
+      // Stand-ins would wait for a speaker that never starts, and then break connections anyway.
       return reason == StopReason.POD_DELETED
               && speakers(settings).runsOnlyElsewhere(settings.node().name())
           ? StopReason.NODE_SHUTDOWN

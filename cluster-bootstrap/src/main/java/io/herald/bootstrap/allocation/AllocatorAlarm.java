@@ -51,8 +51,8 @@ final class AllocatorAlarm {
 
   private Behavior<Poll> onPoll() {
     long now = System.nanoTime();
-    if (now - lastLook > INTERVAL.multipliedBy(3).toNanos()) {
-      // The whole process was starved, so the allocator is not to blame.
+    if (now - lastPoll > INTERVAL.multipliedBy(3).toNanos()) {
+      // The whole process was stalled, so the allocator is not at fault.
       health.heartbeat();
     }
     lastPoll = now;

@@ -463,9 +463,9 @@ public final class DeadNodes {
         node.kubeletFailed ? KUBELET_VOTE_TIMEOUT : VOTE_TIMEOUT);
   }
 
-  /** Busy speakers vote late. Starting over would discard their votes, again and again. */
+  /** Extends the vote, because a new one would keep discarding the votes of busy speakers. */
   private void onVoteTimeout(SilentNode node) {
-    if (node.verdict() == Verdict.DEAD || node.isAnswered()) {
+    if (node.verdict() == Verdict.DEAD || node.hasAllVotes()) {
       decide(node, node.verdict());
     } else {
       node.overdue = true;
@@ -508,7 +508,7 @@ public final class DeadNodes {
   }
 
   private void decideEarly(SilentNode node) {
-    if ((node.isAnswered() || node.overdue) && node.verdict() == Verdict.DEAD) {
+    if ((node.hasAllVotes() || node.overdue) && node.verdict() == Verdict.DEAD) {
       decide(node, Verdict.DEAD);
     }
   }

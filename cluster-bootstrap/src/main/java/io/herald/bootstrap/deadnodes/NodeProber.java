@@ -87,19 +87,19 @@ class NodeProber {
       InetSocketAddress local,
       Optional<Wire> wire,
       Supplier<Collection<SpeakerReport>> reports,
-      Executor aside) {
-    this(local, new Sockets(local, wire), reports, aside);
+      Executor executor) {
+    this(local, new Sockets(local, wire), reports, executor);
   }
 
-  SignsOfLife(
+  NodeProber(
       InetSocketAddress local,
       Network network,
       Supplier<Collection<SpeakerReport>> reports,
-      Executor aside) {
+      Executor executor) {
     this.reports = reports;
     this.local = local;
     this.network = network;
-    this.aside = aside;
+    this.executor = executor;
   }
 
   /** Returns whether the node's kernel responds immediately. */

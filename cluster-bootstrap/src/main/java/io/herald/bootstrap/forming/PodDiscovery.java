@@ -134,8 +134,7 @@ public final class PodDiscovery extends ServiceDiscovery {
       LOG.atWarn()
           .addKeyValue("namespace", settings.node().namespace())
           .addKeyValue("selector", settings.discovery().podLabelSelector())
-          .log(
-              "found no speaker pods: correct herald.discovery.pod-label-selector");
+          .log("found no speaker pods: correct herald.discovery.pod-label-selector");
     }
   }
 

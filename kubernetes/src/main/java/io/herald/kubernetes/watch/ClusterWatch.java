@@ -82,7 +82,7 @@ public final class ClusterWatch implements AutoCloseable {
     if (closed) {
       return;
     }
-    progress.begins();
+    progress.markBusy();
     reportReachability();
     if (changed || (store.isComplete() && configuration.isDue())) {
       long begun = System.nanoTime();
@@ -90,7 +90,7 @@ public final class ClusterWatch implements AutoCloseable {
       deliver();
       long ended = System.nanoTime();
       pace.worked(begun, CpuThrottle.cpuTime() - cpu, ended);
-      progress.waits();
+      progress.markIdle();
       Thread.sleep(Math.max(times.batchInterval().toMillis(), pace.rest(ended).toMillis()));
     }
   }

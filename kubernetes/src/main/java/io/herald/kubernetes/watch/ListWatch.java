@@ -141,7 +141,7 @@ public final class ListWatch<T> implements AutoCloseable {
       for (var event = events.next();
           end.isEmpty() && event.isPresent();
           event = end.isEmpty() ? events.next() : event) {
-        progress.begins();
+        progress.markBusy();
         end = handleEvent(event.get());
         useful |= end.isEmpty();
         progress.markIdle();

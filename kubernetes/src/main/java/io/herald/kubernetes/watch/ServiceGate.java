@@ -130,9 +130,9 @@ final class ServiceGate implements Sink<Stored<ServiceKey, Service>>, AutoClosea
   }
 
   private void round(Progress progress) throws InterruptedException {
-    progress.waits();
+    progress.markIdle();
     Map<ServiceKey, Stored<ServiceKey, Service>> batch = await();
-    progress.begins();
+    progress.markBusy();
     long begun = System.nanoTime();
     Duration pause;
     try {
@@ -154,7 +154,7 @@ final class ServiceGate implements Sink<Stored<ServiceKey, Service>>, AutoClosea
       Duration wait = failures.next();
       pause = problem.retryAfter().filter(asked -> asked.compareTo(wait) > 0).orElse(wait);
     }
-    progress.waits();
+    progress.markIdle();
     TimeUnit.NANOSECONDS.sleep(pause.toNanos());
   }
 

@@ -25,10 +25,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The order of the probes: ARP is used only if TCP finds nothing. */
-class SignsOfLifeTest {
+class NodeProberTest {
   /** With this many nodes, the pause between ARP probes outlasts a test. */
   private static final List<SpeakerReport> NODES =
-      IntStream.rangeClosed(1, 200).mapToObj(SignsOfLifeTest::report).toList();
+      IntStream.rangeClosed(1, 200).mapToObj(NodeProberTest::report).toList();
 
   private static final SpeakerReport NODE = NODES.get(1);
 
@@ -44,7 +44,7 @@ class SignsOfLifeTest {
     return new SpeakerReport("n" + number, new Lane(host + ":7946#1"), List.of(link), false);
   }
 
-  private final class FakeNetwork implements SignsOfLife.Network {
+  private final class FakeNetwork implements NodeProber.Network {
     @Override
     public TcpProbe.Result connect(List<InetSocketAddress> ports, Duration timeout)
         throws IOException {
@@ -69,9 +69,9 @@ class SignsOfLifeTest {
     }
   }
 
-  private SignsOfLife signs(Executor aside) {
-    return new SignsOfLife(
-        new InetSocketAddress("192.0.2.1", 7946), new FakeNetwork(), () -> NODES, aside);
+  private NodeProber signs(Executor executor) {
+    return new NodeProber(
+        new InetSocketAddress("192.0.2.1", 7946), new FakeNetwork(), () -> NODES, executor);
   }
 
   private static boolean result(CompletionStage<Boolean> probe) {
@@ -87,11 +87,11 @@ class SignsOfLifeTest {
     "NONE, NOT_PROBED, tcp arp, false, true",
   })
   void probesAndResults(
-      TcpProbe.Result byTcp, Result byArp, String probes, boolean atOnce, boolean alive) {
+      TcpProbe.Result byTcp, Result byArp, String probes, boolean respondsQuickly, boolean alive) {
     tcp = byTcp;
     arp = byArp;
 
-    assertThat(result(signs(Runnable::run).atOnce(NODE))).isEqualTo(atOnce);
+    assertThat(result(signs(Runnable::run).respondsQuickly(NODE))).isEqualTo(respondsQuickly);
     assertThat(sent).containsExactly(probes.split(" "));
     sent.clear();
     assertThat(result(signs(Runnable::run).of(NODE))).isEqualTo(alive);
@@ -113,7 +113,7 @@ class SignsOfLifeTest {
 
   @Test
   void onlyArpAnswers_isNotRepeatedUntilTcpHasAnswered() {
-    SignsOfLife signs = signs(Runnable::run);
+    NodeProber signs = signs(Runnable::run);
     assertThat(result(signs.of(NODE))).isTrue();
     assertThat(result(signs.of(NODE))).isTrue();
     assertThat(sent).containsExactly("tcp", "arp", "tcp");
