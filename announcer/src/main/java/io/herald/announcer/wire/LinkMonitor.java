@@ -90,7 +90,7 @@ final class LinkMonitor implements Executor, AutoCloseable {
     long scannedAt = System.nanoTime();
     while (!closed) {
       boolean retry = retryRequested;
-      progress.waits();
+      progress.markIdle();
       boolean changed = signal.await(retry || !hasKernelEvents() ? POLL_INTERVAL : RESYNC_INTERVAL);
       woken.set(false);
       for (Runnable task = tasks.poll(); task != null && !closed; task = tasks.poll()) {
