@@ -76,10 +76,10 @@ public final class AllocatorHealth {
   public synchronized String problem() {
     if (recentFailures.size() >= MAX_FAILURES
         && nanoTime.getAsLong() - recentFailures.getFirst() <= FAILURE_WINDOW.toNanos()) {
-      return "the allocator fails again and again: " + lastFailure;
+      return "the allocator keeps failing: " + lastFailure;
     }
     return nanosSinceHeartbeat() > HEARTBEAT_TIMEOUT.toNanos()
-        ? "the allocator has been at one thing for " + nanosSinceHeartbeat() / 1_000_000_000 + " s"
+        ? "the allocator has been stuck for " + nanosSinceHeartbeat() / 1_000_000_000 + " s"
         : "";
   }
 

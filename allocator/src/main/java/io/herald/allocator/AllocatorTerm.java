@@ -330,7 +330,10 @@ final class AllocatorTerm {
   private Behavior<AllocatorCommand> onReachable(Reachable changed) {
     if (changed.reachable() != reachable) {
       reachable = changed.reachable();
-      log.info(reachable ? "API server answers" : "API server does not answer: going on as before");
+      log.info(
+          reachable
+              ? "API server answers"
+              : "API server does not answer: continuing with the last known state");
       publishStatus(outcome);
     }
     return Behaviors.same();
@@ -342,7 +345,7 @@ final class AllocatorTerm {
     if (!live.missingSpeakers().keySet().equals(speakerState.missingSpeakers().keySet())) {
       log.atInfo()
           .addKeyValue("nodes", live.missingSpeakers().keySet())
-          .log("speakers out of sight keep what nobody takes over");
+          .log("unreachable speakers keep their addresses until a standby takes over");
     }
     speakerState = live;
     reportedClaims.retainNodes(speakers.keySet());
@@ -374,7 +377,7 @@ final class AllocatorTerm {
       log.atWarn()
           .addKeyValue("version", plan.version())
           .addKeyValue("term", term)
-          .log("the plan is not of an earlier term: taking the Lease again with a higher number");
+          .log("the plan is not of an earlier term: reacquiring the Lease with a higher term");
       api.lease().restartAbove(plan.version().term());
       return Behaviors.same();
     }

@@ -136,7 +136,8 @@ public final class Elector {
     }
     boolean others = byAge.stream().filter(member -> !member.lost()).count() > 1;
     if (allocator != null && !stopping && ports.health().shouldStepDown() && others) {
-      log.warn("this speaker's allocator cannot work: leaving the Lease to the others for a while");
+      log.warn(
+          "this speaker's allocator keeps failing or is stuck: leaving the Lease to the others for a while");
       steppedDownUntil = now + STEP_DOWN_TIME.toNanos();
     }
     boolean contends =

@@ -35,8 +35,7 @@ class AllocatorHealthTest {
       health.failed(new IllegalStateException("why"));
     }
     pass(asked - last);
-    assertThat(health.problem())
-        .isEqualTo(problem ? "the allocator fails again and again: why" : "");
+    assertThat(health.problem()).isEqualTo(problem ? "the allocator keeps failing: why" : "");
     assertThat(health.failures()).isEqualTo(failures.split(" ").length);
   }
 
@@ -55,7 +54,7 @@ class AllocatorHealthTest {
     }
     pass(Math.max(0, Math.min(here, silent)));
     assertThat(health.problem())
-        .isEqualTo(said == 0 ? "" : "the allocator has been at one thing for " + said + " s");
+        .isEqualTo(said == 0 ? "" : "the allocator has been stuck for " + said + " s");
     assertThat(health.shouldStepDown()).isEqualTo(said != 0);
   }
 

@@ -144,7 +144,7 @@ class AllocatorTest {
         .untilAsserted(
             () ->
                 assertThat(health.problem())
-                    .isEqualTo("the allocator fails again and again: no such module"));
+                    .isEqualTo("the allocator keeps failing: no such module"));
     assertThat(health.failures()).isGreaterThanOrEqualTo(AllocatorHealth.MAX_FAILURES);
   }
 

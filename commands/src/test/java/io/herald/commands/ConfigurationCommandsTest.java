@@ -258,7 +258,7 @@ class ConfigurationCommandsTest {
         .contains(
             "nobody announces IP \"192.168.1.210\"",
             "no matching L2Advertisement selects it",
-            "remove what stands against one of the nodes");
+            "make one of the nodes eligible");
   }
 
   @Test

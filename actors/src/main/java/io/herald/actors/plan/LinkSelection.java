@@ -16,7 +16,8 @@ public record LinkSelection(boolean all, SortedSet<String> names) {
   public LinkSelection {
     names = Collections.unmodifiableSortedSet(new TreeSet<>(names));
     if (all && !names.isEmpty()) {
-      throw new IllegalArgumentException("all interfaces, yet some are named: " + names);
+      throw new IllegalArgumentException(
+          "a selection of all interfaces must not list names: " + names);
     }
   }
 

@@ -23,7 +23,7 @@ public record PlanVersion(long term, long sequence) implements Comparable<PlanVe
 
   public PlanVersion {
     if (term < 0 || term > MAX_NUMBER || sequence < 0 || sequence > MAX_NUMBER) {
-      throw new IllegalArgumentException("no plan has the version " + term + "." + sequence);
+      throw new IllegalArgumentException("invalid plan version " + term + "." + sequence);
     }
   }
 

@@ -145,7 +145,7 @@ public record ReplicatedTable(String prefix) {
       log.atWarn()
           .addKeyValue("key", key.id())
           .setCause(e)
-          .log("a replicated value is not understood");
+          .log("a replicated value cannot be decoded");
     }
   }
 

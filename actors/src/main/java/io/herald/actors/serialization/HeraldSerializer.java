@@ -90,7 +90,8 @@ public final class HeraldSerializer extends SerializerWithStringManifest {
         .findFirst()
         .orElseThrow(
             () ->
-                new IllegalArgumentException("no message for other nodes: " + message.getClass()));
+                new IllegalArgumentException(
+                    "not a message for other nodes: " + message.getClass()));
   }
 
   @Override

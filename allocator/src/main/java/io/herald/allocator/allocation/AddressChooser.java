@@ -61,7 +61,7 @@ final class AddressChooser {
     return new Choice.None(
         shortage(service, stack),
         "no available IPs",
-        "add addresses to a pool that assigns by itself and allows this Service"
+        "add addresses to a pool that has autoAssign and allows this Service"
             + occupied(pools.automaticFor(service)));
   }
 

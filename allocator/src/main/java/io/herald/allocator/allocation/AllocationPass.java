@@ -203,7 +203,7 @@ final class AllocationPass {
           subject,
           "ServiceNotRead",
           ("spec.ports has more than %d ports, too many to compare: the Service keeps the address"
-                  + " that it has, and no other comes to share one with it; use fewer")
+                  + " that it has, but no further Service can share it; use fewer ports")
               .formatted(ServicePort.MAX_PORTS));
     }
   }
@@ -302,8 +302,7 @@ final class AllocationPass {
           subject,
           "AddressConflict",
           occupied
-              + " as well: some program has put it on an interface; the Service keeps it,"
-              + " take it off there or out of the pool");
+              + " as well: some program has put it on an interface; the Service keeps it; remove it from that interface or from the pool");
     } else {
       warn(
           subject,

@@ -80,7 +80,7 @@ final class PendingPools {
         ? new Choice.None(
             Unassigned.Cause.CONFIGURATION_REFUSED,
             none.error(),
-            "pool %s stands in a configuration that was refused: %s"
+            "pool %s is in a configuration that was refused: %s"
                 .formatted(Texts.quoted(wanted.get().name()), what),
             problem.fix())
         : new Choice.None(

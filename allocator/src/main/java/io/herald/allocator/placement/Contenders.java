@@ -104,7 +104,7 @@ final class Contenders {
     } else if (contender.standing() == Contender.Standing.RETIRING) {
       return "which is retiring";
     } else if (contender.standing().isExcluded()) {
-      return "which bears the label that excludes nodes";
+      return "which has the label that excludes nodes";
     }
     if (contender.ending() > 0) {
       return "whose pods are terminating";

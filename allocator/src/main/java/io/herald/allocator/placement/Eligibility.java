@@ -246,7 +246,7 @@ final class Eligibility {
 
   private List<Event> excludedWarnings(IpAddress address, List<Demand> announced) {
     String message =
-        ("every node that could announce \"%s\" bears the label %s; announcing anyway: remove the"
+        ("every node that could announce \"%s\" has the label %s; announcing anyway: remove the"
                 + " label from a node, or set herald.services.honour-exclude-label-strictly to have"
                 + " nobody announce")
             .formatted(address, Node.EXCLUDE_LABEL);

@@ -8,7 +8,7 @@ public enum Refusal {
   NO_LOCAL_ENDPOINT("externalTrafficPolicy is Local and no endpoint serves there"),
   FAILS_CHECK("it fails a node check that another node passes"),
   SERVES_FEWER("another node serves more of the Services that share the address"),
-  EXCLUDED("it bears the label node.kubernetes.io/exclude-from-external-load-balancers"),
+  EXCLUDED("it has the label node.kubernetes.io/exclude-from-external-load-balancers"),
   NO_SUCH_INTERFACE("none of the interfaces that the L2Advertisement names exists there"),
   NO_USABLE_INTERFACE("no interface for the address is up, has a carrier and speaks its family"),
   NOT_ON_LINK("none of its interfaces has the address in its subnet");

@@ -82,7 +82,7 @@ public record Unannounced(Cause cause, String message) {
         "repair the node, or make another one eligible, for example by running a pod there"),
     NO_NODE_IN_SUBNET(
         "NoNodeInSubnet", "spec.type", "bring back a node in that subnet, or its speaker"),
-    NO_ELIGIBLE_NODE("NoEligibleNode", "spec.type", "remove what stands against one of the nodes");
+    NO_ELIGIBLE_NODE("NoEligibleNode", "spec.type", "make one of the nodes eligible");
 
     private final String text;
     private final String field;

@@ -88,7 +88,7 @@ public final class UnreachableOwners {
       kept.owner()
           .map(Candidate::node)
           .filter(absent::contains)
-          .map(node -> "stays on " + node + ", which is out of sight")
+          .map(node -> "stays on " + node + ", whose speaker is unreachable")
           .ifPresent(reason -> explanations.put(kept.address(), reason));
       kept.owner()
           .map(Candidate::node)

@@ -42,7 +42,7 @@ public final class MessageSizes {
           .addKeyValue("key", key)
           .addKeyValue("bytes", bytes)
           .addKeyValue("limit", limit)
-          .log("a message of the plan is large: it may not arrive if it grows");
+          .log("a message of the plan is large: it may be dropped if it grows");
     }
     warned = share >= WARNING_THRESHOLD;
     return share;

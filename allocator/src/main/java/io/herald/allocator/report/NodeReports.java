@@ -90,8 +90,8 @@ public final class NodeReports {
   private static String advice(NodeFailure failure) {
     return switch (failure.check()) {
       case FORWARDING ->
-          "look at its kube-proxy and firewall rules, and at its links to the LAN and the cluster";
-      case KUBELET -> "look at whether Kubernetes was stopped there, or the node hangs";
+          "check its kube-proxy, its firewall rules, and its links to the LAN and the cluster";
+      case KUBELET -> "check whether Kubernetes was stopped there, or the node hangs";
     };
   }
 

@@ -33,9 +33,9 @@ public final class RefusedStatuses {
               update.service().ref(),
               Event.Type.WARNING,
               "StatusRefused",
-              "the API server does not take the status with the addresses "
+              "the API server rejects the status with the addresses "
                   + update.ingress()
-                  + ", it is tried again: "
+                  + "; retrying: "
                   + reason,
               Event.ALLOCATOR,
               node));

@@ -6,9 +6,9 @@ enum Obstacle {
   CONFLICT("its BGPAdvertisements contradict each other"),
   ON_ANOTHER_NODE("the address is that of another node"),
   NETWORK_UNAVAILABLE("its condition NetworkUnavailable is true"),
-  EXCLUDED("it bears the label node.kubernetes.io/exclude-from-external-load-balancers"),
+  EXCLUDED("it has the label node.kubernetes.io/exclude-from-external-load-balancers"),
   NO_LOCAL_ENDPOINT("externalTrafficPolicy is Local and no endpoint serves there"),
-  NO_PEER("it has no BGPPeer that takes the address's family");
+  NO_PEER("it has no BGPPeer for the address's family");
 
   private final String text;
 

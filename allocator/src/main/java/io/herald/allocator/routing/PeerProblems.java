@@ -37,8 +37,7 @@ final class PeerProblems {
                             "spec.passwordSecret",
                             why,
                             "a Secret of type kubernetes.io/basic-auth has to be in Herald's"
-                                + " namespace, with the same as at the neighbour under the key"
-                                + " password")));
+                                + " namespace, with the neighbour's password under the key password")));
         if (Passwords.hasUnusable(peer)) {
           problems.add(
               ConfigurationProblem.warning(

@@ -132,7 +132,7 @@ public final class RoutingDecision {
   }
 
   private static String excludedOnly(IpAddress address) {
-    return ("every node that could announce \"%s\" over BGP bears the label %s; announcing anyway:"
+    return ("every node that could announce \"%s\" over BGP has the label %s; announcing anyway:"
             + " remove the label from a node, or set herald.services.honour-exclude-label-strictly"
             + " to have nobody announce")
         .formatted(address, Node.EXCLUDE_LABEL);

@@ -174,7 +174,7 @@ class PendingConfigurationTest {
                 + error
                 + "; pool \""
                 + pool
-                + "\" stands in a configuration that was refused: IPAddressPool herald-system/lab:"
+                + "\" is in a configuration that was refused: IPAddressPool herald-system/lab:"
                 + " spec.addresses[0]: 10.1.0.0-10.1.0.9 overlaps another; leave the shared"
                 + " addresses in one of them");
   }

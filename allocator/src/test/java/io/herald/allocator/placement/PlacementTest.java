@@ -152,7 +152,7 @@ class PlacementTest {
     site.label(owner, Node.EXCLUDE_LABEL).place();
     assertThat(site.explanation(VIP))
         .isEqualTo(
-            other + " took over from " + owner + ", which bears the label that excludes nodes");
+            other + " took over from " + owner + ", which has the label that excludes nodes");
   }
 
   /** As its speaker reports it; without a router no node has a default route. */

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A node that bears the label by which it keeps the clients that it has, and gets no others. */
+/** A node that has the label by which it keeps the clients that it has, and gets no others. */
 class RetiringNodeTest {
   private static final String VIP = "192.168.1.10";
 

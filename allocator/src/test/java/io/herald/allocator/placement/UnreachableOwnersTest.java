@@ -215,7 +215,7 @@ class UnreachableOwnersTest {
     Site site = Site.with("a", "b").servingOn("s", "a").service(service("s").local(), VIP);
     site.plan = planned("s", "a");
     place(site, "a");
-    assertThat(site.explanation(VIP)).isEqualTo("stays on a, which is out of sight");
+    assertThat(site.explanation(VIP)).isEqualTo("stays on a, whose speaker is unreachable");
     assertThat(site.silence()).containsOnlyKeys("s");
   }
 

@@ -238,7 +238,7 @@ class RoutingDecisionTest {
     site.peers(peer("tor6", "fd00::1"));
     assertThat(cause(site)).isEqualTo(Cause.NO_PEER);
     assertThat(site.decide().unannounced().get(WEB).message())
-        .isEqualTo("a, b: it has no BGPPeer that takes the address's family");
+        .isEqualTo("a, b: it has no BGPPeer for the address's family");
   }
 
   @Test
