@@ -60,22 +60,22 @@ final class NodeProber {
   /** Replaces the probed nodes, and returns them in the given order. */
   List<ProbedNode> update(Collection<StandInTarget> all, long now) {
     Map<String, ProbedNode> next = new HashMap<>();
-    for (StandInTarget absent : all) {
-      ProbedNode node = nodes.getOrDefault(absent.node(), new ProbedNode(absent, now));
-      if (!node.absent.turn().equals(absent.turn())) {
+    for (StandInTarget target : all) {
+      ProbedNode node = nodes.getOrDefault(target.node(), new ProbedNode(target, now));
+      if (!node.target.turn().equals(target.turn())) {
         // Turns of the new schedule that are already past are skipped.
         node.probes.stream()
             .filter(probe -> !probe.isWaiting() && probe.due() - now < 0)
             .forEach(probe -> probe.pauseUntil(now));
       }
-      node.update(absent);
-      next.put(absent.node(), node);
+      node.update(target);
+      next.put(target.node(), node);
     }
     nodes.values().stream()
-        .filter(node -> !next.containsKey(node.absent.node()))
+        .filter(node -> !next.containsKey(node.target.node()))
         .forEach(node -> node.probes.forEach(NeighborProbe::close));
     nodes = next;
-    return all.stream().map(absent -> next.get(absent.node())).toList();
+    return all.stream().map(target -> next.get(target.node())).toList();
   }
 
   long pump(Collection<? extends Port> ports, long now) {
@@ -113,7 +113,7 @@ final class NodeProber {
             ? node.probes.stream().filter(other -> other.path.isArp()).toList()
             : List.of(probe);
     return node.since
-        + node.absent.turn().next(sharing.indexOf(probe), sharing.size(), probe.due() - node.since);
+        + node.target.turn().next(sharing.indexOf(probe), sharing.size(), probe.due() - node.since);
   }
 
   /** Returns when the probe needs attention again. */
@@ -135,7 +135,7 @@ final class NodeProber {
   private void evaluate(ProbedNode node, long now) {
     for (NeighborProbe probe : node.probes) {
       if (probe.isWaiting() && now - probe.due() >= 0) {
-        probe.timeOut(tcp, node.absent.port(), now);
+        probe.timeOut(tcp, node.target.port(), now);
         if (probe.isSilent()) {
           probe.pauseUntil(now + SILENT_INTERVAL);
         } else if (probe.hasAnswered()) {
@@ -157,14 +157,14 @@ final class NodeProber {
             .filter(probe -> probe.path.isArp() && probe.hasEverAnswered())
             .filter(
                 probe ->
-                    node.absent.others().stream()
+                    node.target.others().stream()
                         .anyMatch(other -> other.isOnLink(probe.path.target(0))))
             .findFirst();
     Optional<IpAddress> address =
         where.flatMap(
             probe ->
-                node.absent.addresses().keySet().stream()
-                    .filter(ip -> ip.isIpv4() && node.absent.announces(ip, probe.link))
+                node.target.addresses().keySet().stream()
+                    .filter(ip -> ip.isIpv4() && node.target.announces(ip, probe.link))
                     .min(Comparator.naturalOrder()));
     if (where.isEmpty() || address.isEmpty()) {
       node.selfTest = Optional.empty();
@@ -179,7 +179,7 @@ final class NodeProber {
       port.send(ArpPacket.request(port.mac(), path.source(), address.get()).encode());
     }
     test.reportOnce(
-        now, passed -> events.selfTestFinished(node.absent.node(), port.name(), passed));
+        now, passed -> events.selfTestFinished(node.target.node(), port.name(), passed));
   }
 
   /** Stops answering for a node, so that its addresses are taken over. */
@@ -187,7 +187,7 @@ final class NodeProber {
     if (!node.silent) {
       node.silent = true;
       node.probes.forEach(NeighborProbe::close);
-      events.nodeAnswers(node.absent.node(), false);
+      events.nodeAnswers(node.target.node(), false);
     }
   }
 
@@ -214,7 +214,7 @@ final class NodeProber {
     if (!node.reportedUp && !node.silent) {
       node.reportedUp = true;
       answerRecentOnce(node);
-      events.nodeAnswers(node.absent.node(), true);
+      events.nodeAnswers(node.target.node(), true);
     }
   }
 

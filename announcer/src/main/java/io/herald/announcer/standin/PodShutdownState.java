@@ -36,8 +36,8 @@ public record PodShutdownState(Step step, long since) {
 
   /** The next state of the speaker on {@code node}; this one if nothing changes. */
   public PodShutdownState next(String node, Map<String, NodeState> others, long now) {
-    boolean answered = others.values().stream().anyMatch(other -> answersFromNowOn(other, now));
-    boolean alone = others.values().stream().noneMatch(other -> isThereOrComes(other, now));
+    boolean answered = others.values().stream().anyMatch(other -> canStandIn(other, now));
+    boolean alone = others.values().stream().noneMatch(other -> isUpOrReturning(other, now));
     return switch (step) {
       case LEAVES -> {
         if (now - since < NOTICE_PERIOD.toNanos()) {
@@ -54,11 +54,11 @@ public record PodShutdownState(Step step, long since) {
     };
   }
 
-  private static boolean answersFromNowOn(NodeState other, long now) {
+  private static boolean canStandIn(NodeState other, long now) {
     return other.status(now) == NodeStatus.UP && now - other.since() >= READY.toNanos();
   }
 
-  private static boolean isThereOrComes(NodeState other, long now) {
+  private static boolean isUpOrReturning(NodeState other, long now) {
     NodeStatus status = other.status(now);
     return status != NodeStatus.UNKNOWN && status != NodeStatus.NODE_DOWN;
   }

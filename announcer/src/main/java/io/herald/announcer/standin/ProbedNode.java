@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 final class ProbedNode {
 
   final long since;
-  volatile StandInTarget absent;
+  volatile StandInTarget target;
   volatile List<NeighborProbe> probes = List.of();
   volatile Optional<StandInSelfTest> selfTest = Optional.empty();
   volatile boolean silent;
@@ -24,13 +24,13 @@ final class ProbedNode {
   /** Our interfaces when the probes were made; empty if they have to be made again. */
   private Optional<List<Link>> ownLinks = Optional.empty();
 
-  ProbedNode(StandInTarget absent, long now) {
-    this.absent = absent;
+  ProbedNode(StandInTarget target, long now) {
+    this.target = target;
     this.since = now;
   }
 
   void update(StandInTarget next) {
-    absent = next;
+    target = next;
     ownLinks = Optional.empty();
   }
 
@@ -43,7 +43,7 @@ final class ProbedNode {
     }
     ownLinks = Optional.of(links);
     List<NeighborProbe> next = new ArrayList<>();
-    for (NeighborPath path : absent.identity().paths(links)) {
+    for (NeighborPath path : target.identity().paths(links)) {
       for (Port port : ports) {
         if (port.name().equals(path.local().name())
             && path.remote().filter(this::isAnnouncing).isPresent()) {
@@ -60,22 +60,22 @@ final class ProbedNode {
   }
 
   private boolean isAnnouncing(Link link) {
-    return absent.addresses().isEmpty()
-        || Stream.of(absent.addresses(), absent.newClients())
+    return target.addresses().isEmpty()
+        || Stream.of(target.addresses(), target.newClients())
             .flatMap(answered -> answered.values().stream())
             .anyMatch(links -> links.includes(link.name()));
   }
 
   /** Whether the MAC address is one of this node's. */
   boolean has(MacAddress mac) {
-    return absent.identity().links().stream().flatMap(Link::macs).anyMatch(mac::equals);
+    return target.identity().links().stream().flatMap(Link::macs).anyMatch(mac::equals);
   }
 
   /** The MAC address for {@code address} on the segment of {@code port}, while the node is up. */
   Optional<MacAddress> mac(Port port, IpAddress address) {
     List<NeighborProbe> usable =
         probes.stream()
-            .filter(probe -> !silent && probe.port == port && absent.announces(address, probe.link))
+            .filter(probe -> !silent && probe.port == port && target.announces(address, probe.link))
             .toList();
     return usable.stream()
         .filter(probe -> probe.hasEverAnswered() || isPresumedUp(probe))
@@ -84,7 +84,7 @@ final class ProbedNode {
   }
 
   boolean isPresumedUp(NeighborProbe probe) {
-    return absent.presumedUp() && probe.path.sharesSubnet() && !probe.isSilent();
+    return target.presumedUp() && probe.path.sharesSubnet() && !probe.isSilent();
   }
 
   /**
@@ -96,14 +96,14 @@ final class ProbedNode {
     return probes.stream().allMatch(NeighborProbe::isSilent)
         || probes.stream().anyMatch(probe -> probe.isSilent() && probe.hasEverAnswered())
         || (probes.stream().anyMatch(probe -> probe.isSilent() && probe.path.sharesSubnet())
-            && absent.addresses().keySet().stream().anyMatch(this::isSilentInSubnetOf));
+            && target.addresses().keySet().stream().anyMatch(this::isSilentInSubnetOf));
   }
 
   private boolean isSilentInSubnetOf(IpAddress address) {
     List<NeighborProbe> there =
         probes.stream()
             .filter(probe -> probe.path.sharesSubnet() && probe.link.isOnLink(address))
-            .filter(probe -> absent.announces(address, probe.link))
+            .filter(probe -> target.announces(address, probe.link))
             .toList();
     return !there.isEmpty() && there.stream().allMatch(NeighborProbe::isSilent);
   }
@@ -116,8 +116,8 @@ final class ProbedNode {
     return !silent
         && !probes.isEmpty()
         && probes.stream().filter(probe -> probe.port == port).allMatch(NeighborProbe::isSilent)
-        && absent.identity().links().stream()
-            .filter(link -> absent.announces(address, link))
+        && target.identity().links().stream()
+            .filter(link -> target.announces(address, link))
             .anyMatch(
                 link ->
                     probes.stream()

@@ -64,8 +64,8 @@ public final class StandIn {
   }
 
   /** Replaces the set of nodes whose speaker is down. */
-  public void update(Collection<StandInTarget> absent, long now) {
-    responder.update(prober.update(absent, now));
+  public void update(Collection<StandInTarget> targets, long now) {
+    responder.update(prober.update(targets, now));
   }
 
   /** Replaces the addresses of retiring owners whose new clients are directed to this node. */

@@ -62,7 +62,7 @@ final class StandInResponder {
       Collection<ProbedNode> nodes,
       Function<StandInTarget, Map<IpAddress, LinkSelection>> addresses) {
     Map<IpAddress, ProbedNode> all = new HashMap<>();
-    nodes.forEach(node -> addresses.apply(node.absent).keySet().forEach(ip -> all.put(ip, node)));
+    nodes.forEach(node -> addresses.apply(node.target).keySet().forEach(ip -> all.put(ip, node)));
     return Map.copyOf(all);
   }
 

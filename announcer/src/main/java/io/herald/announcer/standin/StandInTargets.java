@@ -49,8 +49,8 @@ public final class StandInTargets {
     long now = nanoTime.getAsLong();
     return current.stream()
         .flatMap(List::stream)
-        .filter(absent -> states.get(absent.node()).status(now) == NodeStatus.SPEAKER_DOWN)
-        .flatMap(absent -> absent.addresses().keySet().stream().sorted().limit(1))
+        .filter(target -> states.get(target.node()).status(now) == NodeStatus.SPEAKER_DOWN)
+        .flatMap(target -> target.addresses().keySet().stream().sorted().limit(1))
         .flatMap(address -> plan.assignment(address).stream())
         .flatMap(
             planned ->

@@ -64,7 +64,7 @@ public interface AddressWire {
    * Stands in for exactly these nodes, as long as their kernels answer. {@link
    * WireListener#nodeAnswers} reports whether they do.
    */
-  default void standIn(Collection<StandInTarget> absentees) {}
+  default void standIn(Collection<StandInTarget> targets) {}
 
   /**
    * Answers new clients for exactly these addresses, whose owners are retiring. This claims nothing

@@ -70,7 +70,7 @@ public final class Wire implements AddressWire, AutoCloseable {
   private final SynProber synProber;
 
   /** The addresses that this node stands in for. Used only on the monitor's thread. */
-  private Set<IpAddress> borrowed = Set.of();
+  private Set<IpAddress> standInAddresses = Set.of();
 
   private volatile List<Link> links = List.of();
   private volatile boolean closed;
@@ -322,16 +322,20 @@ public final class Wire implements AddressWire, AutoCloseable {
   }
 
   @Override
-  public void standIn(Collection<StandInTarget> absentees) {
-    List<StandInTarget> all = List.copyOf(absentees);
+  public void standIn(Collection<StandInTarget> targets) {
+    List<StandInTarget> all = List.copyOf(targets);
     thread.execute(() -> standIn.update(all, System.nanoTime()));
     monitor.execute(
         () -> {
           Set<IpAddress> next =
               all.stream().flatMap(StandInTarget::allAddresses).collect(Collectors.toSet());
-          next.stream().filter(address -> !borrowed.contains(address)).forEach(ports::listenFor);
-          borrowed.stream().filter(address -> !next.contains(address)).forEach(this::ignore);
-          borrowed = next;
+          next.stream()
+              .filter(address -> !standInAddresses.contains(address))
+              .forEach(ports::listenFor);
+          standInAddresses.stream()
+              .filter(address -> !next.contains(address))
+              .forEach(this::ignore);
+          standInAddresses = next;
         });
   }
 

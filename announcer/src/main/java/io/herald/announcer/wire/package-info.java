@@ -29,8 +29,8 @@
  * in use is announced anyway, and defended at most once in 10 s (RFC 5227, 2.4 c). Between
  * speakers, epochs decide.
  *
- * <p><b>Warm-up.</b> {@code WarmUp} and {@code Rehearsal} run a takeover's code at startup, so that
- * the first real takeover finds it loaded and compiled. After changing that code, run {@code
+ * <p><b>Warm-up.</b> {@code WarmUp} and {@code TakeoverWarmUp} run a takeover's code at startup, so
+ * that the first real takeover finds it loaded and compiled. After changing that code, run {@code
  * bin/bench classes} to update the class archive's list.
  *
  * <p><b>Pitfalls.</b> {@code CaptureFilter} describes two more in libpcap.

@@ -96,9 +96,9 @@ class StandInTargetsTest {
   /** "c" took it over: it does not answer in the owner's name, so nobody waits to hear that. */
   @Test
   void oneAddressIsElsewhere_isLeftOut_andNobodyElseIsKnownToAnswer() {
-    StandInTarget absent = follow(Set.of(SECOND));
-    assertThat(absent.addresses()).containsOnlyKeys(FIRST);
-    assertThat(absent.others()).isEmpty();
+    StandInTarget target = follow(Set.of(SECOND));
+    assertThat(target.addresses()).containsOnlyKeys(FIRST);
+    assertThat(target.others()).isEmpty();
   }
 
   @ParameterizedTest(name = "{0}")
@@ -143,8 +143,8 @@ class StandInTargetsTest {
   @Test
   void ownerIsBack_isAnsweredForALittleLonger_andNobodyElseIsKnownTo() {
     nodes.hello("a", HelloStatus.HEARD, 0);
-    StandInTarget absent = follow(Set.of());
-    assertThat(absent.addresses()).containsOnlyKeys(FIRST, SECOND);
-    assertThat(absent.others()).isEmpty();
+    StandInTarget target = follow(Set.of());
+    assertThat(target.addresses()).containsOnlyKeys(FIRST, SECOND);
+    assertThat(target.others()).isEmpty();
   }
 }
