@@ -6,6 +6,7 @@ import io.herald.lab.bench.bgp.BgpCommand;
 import io.herald.lab.bench.classes.ClassListCommand;
 import io.herald.lab.bench.cluster.ClusterBenchCommand;
 import io.herald.lab.bench.failover.FailoverCommand;
+import io.herald.lab.bench.fewspeakers.FewSpeakersCommand;
 import io.herald.lab.bench.latency.LatencyCommand;
 import io.herald.lab.bench.peers.PeersCommand;
 import io.herald.lab.bench.scale.ScaleCommand;
@@ -24,6 +25,7 @@ import picocli.CommandLine.Command;
       FailoverCommand.class,
       BgpCommand.class,
       SpeakersCommand.class,
+      FewSpeakersCommand.class,
       FootprintCommand.class,
       PeersCommand.class,
       ScaleCommand.class,
