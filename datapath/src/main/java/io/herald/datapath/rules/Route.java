@@ -8,6 +8,7 @@ import io.herald.actors.spread.Backend.Share;
 import io.herald.actors.spread.SpreadAddress;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -105,14 +106,20 @@ record Route(
         balancing && !listed.stream().allMatch(reachable));
   }
 
-  /** The search goes once around the ring. From outside, it begins and ends at the owner. */
+  /**
+   * The search goes once around the ring. From outside, it begins and ends at the owner. The ring
+   * is in the order of the names, so that nodes with different tables go around it in the same
+   * direction.
+   */
   private static Optional<Search> search(Stream<Backend> nodes, String self, int spare) {
-    List<Backend> ring = nodes.distinct().limit(MAX_RING).toList();
+    List<Backend> members = nodes.distinct().limit(MAX_RING).toList();
+    List<Backend> ring = members.stream().sorted(Comparator.comparing(Backend::node)).toList();
     int position = ring.stream().map(Backend::node).toList().indexOf(self);
     if (ring.size() == (position < 0 ? 0 : 1)) {
       return Optional.empty();
     }
     int hops = position >= 0 ? ring.size() + spare : ring.size() == 1 ? 1 + spare : ring.size() + 1;
-    return Optional.of(new Search(ring.get((position + 1) % ring.size()).nextHop(), hops));
+    Backend next = position < 0 ? members.get(0) : ring.get((position + 1) % ring.size());
+    return Optional.of(new Search(next.nextHop(), hops));
   }
 }
