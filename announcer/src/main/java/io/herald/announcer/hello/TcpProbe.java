@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.StandardSocketOptions;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
 import java.nio.channels.SocketChannel;
@@ -11,6 +12,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import jdk.net.ExtendedSocketOptions;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -113,6 +115,7 @@ public final class TcpProbe implements PendingProbe {
     TcpProbe probe = new TcpProbe(SocketChannel.open());
     try {
       probe.channel.configureBlocking(false);
+      avoidAcceptQueue(probe.channel);
       probe.channel.bind(new InetSocketAddress(local, 0));
     } catch (IOException e) {
       probe.close();
@@ -120,6 +123,18 @@ public final class TcpProbe implements PendingProbe {
     }
     probe.advance(() -> probe.channel.connect(port));
     return probe;
+  }
+
+  /**
+   * Delays the last ACK of the handshake and closes with a reset, so that the peer's kernel never
+   * queues the connection. Probes would otherwise fill the queue of a slow process. Its kernel then
+   * drops every SYN, and the node looks dead.
+   */
+  private static void avoidAcceptQueue(SocketChannel channel) throws IOException {
+    if (channel.supportedOptions().contains(ExtendedSocketOptions.TCP_QUICKACK)) {
+      channel.setOption(ExtendedSocketOptions.TCP_QUICKACK, false);
+      channel.setOption(StandardSocketOptions.SO_LINGER, 0);
+    }
   }
 
   private interface Step {

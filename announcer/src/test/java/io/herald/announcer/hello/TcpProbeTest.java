@@ -45,6 +45,17 @@ class TcpProbeTest {
   }
 
   @Test
+  void probes_doNotFillTheQueueOfAHungProcess() throws IOException {
+    try (ServerSocket hung = new ServerSocket(0, 3, LOCAL)) {
+      for (int i = 0; i < 20; i++) {
+        assertThat(TcpProbe.connect(LOCAL, List.of(port(hung)), TIMEOUT))
+            .as("probe %d", i)
+            .isEqualTo(Result.ACCEPTED);
+      }
+    }
+  }
+
+  @Test
   void closedPort_isRefused() throws IOException {
     InetSocketAddress port;
     try (ServerSocket server = listen()) {
