@@ -53,6 +53,9 @@ public final class DowningRule<M> {
   /** This is far longer than joining or leaving takes when nothing blocks it. */
   private static final Duration STUCK_TIMEOUT = Duration.ofSeconds(90);
 
+  /** This many members that were lost and came back show that speakers are slow, and not dead. */
+  private static final int OVERLOAD_RETURNS = 3;
+
   private final Timeouts timeouts;
   private final Duration stallThreshold;
   private final Map<M, Duration> unreachableSince = new HashMap<>();
@@ -160,11 +163,12 @@ public final class DowningRule<M> {
     if (hasLasted(selfWaitsSince, timeouts.unreachable().plus(STUCK_TIMEOUT), now)) {
       return Set.of(selfWaiting.orElseThrow().id());
     }
+    boolean overloaded = isOverloaded(members, now);
     var unreachable = new LinkedHashSet<M>();
     var silent = new LinkedHashSet<M>();
     for (var member : members.stream().filter(Seen::lost).toList()) {
       unreachable.add(member.id());
-      if (member.silent()) {
+      if (member.silent() && !overloaded) {
         silent.add(member.id());
       }
     }
@@ -191,6 +195,18 @@ public final class DowningRule<M> {
         .filter(member -> member.lost() && !Collections.disjoint(living, member.accuses()))
         .map(Seen::id)
         .collect(Collectors.toSet());
+  }
+
+  /**
+   * Whether several lost members have come back lately. Overload fools both failure detectors at
+   * once, and a removed speaker that starts over adds to it.
+   */
+  private boolean isOverloaded(List<Seen<M>> members, Duration now) {
+    members.stream()
+        .filter(m -> !m.lost() && m.stage() != Stage.GONE && unreachableSince.containsKey(m.id()))
+        .forEach(member -> returnedAt.put(member.id(), now));
+    returnedAt.values().removeIf(at -> hasLasted(at, timeouts.unreachable(), now));
+    return returnedAt.size() >= OVERLOAD_RETURNS;
   }
 
   private boolean decides(List<Seen<M>> members, Allocator allocator, Duration now) {

@@ -2,6 +2,7 @@ package io.herald.bootstrap.forming;
 
 import akka.actor.ActorSystem;
 import akka.actor.Address;
+import akka.actor.CoordinatedShutdown;
 import akka.cluster.Cluster;
 import akka.cluster.Member;
 import akka.cluster.MemberStatus;
@@ -15,7 +16,10 @@ import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Logs what a speaker waits for between asking to join a cluster and being a full member. */
+/**
+ * Logs what a speaker waits for between asking to join a cluster and being a full member, and ends
+ * the attempt if all seeds have died.
+ */
 public final class JoinWatch {
   private static final Logger LOG = LoggerFactory.getLogger(JoinWatch.class);
 
@@ -24,12 +28,17 @@ public final class JoinWatch {
 
   private static final int MAX_CHECKED = 5;
 
+  /** After so many checks in a row without an open port, the speaker looks for a cluster again. */
+  private static final int MAX_CLOSED_CHECKS = 3;
+
   private final ActorSystem system;
   private final Cluster cluster;
   private final List<Address> seeds;
   private final int meshPort;
   private final Compatibility compatibility;
   private final WaitLog waitLog = new WaitLog(LOG, System::nanoTime);
+
+  private volatile int closedChecks;
 
   private JoinWatch(ActorSystem system, Settings settings, Set<Address> seeds) {
     this.system = system;
@@ -70,6 +79,13 @@ public final class JoinWatch {
   private void checkSeeds() {
     Set<Address> open =
         OpenPorts.among(seeds, seed -> new InetSocketAddress(Members.host(seed), meshPort));
+    int closed = open.isEmpty() ? closedChecks + 1 : 0;
+    closedChecks = closed;
+    if (closed >= MAX_CLOSED_CHECKS && cluster.state().members().isEmpty()) {
+      CoordinatedShutdown.get(system)
+          .runAll(CoordinatedShutdown.ClusterJoinUnsuccessfulReason$.MODULE$);
+      return;
+    }
     if (open.isEmpty()) {
       waitLog.waitsFor(WaitReason.ofJoining(seeds, false, meshPort));
     } else if (!compatibility.logObstacle(open.stream().map(Members::host).toList())) {

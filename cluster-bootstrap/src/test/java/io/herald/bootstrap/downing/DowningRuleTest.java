@@ -91,6 +91,22 @@ class DowningRuleTest {
     assertThat(lookEverySecond(second, Allocator.NOWHERE, members)).isEqualTo(range(0, 4));
   }
 
+  @ParameterizedTest(name = "{0} came back: removed after 3 s: {1}")
+  @CsvSource({"2, true", "3, false"})
+  void look_severalLostMembersCameBack_onlyTheLongTimeoutCounts(int returned, boolean early) {
+    rule.look(with(NEWCOMER, members(9, 0, range(0, 9 - returned))), Allocator.HERE, Duration.ZERO);
+    var silent = new Seen<>(50, false, false, true, false, Stage.UP, Set.<Integer>of());
+    var members = with(silent, with(NEWCOMER, members(9, 0, range(0, 9))));
+
+    var removed = new ArrayList<Set<Integer>>();
+    for (int second = 1; second <= 6; second++) {
+      removed.add(rule.look(members, Allocator.HERE, Duration.ofSeconds(second)));
+    }
+
+    assertThat(removed.get(3)).isEqualTo(early ? Set.of(50) : Set.of());
+    assertThat(removed.get(5)).containsExactly(50);
+  }
+
   @Test
   void look_smallerPartAfterALongCut_waitsFromWhenSomebodyIsBlocked() {
     var members = members(3, 2, Set.of(2));
