@@ -62,9 +62,7 @@ public final class FootprintCommand implements Callable<Integer> {
     var measured = new ArrayList<List<Footprint>>();
     boolean archive;
     try (var speakers = SpeakerLab.open("footprint", nodes)) {
-      if (!ColdStart.measure(speakers).oneCluster()) {
-        throw new LabException("the speakers did not become one ready cluster");
-      }
+      speakers.startGradually();
       for (int number : addresses) {
         speakers.growServices(number);
         measured.add(Footprint.measure(speakers, timing));

@@ -16,7 +16,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 
 /**
  * Every speaker's pod is replaced, as by a rolling update of the DaemonSet.
@@ -84,15 +83,7 @@ record Rollout(
       new DaemonSetPods().create(lab.api(), List.of(node));
       lab.speaker(node).start();
     }
-    for (var node : nodes) {
-      Lab.poll(
-          "a ready speaker on " + node,
-          SpeakerLab.TIMEOUT,
-          () -> {
-            SpeakerLab.sleep(Duration.ofMillis(250));
-            return Optional.of(node).filter(speakers::isReady);
-          });
-    }
+    nodes.forEach(speakers::awaitReady);
   }
 
   private static void setFinalizers(Lab lab, Node node, List<String> finalizers) {

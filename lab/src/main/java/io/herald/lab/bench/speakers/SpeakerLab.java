@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
 
 /**
@@ -35,6 +36,7 @@ final class SpeakerLab implements AutoCloseable {
   static final int MAX_ADDRESSES = 5000;
 
   private static final String DAEMON_SET = "manifests/base/daemonset.yaml";
+  private static final int STARTED_TOGETHER = 3;
   private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
   private final Lab lab;
@@ -96,6 +98,25 @@ final class SpeakerLab implements AutoCloseable {
     return List.copyOf(addresses);
   }
 
+  /** Starts the speakers a few at a time, which a small machine carries at any size. */
+  void startGradually() {
+    for (int i = 0; i < size(); i += STARTED_TOGETHER) {
+      var some = lab.nodes().subList(i, Math.min(i + STARTED_TOGETHER, size()));
+      some.forEach(node -> lab.speaker(node).start());
+      some.forEach(this::awaitReady);
+    }
+  }
+
+  void awaitReady(Node node) {
+    Lab.poll(
+        "a ready speaker on " + node,
+        TIMEOUT,
+        () -> {
+          sleep(Duration.ofMillis(200));
+          return Optional.of(node).filter(this::isReady);
+        });
+  }
+
   /** Creates Services until there are that many, and waits for their addresses. */
   void growServices(int number) {
     for (int i = addresses.size(); i < number; i++) {
@@ -132,7 +153,7 @@ final class SpeakerLab implements AutoCloseable {
     return false;
   }
 
-  boolean isReady(Node node) {
+  private boolean isReady(Node node) {
     return !SpeakerExpectations.ask(node, "/ready").isBlank();
   }
 

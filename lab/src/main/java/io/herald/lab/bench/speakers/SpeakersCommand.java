@@ -131,7 +131,7 @@ public final class SpeakersCommand implements Callable<Integer> {
       return;
     }
     try (var speakers = SpeakerLab.open("speakers-" + size, size)) {
-      add(starts, ColdStart.measure(speakers));
+      speakers.startGradually();
       speakers.growServices(size);
       speakers.awaitServing();
       if (only.contains("rest")) {
