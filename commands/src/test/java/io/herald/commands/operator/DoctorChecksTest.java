@@ -134,9 +134,9 @@ class DoctorChecksTest {
 
   @ParameterizedTest
   @CsvSource({
-    "50, 500, ''",
-    "51, 51, 'it has 51 speakers, and Herald supports 50'",
-    "3, 501, 'it has 501 nodes, and Herald supports 500'"
+    "24, 100, ''",
+    "25, 25, 'it has 25 speakers, and Herald supports 24'",
+    "3, 101, 'it has 101 nodes, and Herald supports 100'"
   })
   void beyondTheSupportedSize_warns(int speakers, int nodes, String warning) {
     List<String> names = IntStream.rangeClosed(1, nodes).mapToObj(i -> "n" + i).toList();
