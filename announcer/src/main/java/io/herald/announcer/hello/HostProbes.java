@@ -11,8 +11,8 @@ import java.util.function.Supplier;
 
 /**
  * Connects to the TCP port of silent peers, which is open between nodes anyway. This needs no
- * privileges and no help from the process: the kernel completes connections until the accept queue
- * (about 50 entries) is full. Each connection is closed at once. Not thread-safe; never blocks.
+ * privileges and no help from the process: the kernel answers for it. Each connection is reset at
+ * once. Not thread-safe; never blocks.
  */
 final class HostProbes implements AutoCloseable {
   private static final long CONNECT_TIMEOUT_NANOS = 500_000_000;

@@ -59,6 +59,7 @@ public final class DowningRule<M> {
   private final Timeouts timeouts;
   private final Duration stallThreshold;
   private final Map<M, Duration> unreachableSince = new HashMap<>();
+  private final Map<M, Duration> returnedAt = new HashMap<>();
   private final Map<M, Duration> silentSince = new HashMap<>();
   private final Map<M, Duration> accusingSince = new HashMap<>();
   private Duration lastCall;
