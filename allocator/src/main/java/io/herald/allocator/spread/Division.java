@@ -57,16 +57,17 @@ final class Division {
     ports.forEach(
         (node, port) -> {
           Optional<IpAddress> nextHop = port.nextHop(address.family());
-          if (nextHop.isPresent()
-              && nodes.isUp(node, address.family())
-              && nodes.hasDataPath(node)) {
+          if (nextHop.isPresent() && nodes.hasDataPath(node)) {
             String link = port.link().name();
             Backend last = before.get(node);
-            boolean verified = last != null && last.verified() && last.link().equals(link);
-            if (verified || nodes.isVerified(node, port.link(), address, macs)) {
+            // A node that seems down keeps its rules, since it may still announce the address.
+            boolean up = nodes.isUp(node, address.family());
+            boolean verified = up && last != null && last.verified() && last.link().equals(link);
+            if (verified || (up && nodes.isVerified(node, port.link(), address, macs))) {
               passed.add(node);
             }
-            backends.put(node, new Backend(node, link, nextHop.get(), verified, idleShare(node)));
+            Share share = up || recentlyDown.contains(node) ? idleShare(node) : Share.NONE;
+            backends.put(node, new Backend(node, link, nextHop.get(), verified, share));
           }
         });
     // A node searches only on verified nodes, so the table that verifies it must verify the

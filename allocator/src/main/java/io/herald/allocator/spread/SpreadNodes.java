@@ -18,13 +18,15 @@ import java.util.TreeMap;
 /** The state of the nodes, as far as it concerns spreading. Made for one pass. */
 final class SpreadNodes {
   private final SpreadInput input;
+  private final Set<String> dead;
   private final boolean ignoreExcludeLabel;
   private final NodeHealth health;
   private final SortedMap<String, SpeakerReport> speakers;
   private final Set<DataPathStatus.Probe> delivered = new HashSet<>();
 
-  SpreadNodes(SpreadInput input, boolean ignoreExcludeLabel) {
+  SpreadNodes(SpreadInput input, Set<String> dead, boolean ignoreExcludeLabel) {
     this.input = input;
+    this.dead = dead;
     this.ignoreExcludeLabel = ignoreExcludeLabel;
     health = new NodeHealth(input.snapshot().nodes());
     speakers = new TreeMap<>(input.speakers());
@@ -48,9 +50,7 @@ final class SpreadNodes {
 
   /** Whether the node is alive and passes the forwarding check. Its speaker may be restarting. */
   boolean isUp(String node, IpFamily family) {
-    return speakers.containsKey(node)
-        && !input.down().contains(node)
-        && !health.fails(node, family);
+    return speakers.containsKey(node) && !dead.contains(node) && !health.fails(node, family);
   }
 
   /** Why the node cannot load the rules; empty if it can. */

@@ -32,6 +32,11 @@ public final class SpreadPlanner {
   /** After this time a path that is not verified is reported. */
   static final Duration VERIFICATION_TIMEOUT = Duration.ofSeconds(20);
 
+  /**
+   * Speakers skip a dead node by themselves. The table waits this long, to outlast a false alarm.
+   */
+  static final Duration DOWN_DELAY = Duration.ofSeconds(5);
+
   /** How long the connections of a node that is down wait for it before they are reset. */
   static final Duration DOWN_GRACE = Duration.ofSeconds(30);
 
@@ -52,6 +57,7 @@ public final class SpreadPlanner {
       List<SpreadAddress> table, Map<ServiceKey, ServiceCondition> conditions, boolean waiting) {}
 
   private final boolean ignoreExcludeLabel;
+  private final Timers<String> silent = new Timers<>();
   private final Timers<String> down = new Timers<>();
   private final Timers<IpAddress> loading = new Timers<>();
   private final Timers<IpAddress> unverified = new Timers<>();
@@ -74,7 +80,7 @@ public final class SpreadPlanner {
     }
     table = pass.next;
     boolean waiting =
-        Stream.of(down, loading, unverified).map(Timers::endPass).toList().contains(true);
+        Stream.of(silent, down, loading, unverified).map(Timers::endPass).toList().contains(true);
     return new Result(List.copyOf(table.values()), pass.conditions, waiting);
   }
 
@@ -91,7 +97,11 @@ public final class SpreadPlanner {
     Pass(SpreadInput input, long now) {
       this.now = now;
       snapshot = input.snapshot();
-      nodes = new SpreadNodes(input, ignoreExcludeLabel);
+      Set<String> dead =
+          input.down().stream()
+              .filter(node -> silent.hasLasted(node, DOWN_DELAY, now))
+              .collect(Collectors.toSet());
+      nodes = new SpreadNodes(input, dead, ignoreExcludeLabel);
       segments = new Segments(nodes.speakers(), snapshot.nodes());
       notEnabled = nodes.withoutDataPath().map(Fallback::notEnabled);
       routers =

@@ -227,10 +227,11 @@ class SpreadPlannerTest {
     settle();
     down.add("c");
     pass(1);
+    pass(5);
     assertThat(percentages()).containsExactly(50L, 50L, 0L);
     assertThat(entry().buckets()).anyMatch(list -> list.contains("c"));
     pass(30);
-    assertThat(entry().backend("c")).isEmpty();
+    assertThat(entry().backend("c").orElseThrow().share()).isEqualTo(Share.NONE);
 
     down.clear();
     report("c", Optional.of(DataPathStatus.STARTING), "10.0.0.");
@@ -266,6 +267,18 @@ class SpreadPlannerTest {
     settle();
 
     assertThat(entry().backends()).hasSize(3).noneMatch(backend -> backend.verified());
+  }
+
+  @Test
+  void briefFalseAlarm_changesNothing() {
+    settle();
+    var before = result.table();
+    down.add("c");
+    pass(1);
+    down.clear();
+    pass(1);
+
+    assertThat(result.table()).isEqualTo(before);
   }
 
   @Test

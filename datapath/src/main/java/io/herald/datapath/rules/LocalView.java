@@ -37,7 +37,8 @@ public record LocalView(
   }
 
   /**
-   * The next view. A node that was down has lost its rules, so it is skipped until it reports them.
+   * The next view. A node that was down may have rebooted, so it is skipped until it reports its
+   * rules, or is known to have been up all along.
    */
   public LocalView next(
       List<SpreadAddress> table, Map<String, SpeakerReport> reports, NodeView nodes) {
@@ -63,6 +64,9 @@ public record LocalView(
   }
 
   private boolean isBack(SpeakerReport report, NodeView nodes) {
+    if (nodes.status(report.node()) == NodeStatus.SPEAKER_DOWN) {
+      return true;
+    }
     return (report.node().equals(self) || isRunning(report, nodes))
         && report.dataPath().filter(DataPathStatus::settled).isPresent();
   }

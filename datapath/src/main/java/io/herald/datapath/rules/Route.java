@@ -84,9 +84,8 @@ record Route(
   }
 
   Actions actions(LocalView view) {
-    if (!view.verified().contains(new LocalView.Path(link, family))) {
-      return Actions.NONE;
-    }
+    // On a path that may be blocked, only packets that would otherwise be reset are passed on.
+    boolean verified = view.verified().contains(new LocalView.Path(link, family));
     Predicate<Backend> reachable =
         backend ->
             backend.node().equals(view.self())
@@ -97,12 +96,13 @@ record Route(
     boolean balancing = active && view.balancing();
     return new Actions(
         owner
-            .filter(backend -> balancing && !backend.node().equals(view.self()))
+            .filter(backend -> verified && balancing && !backend.node().equals(view.self()))
             .map(Backend::nextHop),
         // One more hop allows for a node whose table has one more backend.
         search(Stream.concat(owner.stream(), all.stream()), view.self(), 1),
         // Every new UDP flow is searched for, so only the listed nodes are asked.
-        search(Stream.concat(owner.stream(), listed.stream().filter(reachable)), view.self(), 0),
+        search(Stream.concat(owner.stream(), listed.stream().filter(reachable)), view.self(), 0)
+            .filter(search -> verified),
         balancing && !listed.stream().allMatch(reachable));
   }
 

@@ -215,7 +215,10 @@ public record Schema(SortedMap<String, Integer> devices, Set<IpFamily> families,
         + chain("netdev $table hash$v", "", HASH);
   }
 
-  /** Runs after the conntrack lookup and before NAT. The TTL only falls, so no packet can loop. */
+  /**
+   * Runs after the conntrack lookup and before NAT. A connection is known if kube-proxy has
+   * translated it. The TTL only falls, so no packet can loop.
+   */
   private String search() {
     StringBuilder script = new StringBuilder();
     for (int hops = 1; hops <= MAX_HOPS; hops++) {
@@ -231,7 +234,7 @@ public record Schema(SortedMap<String, Integer> devices, Set<IpFamily> families,
             "$ip $table search",
             "",
             """
-            ct status confirmed return
+            ct status dnat return
             ct state untracked return
             tcp flags & (syn | ack) == syn return
             meta l4proto udp goto search_udp

@@ -123,6 +123,13 @@ class RulesetTest {
   }
 
   @Test
+  void nodeThatTurnsOutToLackOnlyItsSpeaker_isNoLongerSkipped() {
+    scripts(NodeStatus.NODE_DOWN);
+
+    assertThat(scripts(NodeStatus.SPEAKER_DOWN)).singleElement().asString().contains("10.0.0.2");
+  }
+
+  @Test
   void speakerWithoutADataPath_stopsBalancing() {
     scripts(NodeStatus.UP);
     report("b", Optional.empty());
