@@ -52,7 +52,7 @@ final class Allocator {
   private KubernetesApi api;
 
   /** Numbers the term actors. The Lease's own numbers repeat after it was deleted. */
-  private int started;
+  private int termCount;
 
   private Allocator(
       ActorContext<AllocatorCommand> context,
@@ -133,7 +133,7 @@ final class Allocator {
                     ports.health(),
                     ports.proxies()),
                 term),
-            "term-" + ++started);
+            "term-" + ++termCount);
     context.watch(actor);
     return acting(term, actor);
   }

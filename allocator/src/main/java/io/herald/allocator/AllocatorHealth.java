@@ -43,12 +43,12 @@ public final class AllocatorHealth {
   }
 
   /** Records that this speaker's allocator has started to contend for the Lease. */
-  synchronized void begins() {
+  synchronized void recordStart() {
     runningSince = nanoTime.getAsLong();
     failuresBefore = failures;
   }
 
-  synchronized void ends() {
+  synchronized void recordStop() {
     runningSince = null;
   }
 

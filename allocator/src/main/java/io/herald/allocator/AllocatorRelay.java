@@ -20,15 +20,14 @@ public final class AllocatorRelay {
   static final ServiceKey<AllocatorCommand> ACTING =
       ServiceKey.create(AllocatorCommand.class, "allocator");
 
-  /**
-   * If the buffer is full, the oldest message is dropped. That is safe, since claims are resent.
-   */
+  /** A full buffer drops its oldest message. That is safe, since claims are resent. */
   private static final int MAX_QUEUED_MESSAGES = 1000;
 
-  private record Listed(Set<ActorRef<AllocatorCommand>> acting) implements AllocatorCommand {}
+  private record Listed(Set<ActorRef<AllocatorCommand>> activeAllocators)
+      implements AllocatorCommand {}
 
-  private final Deque<AllocatorCommand> waiting = new ArrayDeque<>();
-  private Set<ActorRef<AllocatorCommand>> acting = Set.of();
+  private final Deque<AllocatorCommand> bufferedCommands = new ArrayDeque<>();
+  private Set<ActorRef<AllocatorCommand>> activeAllocators = Set.of();
 
   private AllocatorRelay(ActorContext<AllocatorCommand> context) {
     context
@@ -59,28 +58,28 @@ public final class AllocatorRelay {
   }
 
   private Behavior<AllocatorCommand> onListed(Listed listed) {
-    acting = listed.acting();
-    if (!acting.isEmpty()) {
-      waiting.forEach(this::tell);
-      waiting.clear();
+    activeAllocators = listed.activeAllocators();
+    if (!activeAllocators.isEmpty()) {
+      bufferedCommands.forEach(this::tell);
+      bufferedCommands.clear();
     }
     return Behaviors.same();
   }
 
   private Behavior<AllocatorCommand> onMessage(AllocatorCommand message) {
-    if (!acting.isEmpty()) {
+    if (!activeAllocators.isEmpty()) {
       tell(message);
     } else {
-      if (waiting.size() == MAX_QUEUED_MESSAGES) {
-        waiting.removeFirst();
+      if (bufferedCommands.size() == MAX_QUEUED_MESSAGES) {
+        bufferedCommands.removeFirst();
       }
-      waiting.addLast(message);
+      bufferedCommands.addLast(message);
     }
     return Behaviors.same();
   }
 
   /** Sends to all allocators: two may be listed briefly after the Lease has changed hands. */
   private void tell(AllocatorCommand message) {
-    acting.forEach(allocator -> allocator.tell(message));
+    activeAllocators.forEach(allocator -> allocator.tell(message));
   }
 }

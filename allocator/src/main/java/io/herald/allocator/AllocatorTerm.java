@@ -128,11 +128,11 @@ final class AllocatorTerm {
   private final ActorRef<SpeakerWatch.Command> speakerWatch;
   private final ActorRef<PlanPublisher.Command> publisher;
   private final ActorRef<RoutingTerm.Command> routing;
-  private final ActorRef<SpreadTerm.Command> spreading;
+  private final ActorRef<SpreadTerm.Command> spreadTerm;
   private final Quarantine quarantine;
   private final ReportedClaims reportedClaims;
   private final LocalTraffic localTraffic = new LocalTraffic();
-  private final ObservedNodes observed = new ObservedNodes();
+  private final ObservedNodes observedNodes = new ObservedNodes();
   private final Decisions decisions;
   private final PlacementStart start = new PlacementStart();
   private final StatusReports reports;
@@ -142,7 +142,7 @@ final class AllocatorTerm {
   private final NodeListReplica nodeList;
 
   /** Only the newest snapshot is kept, so that none pile up during a long pass. */
-  private final AtomicReference<@Nullable ClusterSnapshot> newest = new AtomicReference<>();
+  private final AtomicReference<@Nullable ClusterSnapshot> latestSnapshot = new AtomicReference<>();
 
   private @Nullable ClusterSnapshot snapshot;
   private @Nullable Planner planner;
@@ -151,7 +151,7 @@ final class AllocatorTerm {
   private NodeView view;
   private boolean reachable;
   private boolean passDue;
-  private RoutingTerm.State routed = RoutingTerm.State.NONE;
+  private RoutingTerm.State routingState = RoutingTerm.State.NONE;
   private double planMessageShare;
   private final CpuThrottle throttle = new CpuThrottle(System.nanoTime());
   private final WriteBacklog backlog = new WriteBacklog();
@@ -184,7 +184,7 @@ final class AllocatorTerm {
         new ClusterListener() {
           @Override
           public void onSnapshot(ClusterSnapshot seen) {
-            if (newest.getAndSet(seen) == null) {
+            if (latestSnapshot.getAndSet(seen) == null) {
               self.tell(SnapshotChanged.INSTANCE);
             }
           }
@@ -203,7 +203,7 @@ final class AllocatorTerm {
             RoutingTerm.create(
                 term, api, context.messageAdapter(RoutingTerm.State.class, Routed::new)),
             "routing");
-    spreading =
+    spreadTerm =
         spawn(
             SpreadTerm.create(
                 term,
@@ -291,16 +291,16 @@ final class AllocatorTerm {
   // ---- inputs
 
   private Behavior<AllocatorCommand> onSnapshot() {
-    snapshot = Objects.requireNonNull(newest.getAndSet(null));
+    snapshot = Objects.requireNonNull(latestSnapshot.getAndSet(null));
     nodeList.publish(NodeList.of(term, snapshot.nodes().values()));
     problems.report(problems(snapshot), snapshot.configuration().isPresent());
-    localTraffic.see(snapshot, speakers, System.nanoTime()).forEach(this::checkProxy);
+    localTraffic.update(snapshot, speakers, System.nanoTime()).forEach(this::checkProxy);
     return schedulePass();
   }
 
   private Behavior<AllocatorCommand> onRouted(Routed changed) {
-    boolean decides = !changed.state().routers().equals(routed.routers());
-    routed = changed.state();
+    boolean decides = !changed.state().routers().equals(routingState.routers());
+    routingState = changed.state();
     if (snapshot != null) {
       problems.report(problems(snapshot), snapshot.configuration().isPresent());
     }
@@ -309,7 +309,7 @@ final class AllocatorTerm {
   }
 
   private List<ConfigurationProblem> problems(ClusterSnapshot now) {
-    return Stream.concat(now.problems().stream(), routed.problems().stream()).toList();
+    return Stream.concat(now.problems().stream(), routingState.problems().stream()).toList();
   }
 
   private Behavior<AllocatorCommand> checkProxy(LocalTraffic.ProxyCheck check) {
@@ -360,7 +360,7 @@ final class AllocatorTerm {
       // This pass is not throttled, because clients lose requests until the plan changes.
       return onPass(Pass.AFTER_CHECK);
     }
-    return speakerState.away(view).equals(speakerState.away(before))
+    return speakerState.missingOnLiveNodes(view).equals(speakerState.missingOnLiveNodes(before))
             && view.down().equals(before.down())
         ? Behaviors.same()
         : schedulePass();
@@ -391,7 +391,7 @@ final class AllocatorTerm {
             plan,
             settings.placement(),
             () -> speakerState.missingSpeakers().keySet(),
-            () -> speakerState.away(view),
+            () -> speakerState.missingOnLiveNodes(view),
             next -> publisher.tell(new PlanPublisher.Publish(next)),
             api::publish);
     return schedulePass();
@@ -403,8 +403,8 @@ final class AllocatorTerm {
   }
 
   private Behavior<AllocatorCommand> onStatusWritten(StatusWritten written) {
-    backlog.ended();
-    return decisions.ended(written.update(), written.result(), System.nanoTime())
+    backlog.writeFinished();
+    return decisions.onWriteResult(written.update(), written.result(), System.nanoTime())
         ? schedulePass()
         : Behaviors.same();
   }
@@ -433,18 +433,15 @@ final class AllocatorTerm {
     return Behaviors.same();
   }
 
-  /**
-   * Schedules a pass behind the messages that are in the mailbox already, so that a burst of
-   * changes leads to one pass.
-   */
+  /** Schedules a pass after the queued messages, so that a burst of changes causes one pass. */
   private Behavior<AllocatorCommand> schedulePass() {
     if (!passDue) {
       passDue = true;
-      Duration rest = backlog.delay(throttle.rest(System.nanoTime()));
-      if (rest.isZero()) {
+      Duration pause = backlog.delay(throttle.requiredPause(System.nanoTime()));
+      if (pause.isZero()) {
         context.getSelf().tell(Pass.NOW);
       } else {
-        timers.startSingleTimer(Pass.NOW, rest);
+        timers.startSingleTimer(Pass.NOW, pause);
       }
     }
     return Behaviors.same();
@@ -474,7 +471,7 @@ final class AllocatorTerm {
       publishStatus(Decisions.Outcome.NOTHING);
     } else if (held) {
       decide(
-          observed.addTo(
+          observedNodes.addTo(
               localTraffic.withoutUnverified(snapshot), speakerState.links(), view.failures()),
           planner);
     } else {
@@ -489,34 +486,34 @@ final class AllocatorTerm {
               speakers.keySet(), snapshot.nodes().keySet(), problems(snapshot)));
       if (pass == Pass.PERIODIC) {
         // This waits for a periodic pass, since the configuration may be applied with the Service.
-        unconfigured.see(
+        unconfigured.update(
             snapshot, service -> Allocation.isOurs(service, settings.loadBalancerClass()));
       }
     }
     // Periodic passes are not counted. Otherwise, where a pass takes a second, they would leave no
     // CPU budget for any other pass.
     if (pass == Pass.NOW) {
-      throttle.worked(begun, CpuThrottle.cpuTime() - cpu, System.nanoTime());
+      throttle.recordPass(begun, CpuThrottle.cpuTime() - cpu, System.nanoTime());
     }
     return Behaviors.same();
   }
 
   private void decide(ClusterSnapshot now, Planner plans) {
-    quarantine.see(now, speakers.values());
+    quarantine.update(now, speakers.values());
     Decisions.Outcome next =
         decisions.decide(
             now,
             plans,
             speakers.values(),
             mayPlace(now, plans),
-            routed.routers(),
+            routingState.routers(),
             quarantine.addresses(),
             System.nanoTime());
     publishStatus(next);
     if (start.hasStarted()) {
       Map<String, SpeakerReport> all = new HashMap<>(speakerState.missingSpeakers());
       all.putAll(speakers);
-      spreading.tell(
+      spreadTerm.tell(
           new SpreadTerm.Update(
               new SpreadInput(now, all, view.down(), plans.observedPlan(), next.routed())));
     }
@@ -527,7 +524,7 @@ final class AllocatorTerm {
   private void report() {
     if (planner != null
         && start.hasStarted()
-        && reports.update(planner.observedPlan(), routed, status.pools(), System.nanoTime())
+        && reports.update(planner.observedPlan(), routingState, status.pools(), System.nanoTime())
         && !timers.isTimerActive(Pass.REPORT)) {
       timers.startSingleTimer(Pass.REPORT, StatusReports.INTERVAL);
     }
@@ -536,7 +533,7 @@ final class AllocatorTerm {
   /** Whether a plan may be made. If not yet, starts the timer that ends the wait. */
   private boolean mayPlace(ClusterSnapshot now, Planner plans) {
     boolean expected =
-        speakerState.complete() && (!plans.isFirst() || speakers.size() >= now.nodes().size());
+        speakerState.allReported() && (!plans.isFirst() || speakers.size() >= now.nodes().size());
     boolean places = start.mayPlace(speakers.size(), expected);
     if (!places && !speakers.isEmpty() && !timers.isTimerActive(Pass.AFTER_WAIT)) {
       timers.startSingleTimer(Pass.AFTER_WAIT, PlacementStart.WAIT);

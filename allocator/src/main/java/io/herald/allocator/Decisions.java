@@ -41,8 +41,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes the decisions of one term (addresses, the plan and Service conditions) and tracks their
- * pending writes. It uses neither messages nor timers. Not thread-safe.
+ * Makes the decisions of one {@link AllocatorTerm} (addresses, the plan and Service conditions) and
+ * tracks their pending writes. It uses neither messages nor timers. Not thread-safe.
  */
 final class Decisions {
 
@@ -58,7 +58,7 @@ final class Decisions {
   private final Routes routes;
 
   private final FailedWrites failures = new FailedWrites();
-  private final RefusedStatuses refused;
+  private final RefusedStatuses refusedStatuses;
 
   /** Adopted addresses that are not in a plan yet. */
   private final Set<IpAddress> inUse = new HashSet<>();
@@ -76,7 +76,7 @@ final class Decisions {
   /**
    * Creates an instance without any decisions.
    *
-   * @param write writes a status; {@link #ended} has to be called with the result
+   * @param write writes a status; {@link #onWriteResult} has to be called with the result
    * @param announce receives the addresses to announce over BGP
    */
   Decisions(
@@ -94,7 +94,7 @@ final class Decisions {
     this.reportedClaims = reportedClaims;
     routes = new Routes(settings.placement(), publish);
     conditions = new ServiceConditions(publish, settings.node());
-    refused = new RefusedStatuses(publish, settings.node());
+    refusedStatuses = new RefusedStatuses(publish, settings.node());
   }
 
   /**
@@ -118,7 +118,7 @@ final class Decisions {
     Ledger known = ledger.equals(Ledger.EMPTY) ? Ledger.after(plans.plan()) : ledger;
     AllocationResult allocation = Allocation.reconcile(now, known, allocating);
     ledger = allocation.ledger();
-    inUse.addAll(allocation.adopted());
+    inUse.addAll(allocation.adoptedAddresses());
     allocation.events().forEach(publish);
     // Statuses are written before the plan is computed, because users wait for them.
     conditions
@@ -197,7 +197,7 @@ final class Decisions {
         plans.plan(),
         reportedClaims.ahead(plans.plan()),
         inUse,
-        plans.steady(nanos));
+        plans.stablePodNodes(nanos));
   }
 
   /**
@@ -206,10 +206,10 @@ final class Decisions {
    * @return whether to run another pass now; a failed write waits for the next periodic pass, to
    *     avoid more load on a struggling API server
    */
-  boolean ended(StatusUpdate update, StatusResult result, long nanos) {
+  boolean onWriteResult(StatusUpdate update, StatusResult result, long nanos) {
     ServiceKey service = update.service().key();
-    conditions.ended(update, result);
-    ledger = ledger.ended(update, result);
+    conditions.onWriteResult(update, result);
+    ledger = ledger.withWriteResult(update, result);
     if (result instanceof StatusResult.Failed failed) {
       failures
           .add(service, failed.reason(), nanos)
@@ -222,11 +222,11 @@ final class Decisions {
                       .log("status not written"));
 
       if (failed.refused()) {
-        refused.refused(update, failed.reason());
+        refusedStatuses.refused(update, failed.reason());
       }
       return false;
     }
-    refused.ended(service);
+    refusedStatuses.reset(service);
     log.atInfo()
         .addKeyValue("service", service)
         .addKeyValue("ingress", update.ingress())

@@ -55,12 +55,12 @@ public final class Elector {
   private final AllocatorPorts ports;
   private final Consumer<Set<Address>> listener;
   private Set<String> lostHosts = Set.of();
-  private Set<Address> acting = Set.of();
+  private Set<Address> activeAllocators = Set.of();
   private long idleSince = System.nanoTime();
   private long steppedDownUntil = System.nanoTime();
   private @Nullable ActorRef<AllocatorCommand> allocator;
   private boolean stopping;
-  private int started;
+  private int startCount;
 
   private Elector(
       ActorContext<Command> context,
@@ -80,7 +80,7 @@ public final class Elector {
                     ClusterEvent.ClusterDomainEvent.class, event -> Event.RECONCILE),
                 ClusterEvent.ClusterDomainEvent.class));
     NodeFeed.of(context.getSystem()).subscribe(context.messageAdapter(NodeView.class, Nodes::new));
-    Address here = cluster.selfMember().address();
+    Address selfAddress = cluster.selfMember().address();
     context
         .getSystem()
         .receptionist()
@@ -93,7 +93,7 @@ public final class Elector {
                         new Acting(
                             listing.getServiceInstances(AllocatorRelay.ACTING).stream()
                                 .map(allocator -> allocator.path().address())
-                                .map(at -> at.hasLocalScope() ? here : at)
+                                .map(at -> at.hasLocalScope() ? selfAddress : at)
                                 .collect(Collectors.toSet())))));
   }
 
@@ -123,15 +123,16 @@ public final class Elector {
   }
 
   private Behavior<Command> onActing(Acting now) {
-    acting = now.speakers();
-    listener.accept(acting);
+    activeAllocators = now.speakers();
+    listener.accept(activeAllocators);
     return reconcile();
   }
 
   private Behavior<Command> reconcile() {
     long now = System.nanoTime();
     List<Election.Voter<Address>> byAge = voters();
-    if (byAge.stream().anyMatch(member -> !member.lost() && acting.contains(member.id()))) {
+    if (byAge.stream()
+        .anyMatch(member -> !member.lost() && activeAllocators.contains(member.id()))) {
       idleSince = now;
     }
     boolean others = byAge.stream().filter(member -> !member.lost()).count() > 1;
@@ -143,7 +144,10 @@ public final class Elector {
     boolean contends =
         now - steppedDownUntil >= 0
             && Election.contends(
-                cluster.selfMember().address(), byAge, acting, Duration.ofNanos(now - idleSince));
+                cluster.selfMember().address(),
+                byAge,
+                activeAllocators,
+                Duration.ofNanos(now - idleSince));
     if (contends && allocator == null) {
       startAllocator();
     } else if (!contends && allocator != null && !stopping) {
@@ -167,11 +171,11 @@ public final class Elector {
   }
 
   private void startAllocator() {
-    ports.health().begins();
+    ports.health().recordStart();
     ActorRef<AllocatorCommand> next =
         context.spawn(
             Allocator.create(settings, ports),
-            "allocator-" + ++started,
+            "allocator-" + ++startCount,
             DispatcherSelector.blocking());
     context.watchWith(next, Event.STOPPED);
     allocator = next;
@@ -179,12 +183,12 @@ public final class Elector {
 
   /** Resets the health, which outlives this actor system: the next one may run no allocator. */
   private Behavior<Command> onPostStop() {
-    ports.health().ends();
+    ports.health().recordStop();
     return Behaviors.same();
   }
 
   private Behavior<Command> onStopped() {
-    ports.health().ends();
+    ports.health().recordStop();
     allocator = null;
     stopping = false;
     return reconcile();

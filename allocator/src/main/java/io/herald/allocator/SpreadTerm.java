@@ -21,8 +21,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The spreading side of one term. It reads the table of earlier terms, and then publishes what
- * {@link SpreadPlanner} decides. It writes nothing in a cluster that has never spread an address.
+ * Spreads traffic while this allocator holds the Lease. It reads the previous table, and then
+ * publishes what {@link SpreadPlanner} decides. It writes nothing if no address was ever spread.
  */
 final class SpreadTerm {
   /** The time for the local replica to deliver the earlier table, if there is one. */

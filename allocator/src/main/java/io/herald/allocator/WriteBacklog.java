@@ -24,7 +24,7 @@ final class WriteBacklog {
     writes++;
   }
 
-  void ended() {
+  void writeFinished() {
     writes--;
   }
 

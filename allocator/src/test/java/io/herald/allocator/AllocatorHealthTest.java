@@ -44,13 +44,13 @@ class AllocatorHealthTest {
   @CsvSource({"61, 100, 61", "61, 50, 0", "59, 100, 0", "500, -1, 0", "500, 90, 90"})
   void problem_fromSilence_onlyWhereTheAllocatorIs(int silent, int here, int said) {
     if (here > silent) {
-      health.begins();
+      health.recordStart();
       pass(here - silent);
     }
     health.heartbeat();
     pass(silent - Math.max(0, Math.min(here, silent)));
     if (here >= 0 && here <= silent) {
-      health.begins();
+      health.recordStart();
     }
     pass(Math.max(0, Math.min(here, silent)));
     assertThat(health.problem())
@@ -61,15 +61,15 @@ class AllocatorHealthTest {
   /** What failed in an earlier turn here is no reason to give up this one. */
   @Test
   void hopeless_onlyByWhatFailedSinceItBegan() {
-    health.begins();
+    health.recordStart();
     for (int i = 0; i < AllocatorHealth.MAX_FAILURES; i++) {
       assertThat(health.shouldStepDown()).isFalse();
       health.failed(new IllegalStateException("why"));
     }
     assertThat(health.shouldStepDown()).isTrue();
-    health.ends();
+    health.recordStop();
     assertThat(health.shouldStepDown()).isFalse();
-    health.begins();
+    health.recordStart();
     assertThat(health.shouldStepDown()).isFalse();
     assertThat(health.problem()).isNotEmpty();
   }

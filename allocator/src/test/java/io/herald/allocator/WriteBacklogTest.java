@@ -22,7 +22,7 @@ class WriteBacklogTest {
   void passWaitsOnlyBehindManyWrites_andASecondAtMost(int begun, int ended, int rest, int waits) {
     var backlog = new WriteBacklog();
     IntStream.range(0, begun).forEach(i -> backlog.begun());
-    IntStream.range(0, ended).forEach(i -> backlog.ended());
+    IntStream.range(0, ended).forEach(i -> backlog.writeFinished());
     assertThat(backlog.delay(Duration.ofMillis(rest))).hasMillis(waits);
   }
 }

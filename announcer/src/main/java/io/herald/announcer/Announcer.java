@@ -21,7 +21,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Announces one address on one node: the sharded entity {@code lane|address}.
+ * Announces one address on one node: a sharded entity in that node's own shard.
  *
  * <p>{@link io.herald.announcer.takeover.Takeover} decides whether this node answers. The wire
  * keeps what it answers for, so a restarted announcer goes on where the last one stopped, and
@@ -66,9 +66,9 @@ public final class Announcer {
   /**
    * Starts the announcer in advance, so that a likely command does not wait for the sharding.
    *
-   * @param ready called with the announcer, on its thread
+   * @param onReady called with the announcer, on its thread
    */
-  record StandBy(Consumer<ActorRef<AnnouncerCommand>> ready) implements AnnouncerCommand {}
+  record StandBy(Consumer<ActorRef<AnnouncerCommand>> onReady) implements AnnouncerCommand {}
 
   /** Stops the entity without withdrawing its address. */
   enum Stop implements AnnouncerCommand {
@@ -86,7 +86,7 @@ public final class Announcer {
   private final ActorRef<AnnouncerCommand> self;
   private final AnnouncerContext speaker;
   private final IpAddress address;
-  private Optional<PendingHandOver> pending = Optional.empty();
+  private Optional<PendingHandOver> pendingHandOver = Optional.empty();
 
   private Announcer(ActorRef<AnnouncerCommand> self, AnnouncerContext speaker, IpAddress address) {
     this.self = self;
@@ -117,21 +117,21 @@ public final class Announcer {
         .build();
   }
 
-  private Optional<AnnouncedAddress> own() {
-    return speaker.own(address);
+  private Optional<AnnouncedAddress> announcedAddress() {
+    return speaker.announcedAddress(address);
   }
 
   private Behavior<AnnouncerCommand> whileAnswering() {
-    return own().isPresent() ? Behaviors.same() : Behaviors.stopped();
+    return announcedAddress().isPresent() ? Behaviors.same() : Behaviors.stopped();
   }
 
   private Behavior<AnnouncerCommand> onStandBy(StandBy command) {
-    command.ready().accept(self);
+    command.onReady().accept(self);
     return Behaviors.same();
   }
 
   private Behavior<AnnouncerCommand> onAnnounce(Announce command) {
-    boolean takesOver = command.provisional() && own().isEmpty();
+    boolean takesOver = command.provisional() && announcedAddress().isEmpty();
     announce(command.assignment(), command.epoch(), command.provisional(), command.reason());
     if (takesOver) {
       // The listener is called last, because nobody answers until the wire has the address.
@@ -142,10 +142,10 @@ public final class Announcer {
 
   /** Announces the address and returns the claim, whose epoch never decreases. */
   private Claim announce(Assignment assignment, long epoch, boolean provisional, String reason) {
-    Optional<AnnouncedAddress> before = own();
+    Optional<AnnouncedAddress> before = announcedAddress();
     long highest = Math.max(epoch, before.map(own -> own.claim().epoch()).orElse(0L));
     Claim claim = new Claim(address, speaker.node(), highest, provisional);
-    if (before.filter(own -> own.says(claim, assignment)).isPresent()) {
+    if (before.filter(own -> own.matches(claim, assignment)).isPresent()) {
       return claim;
     }
     long since =
@@ -154,7 +154,7 @@ public final class Announcer {
             .map(AnnouncedAddress::since)
             .orElseGet(System::nanoTime);
     speaker.wire().announce(new AnnouncedAddress(claim, assignment, since));
-    pending = Optional.empty();
+    pendingHandOver = Optional.empty();
     log.atInfo()
         .addKeyValue("address", address)
         .addKeyValue("epoch", highest)
@@ -174,8 +174,8 @@ public final class Announcer {
   private Behavior<AnnouncerCommand> onHand(Hand hand) {
     Assignment handed = hand.assignment();
     Optional<Claim> existing =
-        own()
-            .filter(own -> !own.quiet() && own.claim().epoch() >= handed.epoch())
+        announcedAddress()
+            .filter(own -> !own.announcementsStopped() && own.claim().epoch() >= handed.epoch())
             .map(AnnouncedAddress::claim);
     if (existing.isPresent() || speaker.accepts(handed)) {
       Claim claim = existing.orElseGet(() -> announce(handed, handed.epoch(), true, "handed over"));
@@ -187,12 +187,12 @@ public final class Announcer {
   private Behavior<AnnouncerCommand> onHandOver(HandOver command) {
     long now = System.nanoTime();
     boolean waits =
-        pending
+        pendingHandOver
             .filter(one -> !one.lane().equals(command.to()))
             .filter(one -> now - one.at() < HANDOVER_TIMEOUT.toNanos())
             .isPresent();
-    if (own().isPresent() && !waits) {
-      pending = Optional.of(new PendingHandOver(command.to(), now));
+    if (announcedAddress().isPresent() && !waits) {
+      pendingHandOver = Optional.of(new PendingHandOver(command.to(), now));
       speaker.wire().stopAnnouncing(address);
       speaker
           .send()
@@ -203,8 +203,8 @@ public final class Announcer {
 
   /** Withdraws the address, unless this node has resumed announcing or has the higher claim. */
   private Behavior<AnnouncerCommand> onHandOk(HandOk handOk) {
-    own()
-        .filter(AnnouncedAddress::quiet)
+    announcedAddress()
+        .filter(AnnouncedAddress::announcementsStopped)
         .map(AnnouncedAddress::claim)
         .filter(own -> !ClaimOrder.outranks(own, handOk.claim()))
         .ifPresent(own -> speaker.stop(own, "handed over to node=" + handOk.claim().node()));
@@ -212,7 +212,7 @@ public final class Announcer {
   }
 
   private Behavior<AnnouncerCommand> onStopAnswering(StopAnswering command) {
-    own()
+    announcedAddress()
         .map(AnnouncedAddress::claim)
         .filter(own -> own.epoch() <= command.epoch())
         .ifPresent(own -> speaker.stop(own, command.reason()));

@@ -44,7 +44,7 @@ record AnnouncerContext(
   private static final Logger log = LoggerFactory.getLogger(Announcer.class);
 
   /** Returns the wire's entry for the address, if this node answers for it. */
-  Optional<AnnouncedAddress> own(IpAddress address) {
+  Optional<AnnouncedAddress> announcedAddress(IpAddress address) {
     return Optional.ofNullable(wire.announced().get(address));
   }
 

@@ -122,8 +122,7 @@ public final class Announcers {
   /**
    * Claims of another speaker.
    *
-   * @param viaHello whether they came through the hello's sockets, so that the reply must use them
-   *     too
+   * @param viaHello whether they came over the heartbeat sockets, which the reply must use too
    */
   public record ClaimsHeard(List<Claim> claims, boolean viaHello) implements Command {}
 
@@ -161,7 +160,7 @@ public final class Announcers {
   private final ActorContext<Command> context;
   private final TimerScheduler<Command> timers;
   private final AnnouncerContext speaker;
-  private final OtherSpeakers others;
+  private final OtherSpeakers otherSpeakers;
   private final AtomicReference<OwnLinks> links;
   private final Runnable onReady;
   private final KubeletProbes kubelets;
@@ -181,14 +180,14 @@ public final class Announcers {
       ActorContext<Command> context,
       TimerScheduler<Command> timers,
       AnnouncerContext speaker,
-      OtherSpeakers others,
+      OtherSpeakers otherSpeakers,
       AtomicReference<OwnLinks> links,
       KubeletProbes kubelets,
       Runnable onReady) {
     this.context = context;
     this.timers = timers;
     this.speaker = speaker;
-    this.others = others;
+    this.otherSpeakers = otherSpeakers;
     this.links = links;
     this.onReady = onReady;
     this.kubelets = kubelets;
@@ -201,8 +200,8 @@ public final class Announcers {
     standInTargets = new StandInTargets(speaker.node(), nodes, System::nanoTime, wire::standIn);
     podShutdown = new PodShutdown(speaker.node(), nodes);
     timers.startTimerWithFixedDelay(Event.TICK, Duration.ZERO, TICK);
-    claims = new Claims(speaker, knowledge, reconcile, others::tell);
-    others.join(context);
+    claims = new Claims(speaker, knowledge, reconcile, otherSpeakers::tell);
+    otherSpeakers.join(context);
   }
 
   /**
@@ -229,7 +228,7 @@ public final class Announcers {
           ActorRef<Command> self = context.getSelf();
           AtomicReference<OwnLinks> links = new AtomicReference<>(OwnLinks.UNKNOWN);
           Lane lane = Lane.of(Cluster.get(system).selfMember().uniqueAddress());
-          OtherSpeakers others = new OtherSpeakers();
+          OtherSpeakers otherSpeakers = new OtherSpeakers();
           AnnouncerContext speaker =
               new AnnouncerContext(
                   node,
@@ -241,7 +240,7 @@ public final class Announcers {
                   listener,
                   links::get,
                   (id, message) ->
-                      others
+                      otherSpeakers
                           .at(id.lane())
                           .filter(other -> !id.lane().equals(lane))
                           .ifPresentOrElse(
@@ -251,7 +250,7 @@ public final class Announcers {
           TakeoverWarmUp.run();
           return Behaviors.withTimers(
               timers ->
-                  new Announcers(context, timers, speaker, others, links, kubelets, onReady)
+                  new Announcers(context, timers, speaker, otherSpeakers, links, kubelets, onReady)
                       .receive());
         });
   }
@@ -448,7 +447,7 @@ public final class Announcers {
   }
 
   private Behavior<Command> onClaimsHeard(ClaimsHeard heard) {
-    heard.claims().forEach(claim -> claims.heard(claim, heard.viaHello()));
+    heard.claims().forEach(claim -> claims.onClaim(claim, heard.viaHello()));
     heard.claims().stream()
         .map(Claim::node)
         .filter(node -> !node.equals(speaker.node()))
@@ -461,7 +460,7 @@ public final class Announcers {
 
   private Behavior<Command> onRivalSeen(RivalSeen seen) {
     // The stand-in targets are updated on the next tick, as thousands of these can arrive at once.
-    claims.seen(seen.address(), seen.mac());
+    claims.onRivalSeen(seen.address(), seen.mac());
     return Behaviors.same();
   }
 
@@ -481,8 +480,8 @@ public final class Announcers {
   }
 
   private Behavior<Command> onSpeakersListed(SpeakersListed changed) {
-    others.update(changed.listing());
-    knowledge.connected(others.hostPorts());
+    otherSpeakers.update(changed.listing());
+    knowledge.connected(otherSpeakers.hostPorts());
     membersChangedAt = System.nanoTime();
     claims.tellNewcomers(standInTargets.claims(knowledge.plan()));
     return Behaviors.same();

@@ -4,9 +4,9 @@ import io.herald.actors.plan.Claim;
 import java.util.List;
 
 /**
- * Carries claims to the speaker of another node without the cluster, so that two speakers can
- * settle which of them answers before the cluster connects them again. It may lose messages.
- * Thread-safe; no call blocks.
+ * Carries each {@link Claim} to the speaker of another node without the cluster, so that two
+ * speakers can settle which of them answers before the cluster connects them again. It may lose
+ * messages. Thread-safe; no call blocks.
  */
 public interface ClaimCourier {
 

@@ -13,9 +13,9 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * Sends this node's claims to the other speakers and the allocator, and compares their claims with
- * its own. Speakers that the cluster does not reach get them through the hello's sockets. This
- * class is part of {@link Announcers} and runs on its thread.
+ * Sends this node's claims (see {@link Claim}) to the other speakers and the allocator, and
+ * compares their claims with its own. Speakers that the cluster does not reach get them through the
+ * heartbeat sockets. This class is part of {@link Announcers} and runs on its thread.
  */
 final class Claims {
 
@@ -23,7 +23,7 @@ final class Claims {
   private final Knowledge knowledge;
   private final Reconciliation reconcile;
   private final Consumer<List<Claim>> cluster;
-  private final Set<IpAddress> changed = new HashSet<>();
+  private final Set<IpAddress> changedAddresses = new HashSet<>();
 
   Claims(
       AnnouncerContext speaker,
@@ -43,7 +43,7 @@ final class Claims {
    *     #tellChanged}
    */
   boolean changed(IpAddress address) {
-    return changed.add(address) && changed.size() == 1;
+    return changedAddresses.add(address) && changedAddresses.size() == 1;
   }
 
   /** Holds back doubtful claims, since the plan would follow them even if the owner is alive. */
@@ -54,27 +54,27 @@ final class Claims {
 
   /** Sends the changed claims. Other speakers learn the confirmed ones from the plan. */
   void tellChanged() {
-    List<Claim> started = changed.stream().flatMap(one -> knowledge.claim(one).stream()).toList();
+    List<Claim> started =
+        changedAddresses.stream().flatMap(one -> knowledge.claim(one).stream()).toList();
     List<Claim> provisional = started.stream().filter(Claim::provisional).toList();
     tellCluster(provisional);
     tellDisconnected(provisional);
     tellAllocator(started);
-    changed.clear();
+    changedAddresses.clear();
   }
 
   /**
    * Handles another speaker's claim, and decides again if this node answers for the address.
    *
-   * @param viaHello whether it came through the hello's sockets, so that the reply must use them
-   *     too
+   * @param viaHello whether it came over the heartbeat sockets, which the reply must use too
    */
-  void heard(Claim claim, boolean viaHello) {
+  void onClaim(Claim claim, boolean viaHello) {
     IpAddress address = claim.address();
     if (claim.node().equals(speaker.node())) {
       return;
     }
-    knowledge.heard(claim);
-    if (knowledge.own(address).isPresent()) {
+    knowledge.recordClaim(claim);
+    if (knowledge.announcedAddress(address).isPresent()) {
       reconcile.of(address);
     }
     knowledge
@@ -101,14 +101,14 @@ final class Claims {
   }
 
   /** Handles a speaker that was seen announcing one of this node's addresses. */
-  void seen(IpAddress address, MacAddress mac) {
-    knowledge.nodeOf(mac).ifPresent(node -> seen(address, node));
+  void onRivalSeen(IpAddress address, MacAddress mac) {
+    knowledge.nodeOf(mac).ifPresent(node -> onRivalSeen(address, node));
   }
 
-  private void seen(IpAddress address, String node) {
-    Optional<Claim> unheard = knowledge.seen(address, node);
+  private void onRivalSeen(IpAddress address, String node) {
+    Optional<Claim> unheard = knowledge.recordRival(address, node);
     if (unheard.isPresent()) {
-      heard(unheard.get(), true);
+      onClaim(unheard.get(), true);
     } else {
       speaker.courier().tell(node, knowledge.claim(address).stream().toList());
     }

@@ -15,7 +15,7 @@ final class PodShutdown {
   private final String node;
   private final NodeStates nodes;
   private Optional<Announcers.StepAside> request = Optional.empty();
-  private PodShutdownState state = new PodShutdownState(PodShutdownState.Step.GOES, 0);
+  private PodShutdownState state = new PodShutdownState(PodShutdownState.Step.READY_TO_STOP, 0);
 
   PodShutdown(String node, NodeStates nodes) {
     this.node = node;
@@ -24,7 +24,7 @@ final class PodShutdown {
 
   void begin(Announcers.StepAside next) {
     log.info("the pod is terminating; the node keeps its addresses");
-    state = new PodShutdownState(PodShutdownState.Step.LEAVES, next.since());
+    state = new PodShutdownState(PodShutdownState.Step.LEAVING, next.since());
     request = Optional.of(next);
   }
 
@@ -39,12 +39,12 @@ final class PodShutdown {
       return;
     }
     state = next;
-    log.atInfo().addKeyValue("step", next.step()).log("pod shutdown step changed");
-    if (next.step() == PodShutdownState.Step.GOES) {
+    log.atInfo().addKeyValue("step", next.step().label()).log("pod shutdown step changed");
+    if (next.step() == PodShutdownState.Step.READY_TO_STOP) {
       request = Optional.empty();
       pending.replyTo().tell(Done.getInstance());
     } else {
-      pending.leaving().accept(next.step() == PodShutdownState.Step.LEAVES);
+      pending.leaving().accept(next.step() == PodShutdownState.Step.LEAVING);
     }
   }
 }

@@ -39,29 +39,30 @@ final class Reconciliation {
 
   private final AnnouncerContext speaker;
   private final Knowledge knowledge;
-  private final BiConsumer<IpAddress, CompletionStage<ProbeResult>> asked;
+  private final BiConsumer<IpAddress, CompletionStage<ProbeResult>> onProbeStarted;
   private final BooleanSupplier laneStarted;
 
   /** Addresses that wait for a probe result or a confirmation, and are reconciled on each tick. */
-  private final Set<IpAddress> open = new HashSet<>();
+  private final Set<IpAddress> pendingAddresses = new HashSet<>();
 
   /** Announcers that were started in advance, during a probe. */
-  private final Map<IpAddress, ActorRef<AnnouncerCommand>> ready = new ConcurrentHashMap<>();
+  private final Map<IpAddress, ActorRef<AnnouncerCommand>> standbyAnnouncers =
+      new ConcurrentHashMap<>();
 
-  /** {@code asked} receives the future result of each probe. */
+  /** {@code onProbeStarted} receives the future result of each probe. */
   Reconciliation(
       AnnouncerContext speaker,
       Knowledge knowledge,
-      BiConsumer<IpAddress, CompletionStage<ProbeResult>> asked,
+      BiConsumer<IpAddress, CompletionStage<ProbeResult>> onProbeStarted,
       BooleanSupplier laneStarted) {
     this.speaker = speaker;
     this.knowledge = knowledge;
-    this.asked = asked;
+    this.onProbeStarted = onProbeStarted;
     this.laneStarted = laneStarted;
   }
 
   void retryPending() {
-    List.copyOf(open).forEach(this::of);
+    List.copyOf(pendingAddresses).forEach(this::of);
   }
 
   /** Decides what to do about one address, and does it. */
@@ -77,25 +78,25 @@ final class Reconciliation {
       handOver(situation.assignment().orElseThrow(), now);
     } else if (decision instanceof Decision.AnswerUntilReplaced now) {
       speaker
-          .own(address)
-          .filter(own -> !own.quiet())
+          .announcedAddress(address)
+          .filter(own -> !own.announcementsStopped())
           .ifPresent(own -> stopAnnouncing(address, now.reason()));
     } else if (decision instanceof Decision.Probe now) {
       probe(address, situation, now.reason());
     } else if (decision instanceof Decision.StopAnswering now) {
       steady =
-          situation.own().isEmpty()
+          situation.ownClaim().isEmpty()
               && situation.rival().isEmpty()
               && situation.probe() == WireProbe.NOT_ASKED;
-      situation.own().ifPresent(claim -> stop(claim, now.reason()));
+      situation.ownClaim().ifPresent(claim -> stop(claim, now.reason()));
       if (steady) {
         tellReady(address, Announcer.Stop.INSTANCE);
       }
     }
     if (steady) {
-      open.remove(address);
+      pendingAddresses.remove(address);
     } else {
-      open.add(address);
+      pendingAddresses.add(address);
     }
   }
 
@@ -104,7 +105,10 @@ final class Reconciliation {
     Assignment planned = Retirement.ownersView(now, now.assignment().orElseThrow());
     Claim claim = new Claim(planned.address(), speaker.node(), epoch, provisional);
     boolean done =
-        speaker.own(planned.address()).filter(own -> own.says(claim, planned)).isPresent();
+        speaker
+            .announcedAddress(planned.address())
+            .filter(own -> own.matches(claim, planned))
+            .isPresent();
     AnnouncerCommand command = new Announcer.Announce(planned, epoch, provisional, reason);
     if (!done && !tellReady(planned.address(), command)) {
       send(planned.address(), command);
@@ -113,7 +117,7 @@ final class Reconciliation {
   }
 
   private boolean tellReady(IpAddress address, AnnouncerCommand command) {
-    ActorRef<AnnouncerCommand> announcer = ready.remove(address);
+    ActorRef<AnnouncerCommand> announcer = standbyAnnouncers.remove(address);
     if (announcer != null) {
       announcer.tell(command);
     }
@@ -130,9 +134,7 @@ final class Reconciliation {
         .ifPresent(lane -> send(planned.address(), new Announcer.HandOver(handed, lane)));
   }
 
-  /**
-   * Bypasses the announcer, because a node that cannot carry traffic may be outside the cluster.
-   */
+  /** Bypasses the announcer, since a node that cannot carry traffic may be out of the cluster. */
   private void stopAnnouncing(IpAddress address, String reason) {
     log.atWarn()
         .addKeyValue("address", address)
@@ -156,9 +158,9 @@ final class Reconciliation {
       return;
     }
     LinkSelection links = now.assignment().map(speaker::linksIn).orElse(LinkSelection.ALL);
-    ProbePlan plan = plan(address, now).asking(knowledge.ownersMacs(address));
-    boolean urgent = now.better().isEmpty() && !now.isUnheard();
-    if (knowledge.asked(address)) {
+    ProbePlan plan = plan(address, now).withUnicastTo(knowledge.ownersMacs(address));
+    boolean urgent = now.betterCandidates().isEmpty() && !now.isUnheard();
+    if (knowledge.recordProbeStart(address)) {
       // A takeover logs at DEBUG: a dead node may leave thousands of addresses, and each is logged
       // when it is announced.
       log.atLevel(urgent ? Level.DEBUG : Level.INFO)
@@ -166,13 +168,13 @@ final class Reconciliation {
           .addKeyValue("reason", reason)
           .log("probing");
     }
-    ready.remove(address);
-    send(address, new Announcer.StandBy(announcer -> ready.put(address, announcer)));
-    asked.accept(address, speaker.wire().probe(address, links, plan));
+    standbyAnnouncers.remove(address);
+    send(address, new Announcer.StandBy(announcer -> standbyAnnouncers.put(address, announcer)));
+    onProbeStarted.accept(address, speaker.wire().probe(address, links, plan));
   }
 
   private ProbePlan plan(IpAddress address, Situation now) {
-    if (!now.better().isEmpty()) {
+    if (!now.betterCandidates().isEmpty()) {
       return ProbePlan.LAST_RESORT;
     }
     if (knowledge.ownerMayLive(address)) {

@@ -102,10 +102,10 @@ public final class Replicas {
     private final SelfUniqueAddress self;
     private final ActorRef<Replicator.Command> replicator;
     private final ActorSystem<?> system;
-    private final ActorRef<Replicator.UpdateResponse<LWWRegister<byte[]>>> written;
-    private final ActorRef<FlushBroadcast.Command> notices;
-    private Optional<SpeakerReport> last = Optional.empty();
-    private Map<String, SpeakerReport> stored = Map.of();
+    private final ActorRef<Replicator.UpdateResponse<LWWRegister<byte[]>>> writeReplyTo;
+    private final ActorRef<FlushBroadcast.Command> flushBroadcast;
+    private Optional<SpeakerReport> lastReport = Optional.empty();
+    private Map<String, SpeakerReport> storedReports = Map.of();
 
     @SuppressWarnings("unchecked")
     Reporter(ActorContext<ReporterCommand> context, TimerScheduler<ReporterCommand> timers) {
@@ -113,13 +113,13 @@ public final class Replicas {
       self = DistributedData.get(context.getSystem()).selfUniqueAddress();
       replicator = DistributedData.get(context.getSystem()).replicator();
       system = context.getSystem();
-      written =
+      writeReplyTo =
           context.messageAdapter(
               (Class<Replicator.UpdateResponse<LWWRegister<byte[]>>>)
                   (Class<?>) Replicator.UpdateResponse.class,
               answer -> Event.WRITTEN);
-      notices = context.spawn(FlushBroadcast.create(), "notices");
-      context.watch(notices);
+      flushBroadcast = context.spawn(FlushBroadcast.create(), "notices");
+      context.watch(flushBroadcast);
     }
 
     Behavior<ReporterCommand> receive() {
@@ -133,24 +133,24 @@ public final class Replicas {
     }
 
     private Behavior<ReporterCommand> onReport(Report report) {
-      Optional<SpeakerReport> before = last;
-      last = Optional.of(report.report());
-      return last.equals(before) ? Behaviors.same() : write();
+      Optional<SpeakerReport> before = lastReport;
+      lastReport = Optional.of(report.report());
+      return lastReport.equals(before) ? Behaviors.same() : write();
     }
 
     private Behavior<ReporterCommand> onStored(Stored now) {
       Optional<Lane> before = storedLane();
-      stored = now.reports();
+      storedReports = now.reports();
       return storedLane().equals(before) ? Behaviors.same() : restore();
     }
 
     private Optional<Lane> storedLane() {
-      return last.map(own -> stored.get(own.node())).map(SpeakerReport::lane);
+      return lastReport.map(own -> storedReports.get(own.node())).map(SpeakerReport::lane);
     }
 
     /** The value that was written most often wins, and a new process starts to count at one. */
     private Behavior<ReporterCommand> restore() {
-      return storedLane().equals(last.map(SpeakerReport::lane)) ? Behaviors.same() : write();
+      return storedLane().equals(lastReport.map(SpeakerReport::lane)) ? Behaviors.same() : write();
     }
 
     /**
@@ -162,13 +162,14 @@ public final class Replicas {
       Set<Lane> reached = new HashSet<>();
       cluster.getMembers().forEach(member -> reached.add(Lane.of(member.uniqueAddress())));
       cluster.getUnreachable().forEach(member -> reached.remove(Lane.of(member.uniqueAddress())));
-      boolean whole = stored.values().stream().map(SpeakerReport::lane).allMatch(reached::contains);
-      return whole ? Behaviors.same() : write();
+      boolean allReachable =
+          storedReports.values().stream().map(SpeakerReport::lane).allMatch(reached::contains);
+      return allReachable ? Behaviors.same() : write();
     }
 
     private Behavior<ReporterCommand> write() {
       timers.startSingleTimer(Event.VERIFY, VERIFY_AFTER);
-      last.ifPresent(
+      lastReport.ifPresent(
           report ->
               replicator.tell(
                   ReplicatedReports.SPEAKERS.update(
@@ -176,12 +177,12 @@ public final class Replicas {
                       report.node(),
                       report,
                       LiveMembers.of(system).write(WRITE_TIMEOUT),
-                      written)));
+                      writeReplyTo)));
       return Behaviors.same();
     }
 
     private Behavior<ReporterCommand> onWritten() {
-      notices.tell(FlushBroadcast.Trigger.WRITTEN);
+      flushBroadcast.tell(FlushBroadcast.Trigger.WRITTEN);
       return Behaviors.same();
     }
   }

@@ -84,13 +84,13 @@ class ClaimsTest {
   void ownerOutOfReach_isToldAllTheSame_thenGivenItsAddressBack() {
     Views.set(knowledge, "a", NodeStatus.NODE_DOWN, 0);
 
-    claims.seen(VIP, OWNERS);
+    claims.onRivalSeen(VIP, OWNERS);
     assertThat(timeline).contains("b announce again " + VIP);
     assertThat(sent).noneMatch(Announcer.StopAnswering.class::isInstance);
     assertThat(told).containsExactly(TAKEN);
 
     now += Duration.ofSeconds(1).toNanos();
-    claims.seen(VIP, OWNERS);
+    claims.onRivalSeen(VIP, OWNERS);
     assertThat(sent).last().isInstanceOf(Announcer.StopAnswering.class);
     assertThat(told).as("or both would give way").containsExactly(TAKEN);
   }
@@ -100,7 +100,7 @@ class ClaimsTest {
     Views.set(knowledge, "a", NodeStatus.UP, 0);
 
     for (int sight = 0; sight < 5; sight++) {
-      claims.seen(VIP, OWNERS);
+      claims.onRivalSeen(VIP, OWNERS);
       now += Duration.ofSeconds(1).toNanos();
     }
 

@@ -96,7 +96,7 @@ class ReconciliationTest {
 
   @Test
   void leftOnTheWire_anotherAnswers_isWithdrawnAtOnce() {
-    knowledge.heard(new Claim(VIP, "b", 5, false));
+    knowledge.recordClaim(new Claim(VIP, "b", 5, false));
 
     reconciliation.of(VIP);
 

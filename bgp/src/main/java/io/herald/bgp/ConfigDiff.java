@@ -16,8 +16,8 @@ import java.util.stream.Collectors;
 /** Computes the diff from FRR's running configuration to the desired one. */
 final class ConfigDiff {
 
-  /** Adds {@code wanted}, removes {@code old}, or replaces one with the other. */
-  record Change(Optional<Part> old, Optional<Part> wanted) {}
+  /** Adds {@code desired}, removes {@code old}, or replaces one with the other. */
+  record Change(Optional<Part> old, Optional<Part> desired) {}
 
   private ConfigDiff() {}
 
@@ -25,11 +25,11 @@ final class ConfigDiff {
    * Returns the changes in the order in which to apply them. Additions come before removals, so
    * that a prefix that only moves is never withdrawn.
    */
-  static List<Change> between(Collection<Part> present, List<Part> wanted) {
+  static List<Change> between(Collection<Part> present, List<Part> desired) {
     List<Change> changes = new ArrayList<>();
     Map<String, Part> remaining = new HashMap<>();
     present.forEach(part -> remaining.put(part.key(), part));
-    Set<String> wantedKeys = wanted.stream().map(Part::key).collect(Collectors.toSet());
+    Set<String> wantedKeys = desired.stream().map(Part::key).collect(Collectors.toSet());
 
     // FRR allows one instance per VRF, so the old one is removed first, with all its contents.
     for (Part part : present) {
@@ -44,7 +44,7 @@ final class ConfigDiff {
     }
 
     Set<Part> recreated = new HashSet<>();
-    for (Part part : wanted) {
+    for (Part part : desired) {
       Part old = remaining.remove(part.key());
       if (old == null
           || !old.identity().equals(part.identity())

@@ -31,10 +31,10 @@ final class Frr implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(Frr.class);
 
   private final Map<Daemon, VtyClient> daemons = new EnumMap<>(Daemon.class);
-  private final Map<String, Part> present = new HashMap<>();
+  private final Map<String, Part> appliedParts = new HashMap<>();
 
   /** The lines that FRR first showed for each applied part. FRR may reword what it is sent. */
-  private final Map<String, Set<String>> shown = new HashMap<>();
+  private final Map<String, Set<String>> displayedLines = new HashMap<>();
 
   /** Networks are sent in batches, because a round trip takes milliseconds on a busy node. */
   static final int BATCH_SIZE = 200;
@@ -43,7 +43,7 @@ final class Frr implements AutoCloseable {
   private final Path bfddSocket;
   private final Path watchfrrSocket;
   private final Duration timeout;
-  private Map<String, ForeignInstance> others = Map.of();
+  private Map<String, ForeignInstance> foreignInstances = Map.of();
 
   private Frr(Path sockets, Duration timeout, int maxBatchSize) {
     this.maxBatchSize = maxBatchSize;
@@ -88,28 +88,28 @@ final class Frr implements AutoCloseable {
     for (VtyClient daemon : daemons.values()) {
       text.append(daemon.ask("show running-config").text()).append('\n');
     }
-    Map<String, Part> applied = Map.copyOf(present);
+    Map<String, Part> applied = Map.copyOf(appliedParts);
     RunningConfiguration running = new RunningConfiguration(text.toString(), applied.keySet());
-    present.clear();
+    appliedParts.clear();
     for (Part part : running.parts) {
       Part known = applied.get(part.key());
       Set<String> lines = running.lines.getOrDefault(part.key(), Set.of());
       if (known == null) {
-        present.put(part.key(), part);
+        appliedParts.put(part.key(), part);
       } else {
-        present.put(part.key(), isUnchanged(known, part, lines) ? known : part.altered());
+        appliedParts.put(part.key(), isUnchanged(known, part, lines) ? known : part.altered());
       }
     }
     // bfdd does not record extra lines. If it restarts, this connection is replaced anyway.
     applied.values().stream()
         .filter(part -> part.kind() == Part.Kind.EXTRA_BFD)
-        .forEach(part -> present.put(part.key(), part));
-    others = Map.copyOf(running.others);
+        .forEach(part -> appliedParts.put(part.key(), part));
+    foreignInstances = Map.copyOf(running.others);
   }
 
   /** Lines added externally to a neighbour or an instance are tolerated; missing lines are not. */
   private boolean isUnchanged(Part applied, Part now, Set<String> lines) {
-    Set<String> first = shown.computeIfAbsent(applied.key(), key -> Set.copyOf(lines));
+    Set<String> first = displayedLines.computeIfAbsent(applied.key(), key -> Set.copyOf(lines));
     return switch (applied.kind()) {
       case POLICY -> now.identity().equals(applied.identity()) || lines.equals(first);
       case NEIGHBOUR -> now.hasSameDescription(applied) && lines.containsAll(first);
@@ -136,36 +136,36 @@ final class Frr implements AutoCloseable {
 
   /** Returns whether FRR has no BGP configuration, perhaps because it is still starting. */
   boolean isBlank() {
-    return others.isEmpty() && present.isEmpty();
+    return foreignInstances.isEmpty() && appliedParts.isEmpty();
   }
 
   /** Returns Herald's parts of the running configuration. */
-  Collection<Part> present() {
-    return List.copyOf(present.values());
+  Collection<Part> appliedParts() {
+    return List.copyOf(appliedParts.values());
   }
 
   /** Returns the BGP instances that Herald does not own, by VRF. */
   Map<String, ForeignInstance> others() {
-    return others;
+    return foreignInstances;
   }
 
   /** A part that FRR rejected. The text has the line and FRR's reason, without passwords. */
   record Refusal(Part part, String text) {}
 
-  /** Makes Herald's parts in FRR equal to {@code wanted}, and returns those that FRR rejected. */
-  List<Refusal> apply(List<Part> wanted) throws IOException {
-    List<Change> changes = ConfigDiff.between(present.values(), wanted);
+  /** Makes Herald's parts in FRR equal to {@code desired}, and returns those that FRR rejected. */
+  List<Refusal> apply(List<Part> desired) throws IOException {
+    List<Change> changes = ConfigDiff.between(appliedParts.values(), desired);
     if (changes.isEmpty()) {
       return List.of();
     }
     connectBfdd();
-    List<Part> leaving = leaving(changes);
+    List<Part> leaving = removedNeighbours(changes);
     if (!leaving.isEmpty()) {
       Withdrawal.from(leaving, client(Daemon.BGPD));
     }
     Set<Daemon> affected = EnumSet.noneOf(Daemon.class);
     for (Change change : changes) {
-      Stream.concat(change.old().stream(), change.wanted().stream())
+      Stream.concat(change.old().stream(), change.desired().stream())
           .map(part -> part.kind().daemon)
           .filter(daemons::containsKey)
           .forEach(affected::add);
@@ -184,7 +184,7 @@ final class Frr implements AutoCloseable {
       } else {
         Change change = batch.get(0);
         apply(change)
-            .ifPresent(text -> refusals.add(new Refusal(change.wanted().orElseThrow(), text)));
+            .ifPresent(text -> refusals.add(new Refusal(change.desired().orElseThrow(), text)));
       }
     }
     for (Daemon each : affected) {
@@ -199,7 +199,7 @@ final class Frr implements AutoCloseable {
   }
 
   private static Part part(Change change) {
-    return change.wanted().or(change::old).orElseThrow();
+    return change.desired().or(change::old).orElseThrow();
   }
 
   private static boolean isNetwork(Change change) {
@@ -228,7 +228,7 @@ final class Frr implements AutoCloseable {
     List<String> lines = new ArrayList<>(part(changes.get(0)).path());
     int first = lines.size();
     for (Change change : changes) {
-      lines.addAll(change.wanted().map(Part::lines).orElseGet(() -> part(change).removal()));
+      lines.addAll(change.desired().map(Part::lines).orElseGet(() -> part(change).removal()));
     }
     List<Answer> answers = new ArrayList<>();
     if (maxBatchSize > 1) {
@@ -242,10 +242,10 @@ final class Frr implements AutoCloseable {
     for (int i = 0; i < changes.size(); i++) {
       Part part = part(changes.get(i));
       Answer answer = answers.get(first + i);
-      if (changes.get(i).wanted().isEmpty()) {
-        present.remove(part.key());
+      if (changes.get(i).desired().isEmpty()) {
+        appliedParts.remove(part.key());
       } else if (answer.isSuccess()) {
-        present.put(part.key(), part);
+        appliedParts.put(part.key(), part);
       } else {
         refusals.add(new Refusal(part, refusal(part, lines.get(first + i), answer.text())));
       }
@@ -255,13 +255,13 @@ final class Frr implements AutoCloseable {
   }
 
   /** Returns the neighbours that are removed for good, as opposed to recreated. */
-  private List<Part> leaving(List<Change> changes) {
+  private List<Part> removedNeighbours(List<Change> changes) {
     return changes.stream()
-        .filter(change -> change.wanted().isEmpty())
+        .filter(change -> change.desired().isEmpty())
         .flatMap(change -> change.old().stream())
         .flatMap(
             gone ->
-                present.values().stream()
+                appliedParts.values().stream()
                     .filter(part -> part.kind() == Part.Kind.NEIGHBOUR)
                     .filter(part -> part.key().equals(gone.key()) || part.isWithin(gone)))
         .distinct()
@@ -274,15 +274,15 @@ final class Frr implements AutoCloseable {
 
   private Optional<String> apply(Change change) throws IOException {
     Optional<Part> old = change.old();
-    if (change.wanted().isEmpty()) {
+    if (change.desired().isEmpty()) {
       remove(old.orElseThrow());
       return Optional.empty();
     }
-    Part wanted = change.wanted().get();
-    if (old.isPresent() && !wanted.kind().overwritten) {
+    Part desired = change.desired().get();
+    if (old.isPresent() && !desired.kind().overwritten) {
       remove(old.get());
     }
-    Optional<String> refusal = create(wanted);
+    Optional<String> refusal = create(desired);
     // Roll back, unless the old part was only read from FRR and its lines are unknown.
     if (refusal.isPresent() && old.isPresent() && !old.get().lines().isEmpty()) {
       create(old.get());
@@ -309,7 +309,7 @@ final class Frr implements AutoCloseable {
         return Optional.of(refusal(part, lines.get(i), answer.text()));
       }
     }
-    present.put(part.key(), part);
+    appliedParts.put(part.key(), part);
     forget(part);
     return Optional.empty();
   }
@@ -326,16 +326,16 @@ final class Frr implements AutoCloseable {
         daemon.ask(line);
       }
     }
-    present.remove(part.key());
+    appliedParts.remove(part.key());
     forget(part);
-    present.values().removeIf(other -> other.isWithin(part));
+    appliedParts.values().removeIf(other -> other.isWithin(part));
   }
 
   /** Drops the lines that FRR showed for the part. An extra line can affect any other part. */
   private void forget(Part part) {
-    shown.remove(part.key());
+    displayedLines.remove(part.key());
     if (part.kind().isExtra()) {
-      shown.clear();
+      displayedLines.clear();
     }
   }
 

@@ -257,12 +257,12 @@ public final class FrrRouter implements Router {
 
   /** Returns whether FRR differs from {@code wanted}, ignoring the parts that it rejected. */
   private boolean differs(Frr frr, Rendering wanted) {
-    return ConfigDiff.between(frr.present(), wanted.parts()).stream()
+    return ConfigDiff.between(frr.appliedParts(), wanted.parts()).stream()
         .anyMatch(change -> !isRefused(change));
   }
 
   private boolean isRefused(ConfigDiff.Change change) {
-    return change.wanted().filter(part -> refused.contains(part.key())).isPresent();
+    return change.desired().filter(part -> refused.contains(part.key())).isPresent();
   }
 
   private void disconnect(String cause) {

@@ -42,7 +42,7 @@ final class InstanceParser {
   private final Set<String> neighbours = new HashSet<>();
 
   /** The lines that belong neither to a neighbour nor to Herald. */
-  private final Set<String> others = new HashSet<>();
+  private final Set<String> otherLines = new HashSet<>();
 
   private boolean marked;
   private boolean checksNetworks = true;
@@ -144,7 +144,7 @@ final class InstanceParser {
     if (!STRUCTURE.matcher(line).matches()
         && !Rendering.INSTANCE_SETTINGS.contains(line)
         && !line.startsWith(ROUTER_ID)) {
-      others.add(line);
+      otherLines.add(line);
     }
   }
 
@@ -161,7 +161,9 @@ final class InstanceParser {
     boolean isHeralds =
         marked
             && foreign.isEmpty()
-            && others.stream().map(ExtraConfiguration::withoutPassword).allMatch(extras::contains);
+            && otherLines.stream()
+                .map(ExtraConfiguration::withoutPassword)
+                .allMatch(extras::contains);
     return isHeralds
         ? Optional.empty()
         : Optional.of(new ForeignInstance(header, asn, vrf, foreign, checksNetworks));

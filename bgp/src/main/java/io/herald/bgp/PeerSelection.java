@@ -31,7 +31,7 @@ final class PeerSelection {
       ", and a node can have one; give both the same, or another spec.vrf";
 
   private final Set<String> profiles;
-  private final Map<String, ForeignInstance> others;
+  private final Map<String, ForeignInstance> foreignInstances;
   private final Map<String, BgpPeer> firstInVrf = new HashMap<>();
   private final Map<String, IpAddress> routerIds = new HashMap<>();
   private final Set<String> neighbours = new HashSet<>();
@@ -39,9 +39,9 @@ final class PeerSelection {
   final List<BgpPeer> chosen = new ArrayList<>();
   final List<String> refusals = new ArrayList<>();
 
-  /** Makes the selection. {@code others} has the BGP instances that Herald does not own, by VRF. */
-  PeerSelection(NodeRouting routing, Map<String, ForeignInstance> others) {
-    this.others = others;
+  /** {@code foreignInstances} holds the BGP instances that Herald does not own, by VRF. */
+  PeerSelection(NodeRouting routing, Map<String, ForeignInstance> foreignInstances) {
+    this.foreignInstances = foreignInstances;
     this.profiles =
         routing.bfdProfiles().stream().map(BfdProfile::name).collect(Collectors.toSet());
     routing.peers().stream().sorted(Comparator.comparing(BgpPeer::name)).forEach(this::consider);
@@ -122,7 +122,7 @@ final class PeerSelection {
 
   /** Rejects a peer that conflicts with a foreign instance or with a peer chosen earlier. */
   private Optional<String> conflict(BgpPeer peer) {
-    ForeignInstance other = others.get(peer.vrf());
+    ForeignInstance other = foreignInstances.get(peer.vrf());
     if (other != null && !other.isReadable()) {
       return Optional.of(
           "the FRR that runs on this node has \"%s\", which Herald cannot read: it leaves it alone,"

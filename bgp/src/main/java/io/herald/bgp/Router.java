@@ -5,10 +5,7 @@ import io.herald.actors.routing.NodeRouting;
 /** The node's FRR, as Herald uses it. */
 public interface Router extends AutoCloseable {
 
-  /**
-   * Sets the desired routing and returns at once. It stays in force until the next call, even if
-   * FRR restarts.
-   */
+  /** Sets the desired routing without blocking. It stays in effect even if FRR restarts. */
   void apply(NodeRouting routing);
 
   /**

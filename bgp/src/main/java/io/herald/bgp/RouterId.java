@@ -10,10 +10,7 @@ import java.util.zip.CRC32;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Provides a BGP router ID for a node without an IPv4 address. FRR would use 0 there, which no
- * router accepts.
- */
+/** Provides a BGP router ID for a node without IPv4, where FRR would use the invalid ID 0. */
 final class RouterId {
 
   private static final Logger log = LoggerFactory.getLogger(RouterId.class);

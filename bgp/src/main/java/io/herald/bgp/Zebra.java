@@ -47,10 +47,10 @@ final class Zebra implements AutoCloseable {
 
   /** Sends the lines that these peers need, and sends them again after zebra has restarted. */
   void prepare(Collection<BgpPeer> peers) {
-    Set<List<String>> wanted =
+    Set<List<String>> desired =
         peers.stream().flatMap(Zebra::lines).collect(Collectors.toUnmodifiableSet());
     try {
-      if (client == null && !wanted.isEmpty()) {
+      if (client == null && !desired.isEmpty()) {
         client = connect();
       }
       if (client == null) {
@@ -58,7 +58,7 @@ final class Zebra implements AutoCloseable {
       }
       // This also detects that zebra has stopped.
       client.ask("enable");
-      for (List<String> lines : wanted) {
+      for (List<String> lines : desired) {
         if (!sent.contains(lines)) {
           send(client, lines);
           sent.add(lines);

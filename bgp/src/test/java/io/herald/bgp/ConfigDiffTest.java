@@ -34,8 +34,8 @@ class ConfigDiffTest {
     return ConfigDiff.between(present, wanted).stream()
         .map(
             change ->
-                (change.wanted().isEmpty() ? "- " : change.old().isEmpty() ? "+ " : "~ ")
-                    + change.wanted().or(change::old).orElseThrow().key())
+                (change.desired().isEmpty() ? "- " : change.old().isEmpty() ? "+ " : "~ ")
+                    + change.desired().or(change::old).orElseThrow().key())
         .map(
             step ->
                 step.replaceAll("herald-\\d+", "herald-N").replaceAll("permit \\d+", "permit N"))
@@ -59,7 +59,7 @@ class ConfigDiffTest {
     List<Part> before = parts(64512, Arrays.copyOf(routes, 1000));
     assertThat(ConfigDiff.between(before, parts(64512, routes)))
         .singleElement()
-        .satisfies(change -> assertThat(change.wanted().orElseThrow().lines()).hasSize(1));
+        .satisfies(change -> assertThat(change.desired().orElseThrow().lines()).hasSize(1));
   }
 
   @Test

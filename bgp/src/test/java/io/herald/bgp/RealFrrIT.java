@@ -97,8 +97,8 @@ class RealFrrIT {
         .allSatisfy(
             change -> {
               assertThat(change.old()).isPresent();
-              assertThat(change.wanted()).isPresent();
-              assertThat(TOLD_AGAIN).contains(change.wanted().get().kind());
+              assertThat(change.desired()).isPresent();
+              assertThat(TOLD_AGAIN).contains(change.desired().get().kind());
             });
   }
 
@@ -237,7 +237,7 @@ class RealFrrIT {
       assertThat(configuration().lines()).containsAll(theirs.lines().toList());
 
       frr.read();
-      assertThat(ConfigDiff.between(frr.present(), rendering.parts())).isEmpty();
+      assertThat(ConfigDiff.between(frr.appliedParts(), rendering.parts())).isEmpty();
       frr.apply(List.of());
       assertThat(configuration()).isEqualTo(theirs);
     } finally {

@@ -18,7 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** A wire for tests without interfaces, which records announcements and sends nothing. */
+/** An {@link AddressWire} for tests, which records announcements and sends nothing. */
 final class LabWire implements AddressWire {
   /** A placeholder interface, because a speaker without one is not eligible to announce. */
   static final List<Link> LINKS =

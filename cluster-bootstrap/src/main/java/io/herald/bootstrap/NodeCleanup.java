@@ -37,7 +37,7 @@ final class NodeCleanup {
 
   private static Done run(ProcessParts parts, Settings settings) {
     try {
-      if (StopCause.noneFollows(settings)) {
+      if (StopCause.hasNoSuccessor(settings)) {
         LOG.atInfo()
             .addKeyValue("node", settings.node().name())
             .log("no speaker follows on this node: removing its routes and rules");

@@ -56,7 +56,7 @@ import org.slf4j.LoggerFactory;
 public final class ProcessParts implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ProcessParts.class);
 
-  private final Deque<AutoCloseable> opened = new ArrayDeque<>();
+  private final Deque<AutoCloseable> openParts = new ArrayDeque<>();
   private final ClusterState clusterState = new ClusterState();
   private final SpeakerState speakerState = new SpeakerState(clusterState);
   private final WireEvents wireEvents = new WireEvents(speakerState);
@@ -115,10 +115,10 @@ public final class ProcessParts implements AutoCloseable {
    * after {@code stalled-deadline}. One interval is subtracted, because the last heartbeat may have
    * been sent that long before the stall.
    */
-  private void detectStalls(Wire opened, Settings settings) {
+  private void detectStalls(Wire openParts, Settings settings) {
     var liveness = settings.liveness();
-    opened.expectBeats(liveness.stalledDeadline().minus(liveness.helloInterval()));
-    hello().service().everyRound(opened::beat);
+    openParts.expectBeats(liveness.stalledDeadline().minus(liveness.helloInterval()));
+    hello().service().everyRound(openParts::beat);
   }
 
   private void registerStatus(SpeakerContext context) {
@@ -162,11 +162,12 @@ public final class ProcessParts implements AutoCloseable {
     registrar.perKey(Catalogue.ERRORS, closeOnExit(ErrorCount.begin())::errors);
   }
 
-  private void openDataPath(Wire opened, Settings settings) {
+  private void openDataPath(Wire openParts, Settings settings) {
     if (settings.spread().enabled()) {
       dataPath =
           closeOnExit(
-              DataPath.start(settings.node().name(), Nft.INSTALLED, probe -> send(opened, probe)));
+              DataPath.start(
+                  settings.node().name(), Nft.INSTALLED, probe -> send(openParts, probe)));
     }
   }
 
@@ -277,14 +278,14 @@ public final class ProcessParts implements AutoCloseable {
 
   /** Registers a component to be closed with the process. */
   <T extends AutoCloseable> T closeOnExit(T part) {
-    opened.push(part);
+    openParts.push(part);
     return part;
   }
 
   @Override
   public void close() {
-    while (!opened.isEmpty()) {
-      var part = opened.pop();
+    while (!openParts.isEmpty()) {
+      var part = openParts.pop();
       try {
         part.close();
       } catch (Exception e) {

@@ -15,8 +15,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Deals with a speaker's addresses before its actor system stops. If the process stops, it hands
- * them over, or leaves them to stand-ins if only the pod is replaced. If another actor system
- * follows, the wire keeps answering.
+ * them over, or leaves them to other speakers to answer for if only the pod is replaced. If another
+ * actor system follows, the ARP responder keeps answering.
  */
 final class Shutdown {
   private static final Logger LOG = LoggerFactory.getLogger(Shutdown.class);
@@ -66,15 +66,15 @@ final class Shutdown {
   }
 
   private CompletionStage<Done> stepAside(long since) {
-    CompletableFuture<Done> over = StopCause.removal(speaker.settings());
+    CompletableFuture<Done> uninstalled = StopCause.whenUninstalled(speaker.settings());
     AskPattern.<Announcers.Command, Done>ask(
             announcers,
             replyTo ->
                 new Announcers.StepAside(since, parts.hello().service()::setLeaving, replyTo),
             shutdownTimeout(),
             system.scheduler())
-        .whenComplete((gone, failure) -> over.complete(Done.getInstance()));
-    return over;
+        .whenComplete((gone, failure) -> uninstalled.complete(Done.getInstance()));
+    return uninstalled;
   }
 
   private CompletionStage<Done> handOver() {

@@ -111,7 +111,7 @@ public final class SpeakerGuardian {
   private final AtomicBoolean knowsPlan = new AtomicBoolean();
 
   /** Counts the missing prerequisites for a takeover: this speaker's lane (shard) and a plan. */
-  private final AtomicInteger missing = new AtomicInteger(2);
+  private final AtomicInteger missingPrerequisites = new AtomicInteger(2);
 
   private SpeakerGuardian(
       ActorContext<Command> context, SpeakerContext speaker, ProcessParts parts) {
@@ -375,7 +375,7 @@ public final class SpeakerGuardian {
    * over addresses, and its heartbeats say so.
    */
   private void onPrerequisiteMet() {
-    if (missing.decrementAndGet() == 0) {
+    if (missingPrerequisites.decrementAndGet() == 0) {
       boolean stays = CoordinatedShutdown.get(context.getSystem()).getShutdownReason().isEmpty();
       parts.hello().service().setLeaving(!stays);
     }

@@ -43,7 +43,7 @@ final class StopCause {
       return CompletableFuture.completedFuture(StopReason.NODE_SHUTDOWN);
     }
     return CompletableFuture.supplyAsync(
-            () -> ask(account, settings), task -> Threads.start("herald-farewell", task))
+            () -> lookUp(account, settings), task -> Threads.start("herald-farewell", task))
         .completeOnTimeout(StopReason.POD_DELETED, LOOKUP_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
   }
 
@@ -51,30 +51,30 @@ final class StopCause {
    * Returns a future that completes when Herald is being uninstalled, so that the last speaker does
    * not wait for a successor. The caller can complete it to stop the polling.
    */
-  static CompletableFuture<Done> removal(Settings settings) {
-    CompletableFuture<Done> over = new CompletableFuture<>();
-    Threads.start("herald-farewell", () -> awaitRemoval(settings, over));
-    return over;
+  static CompletableFuture<Done> whenUninstalled(Settings settings) {
+    CompletableFuture<Done> uninstalled = new CompletableFuture<>();
+    Threads.start("herald-farewell", () -> awaitRemoval(settings, uninstalled));
+    return uninstalled;
   }
 
-  private static void awaitRemoval(Settings settings, CompletableFuture<Done> over) {
-    while (!over.isDone()) {
+  private static void awaitRemoval(Settings settings, CompletableFuture<Done> uninstalled) {
+    while (!uninstalled.isDone()) {
       try {
-        over.get(REMOVAL_POLL_SECONDS, TimeUnit.SECONDS);
+        uninstalled.get(REMOVAL_POLL_SECONDS, TimeUnit.SECONDS);
       } catch (TimeoutException e) {
-        completeIfRemoved(settings, over);
+        completeIfRemoved(settings, uninstalled);
       } catch (InterruptedException | ExecutionException e) {
         return;
       }
     }
   }
 
-  private static void completeIfRemoved(Settings settings, CompletableFuture<Done> over) {
+  private static void completeIfRemoved(Settings settings, CompletableFuture<Done> uninstalled) {
     try {
       // Even if its own node gets no new speaker, the other nodes rely on this one.
       if (speakers(settings).hasLeftEverywhere()) {
         LOG.info("Herald is being removed: no speaker follows");
-        over.complete(Done.getInstance());
+        uninstalled.complete(Done.getInstance());
       }
     } catch (IOException e) {
       LOG.debug("cannot determine whether another speaker will start", e);
@@ -82,7 +82,7 @@ final class StopCause {
   }
 
   /** Returns whether no other speaker will start on this node. */
-  static boolean noneFollows(Settings settings) throws IOException {
+  static boolean hasNoSuccessor(Settings settings) throws IOException {
     return speakers(settings).hasLeft(settings.node().name());
   }
 
@@ -93,7 +93,7 @@ final class StopCause {
         settings.discovery().podLabelSelector());
   }
 
-  private static StopReason ask(ServiceAccount account, Settings settings) {
+  private static StopReason lookUp(ServiceAccount account, Settings settings) {
     try {
       StopReason reason =
           StopReason.ask(

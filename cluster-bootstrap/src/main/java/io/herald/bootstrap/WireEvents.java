@@ -12,7 +12,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Forwards the wire's events to the current actor system. Thread-safe. */
+/** Forwards the ARP and NDP responder's events to the current actor system. Thread-safe. */
 public final class WireEvents implements WireListener {
   private static final Logger LOG = LoggerFactory.getLogger(WireEvents.class);
 

@@ -54,7 +54,7 @@ final class BundleCommand extends OperatorCommand {
       throw new IOException(target + " cannot be written: " + e.getMessage(), e);
     }
     long size = (Files.size(target) + 1023) / 1024;
-    say("%s: %s, %d KB".formatted(target, count(files.size(), "file"), size));
+    printLine("%s: %s, %d KB".formatted(target, count(files.size(), "file"), size));
     return SUCCESS;
   }
 }

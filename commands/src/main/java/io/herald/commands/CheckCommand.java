@@ -47,20 +47,20 @@ final class CheckCommand extends Subcommand {
 
   @Override
   int run() throws IOException {
-    Documents documents = FileOptions.given(files, System.in, cluster.configMap(), this::note);
+    Documents documents = FileOptions.given(files, System.in, cluster.configMap(), this::printNote);
     String namespace = cluster.namespace(documents);
-    cluster.assumption(documents).ifPresent(this::note);
+    cluster.assumption(documents).ifPresent(this::printNote);
     if (files.isEmpty()) {
       LiveCluster.Listing listing =
           LiveCluster.read(cluster.kubeconfig(), namespace, cluster.configMap());
-      listing.notes().forEach(this::note);
+      listing.notes().forEach(this::printNote);
       documents = listing.documents();
     }
     Documents checked = documents.placedIn(namespace);
     List<ConfigurationProblem> problems =
         ConfigurationChecks.of(checked, namespace, cluster.configMap(), cluster.preview());
     if (problems.isEmpty() && output.isTable()) {
-      say("No problems found in " + count(checked.all().size(), "object") + ".");
+      printLine("No problems found in " + count(checked.all().size(), "object") + ".");
     }
     output.print(
         out(),

@@ -43,7 +43,7 @@ final class ConfigurationChecks {
   static List<ConfigurationProblem> of(
       Documents documents, String namespace, String configMap, PreviewSettings settings)
       throws DocumentException {
-    ClusterReading.Moment moment = new ClusterReading(namespace, configMap).read(documents);
+    ClusterReading.State moment = new ClusterReading(namespace, configMap).read(documents);
     ClusterSnapshot snapshot = moment.snapshot();
     List<ConfigurationProblem> problems =
         ofConfiguration(documents, documents, snapshot, namespace, configMap);

@@ -73,11 +73,11 @@ final class DoctorCommand extends OperatorCommand {
     findings.addAll(SpreadStatus.findings(list(client, progress, "/api/v1/services"), speakers));
     findings.sort(Comparator.comparing(finding -> !finding.error()));
     if (findings.isEmpty() && output.isTable()) {
-      say("No problems found with " + count(speakers.all().size(), "speaker") + ".");
+      printLine("No problems found with " + count(speakers.all().size(), "speaker") + ".");
     }
     if (output.isTable()) {
       // A table of whole sentences would be wider than any terminal.
-      findings.forEach(this::say);
+      findings.forEach(this::printFinding);
     } else {
       output.print(out(), "problems", findings.stream().map(DoctorCommand::row).toList());
     }
@@ -87,17 +87,17 @@ final class DoctorCommand extends OperatorCommand {
   /** Checks the settings that the speakers' DaemonSet takes from a ConfigMap. */
   private static List<Finding> settings(
       HeraldClient client, Progress progress, List<Tree> workloads) throws IOException {
-    String here = "/namespaces/" + client.namespace();
+    String namespacePath = "/namespaces/" + client.namespace();
     Optional<Tree> daemonSet = daemonSet(client, workloads);
     if (daemonSet.isEmpty()) {
       return List.of();
     }
     String name = SettingsCheck.source(daemonSet.get()).orElseThrow();
     List<Tree> roles =
-        list(client, progress, "/apis/rbac.authorization.k8s.io/v1" + here + "/roles");
+        list(client, progress, "/apis/rbac.authorization.k8s.io/v1" + namespacePath + "/roles");
     // With the selector, a permission for this one ConfigMap is enough.
     Map<String, String> byName = Map.of("fieldSelector", "metadata.name=" + name);
-    return list(client, progress, "/api/v1" + here + "/configmaps", byName).stream()
+    return list(client, progress, "/api/v1" + namespacePath + "/configmaps", byName).stream()
         .filter(one -> one.at("metadata").text("name").equals(name))
         .flatMap(one -> SettingsCheck.findings(daemonSet.get(), one, roles).stream())
         .toList();
@@ -168,9 +168,10 @@ final class DoctorCommand extends OperatorCommand {
     }
   }
 
-  private void say(Finding finding) {
-    say((finding.error() ? "ERROR    " : "WARNING  ") + finding.about() + ": " + finding.reason());
-    say("         Fix: " + finding.fix());
+  private void printFinding(Finding finding) {
+    printLine(
+        (finding.error() ? "ERROR    " : "WARNING  ") + finding.about() + ": " + finding.reason());
+    printLine("         Fix: " + finding.fix());
   }
 
   private static Map<String, Object> row(Finding finding) {

@@ -93,7 +93,7 @@ final class DrainCommand extends OperatorCommand {
     }
     if (undo) {
       patch(client, labels.undo());
-      say(
+      printLine(
           labels.keepsLabel()
               ? "%s is not drained, and keeps the label that it had before. To remove that too: kubectl label node %s %s-"
                   .formatted(node, node, Node.EXCLUDE_LABEL)
@@ -104,18 +104,18 @@ final class DrainCommand extends OperatorCommand {
     Speakers before = client.speakers();
     AllocatorDecisions cluster = client.decisions(before);
     if (cluster.facts().settings().ignoreExcludeLabel()) {
-      say(
+      printLine(
           "The label has no effect in this cluster: herald.services.ignore-exclude-label is set."
               + " Cordon the node and delete its speaker's pod instead: the speaker then hands its addresses over.");
       return PROBLEMS;
     }
     AllocatorDecisions without = cluster.without(node);
-    Map<String, String> staying = staying(without);
-    List<Move> moves = Rebalancer.away(node, before.plan(), targets(without, nodes));
-    moves.forEach(move -> move.addresses().forEach(at -> staying.remove(at.toString())));
+    Map<String, String> unmovable = unmovableAddresses(without);
+    List<Move> moves = Rebalancer.movesOffNode(node, before.plan(), targets(without, nodes));
+    moves.forEach(move -> move.addresses().forEach(at -> unmovable.remove(at.toString())));
     if (retireTimeout != null) {
       patch(client, labels.retire());
-      retire(client, before, staying.keySet(), retireTimeout, progress);
+      retire(client, before, unmovable.keySet(), retireTimeout, progress);
     }
     // The node's speaker may have been replaced during the wait.
     Speakers speakers = retireTimeout == null ? before : client.speakers();
@@ -128,27 +128,28 @@ final class DrainCommand extends OperatorCommand {
             () -> {
               Optional<List<String>> remaining = remaining(client, speakers);
               remaining.ifPresent(all -> progress.update(node + " still announces " + all.size()));
-              return remaining.filter(staying.keySet()::containsAll).isPresent();
+              return remaining.filter(unmovable.keySet()::containsAll).isPresent();
             });
     Optional<List<String>> last = remaining(client, speakers);
     if (last.isEmpty()) {
-      say(
+      printLine(
           "The speaker of %s does not answer, so what it announces is unknown. The label stays."
               .formatted(node));
       return PROBLEMS;
     }
     List<String> remaining = last.get();
     if (remaining.isEmpty()) {
-      say(node + " announces nothing. Afterwards: " + program() + " drain " + node + " --undo");
+      printLine(
+          node + " announces nothing. Afterwards: " + program() + " drain " + node + " --undo");
       if (!moves.isEmpty()) {
-        say(
+        printLine(
             "The other nodes have the exclude label too, so "
                 + node
                 + " can still get new addresses.");
       }
       return SUCCESS;
     }
-    say(
+    printLine(
         "%s still announces %s%s:"
             .formatted(
                 node, count(remaining.size(), "address"), done ? "" : " after " + seconds + " s"));
@@ -158,7 +159,7 @@ final class DrainCommand extends OperatorCommand {
             .map(
                 at ->
                     Output.row(
-                        "address", at, "reason", staying.getOrDefault(at, "it is on its way")))
+                        "address", at, "reason", unmovable.getOrDefault(at, "it is on its way")))
             .toList());
     return PROBLEMS;
   }
@@ -167,7 +168,7 @@ final class DrainCommand extends OperatorCommand {
   private void retire(
       HeraldClient client,
       Speakers speakers,
-      Set<String> staying,
+      Set<String> unmovable,
       Duration limit,
       Progress progress)
       throws IOException {
@@ -192,10 +193,10 @@ final class DrainCommand extends OperatorCommand {
           List<SpreadStatus.Share> shares =
               speakers.on(node).map(SpeakerView::pod).map(client::view).stream()
                   .flatMap(view -> SpreadStatus.shares(view).stream())
-                  .filter(share -> !staying.contains(share.address()))
+                  .filter(share -> !unmovable.contains(share.address()))
                   .toList();
           return connectionDrain.isComplete(
-              open, shares, remaining(client, speakers).filter(staying::containsAll).isPresent());
+              open, shares, remaining(client, speakers).filter(unmovable::containsAll).isPresent());
         });
   }
 
@@ -224,10 +225,10 @@ final class DrainCommand extends OperatorCommand {
   }
 
   /** Returns the addresses that no other node may announce, with the reason. */
-  private Map<String, String> staying(AllocatorDecisions without) {
-    Map<String, String> staying = new HashMap<>();
-    without.ownedBy(node).forEach(at -> staying.put(at.toString(), reason(without, at)));
-    return staying;
+  private Map<String, String> unmovableAddresses(AllocatorDecisions without) {
+    Map<String, String> unmovable = new HashMap<>();
+    without.ownedBy(node).forEach(at -> unmovable.put(at.toString(), reason(without, at)));
+    return unmovable;
   }
 
   /**

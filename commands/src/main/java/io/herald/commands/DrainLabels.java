@@ -19,21 +19,22 @@ final class DrainLabels {
   private static final String CONTROL_PLANE = "node-role.kubernetes.io/control-plane";
 
   private final Tree labels;
-  private final String drained;
+  private final String drainAnnotation;
 
   DrainLabels(Tree node) {
     labels = node.at("metadata", "labels");
-    drained = node.at("metadata", "annotations").text(ANNOTATION);
+    drainAnnotation = node.at("metadata", "annotations").text(ANNOTATION);
   }
 
   /** Returns whether the node is an undrained control plane node with the exclude label. */
   boolean isExcludedByPlatform() {
-    return drained.isEmpty() && labels.has(Node.EXCLUDE_LABEL) && labels.has(CONTROL_PLANE);
+    return drainAnnotation.isEmpty() && labels.has(Node.EXCLUDE_LABEL) && labels.has(CONTROL_PLANE);
   }
 
   /** Returns whether {@link #undo} keeps the label. Earlier versions wrote no annotation. */
   boolean keepsLabel() {
-    return labels.has(Node.EXCLUDE_LABEL) && (drained.equals(KEPT) || isExcludedByPlatform());
+    return labels.has(Node.EXCLUDE_LABEL)
+        && (drainAnnotation.equals(KEPT) || isExcludedByPlatform());
   }
 
   /** Returns the merge patch after which the node keeps its clients but gets no new ones. */
@@ -60,12 +61,13 @@ final class DrainLabels {
   }
 
   private String ownership() {
-    return labels.has(Node.EXCLUDE_LABEL) && !drained.equals(ADDED) ? KEPT : ADDED;
+    return labels.has(Node.EXCLUDE_LABEL) && !drainAnnotation.equals(ADDED) ? KEPT : ADDED;
   }
 
-  private static Map<String, ?> patch(Map<String, Object> labels, @Nullable String drained) {
+  private static Map<String, ?> patch(
+      Map<String, Object> labels, @Nullable String drainAnnotation) {
     Map<String, Object> annotations = new HashMap<>();
-    annotations.put(ANNOTATION, drained);
+    annotations.put(ANNOTATION, drainAnnotation);
     return Map.of("metadata", Map.of("labels", labels, "annotations", annotations));
   }
 }

@@ -96,10 +96,10 @@ final class ExplainCommand extends OperatorCommand {
     List<Map<String, Object>> shares =
         SpreadStatus.shares(found, speakers).stream().map(ExplainCommand::share).toList();
     if (output.isTable()) {
-      say(diagnosis.line());
-      SpreadStatus.fallback(object).ifPresent(cause -> say("It is not spread: " + cause));
+      printLine(diagnosis.line());
+      SpreadStatus.fallback(object).ifPresent(cause -> printLine("It is not spread: " + cause));
       List.of(pools, addresses, shares, nodes).forEach(rows -> Output.section(out(), rows));
-      externalIps.ifPresent(this::say);
+      externalIps.ifPresent(this::printLine);
     } else {
       output.print(
           out(),

@@ -51,9 +51,7 @@ final class LabelChecks {
             "remove some labels"));
   }
 
-  /**
-   * Returns a problem if a Service has no address because too many labels keep it out of a pool.
-   */
+  /** Returns a problem if too many labels keep a Service without an address out of a pool. */
   static Optional<ConfigurationProblem> unassigned(
       ObjectRef object, Service service, ClusterSnapshot snapshot) {
     boolean own = Labels.areUnread(service.labels());

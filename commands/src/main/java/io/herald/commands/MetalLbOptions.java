@@ -9,9 +9,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParseResult;
 
-/**
- * MetalLB's flags that have no effect. They are accepted and logged, so old manifests still work.
- */
+/** MetalLB's flags that have no effect. They are only logged, so old manifests still work. */
 final class MetalLbOptions {
   @Option(
       names = {

@@ -67,17 +67,17 @@ final class MoveCommand extends OperatorCommand {
     IpAddress moving = assignment.get().address();
     Refusal refusal = client.decisions(speakers).refusals(moving).get(node);
     if (refusal != null) {
-      say(node + " may not announce " + moving + ": " + refusal);
+      printLine(node + " may not announce " + moving + ": " + refusal);
       return PROBLEMS;
     }
     boolean moved =
         new Mover(client, progress, seconds)
             .move(assignment.get().services(), List.of(moving), target.get().pod(), keep);
     if (moved) {
-      say(node + " announces " + moving + ".");
+      printLine(node + " announces " + moving + ".");
       return SUCCESS;
     }
-    say(
+    printLine(
         ("%s has not moved to %s within %d s: another node is a better owner, or the allocator is not running; see '%s explain %s'")
             .formatted(moving, node, seconds, program(), assignment.get().services().first()));
     return PROBLEMS;

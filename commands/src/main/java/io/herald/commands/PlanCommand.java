@@ -68,22 +68,22 @@ final class PlanCommand extends Subcommand {
 
   @Override
   int run() throws IOException {
-    Documents given = FileOptions.documents(files, System.in, cluster.configMap(), this::note);
+    Documents given = FileOptions.documents(files, System.in, cluster.configMap(), this::printNote);
     if (given.all().isEmpty()) {
-      note(
+      printNote(
           "there are no objects in "
               + String.join(", ", files)
               + (prune ? ", so --prune deletes the whole configuration" : ""));
     }
     if (!given.otherKinds().isEmpty()) {
-      note(
+      printNote(
           "ignored %s in the files: to compare with a cluster in files, name these with --cluster"
               .formatted(String.join(", ", given.otherKinds())));
     }
     Documents saved =
-        FileOptions.documents(clusterFiles, System.in, cluster.configMap(), this::note).held();
+        FileOptions.documents(clusterFiles, System.in, cluster.configMap(), this::printNote).held();
     String namespace = cluster.namespace(given.all().isEmpty() ? saved : given);
-    cluster.assumption(given).ifPresent(this::note);
+    cluster.assumption(given).ifPresent(this::printNote);
     Documents now =
         clusterFiles.isEmpty()
             ? LiveCluster.read(cluster.kubeconfig(), namespace, cluster.configMap()).documents()
@@ -94,8 +94,8 @@ final class PlanCommand extends Subcommand {
   private int compare(String namespace, Documents now, Documents given) throws IOException {
     Documents then = (prune ? now.withoutConfiguration() : now).with(given.configuration());
     ClusterReading reading = new ClusterReading(namespace, cluster.configMap());
-    ClusterReading.Moment before = reading.read(now);
-    ClusterReading.Moment after = reading.read(then);
+    ClusterReading.State before = reading.read(now);
+    ClusterReading.State after = reading.read(then);
     List<ConfigurationProblem> problems =
         ConfigurationChecks.ofConfiguration(
                 given.without("Service"), then, after.snapshot(), namespace, cluster.configMap())
@@ -126,7 +126,7 @@ final class PlanCommand extends Subcommand {
       List<Map<String, Object>> changes,
       int services) {
     if (!problems.isEmpty()) {
-      say(
+      printLine(
           isInvalid
               ? "The new configuration is invalid; its invalid parts keep their last valid state."
               : "These parts of the new configuration are ignored, and the rest takes effect:");
@@ -134,7 +134,7 @@ final class PlanCommand extends Subcommand {
       out().println();
     }
     if (changes.isEmpty()) {
-      say("Nothing would change for " + count(services, "Service") + ".");
+      printLine("Nothing would change for " + count(services, "Service") + ".");
     }
     Output.table(out(), changes);
   }

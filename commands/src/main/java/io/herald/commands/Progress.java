@@ -99,7 +99,7 @@ final class Progress implements AutoCloseable {
     if (visible) {
       print("");
     }
-    command.note(text);
+    command.printNote(text);
   }
 
   /** Clears the line for the command's result. */

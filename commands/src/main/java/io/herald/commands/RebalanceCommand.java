@@ -57,7 +57,7 @@ final class RebalanceCommand extends OperatorCommand {
       rows.add(row(move, dryRun ? "would move" : moved ? "moved" : "did not move in time"));
     }
     if (moves.isEmpty() && output.isTable()) {
-      say("Nothing has to move.");
+      printLine("Nothing has to move.");
     }
     output.print(out(), "moves", rows);
     return moves.isEmpty() || complete ? SUCCESS : PROBLEMS;

@@ -58,7 +58,7 @@ final class StatusCommand extends OperatorCommand {
               "failedNodes", failed.values().stream().map(StatusCommand::failedNode).toList(),
               "problems", problems));
     } else {
-      say(
+      printLine(
           "%s in namespace %s, %s; %s"
               .formatted(
                   count(speakers.all().size(), "speaker"),
@@ -125,7 +125,8 @@ final class StatusCommand extends OperatorCommand {
         problems.add(problem(view.node(), one.text("message") + "; " + one.text("fix")));
       }
     }
-    DepartingNodes.away(speakers).forEach((node, text) -> problems.add(problem(node, text)));
+    DepartingNodes.describeStandIns(speakers)
+        .forEach((node, text) -> problems.add(problem(node, text)));
     speakers.deadNodes().forEach((node, text) -> problems.add(problem(node, text)));
     Tree allocator = speakers.allocation();
     for (Tree one : allocator.objects("problems")) {

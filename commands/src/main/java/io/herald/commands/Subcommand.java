@@ -57,12 +57,11 @@ abstract class Subcommand implements Callable<Integer> {
   }
 
   /** Prints a note on standard error. */
-  void note(String text) {
+  void printNote(String text) {
     err("note: " + text);
   }
 
-  /** Prints one line of the result. */
-  void say(String line) {
+  void printLine(String line) {
     out().println(Terminal.line(line));
     out().flush();
   }

@@ -21,7 +21,7 @@ final class TokenCommand extends OperatorCommand {
 
   @Override
   int run(HeraldClient client, Progress progress) throws IOException {
-    say(client.token());
+    printLine(client.token());
     return SUCCESS;
   }
 }

@@ -35,7 +35,7 @@ final class UiCommand extends OperatorCommand {
   int run(HeraldClient client, Progress progress) throws IOException {
     try (PageServer server = PageServer.open(port, client::page)) {
       client.page("");
-      say(server.url() + " shows the cluster. Press Ctrl-C to stop.");
+      printLine(server.url() + " shows the cluster. Press Ctrl-C to stop.");
       new CountDownLatch(1).await();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

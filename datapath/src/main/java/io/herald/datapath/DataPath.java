@@ -43,9 +43,7 @@ public final class DataPath implements AutoCloseable {
   /** The time after which a node with a problem is checked again. */
   private static final Duration RETRY_INTERVAL = Duration.ofMinutes(1);
 
-  /**
-   * A transaction also fails if somebody has just flushed the ruleset, which is no lasting problem.
-   */
+  /** A transaction also fails if the ruleset was just flushed, which is a transient problem. */
   private static final int MAX_FAILURES = 3;
 
   private record Inputs(
@@ -58,12 +56,12 @@ public final class DataPath implements AutoCloseable {
   private final AtomicReference<Inputs> inputs =
       new AtomicReference<>(new Inputs(Optional.empty(), Map.of(), NodeView.EMPTY));
   private volatile DataPathStatus status = DataPathStatus.STARTING;
-  private volatile Optional<Ruleset> hooked = Optional.empty();
+  private volatile Optional<Ruleset> activeRuleset = Optional.empty();
   private volatile Runnable listener = () -> {};
 
   // These belong to the loop's thread.
   private LocalView view;
-  private @Nullable Inputs seen;
+  private @Nullable Inputs lastInputs;
   private @Nullable Target target;
   private Set<PathProbe> probes = Set.of();
   private OptionalLong joinedAt = OptionalLong.empty();
@@ -124,7 +122,7 @@ public final class DataPath implements AutoCloseable {
   public Map<IpAddress, Traffic> traffic() {
     Map<IpAddress, Traffic> traffic = new TreeMap<>();
     try {
-      for (Ruleset ruleset : hooked.stream().toList()) {
+      for (Ruleset ruleset : activeRuleset.stream().toList()) {
         for (IpFamily family : ruleset.schema().families()) {
           traffic.putAll(nft.traffic(ruleset.table(), family));
         }
@@ -154,9 +152,9 @@ public final class DataPath implements AutoCloseable {
         setProblem(Kernel.explain(e), now);
       }
     }
-    hooked = installer.hooked();
+    activeRuleset = installer.activeRuleset();
     publish(reached, now);
-    if (reached && inputs.get().equals(seen)) {
+    if (reached && inputs.get().equals(lastInputs)) {
       progress.markIdle();
       LockSupport.parkNanos(
           this, (table().isEmpty() && status.settled() ? RETRY_INTERVAL : INTERVAL).toNanos());
@@ -164,10 +162,10 @@ public final class DataPath implements AutoCloseable {
   }
 
   private void observe(Inputs next, long now) {
-    if (next.equals(seen)) {
+    if (next.equals(lastInputs)) {
       return;
     }
-    seen = next;
+    lastInputs = next;
     SpeakerReport own = next.reports().get(view.self());
     if (own == null || own.dataPath().isEmpty()) {
       return;
@@ -190,8 +188,8 @@ public final class DataPath implements AutoCloseable {
       return true;
     }
     boolean reached = installer.step(next, now);
-    if (reached && installer.hooked().isPresent()) {
-      prober.probe(probes, installer.hooked().get(), now);
+    if (reached && installer.activeRuleset().isPresent()) {
+      prober.probe(probes, installer.activeRuleset().get(), now);
     }
     return reached;
   }
@@ -208,13 +206,13 @@ public final class DataPath implements AutoCloseable {
     // A settled status confirms the rules, so it must not come before the addresses that are
     // installed.
     boolean loaded =
-        (hooked.isPresent() && (reached || status.settled()))
+        (activeRuleset.isPresent() && (reached || status.settled()))
             || target == null
             || target.addresses().isEmpty();
     boolean settled =
         loaded && joinedAt.isPresent() && now - joinedAt.getAsLong() >= SETTLING_TIME.toNanos();
     Set<IpAddress> installed =
-        target == null || hooked.isEmpty()
+        target == null || activeRuleset.isEmpty()
             ? Set.of()
             : reached ? target.unverified() : status.installed();
     DataPathStatus next = new DataPathStatus(problem, settled, installed, prober.arrived());

@@ -10,10 +10,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Keeps the kernel's tables equal to a target. Not thread-safe; times are those of {@link
- * System#nanoTime}.
- */
+/** Syncs the kernel's tables with a target. Not thread-safe; times are {@link System#nanoTime}. */
 final class Installer {
   private static final Logger log = LoggerFactory.getLogger(Installer.class);
 
@@ -33,7 +30,7 @@ final class Installer {
   }
 
   /** The ruleset through which packets pass, if it is this process's. */
-  Optional<Ruleset> hooked() {
+  Optional<Ruleset> activeRuleset() {
     return Optional.ofNullable(ruleset).filter(Ruleset::isHooked);
   }
 

@@ -10,10 +10,7 @@ import java.util.HashSet;
 import java.util.Set;
 import java.util.function.Consumer;
 
-/**
- * Sends path probes and reads those that have arrived, while a path is not verified. Not
- * thread-safe.
- */
+/** Sends and receives path probes while a path is unverified. Not thread-safe. */
 final class PathProber {
   private static final Duration INTERVAL = Duration.ofMillis(500);
 

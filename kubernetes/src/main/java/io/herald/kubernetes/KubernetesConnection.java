@@ -62,7 +62,7 @@ public final class KubernetesConnection implements KubernetesApi {
     this.settings = settings;
     this.connection = connection;
     this.lease = new KubernetesLease(connection, settings);
-    Fence fence = () -> lease.isContending() ? lease.left() : Fence.UNLIMITED;
+    Fence fence = () -> lease.isContending() ? lease.remainingTime() : Fence.UNLIMITED;
     this.statuses = new StatusWriter(connection, fence);
     this.states =
         new ConfigurationStateWriter(
@@ -121,7 +121,7 @@ public final class KubernetesConnection implements KubernetesApi {
         new ActiveConfiguration(
             configMap,
             System::nanoTime,
-            lease.inherited().equals(FROM_RESOURCES),
+            lease.inheritedNote().equals(FROM_RESOURCES),
             () -> !states.exist(),
             resources -> lease.leave(resources ? FROM_RESOURCES : FROM_CONFIG_MAP));
     watch = new ClusterWatch(connection, settings, configuration, listener);

@@ -47,10 +47,7 @@ public interface KubernetesApi extends AutoCloseable {
    */
   CompletionStage<ExtrasAnswer> readExtras();
 
-  /**
-   * Publishes an event. If the same event was published a short while ago, only its count rises.
-   * Returns at once.
-   */
+  /** Publishes an event without blocking. Repeating a recent event only raises its count. */
   void publish(Event event);
 
   /**

@@ -7,15 +7,17 @@ import java.util.Set;
  * The desired state of the status objects in Herald's namespace.
  *
  * @param announcements one for each ServiceL2Status; any other is deleted
- * @param routed one for each ServiceBGPStatus; any other is deleted
+ * @param bgpAnnouncements one for each ServiceBGPStatus; any other is deleted
  * @param pools the status of IPAddressPools, by name; those not listed are left alone
  */
 public record StatusReport(
-    Set<L2Announcement> announcements, Set<BgpAnnouncement> routed, Map<String, PoolStatus> pools) {
+    Set<L2Announcement> announcements,
+    Set<BgpAnnouncement> bgpAnnouncements,
+    Map<String, PoolStatus> pools) {
 
   public StatusReport {
     announcements = Set.copyOf(announcements);
-    routed = Set.copyOf(routed);
+    bgpAnnouncements = Set.copyOf(bgpAnnouncements);
     pools = Map.copyOf(pools);
   }
 

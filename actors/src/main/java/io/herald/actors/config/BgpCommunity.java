@@ -6,10 +6,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/**
- * A BGP community: two numbers of 16 bits (RFC 1997), or a large one of three numbers of 32 bits
- * (RFC 8092).
- */
+/** A BGP community: two 16-bit numbers (RFC 1997), or three 32-bit numbers (RFC 8092). */
 public record BgpCommunity(List<Long> parts) {
 
   private static final Pattern TEXT =

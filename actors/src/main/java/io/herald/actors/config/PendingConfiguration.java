@@ -8,17 +8,16 @@ import java.util.Optional;
  * configuration allows, but a newly assigned address must also survive the pending change.
  *
  * @param successor the configuration that must also allow a new address; empty if there is none
- * @param soon whether {@code successor} is about to become active, rather than waiting for an error
- *     to be corrected
- * @param refused the readable pools of a rejected configuration
+ * @param activatesSoon whether {@code successor} is about to become active, rather than waiting for
+ *     an error to be corrected
  */
 public record PendingConfiguration(
-    Optional<Configuration> successor, boolean soon, List<AddressPool> refused) {
+    Optional<Configuration> successor, boolean activatesSoon, List<AddressPool> rejectedPools) {
 
   public static final PendingConfiguration NONE =
       new PendingConfiguration(Optional.empty(), false, List.of());
 
   public PendingConfiguration {
-    refused = List.copyOf(refused);
+    rejectedPools = List.copyOf(rejectedPools);
   }
 }

@@ -50,7 +50,7 @@ public record Link(
    * Returns whether addresses of this family can be announced here. IPv4 needs ARP, and IPv6 needs
    * a link-local address as the source of neighbour advertisements.
    */
-  public boolean speaks(IpFamily family) {
+  public boolean supportsFamily(IpFamily family) {
     return family == IpFamily.IPV4
         ? arp
         : subnets.stream().anyMatch(subnet -> subnet.address().isLinkLocal());

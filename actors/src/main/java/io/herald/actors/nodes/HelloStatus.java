@@ -1,8 +1,6 @@
 package io.herald.actors.nodes;
 
-/**
- * The state of another node's speaker, judging only by its hello (the heartbeat between speakers).
- */
+/** The state of another node's speaker, judging only by its heartbeats (hellos). */
 public enum HelloStatus {
   UNKNOWN,
   HEARD,

@@ -32,8 +32,8 @@ public record NodeView(
    *
    * @param since when it got this status
    * @param standIn whether its speaker is down and this speaker answers ARP and NDP for it
-   * @param checked whether its hello has stopped although its kernel has answered, so that this
-   *     speaker has to check the node itself
+   * @param kernelAnswered whether its hello has stopped although its kernel has answered, so that
+   *     this speaker has to check the node itself
    * @param host its speaker's address; empty without a report
    */
   public record Entry(
@@ -41,7 +41,7 @@ public record NodeView(
       long since,
       HelloStatus hello,
       boolean standIn,
-      boolean checked,
+      boolean kernelAnswered,
       String host) {
     public static final Entry UNKNOWN =
         new Entry(NodeStatus.UNKNOWN, 0, HelloStatus.UNKNOWN, false, false, "");

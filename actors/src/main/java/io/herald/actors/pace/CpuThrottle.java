@@ -22,23 +22,22 @@ public final class CpuThrottle {
   private long lastUpdate;
 
   /** The CPU time that has not yet been offset by pauses. */
-  private long debt;
+  private long cpuDebt;
 
   public CpuThrottle(long now) {
     lastUpdate = now;
   }
 
   /** Records one pass, which used {@code cpu} nanoseconds of CPU time. */
-  public void worked(long begun, long cpu, long now) {
-    payBack(begun);
-    debt += cpu;
+  public void recordPass(long startedAt, long cpu, long now) {
+    payBack(startedAt);
+    cpuDebt += cpu;
     lastUpdate = now;
   }
 
-  /** Returns how long to wait before the next pass. */
-  public Duration rest(long now) {
+  public Duration requiredPause(long now) {
     payBack(now);
-    return Duration.ofNanos(Math.max(0, debt - CREDIT.toNanos()) * PAUSE_RATIO);
+    return Duration.ofNanos(Math.max(0, cpuDebt - CREDIT.toNanos()) * PAUSE_RATIO);
   }
 
   /** Returns the CPU time that the calling thread has used, in nanoseconds. */
@@ -47,7 +46,7 @@ public final class CpuThrottle {
   }
 
   private void payBack(long now) {
-    debt = Math.max(0, debt - Math.max(0, now - lastUpdate) / PAUSE_RATIO);
+    cpuDebt = Math.max(0, cpuDebt - Math.max(0, now - lastUpdate) / PAUSE_RATIO);
     lastUpdate = now;
   }
 }

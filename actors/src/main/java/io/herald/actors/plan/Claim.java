@@ -7,11 +7,11 @@ import io.herald.actors.net.IpAddress;
  *
  * @param provisional whether a standby has taken the address over and the plan does not reflect
  *     that yet
- * @param doubtful whether the node may have been cut off at the takeover, so that the owner may
+ * @param inDoubt whether the node may have been cut off at the takeover, so that the owner may
  *     never have stopped. Such a claim prevails only over another doubtful one
  */
 public record Claim(
-    IpAddress address, String node, long epoch, boolean provisional, boolean doubtful) {
+    IpAddress address, String node, long epoch, boolean provisional, boolean inDoubt) {
 
   /** This limit is never reached in practice; it prevents an overflow. */
   static final long MAX_EPOCH = Long.MAX_VALUE / 2;
@@ -34,7 +34,7 @@ public record Claim(
     return Math.min(epoch, MAX_EPOCH - 1) + 1;
   }
 
-  public Claim doubted(boolean doubted) {
+  public Claim markedInDoubt(boolean doubted) {
     return new Claim(address, node, epoch, provisional, doubted);
   }
 }

@@ -9,16 +9,16 @@ import java.util.WeakHashMap;
  * its own plan back twice, and copies of thousands of addresses would fill its memory. Thread-safe.
  */
 final class Interner<T> {
-  private final Map<T, WeakReference<T>> known = new WeakHashMap<>();
+  private final Map<T, WeakReference<T>> instances = new WeakHashMap<>();
 
   /** Returns the canonical instance, which is {@code value} if there is none yet. */
   synchronized T of(T value) {
-    WeakReference<T> reference = known.get(value);
+    WeakReference<T> reference = instances.get(value);
     T first = reference == null ? null : reference.get();
     if (first != null) {
       return first;
     }
-    known.put(value, new WeakReference<>(value));
+    instances.put(value, new WeakReference<>(value));
     return value;
   }
 }

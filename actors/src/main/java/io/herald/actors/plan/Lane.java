@@ -4,8 +4,8 @@ import akka.actor.Address;
 import akka.cluster.UniqueAddress;
 
 /**
- * The shard of one speaker process: its announcers are the entities in it. The uid makes a
- * restarted speaker a new lane.
+ * A lane is the Akka shard of one speaker process: its announcers are the entities in it. The uid
+ * makes a restarted speaker a new lane.
  *
  * @param id {@code host:port#uid} of the cluster member
  */

@@ -10,8 +10,8 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 
 /**
- * A plan that is split by address for replication. Each part fits into one message, however many
- * addresses there are, and a change rewrites only the parts that it affects.
+ * A {@link Plan} that is split by address for replication. Each part fits into one message, however
+ * many addresses there are, and a change rewrites only the parts that it affects.
  */
 public record PartedPlan(Head head, List<Part> parts) {
 
@@ -19,14 +19,14 @@ public record PartedPlan(Head head, List<Part> parts) {
    * The table of contents. A plan is complete with its head and each part in the listed version or
    * a newer one.
    *
-   * @param only the part, if there is just one, so that most plans need a single message
+   * @param singlePart the part, if there is just one, so that most plans need a single message
    */
   public record Head(
       PlanVersion version,
       List<PlanVersion> parts,
       List<IpRange> pools,
       List<ProbeTarget> probeTargets,
-      Optional<Part> only) {
+      Optional<Part> singlePart) {
 
     public Head {
       parts = List.copyOf(parts);
@@ -132,7 +132,7 @@ public record PartedPlan(Head head, List<Part> parts) {
 
   /** The numbers of the parts that are new with this plan and not in its head. */
   public List<Integer> changed() {
-    return head.only().isPresent()
+    return head.singlePart().isPresent()
         ? List.of()
         : IntStream.range(0, parts.size())
             .filter(i -> parts.get(i).version().equals(head.version()))

@@ -12,7 +12,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * The whole plan of the cluster.
+ * The allocator's placement of all addresses: which node announces each, and its standbys.
  *
  * @param pools every range of the configured pools; speakers capture packets for these
  * @param probeTargets a few Service ports for the forwarding check

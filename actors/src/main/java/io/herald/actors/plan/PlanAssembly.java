@@ -12,19 +12,19 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reassembles plans. The head and the parts arrive in any order, and some never do: a plan whose
- * parts are replaced before all have arrived is skipped. Not thread-safe.
+ * Reassembles a {@link PartedPlan}. The head and the parts arrive in any order, and some never do:
+ * a plan whose parts are replaced before all have arrived is skipped. Not thread-safe.
  */
 public final class PlanAssembly {
   private final Map<Integer, Part> parts = new HashMap<>();
   private @Nullable Head head;
 
-  public void take(Head next) {
+  public void add(Head next) {
     head = next;
-    next.only().ifPresent(part -> take(0, part));
+    next.singlePart().ifPresent(part -> add(0, part));
   }
 
-  public void take(int number, Part part) {
+  public void add(int number, Part part) {
     parts.put(number, part.shared());
   }
 

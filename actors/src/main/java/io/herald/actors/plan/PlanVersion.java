@@ -3,8 +3,8 @@ package io.herald.actors.plan;
 import java.util.Comparator;
 
 /**
- * Orders plans without a clock: by the term of the allocator that made them, then by their number
- * within that term.
+ * Orders each {@link Plan} without a clock: by the term (period of holding the Lease) of the
+ * allocator that made it, then by its number within that term.
  *
  * @param term the fencing token of the allocator's Lease; grows with each new holder
  * @param sequence counts the plans of a term from 1

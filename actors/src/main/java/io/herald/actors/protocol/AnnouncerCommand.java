@@ -4,7 +4,7 @@ import akka.actor.typed.ActorRef;
 import io.herald.actors.plan.Assignment;
 import io.herald.actors.plan.Claim;
 
-/** Messages to the announcer of one address in one speaker's lane. */
+/** Messages to the announcer of one address in one speaker's shard ({@code Lane}). */
 public interface AnnouncerCommand {
 
   /**

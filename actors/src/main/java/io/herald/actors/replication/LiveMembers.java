@@ -14,7 +14,7 @@ import java.util.Set;
 
 /**
  * Chooses consistency levels that count only responsive members. A dead or cut-off speaker stays a
- * member, and waiting for it would delay every write; gossip delivers what it missed. The hello
+ * member, and waiting for it would delay every write; gossip delivers what it missed. The heartbeat
  * detects a silent speaker seconds before the cluster marks it unreachable, and the next allocator
  * reads the plan in exactly these seconds. Thread-safe.
  */
@@ -78,9 +78,9 @@ public final class LiveMembers implements Extension {
     boolean all = true;
     int members = 0;
     for (Member member : state.getMembers()) {
-      boolean away = unreachable.contains(member) || silent.contains(Members.host(member));
-      all &= !away;
-      members += member.status().equals(MemberStatus.up()) && !away ? 1 : 0;
+      boolean unresponsive = unreachable.contains(member) || silent.contains(Members.host(member));
+      all &= !unresponsive;
+      members += member.status().equals(MemberStatus.up()) && !unresponsive ? 1 : 0;
     }
     return all ? 0 : members;
   }

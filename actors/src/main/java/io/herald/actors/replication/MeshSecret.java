@@ -6,7 +6,7 @@ import akka.cluster.ddata.LWWRegisterKey;
 import akka.cluster.ddata.SelfUniqueAddress;
 
 /**
- * The secret that signs the hello if no keys are configured. Each member proposes one, and the
+ * The secret that signs the heartbeats if no keys are configured. Each member proposes one, and the
  * first proposal stands.
  */
 public final class MeshSecret {

@@ -8,12 +8,12 @@ import io.herald.actors.plan.PlanVersion;
 import io.herald.actors.serialization.ReplicatedBytes;
 import java.util.function.Consumer;
 
-/** The replicated {@link NodeList}. An instance writes it for one term, and is not thread-safe. */
+/** The replicated {@link NodeList}. Each Lease holder creates a writer. Not thread-safe. */
 public final class NodeListReplica {
   private static final ReplicatedTable TABLE = new ReplicatedTable("nodes-");
 
   private final ActorSystem<?> system;
-  private NodeList written = NodeList.NONE;
+  private NodeList lastWritten = NodeList.NONE;
   private long sequence;
 
   public NodeListReplica(ActorSystem<?> system) {
@@ -22,10 +22,10 @@ public final class NodeListReplica {
 
   /** Writes the list if it has changed. Speakers that miss the write get it by gossip. */
   public void publish(NodeList list) {
-    if (list.equals(written)) {
+    if (list.equals(lastWritten)) {
       return;
     }
-    written = list;
+    lastWritten = list;
     DistributedData data = DistributedData.get(system);
     data.replicator()
         .tell(

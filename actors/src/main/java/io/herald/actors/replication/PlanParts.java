@@ -15,7 +15,7 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 
-/** The replicated plan. A plan is valid once its head, which is written last, has arrived. */
+/** The replicated {@link Plan}. It is valid once its head, which is written last, has arrived. */
 public final class PlanParts {
 
   public static final String PREFIX = "plan-";
@@ -60,6 +60,6 @@ public final class PlanParts {
                       lastVersion.set(plan.version());
                       listener.accept(plan);
                     });
-    return TABLE.follow(assembly::take, assembly::take, tell);
+    return TABLE.follow(assembly::add, assembly::add, tell);
   }
 }

@@ -13,9 +13,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/**
- * Reads the plan from the members' replicas: first the head, then the parts that are missing here.
- */
+/** Reads the {@link Plan} from the members' replicas: first the head, then the missing parts. */
 public final class PlanReader {
 
   private static final int BATCH_SIZE = 16;
@@ -50,17 +48,17 @@ public final class PlanReader {
    */
   public CompletionStage<Plan> read(Replicator.ReadConsistency consistency) {
     PlanAssembly assembly = new PlanAssembly();
-    return take(assembly, TABLE.headKey(), consistency)
+    return readPart(assembly, TABLE.headKey(), consistency)
         .thenCompose(unused -> parts(assembly, LOCAL))
         .thenCompose(unused -> parts(assembly, consistency))
         .thenApply(
             unused -> {
-              Optional<Plan> whole = assembly.planAfter(PlanVersion.NONE);
+              Optional<Plan> completePlan = assembly.planAfter(PlanVersion.NONE);
               Optional<Plan> partial = assembly.partialAfter(PlanVersion.NONE);
-              if (whole.isEmpty() && partial.isPresent() && !consistency.equals(LOCAL)) {
+              if (completePlan.isEmpty() && partial.isPresent() && !consistency.equals(LOCAL)) {
                 throw new IllegalStateException("parts are missing: " + assembly.missing());
               }
-              return whole.or(() -> partial).orElse(Plan.EMPTY);
+              return completePlan.or(() -> partial).orElse(Plan.EMPTY);
             });
   }
 
@@ -78,19 +76,19 @@ public final class PlanReader {
     int some = Math.min(BATCH_SIZE, numbers.size());
     return CompletableFuture.allOf(
             numbers.subList(0, some).stream()
-                .map(number -> take(assembly, TABLE.partKey(number), consistency))
+                .map(number -> readPart(assembly, TABLE.partKey(number), consistency))
                 .map(CompletionStage::toCompletableFuture)
                 .toArray(CompletableFuture<?>[]::new))
         .thenCompose(unused -> parts(assembly, numbers.subList(some, numbers.size()), consistency));
   }
 
-  private CompletionStage<Void> take(
+  private CompletionStage<Void> readPart(
       PlanAssembly assembly, Key<LWWRegister<byte[]>> key, Replicator.ReadConsistency consistency) {
     return ReplicatedTable.read(system, key, consistency)
         .thenAccept(
             register -> {
               synchronized (assembly) {
-                register.ifPresent(known -> TABLE.pass(key, known, assembly::take, assembly::take));
+                register.ifPresent(known -> TABLE.pass(key, known, assembly::add, assembly::add));
               }
             });
   }

@@ -26,7 +26,7 @@ import java.util.function.Consumer;
 
 /**
  * One report of each node, written by its own speaker. A speaker's report counts only while the
- * member of its lane is in the cluster.
+ * process that wrote it is in the cluster.
  *
  * @param table the reports by node
  */

@@ -55,9 +55,7 @@ public record TableReplica<S, E extends AddressEntry>(
         .handle((all, failure) -> Done.getInstance());
   }
 
-  /**
-   * Like {@link #follow}, after a {@link #refresh}: a copy from an earlier process may be stale.
-   */
+  /** Calls {@link #refresh}, then {@link #follow}: an earlier process's copy may be stale. */
   public Behavior<?> followRefreshed(Consumer<Table<S, E>> listener) {
     return Behaviors.<Done>setup(
         context -> {

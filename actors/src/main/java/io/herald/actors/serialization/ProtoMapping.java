@@ -58,7 +58,7 @@ final class ProtoMapping {
             .addAllParts(head.parts().stream().map(ProtoMapping::toProto).toList())
             .addAllPools(head.pools().stream().map(ProtoMapping::toProto).toList())
             .addAllProbeTargets(head.probeTargets().stream().map(CheckMapping::toProto).toList());
-    head.only().map(ProtoMapping::toProto).ifPresent(builder::setOnly);
+    head.singlePart().map(ProtoMapping::toProto).ifPresent(builder::setOnly);
     return builder.build();
   }
 
@@ -214,7 +214,7 @@ final class ProtoMapping {
         .setNode(claim.node())
         .setEpoch(claim.epoch())
         .setProvisional(claim.provisional())
-        .setDoubtful(claim.doubtful())
+        .setDoubtful(claim.inDoubt())
         .build();
   }
 

@@ -15,10 +15,7 @@ import java.util.Map;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-/**
- * Maps BGP routes to Protocol Buffers and back. Nodes and offers are written once for all addresses
- * that share them.
- */
+/** Maps BGP routes to Protocol Buffers and back. Shared nodes and offers are written once. */
 final class RoutingMapping {
   private RoutingMapping() {}
 

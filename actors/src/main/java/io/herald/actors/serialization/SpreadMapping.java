@@ -88,7 +88,7 @@ final class SpreadMapping {
         .setNode(backend.node())
         .setLink(backend.link())
         .setNextHop(ProtoMapping.toProto(backend.nextHop()))
-        .setVerified(backend.verified())
+        .setVerified(backend.pathVerified())
         .setDraining(backend.share() == Share.DRAINING)
         .setActive(backend.share() == Share.ACTIVE)
         .build();

@@ -48,9 +48,7 @@ public record Endpoints(
     return readyNodes.contains(node) ? podCounts.getOrDefault(node, 1) : 0;
   }
 
-  /**
-   * Whether the node has an endpoint in any state. Even one that is not ready may have connections.
-   */
+  /** Whether the node has any endpoint. Even one that is not ready may have connections. */
   public boolean anyOn(String node) {
     return servingNodes.contains(node) || podCounts.containsKey(node);
   }

@@ -19,11 +19,11 @@ public final class Labels {
   private Labels() {}
 
   /** Returns the labels, or a placeholder if there are too many. */
-  public static Map<String, String> kept(Map<String, String> labels) {
-    return kept(labels, MAX_LABELS, MAX_CHARACTERS);
+  public static Map<String, String> bounded(Map<String, String> labels) {
+    return bounded(labels, MAX_LABELS, MAX_CHARACTERS);
   }
 
-  public static Map<String, String> kept(
+  public static Map<String, String> bounded(
       Map<String, String> labels, int maxLabels, int maxCharacters) {
     return labels.size() <= maxLabels
             && labels.entrySet().stream()

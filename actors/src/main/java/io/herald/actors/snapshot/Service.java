@@ -13,15 +13,13 @@ import java.util.Optional;
  * announced.
  *
  * @param resourceVersion the version this was read at: the optimistic lock of a status write
- * @param labels its labels, as {@link Labels#kept} leaves them
+ * @param labels its labels, as {@link Labels#bounded} leaves them
  * @param loadBalancer whether {@code spec.type} is {@code LoadBalancer}
  * @param localTrafficOnly whether {@code spec.externalTrafficPolicy} is {@code Local}
  * @param healthCheckNodePort 0 if unset
  * @param clusterIps without {@code None}
- * @param ports as {@link ServicePort#kept} leaves them; empty unless the Service may share its
- *     address
- * @param selector compared between Services that share an address under policy Local; empty for
- *     others
+ * @param ports as {@link ServicePort#bounded} leaves them; empty unless it may share its address
+ * @param selector compared if Services share an address under policy Local; else empty
  * @param ingress the addresses in {@code status.loadBalancer.ingress}
  * @param foreignIngress whether the status also has entries that are not addresses, such as host
  *     names; the next write removes them

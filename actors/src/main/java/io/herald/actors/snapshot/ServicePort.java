@@ -15,7 +15,7 @@ public record ServicePort(String protocol, int port) {
   public static final ServicePort UNREAD = new ServicePort("", 0);
 
   /** Returns the ports, or a placeholder if there are too many. */
-  public static List<ServicePort> kept(List<ServicePort> ports) {
+  public static List<ServicePort> bounded(List<ServicePort> ports) {
     return ports.size() <= MAX_PORTS ? ports : List.of(UNREAD);
   }
 

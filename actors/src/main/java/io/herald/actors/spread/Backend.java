@@ -7,10 +7,11 @@ import io.herald.actors.net.IpAddress;
  *
  * @param link its interface on that segment
  * @param nextHop its own address there, to which other nodes pass packets
- * @param verified whether it has the rules for the address, and the path to it has been probed
+ * @param pathVerified whether it has the rules for the address, and the path to it has been probed
  * @param share what part of the traffic it is meant to have
  */
-public record Backend(String node, String link, IpAddress nextHop, boolean verified, Share share) {
+public record Backend(
+    String node, String link, IpAddress nextHop, boolean pathVerified, Share share) {
   /** Whether a node gets connections. */
   public enum Share {
     /** It has no pod that could hold a connection. */

@@ -32,9 +32,7 @@ public record Table<S, E extends AddressEntry>(S shared, List<E> entries) {
     return parts;
   }
 
-  /**
-   * Joins the pieces. Empty until all have arrived, since a missing part would look like deletions.
-   */
+  /** Joins the pieces once all have arrived, since a missing part would look like deletions. */
   public static <S, E extends AddressEntry> Optional<Table<S, E>> join(
       Head<S> head, Collection<Part<E>> parts) {
     if (parts.size() < PARTS

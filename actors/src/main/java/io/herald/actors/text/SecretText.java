@@ -20,7 +20,7 @@ import java.util.regex.Pattern;
 public final class SecretText {
 
   /** The replacement for a secret. */
-  public static final String LEFT_OUT = "(left out)";
+  public static final String REDACTED = "(left out)";
 
   /** Matches the keywords in the names of secret values. */
   private static final Pattern KEYWORD =
@@ -64,13 +64,13 @@ public final class SecretText {
   private final StringBuilder out = new StringBuilder();
 
   /** Lines indented deeper than this continue a redacted value. It is negative outside one. */
-  private int deeperThan = -1;
+  private int valueIndent = -1;
 
   /** Whether list items at the same indentation also continue that value. */
-  private boolean asList;
+  private boolean valueIsList;
 
   /** The text that ends the current multi-line value, or empty outside one. */
-  private String until = "";
+  private String closingDelimiter = "";
 
   private SecretText(String text) {
     this.text = text;
@@ -81,9 +81,10 @@ public final class SecretText {
   }
 
   private static String redact(String text, int depth) {
-    String open = URL.matcher(text).replaceAll(SecretText::withoutUser);
-    open = WEB_TOKEN.matcher(open).replaceAll(LEFT_OUT);
-    return new SecretText(depth < MAX_NESTING ? withoutBase64(open, depth) : open).read();
+    String redacted = URL.matcher(text).replaceAll(SecretText::withoutUser);
+    redacted = WEB_TOKEN.matcher(redacted).replaceAll(REDACTED);
+    return new SecretText(depth < MAX_NESTING ? withoutBase64(redacted, depth) : redacted)
+        .redactLines();
   }
 
   /** Returns whether a field with this name holds a secret. */
@@ -99,34 +100,34 @@ public final class SecretText {
   private static String withoutUser(MatchResult url) {
     String found = url.group();
     int at = found.lastIndexOf('@');
-    boolean ours = found.replace("://herald@", "").indexOf('@') < 0;
-    return Matcher.quoteReplacement(ours ? found : "://" + LEFT_OUT + found.substring(at));
+    boolean isAkkaAddress = found.replace("://herald@", "").indexOf('@') < 0;
+    return Matcher.quoteReplacement(isAkkaAddress ? found : "://" + REDACTED + found.substring(at));
   }
 
   private static String withoutBase64(String text, int depth) {
-    StringBuilder open = new StringBuilder(text.length());
+    StringBuilder redacted = new StringBuilder(text.length());
     int begin = 0;
     for (int i = 0; i <= text.length(); i++) {
       if (i < text.length() && isBase64(text.charAt(i))) {
         continue;
       }
-      boolean hidden = false;
+      boolean wasRedacted = false;
       if (i - begin >= MIN_BASE64_LENGTH) {
-        String found = decoded(text.substring(begin, i), depth);
-        hidden = found.equals(LEFT_OUT);
-        open.append(found);
+        String found = redactBase64(text.substring(begin, i), depth);
+        wasRedacted = found.equals(REDACTED);
+        redacted.append(found);
       } else {
-        open.append(text, begin, i);
+        redacted.append(text, begin, i);
       }
-      while (hidden && i < text.length() && text.charAt(i) == '=') {
+      while (wasRedacted && i < text.length() && text.charAt(i) == '=') {
         i++;
       }
       if (i < text.length()) {
-        open.append(text.charAt(i));
+        redacted.append(text.charAt(i));
       }
       begin = i + 1;
     }
-    return open.toString();
+    return redacted.toString();
   }
 
   private static boolean isBase64(char c) {
@@ -136,22 +137,22 @@ public final class SecretText {
         || "+/-_".indexOf(c) >= 0;
   }
 
-  private static String decoded(String found, int depth) {
-    String plain;
+  private static String redactBase64(String found, int depth) {
+    String decodedText;
     try {
-      String usual = found.replace('-', '+').replace('_', '/');
-      plain = new String(Base64.getDecoder().decode(usual), StandardCharsets.UTF_8);
+      String standardBase64 = found.replace('-', '+').replace('_', '/');
+      decodedText = new String(Base64.getDecoder().decode(standardBase64), StandardCharsets.UTF_8);
     } catch (IllegalArgumentException e) {
       return found;
     }
     boolean readable =
-        plain
+        decodedText
             .chars()
             .allMatch(c -> (c >= ' ' && c != 0xfffd) || c == '\n' || c == '\t' || c == '\r');
-    return readable && !redact(plain, depth + 1).equals(plain) ? LEFT_OUT : found;
+    return readable && !redact(decodedText, depth + 1).equals(decodedText) ? REDACTED : found;
   }
 
-  private String read() {
+  private String redactLines() {
     String lower = text.toLowerCase(Locale.ROOT);
     int[] next = new int[KEYWORD_STEMS.size()];
     int begin = 0;
@@ -161,7 +162,7 @@ public final class SecretText {
       if (!continuesValue(line)) {
         // Lower-casing rarely changes the length. If it does, every line is scanned.
         if (lower.length() != text.length() || hasStem(lower, next, begin, begin + line.length())) {
-          line(line);
+          redactLine(line);
         } else {
           out.append(line);
         }
@@ -193,16 +194,16 @@ public final class SecretText {
 
   /** Returns whether the line continues a redacted value from an earlier line. */
   private boolean continuesValue(String line) {
-    if (!until.isEmpty()) {
-      until = line.contains(until) ? "" : until;
+    if (!closingDelimiter.isEmpty()) {
+      closingDelimiter = line.contains(closingDelimiter) ? "" : closingDelimiter;
       return true;
     }
     int depth = indentation(line);
-    boolean item = asList && depth == deeperThan && line.startsWith("- ", depth);
-    if (deeperThan >= 0 && (depth == line.length() || depth > deeperThan || item)) {
+    boolean item = valueIsList && depth == valueIndent && line.startsWith("- ", depth);
+    if (valueIndent >= 0 && (depth == line.length() || depth > valueIndent || item)) {
       return true;
     }
-    deeperThan = -1;
+    valueIndent = -1;
     return false;
   }
 
@@ -214,23 +215,23 @@ public final class SecretText {
     return i;
   }
 
-  private void line(String line) {
+  private void redactLine(String line) {
     Matcher words = KEYWORD.matcher(line);
-    int done = 0;
-    while (done <= line.length() && words.find(done)) {
+    int copiedUpTo = 0;
+    while (copiedUpTo <= line.length() && words.find(copiedUpTo)) {
       int start = words.start();
-      while (start > done && isNameCharacter(line.charAt(start - 1))) {
+      while (start > copiedUpTo && isNameCharacter(line.charAt(start - 1))) {
         start--;
       }
       int end = words.end();
       while (end < line.length() && isNameCharacter(line.charAt(end))) {
         end++;
       }
-      int value = value(line, start, end);
-      out.append(line, done, value < 0 ? end : value);
-      done = value < 0 ? end : redactValue(line, start, value);
+      int value = valueStart(line, start, end);
+      out.append(line, copiedUpTo, value < 0 ? end : value);
+      copiedUpTo = value < 0 ? end : redactValue(line, start, value);
     }
-    out.append(line, Math.min(done, line.length()), line.length());
+    out.append(line, Math.min(copiedUpTo, line.length()), line.length());
   }
 
   private static boolean isNameCharacter(char c) {
@@ -238,7 +239,7 @@ public final class SecretText {
   }
 
   /** Returns where the value of the name at these positions begins, or -1 if it has none. */
-  private static int value(String line, int start, int end) {
+  private static int valueStart(String line, int start, int end) {
     String name = line.substring(start, end);
     if (name.startsWith("-----BEGIN")) {
       return end;
@@ -247,13 +248,13 @@ public final class SecretText {
     while (i < line.length() && "\"'\\ \t".indexOf(line.charAt(i)) >= 0) {
       i++;
     }
-    int separator = separator(line, i);
+    int separator = separatorLength(line, i);
     if (separator > 0) {
       return isReference(name) ? -1 : skipBlanks(line, i + separator);
     }
-    boolean follows = end < line.length() && Character.isWhitespace(line.charAt(end));
+    boolean spaceFollows = end < line.length() && Character.isWhitespace(line.charAt(end));
     int next = skipBlanks(line, end);
-    if (!follows
+    if (!spaceFollows
         || next == line.length()
         || OWN_PHRASES.stream().anyMatch(words -> line.startsWith(words, next))) {
       return -1;
@@ -267,7 +268,7 @@ public final class SecretText {
   }
 
   /** Returns the length of the name-value separator, which may be URL- or JSON-encoded, or 0. */
-  private static int separator(String line, int at) {
+  private static int separatorLength(String line, int at) {
     for (String separator : List.of("=>", ":=", ":", "=", "%3d", "%3a", "u003d", "u003a")) {
       if (line.regionMatches(true, at, separator, 0, separator.length())) {
         return separator.length();
@@ -297,25 +298,25 @@ public final class SecretText {
     }
     if (quote < line.length() && (line.charAt(quote) == '"' || line.charAt(quote) == '\'')) {
       String opening = line.substring(value, quote + 1);
-      int closing = closing(line, quote + 1, opening);
+      int closing = closingQuoteIndex(line, quote + 1, opening);
       if (closing >= 0) {
-        out.append(opening).append(LEFT_OUT).append(opening);
+        out.append(opening).append(REDACTED).append(opening);
         return closing + opening.length();
       }
-      until = line.substring(quote, quote + 1);
+      closingDelimiter = line.substring(quote, quote + 1);
     } else if (line.startsWith("-----BEGIN", name)) {
-      until = line.indexOf("-----END", value) < 0 ? "-----END" : "";
+      closingDelimiter = line.indexOf("-----END", value) < 0 ? "-----END" : "";
     } else if (line.substring(0, name).chars().allMatch(c -> " \t-?\"'".indexOf(c) >= 0)) {
-      deeperThan =
+      valueIndent =
           (int) line.substring(0, name).chars().filter(c -> " \t-".indexOf(c) >= 0).count();
-      asList = value == line.length();
+      valueIsList = value == line.length();
     }
-    out.append(LEFT_OUT);
+    out.append(REDACTED);
     return line.length() + 1;
   }
 
   /** Returns the position of the closing quotes, or -1 if they are not on this line. */
-  private static int closing(String line, int from, String quotes) {
+  private static int closingQuoteIndex(String line, int from, String quotes) {
     String behind = quotes.length() > 1 ? " \t,;}])&\\\"" : " \t,;}])&";
     for (int i = line.indexOf(quotes, from); i >= 0; i = line.indexOf(quotes, i + 1)) {
       int end = i + quotes.length();

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 public final class Progress {
 
   private final Thread thread;
-  private volatile long begun;
+  private volatile long busySince;
   private volatile boolean busy;
   private volatile @Nullable Failure failure;
 
@@ -22,7 +22,7 @@ public final class Progress {
   }
 
   public void markBusy() {
-    begun = System.nanoTime();
+    busySince = System.nanoTime();
     busy = true;
   }
 
@@ -55,10 +55,10 @@ public final class Progress {
     if (last != null && isOver(last.since, limit)) {
       return thread.getName() + " keeps failing: " + last.cause;
     }
-    return busy && isOver(begun, limit)
+    return busy && isOver(busySince, limit)
         ? thread.getName()
             + " has been stuck for "
-            + (System.nanoTime() - begun) / 1_000_000_000
+            + (System.nanoTime() - busySince) / 1_000_000_000
             + " s"
         : "";
   }

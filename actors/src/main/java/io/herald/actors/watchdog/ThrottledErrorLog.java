@@ -10,7 +10,7 @@ public final class ThrottledErrorLog {
   private static final long INTERVAL_NANOS = 10_000_000_000L;
 
   private final Logger log;
-  private long next = Long.MIN_VALUE;
+  private long nextLogAt = Long.MIN_VALUE;
   private int suppressed;
 
   public ThrottledErrorLog(Logger log) {
@@ -19,12 +19,12 @@ public final class ThrottledErrorLog {
 
   /** Logs or counts the error. {@code now} is in nanoseconds since any fixed moment. */
   public void error(String message, Throwable cause, long now) {
-    if (now < next) {
+    if (now < nextLogAt) {
       suppressed++;
       return;
     }
     log.atError().addKeyValue("leftOut", suppressed).setCause(cause).log(message);
-    next = now + INTERVAL_NANOS;
+    nextLogAt = now + INTERVAL_NANOS;
     suppressed = 0;
   }
 }

@@ -18,39 +18,39 @@ class CpuThrottleTest {
 
   @Test
   void quiet_nextPassAtOnce() {
-    assertThat(throttle.rest(now)).isZero();
+    assertThat(throttle.requiredPause(now)).isZero();
   }
 
   @Test
   void passesThatAServiceCauses_followAtOnce() {
     for (int i = 0; i < 4; i++) {
       work(125);
-      assertThat(throttle.rest(now)).isZero();
+      assertThat(throttle.requiredPause(now)).isZero();
     }
   }
 
   @Test
   void beyondTheCredit_restsFourTimesAsLong() {
     work(700);
-    assertThat(throttle.rest(now)).isEqualTo(Duration.ofMillis(800));
+    assertThat(throttle.requiredPause(now)).isEqualTo(Duration.ofMillis(800));
     now += 400 * MS;
-    assertThat(throttle.rest(now)).isEqualTo(Duration.ofMillis(400));
+    assertThat(throttle.requiredPause(now)).isEqualTo(Duration.ofMillis(400));
     now += 400 * MS;
-    assertThat(throttle.rest(now)).isZero();
+    assertThat(throttle.requiredPause(now)).isZero();
   }
 
   @Test
   void longQuiet_saveUpNothing() {
     now += 3_600_000 * MS;
     work(520);
-    assertThat(throttle.rest(now)).isEqualTo(Duration.ofMillis(80));
+    assertThat(throttle.requiredPause(now)).isEqualTo(Duration.ofMillis(80));
   }
 
   @Test
   void waitingForTheProcessor_isNoWork() {
-    throttle.worked(now, 700 * MS, now + 5000 * MS);
+    throttle.recordPass(now, 700 * MS, now + 5000 * MS);
     now += 5000 * MS;
-    assertThat(throttle.rest(now)).isEqualTo(Duration.ofMillis(800));
+    assertThat(throttle.requiredPause(now)).isEqualTo(Duration.ofMillis(800));
   }
 
   /** Whatever a pass takes, a stream of changes gets a fifth of the time. */
@@ -61,17 +61,17 @@ class CpuThrottleTest {
       long at = 0;
       long worked = 0;
       while (at < 300_000 * MS) {
-        busy.worked(at, pass * MS, at + pass * MS);
+        busy.recordPass(at, pass * MS, at + pass * MS);
         worked += pass * MS;
         at += pass * MS;
-        at += Math.max(MS / 10, busy.rest(at).toNanos());
+        at += Math.max(MS / 10, busy.requiredPause(at).toNanos());
       }
       assertThat((double) worked / at).as("passes of %d ms", pass).isBetween(0.14, 0.21);
     }
   }
 
   private void work(int millis) {
-    throttle.worked(now, millis * MS, now + millis * MS);
+    throttle.recordPass(now, millis * MS, now + millis * MS);
     now += millis * MS;
   }
 }

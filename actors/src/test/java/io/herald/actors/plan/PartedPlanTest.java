@@ -136,18 +136,18 @@ class PartedPlanTest {
       Collections.shuffle(parts, new Random(sequence));
       boolean headFirst = sequence % 2 == 0;
       if (headFirst) {
-        assembly.take(
+        assembly.add(
             ReplicatedBytes.PLAN_HEAD.read(ReplicatedBytes.PLAN_HEAD.write(parted.head())));
       }
       for (int part : parts) {
         assertThat(assembly.planAfter(new PlanVersion(1, sequence - 1))).isEmpty();
-        assembly.take(
+        assembly.add(
             part,
             ReplicatedBytes.PLAN_PART.read(
                 ReplicatedBytes.PLAN_PART.write(parted.parts().get(part))));
       }
       if (!headFirst) {
-        assembly.take(
+        assembly.add(
             ReplicatedBytes.PLAN_HEAD.read(ReplicatedBytes.PLAN_HEAD.write(parted.head())));
       }
       assertThat(assembly.planAfter(new PlanVersion(1, sequence - 1))).contains(plan);
@@ -161,9 +161,9 @@ class PartedPlanTest {
     PartedPlan first = PartedPlan.of(plan(1, 1000, 3, 1), Optional.empty());
     PartedPlan second = PartedPlan.of(plan(2, 1000, 3, 7), Optional.of(first));
     PlanAssembly assembly = new PlanAssembly();
-    assembly.take(first.head());
-    IntStream.range(0, first.parts().size()).forEach(i -> assembly.take(i, first.parts().get(i)));
-    assembly.take(second.head());
+    assembly.add(first.head());
+    IntStream.range(0, first.parts().size()).forEach(i -> assembly.add(i, first.parts().get(i)));
+    assembly.add(second.head());
 
     assertThat(assembly.missing()).isEqualTo(second.changed());
     assertThat(assembly.planAfter(PlanVersion.NONE)).isEmpty();
@@ -190,9 +190,9 @@ class PartedPlanTest {
 
   private static void take(PlanAssembly assembly, Plan plan) {
     PartedPlan parted = PartedPlan.of(plan, Optional.empty());
-    assembly.take(parted.head());
+    assembly.add(parted.head());
     for (int i = 0; i < parted.parts().size(); i++) {
-      assembly.take(i, parted.parts().get(i));
+      assembly.add(i, parted.parts().get(i));
     }
   }
 }

@@ -51,7 +51,7 @@ class CheckMappingTest {
                 List.of(new ProbeTarget(IpAddress.parse("192.0.2.9"), 80, Set.of("a"))));
     PlanAssembly assembly = new PlanAssembly();
 
-    assembly.take(
+    assembly.add(
         ProtoMapping.fromProto(ProtoMapping.toProto(PartedPlan.of(plan, Optional.empty()).head())));
 
     assertThat(assembly.planAfter(PlanVersion.NONE)).contains(plan);

@@ -119,7 +119,7 @@ class HeraldSerializerTest {
                 Optional.of(NodeFailure.of(NodeFailure.Check.FORWARDING)),
                 List.of(new FailedPath("b", "eth0", IpFamily.IPV6, true))),
         new SpeakerReport("k8s-node", new Lane("192.168.1.12:7946#42"), List.of(), false, -5),
-        new Claims(List.of(CLAIM.doubted(true))),
+        new Claims(List.of(CLAIM.markedInDoubt(true))),
         new Announced(List.of(CLAIM, new Claim(V6, "k8s-node", 2, false))),
         Plan.of(new PlanVersion(3, 14), List.of(ASSIGNMENT.retiring(true)), List.of()),
         PlanPublished.NOTICE,

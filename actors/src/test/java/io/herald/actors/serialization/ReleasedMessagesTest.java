@@ -105,11 +105,11 @@ class ReleasedMessagesTest {
     assertThat(small.version()).isEqualTo(VERSION);
     assertThat(small.pools())
         .containsExactly(IpRange.parse("192.168.1.210-192.168.1.220"), IpRange.parse("fd00::/64"));
-    assertAssignment(release, small.only().orElseThrow().assignments().get(0));
+    assertAssignment(release, small.singlePart().orElseThrow().assignments().get(0));
 
     PartedPlan.Head large = value(release, "PlanHeadOfParts", ReplicatedBytes.PLAN_HEAD);
     assertThat(large.parts()).containsExactly(new PlanVersion(3, 12), VERSION);
-    assertThat(large.only()).isEmpty();
+    assertThat(large.singlePart()).isEmpty();
 
     PartedPlan.Part part = value(release, "PlanPart", ReplicatedBytes.PLAN_PART);
     assertThat(part.version()).isEqualTo(new PlanVersion(3, 12));
@@ -212,7 +212,7 @@ class ReleasedMessagesTest {
     assertThat(claim.address()).isEqualTo(ADDRESS);
     assertThat(claim.node()).isEqualTo("n1");
     assertThat(claim.epoch()).isEqualTo(7);
-    assertThat(List.of(claim.provisional(), claim.doubtful())).containsOnly(true);
+    assertThat(List.of(claim.provisional(), claim.inDoubt())).containsOnly(true);
 
     List<Claim> claims = message(release, "C1", TakeoverCommand.Claims.class).claims();
     assertThat(claims).hasSize(2).startsWith(claim);

@@ -60,7 +60,7 @@ final class AdditionalAddresses {
     }
     List<IpAddress> requested = subject.request().addresses();
     if (!requested.isEmpty() && current.containsAll(requested)) {
-      return subject.having(current.stream().filter(requested::contains).toList());
+      return subject.withAddresses(current.stream().filter(requested::contains).toList());
     }
     Set<IpFamily> families = families(subject.service().clusterIps());
     Map<IpFamily, IpAddress> first = new EnumMap<>(IpFamily.class);
@@ -71,7 +71,7 @@ final class AdditionalAddresses {
     current.stream()
         .filter(address -> families.contains(address.family()))
         .forEach(address -> first.putIfAbsent(address.family(), address));
-    return subject.having(current.stream().filter(first::containsValue).toList());
+    return subject.withAddresses(current.stream().filter(first::containsValue).toList());
   }
 
   /**
@@ -80,26 +80,26 @@ final class AdditionalAddresses {
    * @param subject the Service with all its addresses
    * @param held its primary addresses, which are from {@code pool}
    */
-  List<IpAddress> kept(Subject subject, List<IpAddress> held, String pool) {
+  List<IpAddress> retainedAddresses(Subject subject, List<IpAddress> held, String pool) {
     int max = max(subject.service());
     if (max == 1) {
       return held;
     }
-    List<IpAddress> kept = new ArrayList<>(held);
+    List<IpAddress> retained = new ArrayList<>(held);
     for (IpAddress address : subject.current()) {
-      if (!kept.contains(address)
-          && hasRoom(subject, kept, address, max)
+      if (!retained.contains(address)
+          && hasRoom(subject, retained, address, max)
           && pool(subject.service(), address).filter(pool::equals).isPresent()) {
-        kept.add(address);
+        retained.add(address);
       }
     }
-    if (kept.size() == held.size()) {
+    if (retained.size() == held.size()) {
       return held;
     }
     List<IpAddress> ordered = new ArrayList<>(subject.current());
-    ordered.retainAll(kept);
-    kept.removeAll(ordered);
-    ordered.addAll(0, kept);
+    ordered.retainAll(retained);
+    retained.removeAll(ordered);
+    ordered.addAll(0, retained);
     return ordered;
   }
 
@@ -109,11 +109,13 @@ final class AdditionalAddresses {
       return 1;
     }
     // An invalid annotation must not remove any address.
-    return Annotations.addresses(service).isEmpty() ? 1 : wanted(service).orElse(MAX_ADDRESSES);
+    return Annotations.addresses(service).isEmpty()
+        ? 1
+        : requestedCount(service).orElse(MAX_ADDRESSES);
   }
 
   /** Returns the requested number of addresses; empty if the annotation is missing or invalid. */
-  static Optional<Integer> wanted(Service service) {
+  static Optional<Integer> requestedCount(Service service) {
     return Annotations.addresses(service)
         .filter(text -> text.matches("[0-9]{1,3}"))
         .map(Integer::valueOf)
@@ -123,7 +125,7 @@ final class AdditionalAddresses {
   /** The {@link Search} for additional addresses that the Service requests explicitly. */
   void addRequested(Subject subject, List<IpAddress> held, String pool, Consumer<IpAddress> take) {
     Service service = subject.service();
-    for (IpAddress address : lacking(subject, held)) {
+    for (IpAddress address : missingAddresses(subject, held)) {
       if (gate != MultiAddressGate.ALLOW) {
         warn(service, "Herald does not assign %s yet; %s".formatted(address, UPDATE_ADVICE));
         continue;
@@ -150,7 +152,7 @@ final class AdditionalAddresses {
   }
 
   /** Returns the requested additional addresses that are missing. No others replace them. */
-  private static List<IpAddress> lacking(Subject subject, List<IpAddress> held) {
+  private static List<IpAddress> missingAddresses(Subject subject, List<IpAddress> held) {
     return subject.request().additional().stream()
         .filter(address -> !held.contains(address))
         .toList();
@@ -159,18 +161,18 @@ final class AdditionalAddresses {
   /** The {@link Search} for additional addresses that Herald may choose. */
   void add(Subject subject, List<IpAddress> held, String pool, Consumer<IpAddress> take) {
     Service service = subject.service();
-    Optional<Integer> wanted = wanted(service);
-    if (wanted.isEmpty()) {
+    Optional<Integer> count = requestedCount(service);
+    if (count.isEmpty()) {
       Annotations.addresses(service).ifPresent(text -> warnOfInvalidCount(service, text));
       return;
     }
     for (IpFamily family : families(held)) {
       long present = count(held, family);
-      long reserved = count(lacking(subject, held), family);
-      while (present + reserved < wanted.get()) {
+      long reserved = count(missingAddresses(subject, held), family);
+      while (present + reserved < count.get()) {
         Optional<IpAddress> next = next(subject, family, pool);
         if (next.isEmpty()) {
-          warnOfShortage(service, family, present, wanted.get(), pool);
+          warnOfShortage(service, family, present, count.get(), pool);
           break;
         }
         take.accept(next.get());
@@ -195,13 +197,13 @@ final class AdditionalAddresses {
   }
 
   private void warnOfShortage(
-      Service service, IpFamily family, long present, int wanted, String pool) {
+      Service service, IpFamily family, long present, int count, String pool) {
     warn(
         service,
         "metadata.annotations.%s asks for %d addresses, and the Service has %d of %s; %s"
             .formatted(
                 Annotations.ADDRESSES,
-                wanted,
+                count,
                 present,
                 family,
                 gate == MultiAddressGate.ALLOW
@@ -214,16 +216,16 @@ final class AdditionalAddresses {
   }
 
   private Optional<String> pool(Service service, IpAddress address) {
-    return chooser.judge(service, List.of(address)) instanceof Choice.Found found
+    return chooser.checkAddresses(service, List.of(address)) instanceof Choice.Found found
         ? Optional.of(found.pool())
         : Optional.empty();
   }
 
   private static boolean hasRoom(
       Subject subject, List<IpAddress> held, IpAddress address, int max) {
-    List<IpAddress> lacking = lacking(subject, held);
+    List<IpAddress> missing = missingAddresses(subject, held);
     long present = count(held, address.family());
-    long reserved = lacking.contains(address) ? 0 : count(lacking, address.family());
+    long reserved = missing.contains(address) ? 0 : count(missing, address.family());
     return present > 0 && present + reserved < max;
   }
 

@@ -23,12 +23,12 @@ final class AddressChooser {
   private static final String POOL_ANNOTATION = Annotations.PREFIX + Annotations.ADDRESS_POOL;
 
   private final PoolIndex pools;
-  private final PendingPools pending;
+  private final PendingPools pendingPools;
   private final AddressTable table;
 
-  AddressChooser(PoolIndex pools, PendingPools pending, AddressTable table) {
+  AddressChooser(PoolIndex pools, PendingPools pendingPools, AddressTable table) {
     this.pools = pools;
-    this.pending = pending;
+    this.pendingPools = pendingPools;
     this.table = table;
   }
 
@@ -38,7 +38,7 @@ final class AddressChooser {
     if (!(choice instanceof Choice.None none)) {
       return choice;
     }
-    return pending.isSoon() ? new Choice.Later() : pending.explain(none, request);
+    return pendingPools.isSoon() ? new Choice.Later() : pendingPools.explain(none, request);
   }
 
   private Choice chooseInActivePools(Service service, Request request, Stack stack) {
@@ -86,11 +86,11 @@ final class AddressChooser {
   }
 
   /** Checks whether {@code service}, which has exactly these addresses, may keep them. */
-  Choice judge(Service service, List<IpAddress> addresses) {
-    return judge(service, addresses, true);
+  Choice checkAddresses(Service service, List<IpAddress> addresses) {
+    return checkAddresses(service, addresses, true);
   }
 
-  private Choice judge(Service service, List<IpAddress> addresses, boolean has) {
+  private Choice checkAddresses(Service service, List<IpAddress> addresses, boolean has) {
     Optional<AddressPool> pool = pools.owning(addresses);
     if (pool.isEmpty()) {
       return new Choice.None(
@@ -143,7 +143,7 @@ final class AddressChooser {
           requested + " does not match the ipFamily of the service",
           "ask for one address of each of spec.ipFamilies in " + WHERE_REQUESTED);
     }
-    Choice choice = judge(service, wanted, false);
+    Choice choice = checkAddresses(service, wanted, false);
     if (choice instanceof Choice.Found found
         && request.pool().isPresent()
         && !request.pool().get().equals(found.pool())) {
@@ -152,7 +152,7 @@ final class AddressChooser {
           requested + " is not compatible with requested address pool " + request.pool().get(),
           "ask for an address of that pool, or remove the annotation " + POOL_ANNOTATION);
     }
-    if (choice instanceof Choice.Found && !pending.allows(service, wanted, request.pool())) {
+    if (choice instanceof Choice.Found && !pendingPools.allows(service, wanted, request.pool())) {
       return new Choice.None(
           Cause.OUTSIDE_POOLS,
           Texts.quoted(wanted) + " is not allowed in config",
@@ -193,7 +193,7 @@ final class AddressChooser {
 
   private Optional<Choice.Found> find(
       Service service, Request request, AddressPool pool, Stack stack) {
-    return pending.remainingParts(pool, service, request.pool()).stream()
+    return pendingPools.remainingParts(pool, service, request.pool()).stream()
         .flatMap(part -> find(service, part, stack).stream())
         .findFirst();
   }

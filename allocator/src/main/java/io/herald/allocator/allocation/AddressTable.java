@@ -63,7 +63,7 @@ final class AddressTable {
   }
 
   private final Map<IpAddress, Use> uses = new HashMap<>();
-  private final Map<SharingKey, SharedAddresses> shared = new HashMap<>();
+  private final Map<SharingKey, SharedAddresses> sharedAddresses = new HashMap<>();
   private final Map<IpRange, Cursor> cursors = new HashMap<>();
   private final Map<IpAddress, Occupant> quarantined;
 
@@ -152,12 +152,13 @@ final class AddressTable {
   }
 
   /** Records the use without checking whether it is allowed. */
-  void take(IpAddress address, ServiceKey service, SharingKey key, Collection<ServicePort> ports) {
+  void reserve(
+      IpAddress address, ServiceKey service, SharingKey key, Collection<ServicePort> ports) {
     Use use = uses.computeIfAbsent(address, unused -> new Use());
     use.services.put(service, key);
     ports.forEach(port -> use.ports.putIfAbsent(port, service));
     if (key.isShareable()) {
-      shared.computeIfAbsent(key, unused -> new SharedAddresses()).add(address);
+      sharedAddresses.computeIfAbsent(key, unused -> new SharedAddresses()).add(address);
     }
   }
 
@@ -189,7 +190,7 @@ final class AddressTable {
       Optional<IpAddress> free,
       SharingKey key,
       Set<ServicePort> ports) {
-    SharedAddresses candidates = shared.get(key);
+    SharedAddresses candidates = sharedAddresses.get(key);
     return candidates == null
         ? Optional.empty()
         : candidates.first(

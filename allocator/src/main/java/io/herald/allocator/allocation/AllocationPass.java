@@ -30,8 +30,8 @@ final class AllocationPass {
   private final AddressTable table;
   private final AddressChooser chooser;
   private final EventRecorder events;
-  private final ForeignAddresses foreign;
-  private final AdditionalAddresses additional;
+  private final ForeignAddresses foreignAddresses;
+  private final AdditionalAddresses additionalAddresses;
 
   private final Map<ServiceKey, Holding> holdings = new HashMap<>();
   private final Map<ServiceKey, Decision> decisions = new HashMap<>();
@@ -50,28 +50,28 @@ final class AllocationPass {
     pools = new PoolIndex(configuration.pools(), snapshot.namespaceLabels());
     table = new AddressTable(settings.quarantined());
     chooser = new AddressChooser(pools, new PendingPools(snapshot), table);
-    events = new EventRecorder(ledger.published(), settings.node());
-    foreign = new ForeignAddresses(settings, chooser, table, events);
-    additional = new AdditionalAddresses(settings.gate(), chooser, events);
+    events = new EventRecorder(ledger.publishedEvents(), settings.node());
+    foreignAddresses = new ForeignAddresses(settings, chooser, table, events);
+    additionalAddresses = new AdditionalAddresses(settings.gate(), chooser, events);
   }
 
   AllocationResult run() {
-    List<Subject> ours = new ArrayList<>();
+    List<Subject> managedServices = new ArrayList<>();
     List<Service> others = new ArrayList<>();
     for (Service service : snapshot.services().values()) {
       if (!service.loadBalancer()) {
         clearFormer(service);
       } else if (Allocation.isOurs(service, settings.loadBalancerClass())) {
-        ours.add(Subject.of(service, ledger));
+        managedServices.add(Subject.of(service, ledger));
       } else {
         others.add(service);
       }
     }
-    ours.sort(Subject.ORDER);
-    decide(ours, others);
-    ours.forEach(this::warnOfUnread);
-    ours.forEach(this::finish);
-    Ledger next = new Ledger(holdings, decisions, events.published(), foreign.announced());
+    managedServices.sort(Subject.ORDER);
+    decide(managedServices, others);
+    managedServices.forEach(this::warnOfUnread);
+    managedServices.forEach(this::finish);
+    Ledger next = new Ledger(holdings, decisions, events.published(), foreignAddresses.announced());
     return new AllocationResult(
         next,
         writes,
@@ -79,20 +79,20 @@ final class AllocationPass {
         next.held(),
         adopted,
         unassigned,
-        foreign.announced(),
-        foreign.refused());
+        foreignAddresses.announced(),
+        foreignAddresses.refusalReasons());
   }
 
   /** Keeps existing addresses first, then allocates new ones, and additional ones last. */
-  private void decide(List<Subject> ours, List<Service> others) {
+  private void decide(List<Subject> managedServices, List<Service> others) {
     List<Subject> kept = new ArrayList<>();
     List<Subject> waiting = new ArrayList<>();
-    for (Subject subject : ours) {
+    for (Subject subject : managedServices) {
       if (subject.priority() == Subject.Priority.IN_FLIGHT) {
         keepInFlight(subject);
       } else if (stack(subject).isPresent()) {
         warnOfStatus(subject);
-        (adopt(additional.first(subject)) ? kept : waiting).add(subject);
+        (adopt(additionalAddresses.first(subject)) ? kept : waiting).add(subject);
       }
     }
     // This comes after adoption, so that no Service loses its only address to an additional one.
@@ -101,7 +101,7 @@ final class AllocationPass {
     others.stream()
         .filter(service -> !Annotations.announcesForeign(service))
         .forEach(this::reserveForeign);
-    foreign.take(snapshot.services().values(), holdings, ledger.foreign());
+    foreignAddresses.reserve(snapshot.services().values(), holdings, ledger.foreignAddresses());
     others.forEach(this::reserveForeign);
     kept.forEach(this::addMissingFamily);
     waiting.sort(Subject.WAITING_ORDER);
@@ -111,12 +111,12 @@ final class AllocationPass {
     kept.stream()
         .filter(subject -> !subject.request().additional().isEmpty())
         .sorted(Subject.WAITING_ORDER)
-        .forEach(subject -> addAdditional(subject, additional::addRequested));
+        .forEach(subject -> addAdditional(subject, additionalAddresses::addRequested));
     waiting.stream().filter(subject -> !subject.isSpecific()).forEach(this::allocate);
     kept.stream()
         .filter(subject -> Annotations.addresses(subject.service()).isPresent())
         .sorted(Subject.WAITING_ORDER)
-        .forEach(subject -> addAdditional(subject, additional::add));
+        .forEach(subject -> addAdditional(subject, additionalAddresses::add));
   }
 
   private void keepAdditional(Subject subject) {
@@ -125,7 +125,8 @@ final class AllocationPass {
     if (holding == null || holding.addresses().containsAll(subject.current())) {
       return;
     }
-    List<IpAddress> all = additional.kept(subject, holding.addresses(), holding.pool());
+    List<IpAddress> all =
+        additionalAddresses.retainedAddresses(subject, holding.addresses(), holding.pool());
     hold(subject, new Choice.Found(all, holding.pool()));
     for (IpAddress address : subject.current()) {
       if (all.contains(address) && !holding.addresses().contains(address)) {
@@ -143,7 +144,8 @@ final class AllocationPass {
     for (IpAddress address : subject.current()) {
       if (holding != null
           && !holding.addresses().contains(address)
-          && chooser.judge(subject.service(), List.of(address)) instanceof Choice.None none) {
+          && chooser.checkAddresses(subject.service(), List.of(address))
+              instanceof Choice.None none) {
         reportLoss(subject, none);
       }
     }
@@ -270,7 +272,7 @@ final class AllocationPass {
     if (current.isEmpty() || !hasRightFamilies(subject)) {
       return false;
     }
-    Choice choice = chooser.judge(service, current);
+    Choice choice = chooser.checkAddresses(service, current);
     if (choice instanceof Choice.None none) {
       reportLoss(subject, none);
       return false;
@@ -297,7 +299,7 @@ final class AllocationPass {
       return;
     }
     String occupied = table.occupied(address).orElseThrow();
-    if (occupant.get().additional()) {
+    if (occupant.get().secondaryAddress()) {
       warn(
           subject,
           "AddressConflict",
@@ -350,7 +352,7 @@ final class AllocationPass {
   private void reserveForeign(Service service) {
     for (IpAddress address : service.ingress()) {
       if (!table.isUsed(address)) {
-        table.take(address, service.key(), SharingKey.NONE, List.of());
+        table.reserve(address, service.key(), SharingKey.NONE, List.of());
       }
     }
   }
@@ -421,7 +423,7 @@ final class AllocationPass {
     Holding holding = Holding.of(service, found.addresses(), found.pool());
     holdings.put(subject.key(), holding);
     for (IpAddress address : found.addresses()) {
-      table.take(address, subject.key(), holding.sharing(), service.ports());
+      table.reserve(address, subject.key(), holding.sharing(), service.ports());
     }
   }
 

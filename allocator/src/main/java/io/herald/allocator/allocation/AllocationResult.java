@@ -16,34 +16,35 @@ import java.util.stream.Stream;
  *
  * @param ledger the ledger for the next pass
  * @param events the events to publish now
- * @param held the addresses of each Service, whether its status shows them yet or not
- * @param adopted the held addresses that were in a status before this allocator knew them
+ * @param addressesByService the addresses of each Service, whether its status shows them yet or not
+ * @param adoptedAddresses the held addresses that were in a status before this allocator knew them
  * @param unassigned the reason for each managed Service that has no address
- * @param foreign addresses from other controllers and {@code externalIPs} that Herald announces
+ * @param foreignAddresses other controllers' addresses and {@code externalIPs} that Herald
+ *     announces
  * @param foreignRefused the reasons why other foreign addresses are not announced
  */
 public record AllocationResult(
     Ledger ledger,
     List<StatusUpdate> writes,
     List<Event> events,
-    Map<ServiceKey, List<IpAddress>> held,
-    Set<IpAddress> adopted,
+    Map<ServiceKey, List<IpAddress>> addressesByService,
+    Set<IpAddress> adoptedAddresses,
     Map<ServiceKey, Unassigned> unassigned,
-    Map<ServiceKey, List<IpAddress>> foreign,
+    Map<ServiceKey, List<IpAddress>> foreignAddresses,
     Map<ServiceKey, String> foreignRefused) {
 
   /** Returns the addresses to announce: the held and the foreign ones. */
   public Map<ServiceKey, List<IpAddress>> announced() {
-    return withForeign(held);
+    return withForeign(addressesByService);
   }
 
   /** Returns the given addresses together with the foreign ones. */
   public Map<ServiceKey, List<IpAddress>> withForeign(Map<ServiceKey, List<IpAddress>> some) {
-    if (foreign.isEmpty()) {
+    if (foreignAddresses.isEmpty()) {
       return some;
     }
     Map<ServiceKey, List<IpAddress>> all = new HashMap<>(some);
-    foreign.forEach(
+    foreignAddresses.forEach(
         (service, addresses) ->
             all.merge(
                 service,
@@ -57,7 +58,7 @@ public record AllocationResult(
     Set<IpAddress> addresses =
         writes.stream().flatMap(update -> update.ingress().stream()).collect(Collectors.toSet());
     Map<ServiceKey, List<IpAddress>> written = new HashMap<>();
-    held.forEach(
+    addressesByService.forEach(
         (service, all) -> {
           if (all.stream().anyMatch(addresses::contains)) {
             written.put(service, all);

@@ -14,14 +14,14 @@ import java.util.Optional;
  * is written again, based on the newer version.
  *
  * @param resourceVersion the version that it is based on
- * @param before the addresses in the status of that version
+ * @param previousIngress the addresses in the status of that version
  * @param ingress the new addresses
  * @param pool the new pool; empty if the status is cleared
  */
 public record Decision(
     String uid,
     String resourceVersion,
-    List<IpAddress> before,
+    List<IpAddress> previousIngress,
     List<IpAddress> ingress,
     Optional<String> pool,
     Write write) {
@@ -33,7 +33,7 @@ public record Decision(
   }
 
   public Decision {
-    before = List.copyOf(before);
+    previousIngress = List.copyOf(previousIngress);
     ingress = List.copyOf(ingress);
   }
 
@@ -48,7 +48,7 @@ public record Decision(
   }
 
   Decision as(Write now) {
-    return new Decision(uid, resourceVersion, before, ingress, pool, now);
+    return new Decision(uid, resourceVersion, previousIngress, ingress, pool, now);
   }
 
   boolean isShownBy(Service service) {
@@ -67,6 +67,8 @@ public record Decision(
 
   /** Whether the decision still applies although the status does not show it yet. */
   boolean stillApplies(Service service) {
-    return uid.equals(service.uid()) && !isShownBy(service) && service.ingress().equals(before);
+    return uid.equals(service.uid())
+        && !isShownBy(service)
+        && service.ingress().equals(previousIngress);
   }
 }

@@ -17,13 +17,13 @@ import java.util.Set;
  */
 final class EventRecorder {
 
-  private final Map<ObjectRef, Set<PublishedEvent>> before;
+  private final Map<ObjectRef, Set<PublishedEvent>> previousEvents;
   private final String node;
   private final Map<ObjectRef, Set<PublishedEvent>> current = new HashMap<>();
   private final List<Event> events = new ArrayList<>();
 
-  EventRecorder(Map<ObjectRef, Set<PublishedEvent>> before, String node) {
-    this.before = before;
+  EventRecorder(Map<ObjectRef, Set<PublishedEvent>> previousEvents, String node) {
+    this.previousEvents = previousEvents;
     this.node = node;
   }
 
@@ -40,12 +40,12 @@ final class EventRecorder {
   }
 
   boolean wasPublished(Service service, PublishedEvent published) {
-    return before.getOrDefault(service.ref(), Set.of()).contains(published);
+    return previousEvents.getOrDefault(service.ref(), Set.of()).contains(published);
   }
 
   /** Carries over the problems of a Service that this pass skips. */
   void unchanged(Service service) {
-    Set<PublishedEvent> published = before.get(service.ref());
+    Set<PublishedEvent> published = previousEvents.get(service.ref());
     if (published != null) {
       current.computeIfAbsent(service.ref(), unused -> new HashSet<>()).addAll(published);
     }
@@ -59,7 +59,7 @@ final class EventRecorder {
   Map<ObjectRef, Set<PublishedEvent>> published() {
     current.forEach(
         (object, now) -> {
-          Set<PublishedEvent> kept = new HashSet<>(before.getOrDefault(object, Set.of()));
+          Set<PublishedEvent> kept = new HashSet<>(previousEvents.getOrDefault(object, Set.of()));
           kept.removeIf(
               published ->
                   now.stream().noneMatch(other -> other.reason().equals(published.reason())));

@@ -29,7 +29,7 @@ final class ForeignAddresses {
   private final AddressTable table;
   private final EventRecorder events;
   private final Map<ServiceKey, List<IpAddress>> announced = new HashMap<>();
-  private final Map<ServiceKey, String> refused = new HashMap<>();
+  private final Map<ServiceKey, String> refusalReasons = new HashMap<>();
 
   ForeignAddresses(
       AllocationSettings settings,
@@ -46,7 +46,7 @@ final class ForeignAddresses {
    * Reserves the addresses that may be announced. A Service keeps those that it had {@code before};
    * otherwise the oldest Service wins.
    */
-  void take(
+  void reserve(
       Collection<Service> services,
       Map<ServiceKey, Holding> holdings,
       Map<ServiceKey, List<IpAddress>> before) {
@@ -63,7 +63,7 @@ final class ForeignAddresses {
         ServiceKey key = requested.service().key();
         if (before.getOrDefault(key, List.of()).contains(requested.address()) == had
             && (isHeld(holdings.get(key), requested.address())
-                || take(requested.service(), requested.address()))) {
+                || reserve(requested.service(), requested.address()))) {
           granted.add(requested);
         }
       }
@@ -102,8 +102,8 @@ final class ForeignAddresses {
     return addresses;
   }
 
-  private boolean take(Service service, IpAddress address) {
-    Choice choice = chooser.judge(service, List.of(address));
+  private boolean reserve(Service service, IpAddress address) {
+    Choice choice = chooser.checkAddresses(service, List.of(address));
     if (choice instanceof Choice.None none) {
       Unassigned why = Unassigned.of(service, none);
       refuse(
@@ -111,7 +111,7 @@ final class ForeignAddresses {
           "Herald does not announce %s: %s; %s".formatted(address, why.reason(), fix(why)));
       return false;
     }
-    table.take(address, service.key(), SharingKey.of(service), service.ports());
+    table.reserve(address, service.key(), SharingKey.of(service), service.ports());
     return true;
   }
 
@@ -131,14 +131,14 @@ final class ForeignAddresses {
 
   private void refuse(Service service, String why) {
     events.persistent(service, Event.Type.WARNING, "ForeignAddressRefused", why);
-    refused.merge(service.key(), why, (one, other) -> one + "; " + other);
+    refusalReasons.merge(service.key(), why, (one, other) -> one + "; " + other);
   }
 
   Map<ServiceKey, List<IpAddress>> announced() {
     return announced;
   }
 
-  Map<ServiceKey, String> refused() {
-    return refused;
+  Map<ServiceKey, String> refusalReasons() {
+    return refusalReasons;
   }
 }

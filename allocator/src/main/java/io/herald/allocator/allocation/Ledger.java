@@ -19,14 +19,13 @@ import java.util.Set;
  *
  * @param holdings the addresses of each Service, including those that are being written
  * @param decisions statuses that the watch does not show yet
- * @param published the persistent problems that were already published, by Service
- * @param foreign the foreign addresses that are announced for each Service
+ * @param publishedEvents the persistent problems that were already published, by Service
  */
 public record Ledger(
     Map<ServiceKey, Holding> holdings,
     Map<ServiceKey, Decision> decisions,
-    Map<ObjectRef, Set<PublishedEvent>> published,
-    Map<ServiceKey, List<IpAddress>> foreign) {
+    Map<ObjectRef, Set<PublishedEvent>> publishedEvents,
+    Map<ServiceKey, List<IpAddress>> foreignAddresses) {
 
   public static final Ledger EMPTY = new Ledger(Map.of(), Map.of(), Map.of(), Map.of());
 
@@ -46,11 +45,8 @@ public record Ledger(
     return new Ledger(Map.of(), Map.of(), Map.of(), planned);
   }
 
-  /**
-   * Records the result of a write. Conflicts and deleted Services are ignored, since the watch is
-   * about to show them.
-   */
-  public Ledger ended(StatusUpdate update, StatusResult result) {
+  /** Records a write's result, except conflicts and deletions, which the watch will show. */
+  public Ledger withWriteResult(StatusUpdate update, StatusResult result) {
     ServiceKey key = update.service().key();
     Decision decision = Decision.of(update);
     boolean written = result instanceof StatusResult.Written;
@@ -60,7 +56,7 @@ public record Ledger(
     }
     Map<ServiceKey, Decision> changed = new HashMap<>(decisions);
     changed.put(key, decision.as(written ? Decision.Write.DONE : Decision.Write.FAILED));
-    return new Ledger(holdings, changed, published, foreign);
+    return new Ledger(holdings, changed, publishedEvents, foreignAddresses);
   }
 
   public Map<ServiceKey, List<IpAddress>> held() {
@@ -78,9 +74,9 @@ public record Ledger(
     decisions.forEach(
         (key, decision) -> {
           if (decision.write() != Decision.Write.DONE) {
-            List<IpAddress> shown = snapshot.services().get(key).ingress();
+            List<IpAddress> statusAddresses = snapshot.services().get(key).ingress();
             named.computeIfPresent(
-                key, (same, all) -> all.stream().filter(shown::contains).toList());
+                key, (same, all) -> all.stream().filter(statusAddresses::contains).toList());
           }
         });
     return named;

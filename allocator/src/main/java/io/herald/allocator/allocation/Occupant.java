@@ -9,10 +9,10 @@ import java.util.Optional;
  *
  * @param mac its hardware address; empty for a node whose speaker has not reported it
  * @param node the node's name; empty for another host
- * @param additional whether this is not the node's own main address, but one that a program such as
- *     keepalived has put on an interface
+ * @param secondaryAddress whether this is not the node's own main address, but one that a program
+ *     such as keepalived has put on an interface
  */
-public record Occupant(Optional<MacAddress> mac, Optional<String> node, boolean additional) {
+public record Occupant(Optional<MacAddress> mac, Optional<String> node, boolean secondaryAddress) {
 
   /** Creates an occupant that is another host, or a node whose main address this is. */
   public Occupant(Optional<MacAddress> mac, Optional<String> node) {

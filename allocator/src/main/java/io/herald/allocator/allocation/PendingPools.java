@@ -19,16 +19,16 @@ final class PendingPools {
   private static final Set<String> SOURCES = Set.of("IPAddressPool", "ConfigMap");
 
   private final Optional<PoolIndex> successor;
-  private final boolean soon;
-  private final List<AddressPool> refused;
+  private final boolean activatesSoon;
+  private final List<AddressPool> rejectedPools;
   private final List<ConfigurationProblem> problems;
 
   PendingPools(ClusterSnapshot snapshot) {
     PendingConfiguration pending = snapshot.pending();
     successor =
         pending.successor().map(next -> new PoolIndex(next.pools(), snapshot.namespaceLabels()));
-    soon = pending.soon();
-    refused = pending.refused();
+    activatesSoon = pending.activatesSoon();
+    rejectedPools = pending.rejectedPools();
     problems =
         snapshot.problems().stream()
             .filter(problem -> problem.isInvalidating())
@@ -38,7 +38,7 @@ final class PendingPools {
 
   /** Whether another configuration is about to become active. */
   boolean isSoon() {
-    return soon;
+    return activatesSoon;
   }
 
   /** Returns the parts of {@code pool} that remain valid for the Service after the change. */
@@ -65,7 +65,7 @@ final class PendingPools {
       return none;
     }
     Optional<AddressPool> wanted =
-        refused.stream().filter(pool -> isWanted(pool, request)).findFirst();
+        rejectedPools.stream().filter(pool -> isWanted(pool, request)).findFirst();
     ConfigurationProblem problem =
         problems.stream()
             .filter(one -> wanted.filter(pool -> isOf(one, pool)).isPresent())

@@ -10,10 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/**
- * Explains for each pool whether it could serve one Service, by the rules of {@link
- * AddressChooser}.
- */
+/** Explains whether each pool could serve a Service, by the rules of {@link AddressChooser}. */
 final class PoolChecker {
 
   private final PoolIndex pools;
@@ -37,7 +34,7 @@ final class PoolChecker {
           Service holder = snapshot.services().get(key);
           if (holder != null && !key.equals(service.key())) {
             SharingKey sharing = SharingKey.of(holder);
-            addresses.forEach(address -> table.take(address, key, sharing, holder.ports()));
+            addresses.forEach(address -> table.reserve(address, key, sharing, holder.ports()));
           }
         });
     chooser = new AddressChooser(this.pools, new PendingPools(snapshot), table);

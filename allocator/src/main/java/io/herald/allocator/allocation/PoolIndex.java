@@ -25,7 +25,7 @@ public final class PoolIndex {
 
   private final Map<String, AddressPool> byName = new HashMap<>();
   private final NavigableMap<IpAddress, Part> byFirstAddress = new TreeMap<>();
-  private final List<AddressPool> automatic;
+  private final List<AddressPool> autoAssignPools;
   private final Map<String, Map<String, String>> namespaceLabels;
 
   /** Indexes pools with disjoint ranges; {@code namespaceLabels} is keyed by namespace. */
@@ -35,7 +35,7 @@ public final class PoolIndex {
       byName.put(pool.name(), pool);
       pool.ranges().forEach(range -> byFirstAddress.put(range.first(), new Part(range, pool)));
     }
-    automatic =
+    autoAssignPools =
         pools.stream()
             .filter(AddressPool::autoAssign)
             .sorted(
@@ -95,7 +95,7 @@ public final class PoolIndex {
       IpAddress below = byFirstAddress.floorKey(range.first());
       IpAddress from = below == null ? range.first() : below;
       for (Part part : byFirstAddress.subMap(from, true, range.last(), true).values()) {
-        if (part.range().overlaps(range) && gives(part.pool(), service, requested)) {
+        if (part.range().overlaps(range) && mayAllocate(part.pool(), service, requested)) {
           common
               .computeIfAbsent(part.pool(), unused -> new ArrayList<>())
               .add(part.range().intersection(range));
@@ -115,13 +115,13 @@ public final class PoolIndex {
         .toList();
   }
 
-  private boolean gives(AddressPool pool, Service service, Optional<String> requested) {
+  private boolean mayAllocate(AddressPool pool, Service service, Optional<String> requested) {
     return isFor(pool, service) && requested.map(pool.name()::equals).orElse(pool.autoAssign());
   }
 
   /** Returns the auto-assign pools that allow {@code service}, in the order to try them. */
   Stream<AddressPool> automaticFor(Service service) {
-    return automatic.stream().filter(pool -> isFor(pool, service));
+    return autoAssignPools.stream().filter(pool -> isFor(pool, service));
   }
 
   boolean isFor(AddressPool pool, Service service) {

@@ -36,11 +36,11 @@ public record PoolUsage(
         pool.name(),
         count(pool, inUse, IpFamily.IPV4),
         count(pool, inUse, IpFamily.IPV6),
-        left(pool, taken, IpFamily.IPV4),
-        left(pool, taken, IpFamily.IPV6));
+        availableCount(pool, taken, IpFamily.IPV4),
+        availableCount(pool, taken, IpFamily.IPV6));
   }
 
-  private static long left(AddressPool pool, Set<IpAddress> taken, IpFamily family) {
+  private static long availableCount(AddressPool pool, Set<IpAddress> taken, IpFamily family) {
     return saturated(size(pool, family).subtract(BigInteger.valueOf(count(pool, taken, family))));
   }
 

@@ -93,7 +93,7 @@ record Request(
               .mapToLong(family -> AdditionalAddresses.count(addresses, family))
               .max()
               .orElseThrow();
-      if (named > AdditionalAddresses.wanted(service).orElse(0)) {
+      if (named > AdditionalAddresses.requestedCount(service).orElse(0)) {
         return invalid(
             "%s names %d addresses of one family".formatted(ANNOTATION, named),
             "ask for at least as many in " + Annotations.ADDRESSES + ", or name fewer",

@@ -78,8 +78,7 @@ record Subject(Service service, Request request, List<IpAddress> current, Priori
         : Priority.CHANGED;
   }
 
-  /** Returns a copy with only the given addresses. */
-  Subject having(List<IpAddress> some) {
+  Subject withAddresses(List<IpAddress> some) {
     return new Subject(service, request, some, priority);
   }
 

@@ -28,15 +28,15 @@ public final class LocalTraffic {
   /** A health check of a node's kube-proxy, at the Service's {@code healthCheckNodePort}. */
   public record ProxyCheck(ServiceKey service, String node, String host, int port) {}
 
-  private final Map<ServiceKey, Set<String>> verified = new HashMap<>();
-  private final Map<ProxyCheck, Long> open = new HashMap<>();
+  private final Map<ServiceKey, Set<String>> verifiedNodes = new HashMap<>();
+  private final Map<ProxyCheck, Long> pendingChecks = new HashMap<>();
   private boolean initialized;
 
   /**
    * Updates the state from a snapshot and returns the new checks to run. Pods that are ready in the
    * first snapshot are assumed to be known to their kube-proxy.
    */
-  public List<ProxyCheck> see(
+  public List<ProxyCheck> update(
       ClusterSnapshot now, Map<String, SpeakerReport> speakers, long nanos) {
     Set<ServiceKey> local = new HashSet<>();
     List<ProxyCheck> checks = new ArrayList<>();
@@ -44,7 +44,7 @@ public final class LocalTraffic {
       if (service.localTrafficOnly() && service.healthCheckNodePort() != 0) {
         Set<String> nodes = now.endpointsOf(service.key()).readyNodes();
         local.add(service.key());
-        Set<String> known = verified.computeIfAbsent(service.key(), key -> new HashSet<>());
+        Set<String> known = verifiedNodes.computeIfAbsent(service.key(), key -> new HashSet<>());
         if (!initialized) {
           known.addAll(nodes);
         }
@@ -59,16 +59,17 @@ public final class LocalTraffic {
       }
     }
     initialized = true;
-    verified.keySet().retainAll(local);
+    verifiedNodes.keySet().retainAll(local);
     // A node stays verified while it has any serving pod, for example during a rollout.
-    verified.forEach((service, nodes) -> nodes.retainAll(now.endpointsOf(service).servingNodes()));
-    open.keySet().retainAll(checks);
-    return checks.stream().filter(each -> open.putIfAbsent(each, nanos) == null).toList();
+    verifiedNodes.forEach(
+        (service, nodes) -> nodes.retainAll(now.endpointsOf(service).servingNodes()));
+    pendingChecks.keySet().retainAll(checks);
+    return checks.stream().filter(each -> pendingChecks.putIfAbsent(each, nanos) == null).toList();
   }
 
   /** Handles the result of a check; returns false if the check has to be repeated. */
   public boolean answered(ProxyCheck check, boolean serves, long nanos) {
-    Long since = open.get(check);
+    Long since = pendingChecks.get(check);
     if (since == null) {
       return true;
     }
@@ -79,7 +80,7 @@ public final class LocalTraffic {
     if (!serves) {
       // The Service's other checks that began no later have timed out too. Waiting for their next
       // results would briefly move the address away from their nodes.
-      List.copyOf(open.entrySet()).stream()
+      List.copyOf(pendingChecks.entrySet()).stream()
           .filter(other -> other.getKey().service().equals(check.service()))
           .filter(other -> other.getValue() - since <= 0)
           .forEach(other -> markVerified(other.getKey()));
@@ -88,17 +89,17 @@ public final class LocalTraffic {
   }
 
   private void markVerified(ProxyCheck check) {
-    open.remove(check);
-    verified.computeIfAbsent(check.service(), key -> new HashSet<>()).add(check.node());
+    pendingChecks.remove(check);
+    verifiedNodes.computeIfAbsent(check.service(), key -> new HashSet<>()).add(check.node());
   }
 
   /** Removes the endpoints on nodes that are not verified yet, unless no others would remain. */
   public ClusterSnapshot withoutUnverified(ClusterSnapshot now) {
-    if (open.isEmpty()) {
+    if (pendingChecks.isEmpty()) {
       return now;
     }
     Map<ServiceKey, Endpoints> endpoints = new HashMap<>(now.endpoints());
-    for (ProxyCheck check : open.keySet()) {
+    for (ProxyCheck check : pendingChecks.keySet()) {
       endpoints.computeIfPresent(check.service(), (service, all) -> without(check.node(), all));
     }
     endpoints.replaceAll(

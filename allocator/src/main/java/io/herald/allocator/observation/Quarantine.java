@@ -27,7 +27,7 @@ public final class Quarantine {
 
   private final LongSupplier nanoTime;
   private final Duration duration;
-  private final Map<IpAddress, Entry> held = new HashMap<>();
+  private final Map<IpAddress, Entry> entries = new HashMap<>();
   private final NodeAddresses nodes;
   private Map<IpAddress, Occupant> ofNodes = Map.of();
 
@@ -42,7 +42,7 @@ public final class Quarantine {
 
   /** Records that another host was seen using the address. */
   public void add(IpAddress address, Occupant holder) {
-    if (held.put(address, new Entry(holder, nanoTime.getAsLong())) == null) {
+    if (entries.put(address, new Entry(holder, nanoTime.getAsLong())) == null) {
       log.atWarn().addKeyValue("address", address).addKeyValue("holder", holder).log("quarantined");
     }
   }
@@ -51,7 +51,7 @@ public final class Quarantine {
    * Updates the nodes' addresses that are in a pool. A single-node cluster is exempt, since it
    * often has no other address to allocate (metallb#2700).
    */
-  public void see(ClusterSnapshot now, Collection<SpeakerReport> speakers) {
+  public void update(ClusterSnapshot now, Collection<SpeakerReport> speakers) {
     Map<IpAddress, Occupant> present =
         new HashMap<>(nodes.update(now.nodes(), speakers, nanoTime.getAsLong()));
     List<AddressPool> pools = now.configuration().map(Configuration::pools).orElse(List.of());
@@ -79,9 +79,9 @@ public final class Quarantine {
 
   public Map<IpAddress, Occupant> addresses() {
     long now = nanoTime.getAsLong();
-    held.values().removeIf(entry -> now - entry.since() >= duration.toNanos());
+    entries.values().removeIf(entry -> now - entry.since() >= duration.toNanos());
     Map<IpAddress, Occupant> all = new HashMap<>(ofNodes);
-    held.forEach((address, entry) -> all.put(address, entry.occupant()));
+    entries.forEach((address, entry) -> all.put(address, entry.occupant()));
     return Map.copyOf(all);
   }
 }

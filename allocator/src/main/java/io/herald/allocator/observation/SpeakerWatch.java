@@ -53,14 +53,14 @@ public final class SpeakerWatch {
    *     or were removed from the cluster, without having announced their shutdown
    * @param departed the nodes among those whose speakers are leaving or have left the cluster
    * @param links the interfaces in every report, including those of speakers that have left
-   * @param complete whether every reachable speaker has reported
+   * @param allReported whether every reachable speaker has reported
    */
   public record Live(
       Map<String, SpeakerReport> reports,
       Map<String, SpeakerReport> missingSpeakers,
       Set<String> departed,
       Map<String, List<Link>> links,
-      boolean complete) {
+      boolean allReported) {
 
     public static final Live NONE = new Live(Map.of(), Map.of(), Set.of(), Map.of(), false);
 
@@ -69,7 +69,7 @@ public final class SpeakerWatch {
      * have left the cluster and their hosts are not silent. The second case covers rollouts in
      * large clusters, where a speaker watches only some nodes.
      */
-    public List<SpeakerReport> away(NodeView nodes) {
+    public List<SpeakerReport> missingOnLiveNodes(NodeView nodes) {
       Set<String> silent = nodes.silentHosts();
       return missingSpeakers.values().stream()
           .filter(
@@ -163,9 +163,7 @@ public final class SpeakerWatch {
     return tell();
   }
 
-  /**
-   * Akka may update {@code cluster.state()} after this event arrives, so it is read again later.
-   */
+  /** Akka may update {@code cluster.state()} after this event, so it is read again later. */
   private Behavior<Command> onMembers() {
     timers.startSingleTimer(Members.CHANGED, Timer.RECHECK, Duration.ofSeconds(1));
     return tell();
@@ -211,12 +209,12 @@ public final class SpeakerWatch {
   private Behavior<Command> sweep() {
     Set<Lane> members = members().keySet();
     members.removeAll(unreachable());
-    Set<String> gone =
+    Set<String> departedNodes =
         reports.values().stream()
             .filter(report -> !members.contains(report.lane()))
             .map(SpeakerReport::node)
             .collect(Collectors.toSet());
-    for (String node : departed.forgotten(gone, System.nanoTime())) {
+    for (String node : departed.forgotten(departedNodes, System.nanoTime())) {
       log.atInfo()
           .addKeyValue("node", node)
           .log("forgetting a speaker that left the cluster long ago");

@@ -6,31 +6,30 @@ import io.herald.actors.plan.LinkSelection;
 /**
  * A node that may announce an address.
  *
- * @param outdone whether another can carry the traffic better ({@link
+ * @param hasBetterAlternative whether another can carry the traffic better ({@link
  *     io.herald.actors.plan.Fitness})
- * @param failing whether it fails a check; then every other contender does as well
+ * @param failsCheck whether it fails a check; then every other contender does as well
  * @param notReady see {@link NodeHealth#isNotReady}
- * @param served how many of the Services that share the address it can serve
- * @param ending for how many of those Services it has only terminating pods
- * @param lacking for how many of these it has no ready pod although they prefer one on the same
- *     node
+ * @param servableServices how many of the Services that share the address it can serve
+ * @param terminatingServices for how many of those Services it has only terminating pods
+ * @param servicesWithoutLocalPod how many of them prefer a local pod but have no ready one here
  * @param score the sum of the matching {@code preferredNodeSelectors}
  */
 record Contender(
     String node,
     LinkSelection links,
-    boolean outdone,
-    boolean failing,
+    boolean hasBetterAlternative,
+    boolean failsCheck,
     boolean notReady,
-    Standing standing,
-    int served,
-    int ending,
-    int lacking,
+    Availability availability,
+    int servableServices,
+    int terminatingServices,
+    int servicesWithoutLocalPod,
     int score) {
 
   /** Whether the node is retiring, excluded or leaving, the best state first. */
-  enum Standing {
-    GOOD,
+  enum Availability {
+    AVAILABLE,
     /** The node has the retiring label: it keeps its existing clients and gets no new ones. */
     RETIRING,
     /** The node has the exclude label. */
@@ -39,14 +38,14 @@ record Contender(
     LEAVING,
     LEAVING_AND_EXCLUDED;
 
-    static Standing of(boolean leaving, boolean excluded, boolean retiring) {
+    static Availability of(boolean leaving, boolean excluded, boolean retiring) {
       if (leaving) {
         return excluded ? LEAVING_AND_EXCLUDED : LEAVING;
       }
       if (excluded) {
         return EXCLUDED;
       }
-      return retiring ? RETIRING : GOOD;
+      return retiring ? RETIRING : AVAILABLE;
     }
 
     boolean isExcluded() {
@@ -64,15 +63,24 @@ record Contender(
 
   /** Whether the two differ only in pod locality and in the operator's node preferences. */
   boolean isAsFitAs(Contender other) {
-    return outdone == other.outdone
+    return hasBetterAlternative == other.hasBetterAlternative
         && notReady == other.notReady
-        && standing == other.standing
-        && ending == other.ending;
+        && availability == other.availability
+        && terminatingServices == other.terminatingServices;
   }
 
-  Contender outdoneBy(boolean another) {
+  Contender withBetterAlternative(boolean exists) {
     return new Contender(
-        node, links, another, failing, notReady, standing, served, ending, lacking, score);
+        node,
+        links,
+        exists,
+        failsCheck,
+        notReady,
+        availability,
+        servableServices,
+        terminatingServices,
+        servicesWithoutLocalPod,
+        score);
   }
 
   Candidate asCandidate() {

@@ -12,14 +12,14 @@ final class Contenders {
 
   /** Ranks nodes by everything but the present owner and the load. */
   static final Comparator<Contender> RANK =
-      Comparator.comparing(Contender::outdone)
+      Comparator.comparing(Contender::hasBetterAlternative)
 
           // A leaving node would soon have to hand the address over again.
-          .thenComparing(contender -> contender.standing().isLeaving())
+          .thenComparing(contender -> contender.availability().isLeaving())
           .thenComparing(Contender::notReady)
-          .thenComparing(Contender::standing)
-          .thenComparingInt(Contender::ending)
-          .thenComparingInt(Contender::lacking)
+          .thenComparing(Contender::availability)
+          .thenComparingInt(Contender::terminatingServices)
+          .thenComparingInt(Contender::servicesWithoutLocalPod)
           .thenComparing(Contender::score, Comparator.reverseOrder());
 
   static final String NOT_READY = "whose Node is not Ready";
@@ -69,7 +69,9 @@ final class Contenders {
     return bestByNode.containsKey(node)
         ? Optional.empty()
         : bestExceptForPreferences(node)
-            .filter(contender -> contender.lacking() > all.get(0).lacking());
+            .filter(
+                contender ->
+                    contender.servicesWithoutLocalPod() > all.get(0).servicesWithoutLocalPod());
   }
 
   /**
@@ -81,8 +83,9 @@ final class Contenders {
         ? Optional.empty()
         : all.stream()
             .filter(contender -> contender.node().equals(node))
-            .filter(contender -> contender.standing() == Contender.Standing.RETIRING)
-            .filter(contender -> contender.outdone() == all.get(0).outdone())
+            .filter(contender -> contender.availability() == Contender.Availability.RETIRING)
+            .filter(
+                contender -> contender.hasBetterAlternative() == all.get(0).hasBetterAlternative())
             .filter(contender -> !contender.notReady() || all.get(0).notReady())
             .findFirst();
   }
@@ -95,18 +98,18 @@ final class Contenders {
       return speaks ? "which may not announce it any more" : "which has no live speaker";
     }
     Contender contender = found.get();
-    if (contender.outdone()) {
+    if (contender.hasBetterAlternative()) {
       return "which cannot carry its traffic as well";
-    } else if (contender.standing().isLeaving()) {
+    } else if (contender.availability().isLeaving()) {
       return "which is leaving";
     } else if (contender.notReady()) {
       return NOT_READY;
-    } else if (contender.standing() == Contender.Standing.RETIRING) {
+    } else if (contender.availability() == Contender.Availability.RETIRING) {
       return "which is retiring";
-    } else if (contender.standing().isExcluded()) {
+    } else if (contender.availability().isExcluded()) {
       return "which has the label that excludes nodes";
     }
-    if (contender.ending() > 0) {
+    if (contender.terminatingServices() > 0) {
       return "whose pods are terminating";
     }
     return lackingPods(node).isPresent()

@@ -20,7 +20,7 @@ public final class CrowdedAddresses {
   public static List<Event> warnings(PlacementInput input, Plan plan, String source) {
     List<Event> warnings = new ArrayList<>();
     input
-        .held()
+        .addressesByService()
         .forEach(
             (key, addresses) -> {
               Service service = input.snapshot().services().get(key);

@@ -69,7 +69,7 @@ final class Eligibility {
     return speakers;
   }
 
-  Verdict judge(IpAddress address, SortedSet<ServiceKey> services) {
+  Verdict evaluate(IpAddress address, SortedSet<ServiceKey> services) {
     List<Demand> demands = demands(address, services);
     List<Demand> announced = demands.stream().filter(Demand::isAnnounced).toList();
     String obstacles =
@@ -84,15 +84,15 @@ final class Eligibility {
     List<Requirements> requirements = announced.stream().map(Demand::requirements).toList();
     Contenders contenders = liveNodes.contenders(address, requirements);
     if (contenders.isEmpty()) {
-      return nobody(address, demands, liveNodes.refusals(address, requirements));
+      return noEligibleNode(address, demands, liveNodes.refusals(address, requirements));
     }
-    int served = contenders.best().get(0).served();
+    int served = contenders.best().get(0).servableServices();
     String remark =
         served < announced.size()
             ? "no node can serve all of " + services + "; " + served + " at most"
             : obstacles;
     List<Event> warnings =
-        contenders.best().get(0).standing().isExcluded()
+        contenders.best().get(0).availability().isExcluded()
             ? excludedWarnings(address, announced)
             : List.of();
     return new Verdict(address, demands, contenders, Cause.NO_ELIGIBLE_NODE, remark, warnings);
@@ -206,7 +206,7 @@ final class Eligibility {
         || service.isSelectedBy(advertisement.serviceSelectors());
   }
 
-  private Verdict nobody(
+  private Verdict noEligibleNode(
       IpAddress address, List<Demand> demands, SortedMap<String, Refusal> refusals) {
     String remark = Unannounced.listed(refusals);
     List<String> withoutInterface =

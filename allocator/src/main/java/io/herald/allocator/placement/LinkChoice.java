@@ -22,7 +22,7 @@ final class LinkChoice {
   private LinkChoice() {}
 
   static boolean isUsable(Link link, IpAddress address) {
-    return link.carrier() && link.speaks(address.family());
+    return link.carrier() && link.supportsFamily(address.family());
   }
 
   /**

@@ -94,23 +94,23 @@ final class LiveNodes {
         contenders.add(contender(speaker, address, requirements, links));
       }
     }
-    return servingMost(compared(passing(contenders, refused), address), refused);
+    return servingMost(compareFitness(withoutFailingNodes(contenders, refused), address), refused);
   }
 
   /** Removes the nodes that fail a check, unless all of them do. */
-  private static List<Contender> passing(
+  private static List<Contender> withoutFailingNodes(
       List<Contender> contenders, BiConsumer<String, Refusal> refused) {
-    if (contenders.stream().allMatch(Contender::failing)) {
+    if (contenders.stream().allMatch(Contender::failsCheck)) {
       return contenders;
     }
     contenders.stream()
-        .filter(Contender::failing)
+        .filter(Contender::failsCheck)
         .forEach(contender -> refused.accept(contender.node(), Refusal.FAILS_CHECK));
-    return contenders.stream().filter(contender -> !contender.failing()).toList();
+    return contenders.stream().filter(contender -> !contender.failsCheck()).toList();
   }
 
   /** Marks the nodes that carry the address's traffic worse than a reachable one. */
-  private List<Contender> compared(List<Contender> contenders, IpAddress address) {
+  private List<Contender> compareFitness(List<Contender> contenders, IpAddress address) {
     Map<String, Fitness> fitness = new HashMap<>();
     for (Contender contender : contenders) {
       List<Link> links = speakers.get(contender.node()).links();
@@ -118,14 +118,14 @@ final class LiveNodes {
     }
     List<Fitness> reached =
         fitness.entrySet().stream()
-            .filter(entry -> speakers.get(entry.getKey()).reached())
+            .filter(entry -> speakers.get(entry.getKey()).reachable())
             .map(Map.Entry::getValue)
             .distinct()
             .toList();
     return contenders.stream()
         .map(
             contender ->
-                contender.outdoneBy(
+                contender.withBetterAlternative(
                     reached.stream()
                         .anyMatch(other -> other.isBetterThan(fitness.get(contender.node())))))
         .toList();
@@ -145,7 +145,7 @@ final class LiveNodes {
         false,
         health.fails(speaker.node(), address.family()),
         health.isNotReady(speaker.node()),
-        speaker.standing(),
+        speaker.availability(),
         served(speaker, requirements),
         (int) requirements.stream().filter(each -> each.areEndingOn(speaker.node())).count(),
         (int) requirements.stream().filter(each -> each.lackAPodOn(speaker.node())).count(),
@@ -178,7 +178,7 @@ final class LiveNodes {
     if (served(speaker, requirements) == 0) {
       return Optional.of(Refusal.NO_LOCAL_ENDPOINT);
     }
-    if (speaker.standing().isExcluded() && honourExcludeStrictly) {
+    if (speaker.availability().isExcluded() && honourExcludeStrictly) {
       return Optional.of(Refusal.EXCLUDED);
     }
     List<Link> usable = usable(speaker, address, allowed);
@@ -232,21 +232,21 @@ final class LiveNodes {
       List<Contender> contenders, BiConsumer<String, Refusal> refused) {
     int most =
         contenders.stream()
-            .min(Contenders.RANK.thenComparing(contender -> -contender.served()))
+            .min(Contenders.RANK.thenComparing(contender -> -contender.servableServices()))
             .stream()
             .flatMap(
                 best ->
                     contenders.stream()
                         .filter(
                             other ->
-                                other.standing() == best.standing()
+                                other.availability() == best.availability()
                                     && other.notReady() == best.notReady()))
-            .mapToInt(Contender::served)
+            .mapToInt(Contender::servableServices)
             .max()
             .orElse(0);
     List<Contender> serving = new ArrayList<>();
     for (Contender contender : contenders) {
-      if (contender.served() >= most) {
+      if (contender.servableServices() >= most) {
         serving.add(contender);
       } else {
         refused.accept(contender.node(), Refusal.SERVES_FEWER);

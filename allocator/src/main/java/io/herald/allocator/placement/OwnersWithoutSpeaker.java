@@ -30,42 +30,44 @@ public record OwnersWithoutSpeaker(PlacementResult result, Plan observedPlan) {
   /**
    * Applies the correction.
    *
-   * @param made the result of {@link Placement}, which treats missing speakers as dead
-   * @param kept the result of applying {@link UnreachableOwners} to it
-   * @param away the last reports of the missing speakers whose nodes are alive
+   * @param placed the result of {@link Placement}, which treats missing speakers as dead
+   * @param withUnreachableOwners the result of applying {@link UnreachableOwners} to it
+   * @param speakersDown the last reports of the missing speakers whose nodes are alive
    */
-  public static OwnersWithoutSpeaker judge(
-      PlacementResult made,
-      PlacementResult kept,
+  public static OwnersWithoutSpeaker correct(
+      PlacementResult placed,
+      PlacementResult withUnreachableOwners,
       PlacementInput input,
-      Collection<SpeakerReport> away,
+      Collection<SpeakerReport> speakersDown,
       PlacementSettings settings) {
-    Set<String> nodes = away.stream().map(SpeakerReport::node).collect(Collectors.toSet());
-    List<Assignment> theirs =
-        kept.plan().assignments().values().stream()
+    Set<String> nodes = speakersDown.stream().map(SpeakerReport::node).collect(Collectors.toSet());
+    List<Assignment> affectedAssignments =
+        withUnreachableOwners.plan().assignments().values().stream()
             .filter(planned -> nodes.contains(owner(planned)))
             .toList();
     List<Assignment> retiring =
         input.previous().assignments().values().stream()
             .filter(old -> old.successor().map(Candidate::node).filter(nodes::contains).isPresent())
             .toList();
-    if (theirs.isEmpty() && retiring.isEmpty()) {
-      return new OwnersWithoutSpeaker(kept, made.plan());
+    if (affectedAssignments.isEmpty() && retiring.isEmpty()) {
+      return new OwnersWithoutSpeaker(withUnreachableOwners, placed.plan());
     }
-    PlacementResult withThem = Placement.place(with(away, input), settings, made.plan().version());
-    Map<IpAddress, Assignment> plan = new TreeMap<>(kept.plan().assignments());
-    Map<IpAddress, Assignment> observedPlan = new TreeMap<>(made.plan().assignments());
-    TreeMap<IpAddress, String> explanations = new TreeMap<>(kept.explanations());
-    TreeMap<IpAddress, Unannounced> addresses = new TreeMap<>(kept.unannounced());
-    Map<ServiceKey, Unannounced> services = new HashMap<>(kept.unannouncedServices());
-    for (Assignment planned : theirs) {
+    PlacementResult withThem =
+        Placement.place(with(speakersDown, input), settings, placed.plan().version());
+    Map<IpAddress, Assignment> plan = new TreeMap<>(withUnreachableOwners.plan().assignments());
+    Map<IpAddress, Assignment> observedPlan = new TreeMap<>(placed.plan().assignments());
+    TreeMap<IpAddress, String> explanations = new TreeMap<>(withUnreachableOwners.explanations());
+    TreeMap<IpAddress, Unannounced> addresses = new TreeMap<>(withUnreachableOwners.unannounced());
+    Map<ServiceKey, Unannounced> services =
+        new HashMap<>(withUnreachableOwners.unannouncedServices());
+    for (Assignment planned : affectedAssignments) {
       IpAddress address = planned.address();
-      Assignment withoutThem = made.plan().assignment(address).orElseThrow();
+      Assignment withoutThem = placed.plan().assignment(address).orElseThrow();
       // A spread address moves without loss, and its owner needs a speaker to update its rules.
       boolean moves = withoutThem.owner().isPresent() && isSpread(planned, input);
       if (moves) {
         plan.put(address, withoutThem);
-        explanations.put(address, made.explanations().get(address));
+        explanations.put(address, placed.explanations().get(address));
       } else if (withThem.plan().assignment(address).orElseThrow().isOwnedBy(owner(planned))) {
         observedPlan.put(address, planned);
         addresses.compute(address, (key, before) -> withThem.unannounced().get(key));
@@ -87,13 +89,13 @@ public record OwnersWithoutSpeaker(PlacementResult result, Plan observedPlan) {
     }
     return new OwnersWithoutSpeaker(
         new PlacementResult(
-            like(made.plan(), plan).sharing(input.previous()),
+            like(placed.plan(), plan).sharing(input.previous()),
             explanations,
             addresses,
             services,
-            kept.nearer(),
-            kept.warnings()),
-        like(made.plan(), observedPlan));
+            withUnreachableOwners.nodesWithLocalPods(),
+            withUnreachableOwners.warnings()),
+        like(placed.plan(), observedPlan));
   }
 
   private static boolean isSpread(Assignment planned, PlacementInput input) {
@@ -114,16 +116,17 @@ public record OwnersWithoutSpeaker(PlacementResult result, Plan observedPlan) {
     return Plan.of(plan.version(), List.copyOf(assignments.values()), plan.pools());
   }
 
-  private static PlacementInput with(Collection<SpeakerReport> away, PlacementInput input) {
+  private static PlacementInput with(Collection<SpeakerReport> speakersDown, PlacementInput input) {
     return new PlacementInput(
         input.snapshot(),
-        input.held(),
+        input.addressesByService(),
         Stream.concat(
-                input.speakers().stream(), away.stream().map(SpeakerReport::thatIsUnreachable))
+                input.speakers().stream(),
+                speakersDown.stream().map(SpeakerReport::thatIsUnreachable))
             .toList(),
         input.previous(),
         input.claims(),
         input.inUse(),
-        input.steady());
+        input.stablePodNodes());
   }
 }

@@ -43,8 +43,8 @@ final class Ownership {
             .filter(SpeakerReport::unreachable)
             .map(SpeakerReport::node)
             .collect(Collectors.toSet());
-    podLocality = new PodLocality(input.steady(), unreachable);
-    siblings = new Siblings(input.held());
+    podLocality = new PodLocality(input.stablePodNodes(), unreachable);
+    siblings = new Siblings(input.addressesByService());
     for (Claim claim : input.claims()) {
       this.claims.computeIfAbsent(claim.address(), unused -> new ArrayList<>()).add(claim);
     }
@@ -66,13 +66,12 @@ final class Ownership {
         .toList();
   }
 
-  /** How many addresses each node owns, once all are placed. */
-  Tally owned() {
+  Tally addressCounts() {
     return owned;
   }
 
   Map<IpAddress, Set<String>> nearer() {
-    return podLocality.nearer();
+    return podLocality.nodesWithLocalPods();
   }
 
   private void choose(Map<IpAddress, Choice> choices, Verdict verdict, Choice choice) {
@@ -110,7 +109,7 @@ final class Ownership {
     }
     for (Candidate candidate : before.map(Assignment::candidates).orElse(List.of())) {
       String node = candidate.node();
-      boolean stays = before.orElseThrow().isOwnedBy(node);
+      boolean keepsOwner = before.orElseThrow().isOwnedBy(node);
       Optional<Contender> incumbent =
           verdict
               .contenders()
@@ -118,7 +117,7 @@ final class Ownership {
               .filter(next -> podLocality.mayFollow(verdict, owner.orElse(node), next));
       if (incumbent.isPresent()) {
         String reason =
-            stays ? "stays on " + node : tookOver(node, owner.orElseThrow(), verdict, false);
+            keepsOwner ? "stays on " + node : tookOver(node, owner.orElseThrow(), verdict, false);
         return Optional.of(new Choice(incumbent.get(), reason));
       }
     }
@@ -184,10 +183,7 @@ final class Ownership {
         : verdict.contenders().drawback(former, speaks);
   }
 
-  /**
-   * The claims that are newer than the plan: the highest epoch first, then the plan's owner, then
-   * by name.
-   */
+  /** Returns claims newer than the plan: highest epoch first, then its owner, then by name. */
   private List<Claim> claimsAbove(IpAddress address, Optional<Assignment> before) {
     boolean owned = before.flatMap(Assignment::owner).isPresent();
     long known = before.map(Assignment::epoch).orElse(0L);
@@ -243,7 +239,7 @@ final class Ownership {
     Optional<Assignment> before = previous.assignment(verdict.address());
     Optional<Contender> owner = choice.map(Choice::owner);
     String reason = choice.map(Choice::reason).orElse("nobody");
-    String remark = verdict.remark().isEmpty() ? "" : ": " + verdict.remark();
+    String remark = verdict.explanation().isEmpty() ? "" : ": " + verdict.explanation();
     return new Placed(
         verdict, owner, epoch(verdict.address(), owner, before), reason + remark, before);
   }

@@ -50,7 +50,7 @@ record Placed(
             .ifPresent(why -> unannounced.put(service, why));
       } else {
         Unannounced why =
-            demand.obstacle().orElse(new Unannounced(verdict.cause(), verdict.remark()));
+            demand.obstacle().orElse(new Unannounced(verdict.cause(), verdict.explanation()));
         unannounced.put(service, why.withPrefix("nobody announces IP \"%s\"", address()));
       }
     }

@@ -73,7 +73,7 @@ public final class Placement {
                         (address, services) ->
                             nodes.put(
                                 address,
-                                eligibility.judge(address, services).contenders().best().stream()
+                                eligibility.evaluate(address, services).contenders().best().stream()
                                     .map(Contender::node)
                                     .collect(Collectors.toCollection(TreeSet::new)))));
     return nodes;
@@ -87,10 +87,10 @@ public final class Placement {
     Eligibility eligibility = new Eligibility(input, configuration, settings);
     List<Verdict> verdicts = new ArrayList<>();
     byAddress(input)
-        .forEach((address, services) -> verdicts.add(eligibility.judge(address, services)));
+        .forEach((address, services) -> verdicts.add(eligibility.evaluate(address, services)));
     Ownership ownership = new Ownership(input);
     List<Placed> all = ownership.place(verdicts);
-    Standbys standbys = new Standbys(all, ownership.owned());
+    Standbys standbys = new Standbys(all, ownership.addressCounts());
     List<Assignment> assignments =
         all.stream().map(placed -> assignment(placed, standbys, settings.maxCandidates())).toList();
     TreeMap<IpAddress, String> explanations = new TreeMap<>();
@@ -122,7 +122,7 @@ public final class Placement {
     for (Placed placed : all) {
       if (placed.owner().isEmpty()) {
         Verdict verdict = placed.verdict();
-        unannounced.put(placed.address(), new Unannounced(verdict.cause(), verdict.remark()));
+        unannounced.put(placed.address(), new Unannounced(verdict.cause(), verdict.explanation()));
       }
     }
     return unannounced;
@@ -152,7 +152,7 @@ public final class Placement {
   private static SortedMap<IpAddress, SortedSet<ServiceKey>> byAddress(PlacementInput input) {
     TreeMap<IpAddress, SortedSet<ServiceKey>> services = new TreeMap<>();
     input
-        .held()
+        .addressesByService()
         .forEach(
             (service, addresses) -> {
               if (input.snapshot().services().containsKey(service)) {

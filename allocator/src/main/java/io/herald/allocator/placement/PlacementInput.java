@@ -11,33 +11,32 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The inputs for computing a plan.
+ * The inputs for computing a {@link Plan}, which says which node announces each address.
  *
- * @param held the addresses of each Service
  * @param speakers the reports of the live speakers. A node without one counts as dead, so the first
  *     plan of a term has to wait for the reports of all members
  * @param previous the current plan
  * @param inUse held addresses that are not in a plan yet but were announced before, by MetalLB or
  *     by a Herald whose plan was lost
- * @param steady for each address, the nodes that have had the pods that its owner lacks for long
- *     enough; see {@link PlacementResult#nearer}
+ * @param stablePodNodes for each address, the nodes that have had the pods that its owner lacks for
+ *     long enough; see {@link PlacementResult#nodesWithLocalPods}
  */
 public record PlacementInput(
     ClusterSnapshot snapshot,
-    Map<ServiceKey, List<IpAddress>> held,
+    Map<ServiceKey, List<IpAddress>> addressesByService,
     List<SpeakerReport> speakers,
     Plan previous,
     Set<Claim> claims,
     Set<IpAddress> inUse,
-    Map<IpAddress, Set<String>> steady) {
+    Map<IpAddress, Set<String>> stablePodNodes) {
 
   /** Creates an input without previously announced addresses and without stable pods. */
   public PlacementInput(
       ClusterSnapshot snapshot,
-      Map<ServiceKey, List<IpAddress>> held,
+      Map<ServiceKey, List<IpAddress>> addressesByService,
       List<SpeakerReport> speakers,
       Plan previous,
       Set<Claim> claims) {
-    this(snapshot, held, speakers, previous, claims, Set.of(), Map.of());
+    this(snapshot, addressesByService, speakers, previous, claims, Set.of(), Map.of());
   }
 }

@@ -10,14 +10,13 @@ import java.util.Set;
 import java.util.SortedMap;
 
 /**
- * A plan and its reasons.
+ * A {@link Plan}, which says which node announces each address, and the reasons for it.
  *
  * @param explanations why each address has this owner, or none
- * @param unannounced why addresses are announced by nobody, or only by a node that cannot serve
- *     them
+ * @param unannounced why addresses are unannounced, or announced by a node that cannot serve them
  * @param unannouncedServices why Services are not announced at one of their addresses
- * @param nearer for each address the nodes with ready pods that its owner lacks, if a Service
- *     prefers to be served on the same node. When that has lasted, the address moves to one of them
+ * @param nodesWithLocalPods for each address the nodes with ready pods that its owner lacks, if a
+ *     Service prefers to be served on the same node. If that lasts, the address moves there
  * @param warnings all current warnings, including those that were already published
  */
 public record PlacementResult(
@@ -25,5 +24,5 @@ public record PlacementResult(
     SortedMap<IpAddress, String> explanations,
     SortedMap<IpAddress, Unannounced> unannounced,
     Map<ServiceKey, Unannounced> unannouncedServices,
-    Map<IpAddress, Set<String>> nearer,
+    Map<IpAddress, Set<String>> nodesWithLocalPods,
     List<Event> warnings) {}

@@ -15,45 +15,46 @@ import java.util.stream.Collectors;
  */
 final class PodLocality {
 
-  private final Map<IpAddress, Set<String>> steady;
+  private final Map<IpAddress, Set<String>> stablePodNodes;
   private final Set<String> unreachable;
-  private final Map<IpAddress, Set<String>> nearer = new HashMap<>();
+  private final Map<IpAddress, Set<String>> nodesWithLocalPods = new HashMap<>();
 
-  PodLocality(Map<IpAddress, Set<String>> steady, Set<String> unreachable) {
-    this.steady = steady;
+  PodLocality(Map<IpAddress, Set<String>> stablePodNodes, Set<String> unreachable) {
+    this.stablePodNodes = stablePodNodes;
     this.unreachable = unreachable;
   }
 
   /** Returns the node if it keeps the address for now although others have pods that it lacks. */
   Optional<Contender> keptForNow(Verdict verdict, String node) {
-    Optional<Contender> lacking = verdict.contenders().lackingPods(node);
-    if (lacking.isEmpty() || verdict.isDrainingOn(node)) {
-      return lacking;
+    Optional<Contender> ownerWithoutPods = verdict.contenders().lackingPods(node);
+    if (ownerWithoutPods.isEmpty() || verdict.isDrainingOn(node)) {
+      return ownerWithoutPods;
     }
     Set<String> others =
         verdict.contenders().best().stream()
             .map(Contender::node)
             .filter(other -> !unreachable.contains(other))
             .collect(Collectors.toSet());
-    if (!unreachable.contains(node) && others.stream().anyMatch(steady(verdict)::contains)) {
+    if (!unreachable.contains(node)
+        && others.stream().anyMatch(stablePodNodes(verdict)::contains)) {
       return Optional.empty();
     }
-    nearer.put(verdict.address(), others);
-    return lacking;
+    nodesWithLocalPods.put(verdict.address(), others);
+    return ownerWithoutPods;
   }
 
   /** Whether {@code next}, a node of the highest rank, may take the address from {@code owner}. */
   boolean mayFollow(Verdict verdict, String owner, Contender next) {
     return verdict.contenders().lackingPods(owner).isEmpty()
-        || !unreachable.contains(next.node()) && steady(verdict).contains(next.node());
+        || !unreachable.contains(next.node()) && stablePodNodes(verdict).contains(next.node());
   }
 
-  private Set<String> steady(Verdict verdict) {
-    return steady.getOrDefault(verdict.address(), Set.of());
+  private Set<String> stablePodNodes(Verdict verdict) {
+    return stablePodNodes.getOrDefault(verdict.address(), Set.of());
   }
 
-  /** See {@link PlacementResult#nearer}. */
-  Map<IpAddress, Set<String>> nearer() {
-    return nearer;
+  /** See {@link PlacementResult#nodesWithLocalPods}. */
+  Map<IpAddress, Set<String>> nodesWithLocalPods() {
+    return nodesWithLocalPods;
   }
 }

@@ -8,11 +8,13 @@ import java.util.Optional;
  * A Service's requirements for the node that announces its address.
  *
  * @param advertisements the advertisements that cover the address and the Service
- * @param local the Service's endpoints, if traffic has to stay on the node
- * @param near the Service's endpoints, if traffic should stay on the node
+ * @param requiredLocalEndpoints the Service's endpoints, if traffic has to stay on the node
+ * @param preferredLocalEndpoints the Service's endpoints, if traffic should stay on the node
  */
 record Requirements(
-    List<SelectedNodes> advertisements, Optional<Endpoints> local, Optional<Endpoints> near) {
+    List<SelectedNodes> advertisements,
+    Optional<Endpoints> requiredLocalEndpoints,
+    Optional<Endpoints> preferredLocalEndpoints) {
 
   boolean covers(String node) {
     for (SelectedNodes advertisement : advertisements) {
@@ -24,21 +26,25 @@ record Requirements(
   }
 
   boolean isMetBy(String node) {
-    return covers(node) && local.map(all -> all.servingNodes().contains(node)).orElse(true);
+    return covers(node)
+        && requiredLocalEndpoints.map(all -> all.servingNodes().contains(node)).orElse(true);
   }
 
   /** Whether the node meets the requirements only until its pods have terminated. */
   boolean areEndingOn(String node) {
-    return isMetBy(node) && local.map(all -> !all.readyNodes().contains(node)).orElse(false);
+    return isMetBy(node)
+        && requiredLocalEndpoints.map(all -> !all.readyNodes().contains(node)).orElse(false);
   }
 
   /** Whether the node meets the requirements, but would forward the traffic to other nodes. */
   boolean lackAPodOn(String node) {
-    return isMetBy(node) && near.map(all -> !all.readyNodes().contains(node)).orElse(false);
+    return isMetBy(node)
+        && preferredLocalEndpoints.map(all -> !all.readyNodes().contains(node)).orElse(false);
   }
 
   /** Whether the node lacks a ready pod only because its pods are terminating. */
   boolean areDrainingOn(String node) {
-    return lackAPodOn(node) && near.map(all -> all.servingNodes().contains(node)).orElse(false);
+    return lackAPodOn(node)
+        && preferredLocalEndpoints.map(all -> all.servingNodes().contains(node)).orElse(false);
   }
 }

@@ -16,7 +16,7 @@ import java.util.Set;
 final class Siblings {
 
   private final Map<IpAddress, Set<IpAddress>> siblings = new HashMap<>();
-  private final Map<ServiceKey, Set<IpAddress>> later = new HashMap<>();
+  private final Map<ServiceKey, Set<IpAddress>> laterAddresses = new HashMap<>();
   private final Map<IpAddress, String> owners = new HashMap<>();
 
   Siblings(Map<ServiceKey, List<IpAddress>> held) {
@@ -36,7 +36,7 @@ final class Siblings {
         if (other.family() == address.family()) {
           siblings.computeIfAbsent(address, unused -> new HashSet<>()).add(other);
           siblings.computeIfAbsent(other, unused -> new HashSet<>()).add(address);
-          later.computeIfAbsent(service, unused -> new HashSet<>()).add(address);
+          laterAddresses.computeIfAbsent(service, unused -> new HashSet<>()).add(address);
         }
       }
       before.add(address);
@@ -45,7 +45,7 @@ final class Siblings {
 
   /** Whether it is the Service's first address of its family. */
   boolean isFirst(IpAddress address, ServiceKey service) {
-    return !later.getOrDefault(service, Set.of()).contains(address);
+    return !laterAddresses.getOrDefault(service, Set.of()).contains(address);
   }
 
   /** Records the owner of an address. */

@@ -7,14 +7,14 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** A node with a live speaker. Its report may be outdated unless it is {@code reached}. */
+/** A node with a live speaker. Its report may be outdated unless it is {@code reachable}. */
 record Speaker(
     String node,
     Map<String, String> labels,
     List<Link> links,
     boolean networkUnavailable,
-    Contender.Standing standing,
-    boolean reached) {
+    Contender.Availability availability,
+    boolean reachable) {
 
   /** Creates the entry. A speaker whose Node was deleted counts as leaving. */
   static Speaker of(SpeakerReport report, @Nullable Node node, boolean ignoreExcludeLabel) {
@@ -25,7 +25,7 @@ record Speaker(
         node == null ? Map.of() : node.labels(),
         report.links(),
         node != null && node.networkUnavailable(),
-        Contender.Standing.of(leaving, excluded, node != null && node.isRetiring()),
+        Contender.Availability.of(leaving, excluded, node != null && node.isRetiring()),
         !report.unreachable());
   }
 }

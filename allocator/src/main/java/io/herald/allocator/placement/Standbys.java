@@ -63,13 +63,13 @@ final class Standbys {
     }
   }
 
-  private final Tally owned;
-  private final Tally firsts = new Tally();
+  private final Tally ownedCounts;
+  private final Tally firstStandbyCounts = new Tally();
   private final Map<Group, Set<Contender>> groups = new HashMap<>();
   private final Map<IpAddress, List<Contender>> ordered = new HashMap<>();
 
-  Standbys(List<Placed> all, Tally owned) {
-    this.owned = owned;
+  Standbys(List<Placed> all, Tally ownedCounts) {
+    this.ownedCounts = ownedCounts;
     Map<Spread, List<Row>> spreads = new TreeMap<>(Spread.ORDER);
     for (Placed placed : all) {
       row(placed)
@@ -116,8 +116,8 @@ final class Standbys {
 
   private static boolean isOther(Contender contender, String owner) {
     return !contender.node().equals(owner)
-        && !contender.standing().isLeaving()
-        && !contender.failing();
+        && !contender.availability().isLeaving()
+        && !contender.failsCheck();
   }
 
   private static Set<Contender> groupOf(Group of) {
@@ -160,7 +160,7 @@ final class Standbys {
       }
     }
     for (Row row : rows) {
-      firsts.add(row.first.orElseThrow().node(), 1);
+      firstStandbyCounts.add(row.first.orElseThrow().node(), 1);
       ordered.put(row.placed.address(), order(row));
     }
   }
@@ -176,7 +176,8 @@ final class Standbys {
     return row.options.stream()
         .min(
             Comparator.comparingInt((Contender option) -> counts.of(option.node()))
-                .thenComparingInt(option -> firsts.of(option.node()) + owned.of(option.node()))
+                .thenComparingInt(
+                    option -> firstStandbyCounts.of(option.node()) + ownedCounts.of(option.node()))
                 .thenComparingLong(row::hash)
                 .thenComparing(Contender::node))
         .orElseThrow();

@@ -43,56 +43,56 @@ import java.util.stream.Stream;
 public final class UnreachableOwners {
 
   private final PlacementInput input;
-  private final Set<String> absent;
+  private final Set<String> absentNodes;
   private final int maxCandidates;
   private final NodeHealth health;
-  private final Map<IpAddress, Long> claimed = new HashMap<>();
+  private final Map<IpAddress, Long> claimedEpochs = new HashMap<>();
 
   private UnreachableOwners(PlacementInput input, Set<String> missingSpeakers, int maxCandidates) {
     this.input = input;
     this.maxCandidates = maxCandidates;
     Map<String, Node> nodes = input.snapshot().nodes();
     health = new NodeHealth(nodes);
-    absent = new HashSet<>(missingSpeakers);
-    absent.removeIf(node -> !nodes.containsKey(node) || nodes.get(node).leaving());
+    absentNodes = new HashSet<>(missingSpeakers);
+    absentNodes.removeIf(node -> !nodes.containsKey(node) || nodes.get(node).leaving());
     for (Claim claim : input.claims()) {
-      claimed.merge(claim.address(), claim.epoch(), Math::max);
+      claimedEpochs.merge(claim.address(), claim.epoch(), Math::max);
     }
   }
 
   /**
    * Returns the corrected plan. An address without a reachable eligible node counts as unannounced.
    *
-   * @param made the result of {@link Placement}, which treats missing speakers as dead
+   * @param placed the result of {@link Placement}, which treats missing speakers as dead
    * @param missingSpeakers the nodes of the missing speakers; one whose Node was deleted or is shut
    *     down counts as dead
    */
   public static PlacementResult keep(
-      PlacementResult made,
+      PlacementResult placed,
       PlacementInput input,
       Set<String> missingSpeakers,
       PlacementSettings settings) {
     UnreachableOwners owners =
         new UnreachableOwners(input, missingSpeakers, settings.maxCandidates());
-    return owners.absent.isEmpty() ? made : owners.keep(made);
+    return owners.absentNodes.isEmpty() ? placed : owners.keep(placed);
   }
 
-  private PlacementResult keep(PlacementResult made) {
+  private PlacementResult keep(PlacementResult placed) {
     List<Assignment> assignments = new ArrayList<>();
-    TreeMap<IpAddress, String> explanations = new TreeMap<>(made.explanations());
-    TreeMap<IpAddress, Unannounced> addresses = new TreeMap<>(made.unannounced());
-    Map<ServiceKey, Unannounced> services = new HashMap<>(made.unannouncedServices());
-    for (Assignment next : made.plan().assignments().values()) {
+    TreeMap<IpAddress, String> explanations = new TreeMap<>(placed.explanations());
+    TreeMap<IpAddress, Unannounced> addresses = new TreeMap<>(placed.unannounced());
+    Map<ServiceKey, Unannounced> services = new HashMap<>(placed.unannouncedServices());
+    for (Assignment next : placed.plan().assignments().values()) {
       Assignment kept =
           input.previous().assignment(next.address()).map(old -> keep(old, next)).orElse(next);
       kept.owner()
           .map(Candidate::node)
-          .filter(absent::contains)
+          .filter(absentNodes::contains)
           .map(node -> "stays on " + node + ", whose speaker is unreachable")
           .ifPresent(reason -> explanations.put(kept.address(), reason));
       kept.owner()
           .map(Candidate::node)
-          .filter(absent::contains)
+          .filter(absentNodes::contains)
           .flatMap(node -> health.lastResort(node, kept.address().family()))
           // Without pods, another node would not help.
           .filter(
@@ -107,27 +107,27 @@ public final class UnreachableOwners {
               });
       assignments.add(kept);
     }
-    Plan plan = Plan.of(made.plan().version(), assignments, made.plan().pools());
+    Plan plan = Plan.of(placed.plan().version(), assignments, placed.plan().pools());
     return new PlacementResult(
         plan.sharing(input.previous()),
         explanations,
         addresses,
         services,
-        made.nearer(),
-        made.warnings());
+        placed.nodesWithLocalPods(),
+        placed.warnings());
   }
 
   private Assignment keep(Assignment old, Assignment next) {
-    SortedSet<ServiceKey> services = remaining(old);
-    boolean takenOver = claimed.getOrDefault(old.address(), 0L) > old.epoch();
+    SortedSet<ServiceKey> services = remainingServices(old);
+    boolean takenOver = claimedEpochs.getOrDefault(old.address(), 0L) > old.epoch();
     boolean replaced =
-        old.owner().filter(owner -> !passes(owner, old)).isPresent()
-            && next.owner().filter(owner -> passes(owner, old)).isPresent();
+        old.owner().filter(owner -> !passesChecks(owner, old)).isPresent()
+            && next.owner().filter(owner -> passesChecks(owner, old)).isPresent();
     if (isAbsent(old) && !takenOver && !replaced && !services.isEmpty()) {
       Stream<Candidate> standbys =
           Stream.concat(
               old.owner().stream(),
-              next.candidates().stream().filter(candidate -> passes(candidate, old)));
+              next.candidates().stream().filter(candidate -> passesChecks(candidate, old)));
       return new Assignment(
           old.address(), services, withAbsent(standbys, old), old.epoch(), old.retiring());
     }
@@ -142,26 +142,29 @@ public final class UnreachableOwners {
             next.retiring());
   }
 
-  private boolean passes(Candidate candidate, Assignment assignment) {
+  private boolean passesChecks(Candidate candidate, Assignment assignment) {
     return !health.fails(candidate.node(), assignment.address().family());
   }
 
   private boolean isAbsent(Assignment old) {
-    return old.owner().map(Candidate::node).filter(absent::contains).isPresent();
+    return old.owner().map(Candidate::node).filter(absentNodes::contains).isPresent();
   }
 
   /** Returns the Services that had the address and still have it. New ones are not added. */
-  private SortedSet<ServiceKey> remaining(Assignment old) {
+  private SortedSet<ServiceKey> remainingServices(Assignment old) {
     SortedSet<ServiceKey> services = new TreeSet<>(old.services());
     services.removeIf(
-        service -> !input.held().getOrDefault(service, List.of()).contains(old.address()));
+        service ->
+            !input.addressesByService().getOrDefault(service, List.of()).contains(old.address()));
     return services;
   }
 
   private List<Candidate> withAbsent(Stream<Candidate> first, Assignment old) {
     Stream<Candidate> last =
         old.candidates().stream()
-            .filter(candidate -> absent.contains(candidate.node()) && passes(candidate, old));
+            .filter(
+                candidate ->
+                    absentNodes.contains(candidate.node()) && passesChecks(candidate, old));
     return Stream.of(first, last)
         .flatMap(Function.identity())
         .distinct()

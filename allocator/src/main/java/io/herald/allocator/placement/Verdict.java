@@ -10,14 +10,14 @@ import java.util.Optional;
  *
  * @param demands the Services that use it, sorted by name
  * @param cause the reason why no node may; meaningless unless {@code contenders} is empty
- * @param remark the text for that reason, or for another problem; may be empty
+ * @param explanation the text for that reason, or for another problem; may be empty
  */
 record Verdict(
     IpAddress address,
     List<Demand> demands,
     Contenders contenders,
     Unannounced.Cause cause,
-    String remark,
+    String explanation,
     List<Event> warnings) {
 
   /** Whether the address is spread over the nodes, so that moving it breaks no connection. */
@@ -32,7 +32,8 @@ record Verdict(
 
   /** Whether one of the Services prefers to be served on the same node. */
   boolean followsPods() {
-    return demands.stream().anyMatch(demand -> demand.requirements().near().isPresent());
+    return demands.stream()
+        .anyMatch(demand -> demand.requirements().preferredLocalEndpoints().isPresent());
   }
 
   /** Whether pods that the address follows are terminating on the node. */

@@ -7,8 +7,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tracks the size of the messages that carry the plan. Akka silently discards a message that is
- * larger than its frame, so this warns long before. Not thread-safe.
+ * Tracks the size of the messages that replicate the address plan. Akka silently discards a message
+ * that is larger than its frame, so this warns long before. Not thread-safe.
  */
 public final class MessageSizes {
 

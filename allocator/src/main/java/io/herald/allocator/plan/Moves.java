@@ -10,11 +10,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** The last change of owner of each address in this term. Not thread-safe. */
+/** The last change of owner of each address since the Lease was acquired. Not thread-safe. */
 final class Moves {
 
   private final Map<IpAddress, Move> last = new TreeMap<>();
-  private Map<IpAddress, Move> shown = Map.of();
+  private Map<IpAddress, Move> snapshot = Map.of();
 
   void update(Plan before, PlacementResult next, Instant now) {
     Plan plan = next.plan();
@@ -29,7 +29,7 @@ final class Moves {
       }
     }
     if (changed) {
-      shown = Map.copyOf(last);
+      snapshot = Map.copyOf(last);
     }
   }
 
@@ -38,6 +38,6 @@ final class Moves {
   }
 
   Map<IpAddress, Move> last() {
-    return shown;
+    return snapshot;
   }
 }

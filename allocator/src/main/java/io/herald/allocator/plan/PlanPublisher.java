@@ -26,7 +26,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads the plan of earlier terms from as many speakers as respond. It then writes the changes of
+ * Reads the previous {@link Plan} from as many speakers as respond. It then writes the changes of
  * each new plan to all speakers: first the parts, then the head that makes them valid, and then it
  * requests a flush. It also reports a newer plan that a speaker brings from another cluster.
  */
@@ -59,13 +59,13 @@ public final class PlanPublisher {
   private final TimerScheduler<Command> timers;
   private final ActorSystem<?> system;
   private final ActorRef<Replicator.Command> replicator;
-  private final ActorRef<Replicator.UpdateResponse<?>> written;
+  private final ActorRef<Replicator.UpdateResponse<?>> writeReplyTo;
   private final SelfUniqueAddress self;
   private final Consumer<Plan> onNewerPlan;
   private final DoubleConsumer onSize;
   private final MessageSizes sizes;
   private final ActorRef<FlushBroadcast.Command> flushBroadcast;
-  private Plan newest = Plan.EMPTY;
+  private Plan latestPlan = Plan.EMPTY;
   private Optional<PartedPlan> published = Optional.empty();
   private int unconfirmedParts;
   private boolean hasRead;
@@ -84,7 +84,7 @@ public final class PlanPublisher {
     replicator = DistributedData.get(system).replicator();
     self = DistributedData.get(system).selfUniqueAddress();
     sizes = MessageSizes.of(system.settings().config());
-    written =
+    writeReplyTo =
         context.messageAdapter(
             (Class<Replicator.UpdateResponse<?>>) (Class<?>) Replicator.UpdateResponse.class,
             Written::new);
@@ -146,17 +146,17 @@ public final class PlanPublisher {
       return Behaviors.same();
     }
     hasRead = true;
-    newest = read.plan().version().isAfter(newest.version()) ? read.plan() : newest;
-    onNewerPlan.accept(newest);
+    latestPlan = read.plan().version().isAfter(latestPlan.version()) ? read.plan() : latestPlan;
+    onNewerPlan.accept(latestPlan);
     return Behaviors.same();
   }
 
   private Behavior<Command> onChanged(Changed changed) {
-    if (changed.plan().version().isAfter(newest.version())) {
-      newest = changed.plan();
+    if (changed.plan().version().isAfter(latestPlan.version())) {
+      latestPlan = changed.plan();
       published = Optional.empty();
       if (hasRead) {
-        onNewerPlan.accept(newest);
+        onNewerPlan.accept(latestPlan);
       }
     }
     return Behaviors.same();
@@ -165,8 +165,8 @@ public final class PlanPublisher {
   // ---- new plans
 
   private Behavior<Command> onPublish(Publish publish) {
-    newest = publish.plan();
-    PartedPlan plan = PartedPlan.of(newest, published);
+    latestPlan = publish.plan();
+    PartedPlan plan = PartedPlan.of(latestPlan, published);
     published = Optional.of(plan);
     List<Integer> parts = plan.changed();
     unconfirmedParts = parts.size();
@@ -191,7 +191,10 @@ public final class PlanPublisher {
     onSize.accept(sizes.sent(piece.key(), piece.bytes().length));
     replicator.tell(
         piece.update(
-            self, newest.version(), LiveMembers.of(system).write(WRITE_TIMEOUT), written.narrow()));
+            self,
+            latestPlan.version(),
+            LiveMembers.of(system).write(WRITE_TIMEOUT),
+            writeReplyTo.narrow()));
   }
 
   private Behavior<Command> onWritten(Written answer) {

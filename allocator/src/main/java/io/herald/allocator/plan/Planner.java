@@ -28,9 +28,7 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Recomputes the plan of one term in each pass, and publishes it if it changed. Not thread-safe.
- */
+/** Recomputes the {@link Plan} in each pass, and publishes it if it changed. Not thread-safe. */
 public final class Planner {
 
   private static final Logger log = LoggerFactory.getLogger(Planner.class);
@@ -38,14 +36,14 @@ public final class Planner {
   private final long term;
   private final PlacementSettings settings;
   private final Supplier<Set<String>> missingSpeakers;
-  private final Supplier<List<SpeakerReport>> away;
+  private final Supplier<List<SpeakerReport>> speakersDown;
   private final Consumer<Plan> publishPlan;
   private final Consumer<Event> publishEvent;
   private final Moves moves = new Moves();
   private final SteadyPods steadyPods = new SteadyPods();
   private Plan plan;
   private Plan observedPlan;
-  private Set<Event> warned = Set.of();
+  private Set<Event> publishedWarnings = Set.of();
 
   /** Continues from the plan of an earlier term, or from {@link Plan#EMPTY}. */
   public Planner(
@@ -53,13 +51,13 @@ public final class Planner {
       Plan previous,
       PlacementSettings settings,
       Supplier<Set<String>> missingSpeakers,
-      Supplier<List<SpeakerReport>> away,
+      Supplier<List<SpeakerReport>> speakersDown,
       Consumer<Plan> publishPlan,
       Consumer<Event> publishEvent) {
     this.term = term;
     this.settings = settings;
     this.missingSpeakers = missingSpeakers;
-    this.away = away;
+    this.speakersDown = speakersDown;
     this.publishPlan = publishPlan;
     this.publishEvent = publishEvent;
     plan = previous;
@@ -80,8 +78,8 @@ public final class Planner {
     return moves.last();
   }
 
-  public Map<IpAddress, Set<String>> steady(long nanos) {
-    return steadyPods.steady(nanos);
+  public Map<IpAddress, Set<String>> stablePodNodes(long nanos) {
+    return steadyPods.stablePodNodes(nanos);
   }
 
   /** Whether the cluster never had a plan. */
@@ -95,18 +93,20 @@ public final class Planner {
    * @param routed the addresses announced over BGP, which may be probed as well
    */
   public PlacementResult place(PlacementInput input, List<RoutedAddress> routed, long nanos) {
-    PlacementResult made = Placement.place(input, settings, nextVersion());
-    PlacementResult kept = UnreachableOwners.keep(made, input, missingSpeakers.get(), settings);
-    OwnersWithoutSpeaker judged =
-        OwnersWithoutSpeaker.judge(made, kept, input, away.get(), settings);
-    PlacementResult placement = judged.result();
-    steadyPods.see(placement.nearer(), nanos);
+    PlacementResult placed = Placement.place(input, settings, nextVersion());
+    PlacementResult withUnreachableOwners =
+        UnreachableOwners.keep(placed, input, missingSpeakers.get(), settings);
+    OwnersWithoutSpeaker corrected =
+        OwnersWithoutSpeaker.correct(
+            placed, withUnreachableOwners, input, speakersDown.get(), settings);
+    PlacementResult placement = corrected.result();
+    steadyPods.update(placement.nodesWithLocalPods(), nanos);
     List<Event> warnings = new ArrayList<>(placement.warnings());
     warnings.addAll(CrowdedAddresses.warnings(input, placement.plan(), settings.node()));
-    warnings.stream().filter(each -> !warned.contains(each)).forEach(publishEvent);
-    warned = Set.copyOf(warnings);
-    if (!judged.observedPlan().sameContent(observedPlan)) {
-      observedPlan = judged.observedPlan();
+    warnings.stream().filter(each -> !publishedWarnings.contains(each)).forEach(publishEvent);
+    publishedWarnings = Set.copyOf(warnings);
+    if (!corrected.observedPlan().sameContent(observedPlan)) {
+      observedPlan = corrected.observedPlan();
     }
     Plan next =
         placement

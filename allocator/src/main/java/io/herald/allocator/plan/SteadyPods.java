@@ -19,9 +19,9 @@ final class SteadyPods {
   private Map<IpAddress, Map<String, Long>> since = Map.of();
 
   /** Records which nodes have pods that the addresses' owners lack. */
-  void see(Map<IpAddress, Set<String>> nearer, long nanos) {
+  void update(Map<IpAddress, Set<String>> nodesWithLocalPods, long nanos) {
     Map<IpAddress, Map<String, Long>> now = new HashMap<>();
-    nearer.forEach(
+    nodesWithLocalPods.forEach(
         (address, nodes) -> {
           Map<String, Long> before = since.getOrDefault(address, Map.of());
           now.put(
@@ -34,16 +34,16 @@ final class SteadyPods {
   }
 
   /** Returns the nodes that have had these pods for long enough. */
-  Map<IpAddress, Set<String>> steady(long nanos) {
-    Map<IpAddress, Set<String>> steady = new HashMap<>();
+  Map<IpAddress, Set<String>> stablePodNodes(long nanos) {
+    Map<IpAddress, Set<String>> stable = new HashMap<>();
     since.forEach(
         (address, nodes) ->
-            steady.put(
+            stable.put(
                 address,
                 nodes.entrySet().stream()
                     .filter(node -> nanos - node.getValue() >= STABILIZATION_TIMEOUT.toNanos())
                     .map(Map.Entry::getKey)
                     .collect(Collectors.toSet())));
-    return steady;
+    return stable;
   }
 }

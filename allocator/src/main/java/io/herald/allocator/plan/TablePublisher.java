@@ -21,9 +21,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes a {@link Table} to every speaker: all of it when a term begins, and then the parts that
- * change. It overwrites anything that an earlier term writes late, or that a speaker brings from
- * another cluster.
+ * Writes a {@link Table} to every speaker: all of it after gaining the Lease, and then the parts
+ * that change. It overwrites anything that an earlier Lease holder writes late, or that a speaker
+ * brings from another cluster.
  */
 public final class TablePublisher<S, E extends AddressEntry> {
   public sealed interface Command<S, E extends AddressEntry> {}
@@ -44,18 +44,18 @@ public final class TablePublisher<S, E extends AddressEntry> {
 
   private final PartedTable<Table.Head<S>, Table.Part<E>> pieces;
   private final long term;
-  private final Consumer<S> earlier;
+  private final Consumer<S> onEarlierData;
   private final MessageSizes sizes;
   private final ActorRef<Replicator.Command> replicator;
   private final SelfUniqueAddress self;
   private final ActorRef<Replicator.UpdateResponse<LWWRegister<byte[]>>> acknowledged;
-  private final ActorRef<Replicator.ReplicaCount> sent;
+  private final ActorRef<Replicator.ReplicaCount> sentReplyTo;
   private final ActorRef<FlushBroadcast.Command> flushBroadcast;
   private final LiveMembers liveMembers;
-  private PlanVersion newest = PlanVersion.NONE;
+  private PlanVersion latestVersion = PlanVersion.NONE;
 
   /** The version of the first complete write. */
-  private PlanVersion first = PlanVersion.NONE;
+  private PlanVersion firstVersion = PlanVersion.NONE;
 
   private @Nullable Table<S, E> published;
   private List<List<E>> parts = List.of();
@@ -66,9 +66,9 @@ public final class TablePublisher<S, E extends AddressEntry> {
       ActorContext<Command<S, E>> context,
       TableReplica<S, E> replica,
       long term,
-      Consumer<S> earlier) {
+      Consumer<S> onEarlierData) {
     this.term = term;
-    this.earlier = earlier;
+    this.onEarlierData = onEarlierData;
     pieces = replica.pieces();
     sizes = MessageSizes.of(context.getSystem().settings().config());
     DistributedData data = DistributedData.get(context.getSystem());
@@ -80,7 +80,8 @@ public final class TablePublisher<S, E extends AddressEntry> {
             (Class<Replicator.UpdateResponse<LWWRegister<byte[]>>>)
                 (Class<?>) Replicator.UpdateResponse.class,
             response -> new Written<>(true));
-    sent = context.messageAdapter(Replicator.ReplicaCount.class, count -> new Written<>(false));
+    sentReplyTo =
+        context.messageAdapter(Replicator.ReplicaCount.class, count -> new Written<>(false));
     flushBroadcast = context.spawn(FlushBroadcast.create(), "notices");
     context.watch(flushBroadcast);
     ActorRef<Command<S, E>> me = context.getSelf();
@@ -92,13 +93,13 @@ public final class TablePublisher<S, E extends AddressEntry> {
             "replica"));
   }
 
-  /** The publisher; {@code earlier} gets the shared data that earlier terms wrote. */
+  /** The publisher; {@code onEarlierData} gets the shared data that earlier terms wrote. */
   public static <S, E extends AddressEntry> Behavior<Command<S, E>> create(
-      TableReplica<S, E> replica, long term, Consumer<S> earlier) {
+      TableReplica<S, E> replica, long term, Consumer<S> onEarlierData) {
     return Behaviors.setup(
         context ->
             Behaviors.receiveMessage(
-                new TablePublisher<>(context, replica, term, earlier)::receive));
+                new TablePublisher<>(context, replica, term, onEarlierData)::receive));
   }
 
   private Behavior<Command<S, E>> receive(Command<S, E> command) {
@@ -106,7 +107,7 @@ public final class TablePublisher<S, E extends AddressEntry> {
       publish(publish.table());
     } else if (command instanceof SeenHead<S, E> seen) {
       if (published == null) {
-        earlier.accept(seen.head().shared());
+        onEarlierData.accept(seen.head().shared());
       }
       supersede(
           seen.head().version(),
@@ -125,8 +126,8 @@ public final class TablePublisher<S, E extends AddressEntry> {
 
   /** Writes everything again if there is a newer version, as after the Lease was deleted. */
   private void supersede(PlanVersion version, boolean isOurs) {
-    if (version.isAfter(newest) || (version.equals(newest) && !isOurs)) {
-      newest = version;
+    if (version.isAfter(latestVersion) || (version.equals(latestVersion) && !isOurs)) {
+      latestVersion = version;
       Table<S, E> table = published;
       published = null;
       if (table != null) {
@@ -136,25 +137,26 @@ public final class TablePublisher<S, E extends AddressEntry> {
   }
 
   private void publish(Table<S, E> table) {
-    PlanVersion version = newest.term() >= term ? newest.next() : new PlanVersion(term, 1);
+    PlanVersion version =
+        latestVersion.term() >= term ? latestVersion.next() : new PlanVersion(term, 1);
     List<List<E>> next = table.split();
     for (int i = 0; i < next.size(); i++) {
       if (published == null || !next.get(i).equals(parts.get(i))) {
         write(version, pieces.part(i, new Table.Part<>(version, next.get(i))));
       }
     }
-    first = published == null ? version : first;
+    firstVersion = published == null ? version : firstVersion;
     if (published == null || !table.shared().equals(published.shared())) {
-      write(version, pieces.head(new Table.Head<>(version, first, table.shared())));
+      write(version, pieces.head(new Table.Head<>(version, firstVersion, table.shared())));
     }
     published = table;
     parts = next;
     // The replicator answers in order, so this answer comes after it has sent the writes.
-    replicator.tell(new Replicator.GetReplicaCount(sent));
+    replicator.tell(new Replicator.GetReplicaCount(sentReplyTo));
   }
 
   private void write(PlanVersion version, PartedTable.Piece piece) {
-    newest = version;
+    latestVersion = version;
     sizes.sent(piece.key(), piece.bytes().length);
     pendingWrites++;
     replicator.tell(piece.update(self, version, liveMembers.write(WRITE_TIMEOUT), acknowledged));

@@ -16,10 +16,7 @@ import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Reports nodes that cannot announce anything or fail a check: once, and again only after a
- * recovery. Not thread-safe.
- */
+/** Reports a node that cannot announce or fails a check, once per failure. Not thread-safe. */
 public final class NodeReports {
 
   private static final Logger log = LoggerFactory.getLogger(NodeReports.class);
@@ -33,7 +30,7 @@ public final class NodeReports {
 
   private final Consumer<Event> publish;
   private Set<String> reported = Set.of();
-  private final Map<String, NodeFailure> failing = new TreeMap<>();
+  private final Map<String, NodeFailure> failures = new TreeMap<>();
 
   public NodeReports(Consumer<Event> publish) {
     this.publish = publish;
@@ -59,11 +56,11 @@ public final class NodeReports {
    * @param speakers the nodes with a live speaker
    */
   public void reportChecks(NodeView view, Set<String> nodes, Set<String> speakers) {
-    failing.keySet().retainAll(nodes);
+    failures.keySet().retainAll(nodes);
     view.failures()
         .forEach(
             (node, failure) -> {
-              if (nodes.contains(node) && !failure.equals(failing.put(node, failure))) {
+              if (nodes.contains(node) && !failure.equals(failures.put(node, failure))) {
                 report(
                     node,
                     Event.Type.WARNING,
@@ -71,13 +68,13 @@ public final class NodeReports {
                     node + " " + failure.describe() + "; " + advice(failure));
               }
             });
-    for (String node : List.copyOf(failing.keySet())) {
+    for (String node : List.copyOf(failures.keySet())) {
       // A failure also disappears when the node dies, which is not a recovery.
       NodeStatus status = view.status(node);
       boolean alive =
           status == NodeStatus.UNKNOWN ? speakers.contains(node) : status != NodeStatus.NODE_DOWN;
       if (alive && !view.failures().containsKey(node)) {
-        String check = failing.remove(node).check().label();
+        String check = failures.remove(node).check().label();
         report(
             node,
             Event.Type.NORMAL,

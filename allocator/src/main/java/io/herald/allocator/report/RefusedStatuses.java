@@ -43,7 +43,7 @@ public final class RefusedStatuses {
   }
 
   /** Resets the count after the server accepted a status or the Service has changed. */
-  public void ended(ServiceKey service) {
+  public void reset(ServiceKey service) {
     refusals.remove(service);
   }
 }

@@ -15,7 +15,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 
-/** The speakers' claims, and the events that tell users about them. Not thread-safe. */
+/** Tracks each speaker's {@link Claim} on an address, and publishes events. Not thread-safe. */
 public final class ReportedClaims {
 
   private final Consumer<Event> publish;

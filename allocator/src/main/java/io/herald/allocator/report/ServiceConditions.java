@@ -72,9 +72,7 @@ public final class ServiceConditions {
   /** Services whose address this term wrote before it knew whether it would be announced. */
   private final Set<ServiceKey> incomplete = new HashSet<>();
 
-  /**
-   * The condition {@code Spread} of each Service that should have one; empty while that is unknown.
-   */
+  /** The {@code Spread} condition of each Service that needs one; empty while unknown. */
   private Optional<Map<ServiceKey, ServiceCondition>> spread = Optional.empty();
 
   private long nextAdoption;
@@ -178,15 +176,15 @@ public final class ServiceConditions {
 
   private Map<String, ServiceCondition> withSpread(
       Service service, Map<String, ServiceCondition> conditions) {
-    ServiceCondition wanted =
+    ServiceCondition desired =
         spread.isPresent()
             ? spread.get().get(service.key())
             : service.conditions().get(ServiceCondition.SPREAD);
-    if (Objects.equals(wanted, conditions.get(ServiceCondition.SPREAD))) {
+    if (Objects.equals(desired, conditions.get(ServiceCondition.SPREAD))) {
       return conditions;
     }
     Map<String, ServiceCondition> all = new HashMap<>(conditions);
-    all.compute(ServiceCondition.SPREAD, (type, shown) -> wanted);
+    all.compute(ServiceCondition.SPREAD, (type, shown) -> desired);
     return all;
   }
 
@@ -235,16 +233,13 @@ public final class ServiceConditions {
   }
 
   /** Handles the result of a write; after a failure, the conditions are due again. */
-  public void ended(StatusUpdate update, StatusResult result) {
+  public void onWriteResult(StatusUpdate update, StatusResult result) {
     if (result instanceof StatusResult.Failed) {
       pendingWrites.remove(update.service().key(), update);
     }
   }
 
-  /**
-   * Whether there is nothing to report. This is a quick check, since it holds for nearly every
-   * Service in every pass.
-   */
+  /** Checks quickly whether there is nothing to report, as is true for nearly every Service. */
   private boolean isHealthy(Service service, Optional<Map<ServiceKey, Unannounced>> unannounced) {
     boolean healthy =
         !service.ingress().isEmpty()

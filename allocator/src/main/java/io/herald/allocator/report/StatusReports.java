@@ -28,13 +28,13 @@ public final class StatusReports {
 
   private final Consumer<StatusReport> report;
   private @Nullable State reported;
-  private long last;
+  private long lastReportAt;
 
   private record State(Plan plan, RoutingTerm.State routing, List<PoolUsage> pools) {}
 
   public StatusReports(Consumer<StatusReport> report, long nanos) {
     this.report = report;
-    this.last = nanos - INTERVAL.toNanos();
+    this.lastReportAt = nanos - INTERVAL.toNanos();
   }
 
   /**
@@ -48,11 +48,11 @@ public final class StatusReports {
     if (state.equals(reported)) {
       return false;
     }
-    if (nanos - last < INTERVAL.toNanos()) {
+    if (nanos - lastReportAt < INTERVAL.toNanos()) {
       return true;
     }
     reported = state;
-    last = nanos;
+    lastReportAt = nanos;
     report.accept(
         new StatusReport(
             announcements(now),

@@ -17,19 +17,19 @@ import java.util.function.Predicate;
 public final class Unconfigured {
   private final Consumer<Event> publish;
   private final String node;
-  private final Set<ServiceKey> notified = new HashSet<>();
+  private final Set<ServiceKey> notifiedServices = new HashSet<>();
 
   public Unconfigured(Consumer<Event> publish, String node) {
     this.publish = publish;
     this.node = node;
   }
 
-  public void see(ClusterSnapshot now, Predicate<Service> ours) {
+  public void update(ClusterSnapshot now, Predicate<Service> isManaged) {
     if (now.configuration().isPresent()) {
-      notified.clear();
+      notifiedServices.clear();
       return;
     }
-    notified.retainAll(now.services().keySet());
+    notifiedServices.retainAll(now.services().keySet());
     String why =
         now.problems().stream()
             .filter(ConfigurationProblem::isInvalidating)
@@ -37,9 +37,9 @@ public final class Unconfigured {
             .map(ConfigurationProblem::toString)
             .orElse("there is no configuration yet");
     now.services().values().stream()
-        .filter(ours)
+        .filter(isManaged)
         .filter(service -> service.ingress().isEmpty() && !service.foreignIngress())
-        .filter(service -> notified.add(service.key()))
+        .filter(service -> notifiedServices.add(service.key()))
         .forEach(service -> publish.accept(event(service, why)));
   }
 

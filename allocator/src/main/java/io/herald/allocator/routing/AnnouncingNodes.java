@@ -57,12 +57,12 @@ final class AnnouncingNodes {
   /**
    * The nodes that may announce, regardless of where a Service has its pods.
    *
-   * @param able the advertisements that select each of them
+   * @param eligible the advertisements that select each of them
    * @param refusals the reason for each other node
    * @param conflict advertisements that contradict each other on some node
    */
   private record Candidates(
-      SortedMap<String, List<BgpAdvertisement>> able,
+      SortedMap<String, List<BgpAdvertisement>> eligible,
       SortedMap<String, Obstacle> refusals,
       Optional<String> conflict) {}
 
@@ -114,32 +114,33 @@ final class AnnouncingNodes {
   private Candidates candidates(
       List<BgpAdvertisement> matching, IpFamily family, Set<String> holding) {
     SortedMap<String, Obstacle> refusals = new TreeMap<>();
-    SortedMap<String, List<BgpAdvertisement>> able = new TreeMap<>();
+    SortedMap<String, List<BgpAdvertisement>> eligible = new TreeMap<>();
     String conflict = null;
     for (Node node : nodes.values()) {
-      List<BgpAdvertisement> here = matching.stream().filter(ad -> selects(ad, node)).toList();
-      Optional<String> contradiction = Conflicts.among(here, family);
+      List<BgpAdvertisement> nodeAdvertisements =
+          matching.stream().filter(ad -> selects(ad, node)).toList();
+      Optional<String> contradiction = Conflicts.among(nodeAdvertisements, family);
       Optional<Obstacle> obstacle =
           contradiction
               .map(unused -> Obstacle.CONFLICT)
-              .or(() -> obstacle(node, here, family, holding));
+              .or(() -> obstacle(node, nodeAdvertisements, family, holding));
       if (obstacle.isPresent()) {
         refusals.put(node.name(), obstacle.get());
       } else {
-        able.put(node.name(), here);
+        eligible.put(node.name(), nodeAdvertisements);
       }
       conflict = conflict == null ? contradiction.orElse(null) : conflict;
     }
-    return new Candidates(able, refusals, Optional.ofNullable(conflict));
+    return new Candidates(eligible, refusals, Optional.ofNullable(conflict));
   }
 
   /** Chooses the nodes. For speed it visits only those with pods, unless it needs a reason. */
   private Result choose(
       List<BgpAdvertisement> matching, IpFamily family, Candidates all, Optional<Pods> local) {
-    SortedMap<String, List<BgpAdvertisement>> able =
-        local.map(pods -> servingOnly(all.able(), pods)).orElse(all.able());
-    SortedSet<String> announcing = preferred(healthiest(able.keySet(), family), local);
-    List<Offer> offers = offers(matching, family, able, announcing);
+    SortedMap<String, List<BgpAdvertisement>> eligible =
+        local.map(pods -> servingOnly(all.eligible(), pods)).orElse(all.eligible());
+    SortedSet<String> announcing = preferred(healthiest(eligible.keySet(), family), local);
+    List<Offer> offers = offers(matching, family, eligible, announcing);
     return new Result(
         offers,
         offers.isEmpty() ? Optional.of(refusal(all, local)) : Optional.empty(),
@@ -149,12 +150,12 @@ final class AnnouncingNodes {
   }
 
   private static SortedMap<String, List<BgpAdvertisement>> servingOnly(
-      SortedMap<String, List<BgpAdvertisement>> able, Pods pods) {
+      SortedMap<String, List<BgpAdvertisement>> eligible, Pods pods) {
     SortedMap<String, List<BgpAdvertisement>> serving = new TreeMap<>();
     for (String node : pods.serving()) {
-      List<BgpAdvertisement> here = able.get(node);
-      if (here != null) {
-        serving.put(node, here);
+      List<BgpAdvertisement> nodeAdvertisements = eligible.get(node);
+      if (nodeAdvertisements != null) {
+        serving.put(node, nodeAdvertisements);
       }
     }
     return serving;
@@ -166,7 +167,7 @@ final class AnnouncingNodes {
     }
     SortedMap<String, Obstacle> refusals = new TreeMap<>(all.refusals());
     // An able node that does not announce must be excluded, or lack a pod (see below).
-    all.able().keySet().forEach(node -> refusals.put(node, Obstacle.EXCLUDED));
+    all.eligible().keySet().forEach(node -> refusals.put(node, Obstacle.EXCLUDED));
     local.ifPresent(
         pods ->
             refusals.replaceAll(
@@ -183,38 +184,38 @@ final class AnnouncingNodes {
   }
 
   private Optional<Obstacle> obstacle(
-      Node node, List<BgpAdvertisement> here, IpFamily family, Set<String> holding) {
-    if (here.isEmpty()) {
+      Node node, List<BgpAdvertisement> nodeAdvertisements, IpFamily family, Set<String> holding) {
+    if (nodeAdvertisements.isEmpty()) {
       return Optional.of(Obstacle.NOT_SELECTED);
     } else if (!holding.isEmpty() && !holding.contains(node.name())) {
       return Optional.of(Obstacle.ON_ANOTHER_NODE);
     } else if (node.networkUnavailable()) {
       return Optional.of(Obstacle.NETWORK_UNAVAILABLE);
-    } else if (!hasPeer(node, here, family)) {
+    } else if (!hasPeer(node, nodeAdvertisements, family)) {
       return Optional.of(Obstacle.NO_PEER);
     }
     return Optional.empty();
   }
 
-  private boolean hasPeer(Node node, List<BgpAdvertisement> here, IpFamily family) {
+  private boolean hasPeer(Node node, List<BgpAdvertisement> nodeAdvertisements, IpFamily family) {
     return peers.stream()
         .filter(peer -> peer.takes(family) && matches(peer.nodeSelectors(), node))
         .anyMatch(
             peer ->
-                here.stream()
+                nodeAdvertisements.stream()
                     .anyMatch(ad -> ad.peers().isEmpty() || ad.peers().contains(peer.name())));
   }
 
   private Optional<Unannounced> unserved(SortedSet<String> announcing, IpFamily family) {
-    List<String> able = announcing.stream().filter(this::canAnnounce).toList();
-    return !able.isEmpty() && able.stream().allMatch(node -> health.fails(node, family))
-        ? health.lastResort(able.get(0), family)
+    List<String> eligible = announcing.stream().filter(this::canAnnounce).toList();
+    return !eligible.isEmpty() && eligible.stream().allMatch(node -> health.fails(node, family))
+        ? health.lastResort(eligible.get(0), family)
         : Optional.empty();
   }
 
   /** Removes the nodes that fail a check or are not Ready, unless no other node can announce. */
-  private Set<String> healthiest(Set<String> able, IpFamily family) {
-    Set<String> passing = without(able, node -> health.fails(node, family));
+  private Set<String> healthiest(Set<String> eligible, IpFamily family) {
+    Set<String> passing = without(eligible, node -> health.fails(node, family));
     return without(passing, health::isNotReady);
   }
 
@@ -233,11 +234,11 @@ final class AnnouncingNodes {
    * holds for nodes whose last pod of the Service is terminating, since new connections to them
    * would break soon.
    */
-  private SortedSet<String> preferred(Set<String> able, Optional<Pods> local) {
-    SortedSet<String> included = new TreeSet<>(able);
+  private SortedSet<String> preferred(Set<String> eligible, Optional<Pods> local) {
+    SortedSet<String> included = new TreeSet<>(eligible);
     included.removeIf(this::isExcluded);
     if (included.isEmpty() && !settings.honourExcludeStrictly()) {
-      included.addAll(able);
+      included.addAll(eligible);
     }
     SortedSet<String> staying = new TreeSet<>(included);
     staying.removeIf(name -> nodes.get(name).leaving());
@@ -256,13 +257,13 @@ final class AnnouncingNodes {
   private static List<Offer> offers(
       List<BgpAdvertisement> matching,
       IpFamily family,
-      Map<String, List<BgpAdvertisement>> able,
+      Map<String, List<BgpAdvertisement>> eligible,
       SortedSet<String> announcing) {
     List<Offer> offers = new ArrayList<>();
     for (BgpAdvertisement ad : matching) {
       SortedSet<String> selected =
           announcing.stream()
-              .filter(node -> able.get(node).contains(ad))
+              .filter(node -> eligible.get(node).contains(ad))
               .collect(Collectors.toCollection(TreeSet::new));
       if (!selected.isEmpty()) {
         offers.add(

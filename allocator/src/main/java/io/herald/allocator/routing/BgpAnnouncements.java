@@ -13,9 +13,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 
-/**
- * Works out which node announces which Service to which neighbours, for the status objects. Pure.
- */
+/** Computes which node announces which Service to which neighbours, for the status objects. */
 public final class BgpAnnouncements {
   private BgpAnnouncements() {}
 

@@ -27,7 +27,7 @@ final class ExtraConfiguration {
   }
 
   /** Handles the API server's response, and returns whether it has changed. */
-  boolean take(ExtrasAnswer answer) {
+  boolean update(ExtrasAnswer answer) {
     boolean changed = !answer.equals(last);
     last = answer;
     text = answer.text().orElse(text);

@@ -16,10 +16,7 @@ import java.util.stream.Collectors;
 final class NeighbourTable {
   private NeighbourTable() {}
 
-  /**
-   * Returns all neighbours, except those whose password is unknown or unusable, since their
-   * sessions would be rejected.
-   */
+  /** Returns all neighbours except those whose password is unknown or unusable. */
   static Neighbours of(ClusterSnapshot snapshot, Passwords passwords, String extras) {
     BgpConfiguration bgp =
         snapshot.configuration().map(Configuration::bgp).orElse(BgpConfiguration.NONE);

@@ -18,7 +18,7 @@ import java.util.Set;
 final class Passwords {
 
   /** The passwords that were read, by the name of the Secret. */
-  private final Map<String, String> read = new HashMap<>();
+  private final Map<String, String> passwordsBySecret = new HashMap<>();
 
   private final Map<String, String> problems = new HashMap<>();
 
@@ -54,10 +54,11 @@ final class Passwords {
   }
 
   /** Handles the API server's response, and returns whether it has changed. */
-  boolean take(String secret, PasswordAnswer answer) {
+  boolean update(String secret, PasswordAnswer answer) {
     if (answer.password().isPresent()) {
       String password = answer.password().get();
-      return problems.remove(secret) != null | !password.equals(read.put(secret, password));
+      return problems.remove(secret) != null
+          | !password.equals(passwordsBySecret.put(secret, password));
     }
     return !answer.problem().isEmpty()
         && !answer.problem().equals(problems.put(secret, answer.problem()));
@@ -65,7 +66,8 @@ final class Passwords {
 
   /** Whether a read of each of these Secrets has completed, successfully or not. */
   boolean wereRead(Collection<String> secrets) {
-    return secrets.stream().allMatch(name -> read.containsKey(name) || problems.containsKey(name));
+    return secrets.stream()
+        .allMatch(name -> passwordsBySecret.containsKey(name) || problems.containsKey(name));
   }
 
   /** Returns the problem with the neighbour's Secret, if it has one. */
@@ -80,7 +82,7 @@ final class Passwords {
       return Optional.of(peer);
     }
     return secret
-        .map(read::get)
+        .map(passwordsBySecret::get)
         .map(peer::withPassword)
         .or(() -> Optional.ofNullable(published.get(peer.name())).map(peer::with));
   }

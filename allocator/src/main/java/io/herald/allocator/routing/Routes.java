@@ -17,7 +17,7 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
-/** Decides what one term announces over BGP, and publishes the events. Not thread-safe. */
+/** Decides what the allocator announces over BGP, and publishes the events. Not thread-safe. */
 public final class Routes {
 
   /** An event lists at most this many nodes, and counts the others. */
@@ -25,7 +25,7 @@ public final class Routes {
 
   private final PlacementSettings settings;
   private final Consumer<Event> publish;
-  private Set<Event> warned = Set.of();
+  private Set<Event> publishedWarnings = Set.of();
 
   /** The Services that were announced in the last pass. */
   private Set<Announced> announced = Set.of();
@@ -43,8 +43,8 @@ public final class Routes {
   public RoutingResult route(
       ClusterSnapshot now, Map<ServiceKey, List<IpAddress>> held, Optional<Set<String>> routers) {
     RoutingResult result = RoutingDecision.decide(now, held, routers, settings);
-    result.warnings().stream().filter(each -> !warned.contains(each)).forEach(publish);
-    warned = Set.copyOf(result.warnings());
+    result.warnings().stream().filter(each -> !publishedWarnings.contains(each)).forEach(publish);
+    publishedWarnings = Set.copyOf(result.warnings());
     reportNew(result, now);
     return result;
   }

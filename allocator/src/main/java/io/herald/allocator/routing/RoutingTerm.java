@@ -28,8 +28,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The BGP side of one term. It adds the neighbours and their passwords to the routes, publishes
- * them, and reports changes of the sessions. It does nothing if BGP is not used.
+ * Runs BGP while this allocator holds the Lease. It adds the neighbours and their passwords to the
+ * routes, publishes them, and reports changes of the sessions. It does nothing if BGP is not used.
  */
 public final class RoutingTerm {
 
@@ -177,7 +177,7 @@ public final class RoutingTerm {
   }
 
   private Behavior<Command> onRead(Read read) {
-    return passwords.take(read.secret(), read.answer()) ? publish() : Behaviors.same();
+    return passwords.update(read.secret(), read.answer()) ? publish() : Behaviors.same();
   }
 
   private boolean hasPeers() {
@@ -197,7 +197,7 @@ public final class RoutingTerm {
   }
 
   private Behavior<Command> onReadExtras(ReadExtras read) {
-    return read.answer().filter(extras::take).isPresent() ? publish() : Behaviors.same();
+    return read.answer().filter(extras::update).isPresent() ? publish() : Behaviors.same();
   }
 
   // ---- publishing

@@ -21,16 +21,13 @@ final class SessionEvents {
     }
   }
 
-  private final Map<String, RouterReport> known = new HashMap<>();
+  private final Map<String, RouterReport> lastReports = new HashMap<>();
 
-  /**
-   * The events since the last reports. A node's first report gives none, since its state may be
-   * older than this term.
-   */
+  /** Returns the new events. A node's first report yields none, since its state may be old. */
   List<Event> update(Map<String, RouterReport> reports, Map<String, ObjectRef> peers) {
     List<Event> events = new ArrayList<>();
     for (RouterReport report : reports.values()) {
-      RouterReport before = known.put(report.node(), report);
+      RouterReport before = lastReports.put(report.node(), report);
       if (before != null && !before.equals(report)) {
         sessions(before, report, peers, events);
         if (!report.problem().isEmpty() && !report.problem().equals(before.problem())) {

@@ -28,7 +28,7 @@ final class Buckets {
   private final List<List<String>> lists;
 
   /** How many more buckets each weighted node should have; negative if it has too many. */
-  private final SortedMap<String, Integer> missing = new TreeMap<>();
+  private final SortedMap<String, Integer> bucketDeficits = new TreeMap<>();
 
   private Buckets(List<List<String>> previous, Set<String> holders) {
     lists = new ArrayList<>(previous);
@@ -58,19 +58,20 @@ final class Buckets {
   private void setQuotas(Map<String, Integer> weights) {
     long total = weights.values().stream().mapToLong(Integer::longValue).sum();
     weights.forEach(
-        (node, weight) -> missing.put(node, (int) ((long) weight * lists.size() / total)));
-    int left = lists.size() - missing.values().stream().mapToInt(Integer::intValue).sum();
-    lists.forEach(nodes -> missing.computeIfPresent(owner(nodes), (node, count) -> count - 1));
+        (node, weight) -> bucketDeficits.put(node, (int) ((long) weight * lists.size() / total)));
+    int left = lists.size() - bucketDeficits.values().stream().mapToInt(Integer::intValue).sum();
+    lists.forEach(
+        nodes -> bucketDeficits.computeIfPresent(owner(nodes), (node, count) -> count - 1));
     ToLongFunction<String> remainder = node -> (long) weights.get(node) * lists.size() % total;
     List<String> roundedUp =
-        missing.keySet().stream()
+        bucketDeficits.keySet().stream()
             .filter(node -> remainder.applyAsLong(node) > 0)
             .sorted(
-                Comparator.comparing((String node) -> missing.get(node) >= 0)
+                Comparator.comparing((String node) -> bucketDeficits.get(node) >= 0)
                     .thenComparingLong(node -> -remainder.applyAsLong(node)))
             .limit(left)
             .toList();
-    roundedUp.forEach(node -> missing.merge(node, 1, Integer::sum));
+    roundedUp.forEach(node -> bucketDeficits.merge(node, 1, Integer::sum));
   }
 
   private void balance() {
@@ -86,33 +87,33 @@ final class Buckets {
     for (int bucket : shortestFirst) {
       List<String> nodes = lists.get(bucket);
       if (nodes.size() < MAX_NODES) {
-        offer(bucket, missing.keySet());
-      } else if (!missing.containsKey(owner(nodes))) {
-        List<String> listed = nodes.stream().filter(missing::containsKey).toList();
-        move(bucket, neediest(listed.isEmpty() ? missing.keySet() : listed).orElseThrow());
+        offer(bucket, bucketDeficits.keySet());
+      } else if (!bucketDeficits.containsKey(owner(nodes))) {
+        List<String> listed = nodes.stream().filter(bucketDeficits::containsKey).toList();
+        move(bucket, neediest(listed.isEmpty() ? bucketDeficits.keySet() : listed).orElseThrow());
       }
     }
   }
 
   /** Moves a bucket that its owner can spare to the candidate that needs it most. */
   private void offer(int bucket, Collection<String> candidates) {
-    if (missing.getOrDefault(owner(lists.get(bucket)), -1) < 0) {
+    if (bucketDeficits.getOrDefault(owner(lists.get(bucket)), -1) < 0) {
       neediest(candidates)
-          .filter(node -> missing.get(node) > 0)
+          .filter(node -> bucketDeficits.get(node) > 0)
           .ifPresent(node -> move(bucket, node));
     }
   }
 
   private Optional<String> neediest(Collection<String> candidates) {
     return candidates.stream()
-        .filter(missing::containsKey)
-        .max(Comparator.comparingInt(missing::get));
+        .filter(bucketDeficits::containsKey)
+        .max(Comparator.comparingInt(bucketDeficits::get));
   }
 
   private void move(int bucket, String node) {
     List<String> nodes = lists.get(bucket);
-    missing.computeIfPresent(owner(nodes), (former, count) -> count + 1);
-    missing.merge(node, -1, Integer::sum);
+    bucketDeficits.computeIfPresent(owner(nodes), (former, count) -> count + 1);
+    bucketDeficits.merge(node, -1, Integer::sum);
     lists.set(
         bucket,
         Stream.concat(Stream.of(node), nodes.stream()).distinct().limit(MAX_NODES).toList());

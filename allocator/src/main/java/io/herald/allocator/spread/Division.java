@@ -26,7 +26,7 @@ final class Division {
   private final Optional<SpreadAddress> previous;
   private final Set<String> announcers;
   private final SortedMap<String, Backend> backends = new TreeMap<>();
-  private final Set<String> passed = new HashSet<>();
+  private final Set<String> verifiedNodes = new HashSet<>();
 
   /**
    * Finds the backends.
@@ -62,9 +62,10 @@ final class Division {
             Backend last = before.get(node);
             // A node that seems down keeps its rules, since it may still announce the address.
             boolean up = nodes.isUp(node, address.family());
-            boolean verified = up && last != null && last.verified() && last.link().equals(link);
+            boolean verified =
+                up && last != null && last.pathVerified() && last.link().equals(link);
             if (verified || (up && nodes.isVerified(node, port.link(), address, macs))) {
-              passed.add(node);
+              verifiedNodes.add(node);
             }
             Share share = up || recentlyDown.contains(node) ? idleShare(node) : Share.NONE;
             backends.put(node, new Backend(node, link, nextHop.get(), verified, share));
@@ -72,10 +73,11 @@ final class Division {
         });
     // A node searches only on verified nodes, so the table that verifies it must verify the
     // announcers too.
-    if (wasActive() || passed.containsAll(announcers)) {
+    if (wasActive() || verifiedNodes.containsAll(announcers)) {
       backends.replaceAll(
           (node, each) ->
-              new Backend(node, each.link(), each.nextHop(), passed.contains(node), each.share()));
+              new Backend(
+                  node, each.link(), each.nextHop(), verifiedNodes.contains(node), each.share()));
     }
     before.forEach(
         (node, last) -> {
@@ -96,19 +98,16 @@ final class Division {
 
   /** An announcer that cannot pass traffic to other nodes yet. */
   Optional<String> unverifiedAnnouncer() {
-    return announcers.stream().filter(node -> !passed.contains(node)).findFirst();
+    return announcers.stream().filter(node -> !verifiedNodes.contains(node)).findFirst();
   }
 
   /** Whether a verified node has not confirmed its rules yet. */
   boolean isAnyLoading() {
     return backends.values().stream()
-        .anyMatch(backend -> backend.verified() && isLoading(backend.node()));
+        .anyMatch(backend -> backend.pathVerified() && isLoading(backend.node()));
   }
 
-  /**
-   * Until a node has loaded its verification, it resets other nodes' connections instead of
-   * searching for them.
-   */
+  /** Until a node loads its verification, it resets connections that belong to other nodes. */
   private boolean isLoading(String node) {
     boolean hasShare =
         wasActive()
@@ -119,9 +118,7 @@ final class Division {
     return !hasShare && !nodes.hasLoadedVerification(node, request.address());
   }
 
-  /**
-   * The entry for the table. While it is not active, the buckets record who has the connections.
-   */
+  /** Returns the table entry. While it is inactive, the buckets record who has connections. */
   SpreadAddress entry(boolean active) {
     Map<String, Integer> weights = active ? weights() : announcerWeights();
     List<Backend> all =
@@ -130,7 +127,11 @@ final class Division {
                 each ->
                     weights.containsKey(each.node())
                         ? new Backend(
-                            each.node(), each.link(), each.nextHop(), each.verified(), Share.ACTIVE)
+                            each.node(),
+                            each.link(),
+                            each.nextHop(),
+                            each.pathVerified(),
+                            Share.ACTIVE)
                         : each)
             .toList();
     Set<String> holders =
@@ -151,7 +152,7 @@ final class Division {
   private Map<String, Integer> weights() {
     Map<String, Integer> ready = new HashMap<>();
     for (Backend backend : backends.values()) {
-      int weight = backend.verified() ? request.weight(backend.node(), snapshot) : 0;
+      int weight = backend.pathVerified() ? request.weight(backend.node(), snapshot) : 0;
       if (weight > 0) {
         ready.put(backend.node(), weight);
       }

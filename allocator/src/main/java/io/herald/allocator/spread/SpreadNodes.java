@@ -76,10 +76,7 @@ final class SpreadNodes {
             .isPresent();
   }
 
-  /**
-   * Whether the node's rules for the address no longer come from a table that lists it as
-   * unverified.
-   */
+  /** Whether the node has replaced the rules that list it as unverified for the address. */
   boolean hasLoadedVerification(String node, IpAddress address) {
     return status(node)
         .filter(status -> status.settled() && !status.installed().contains(address))

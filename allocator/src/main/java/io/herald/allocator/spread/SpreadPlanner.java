@@ -57,10 +57,10 @@ public final class SpreadPlanner {
       List<SpreadAddress> table, Map<ServiceKey, ServiceCondition> conditions, boolean waiting) {}
 
   private final boolean ignoreExcludeLabel;
-  private final Timers<String> silent = new Timers<>();
-  private final Timers<String> down = new Timers<>();
-  private final Timers<IpAddress> loading = new Timers<>();
-  private final Timers<IpAddress> unverified = new Timers<>();
+  private final Timers<String> silentTimers = new Timers<>();
+  private final Timers<String> downTimers = new Timers<>();
+  private final Timers<IpAddress> loadingTimers = new Timers<>();
+  private final Timers<IpAddress> unverifiedTimers = new Timers<>();
   private Map<IpAddress, SpreadAddress> table = new TreeMap<>();
 
   /** Continues from the table of an earlier term. */
@@ -80,7 +80,10 @@ public final class SpreadPlanner {
     }
     table = pass.next;
     boolean waiting =
-        Stream.of(silent, down, loading, unverified).map(Timers::endPass).toList().contains(true);
+        Stream.of(silentTimers, downTimers, loadingTimers, unverifiedTimers)
+            .map(Timers::endPass)
+            .toList()
+            .contains(true);
     return new Result(List.copyOf(table.values()), pass.conditions, waiting);
   }
 
@@ -99,7 +102,7 @@ public final class SpreadPlanner {
       snapshot = input.snapshot();
       Set<String> dead =
           input.down().stream()
-              .filter(node -> silent.hasLasted(node, DOWN_DELAY, now))
+              .filter(node -> silentTimers.hasLasted(node, DOWN_DELAY, now))
               .collect(Collectors.toSet());
       nodes = new SpreadNodes(input, dead, ignoreExcludeLabel);
       segments = new Segments(nodes.speakers(), snapshot.nodes());
@@ -148,14 +151,15 @@ public final class SpreadPlanner {
               && (previous.filter(SpreadAddress::active).isPresent()
                   || (pending.isEmpty()
                       && (!division.isAnyLoading()
-                          || loading.hasLasted(address, LOADING_TIMEOUT, now))));
+                          || loadingTimers.hasLasted(address, LOADING_TIMEOUT, now))));
       SpreadAddress entry = division.entry(active);
       next.put(address, previous.filter(entry::equals).orElse(entry));
       Optional<Fallback> fallback =
           obstacle.or(
               () ->
                   pending
-                      .filter(node -> unverified.hasLasted(address, VERIFICATION_TIMEOUT, now))
+                      .filter(
+                          node -> unverifiedTimers.hasLasted(address, VERIFICATION_TIMEOUT, now))
                       .map(Fallback::unverified));
       report(
           request,
@@ -193,7 +197,7 @@ public final class SpreadPlanner {
                   entry.backends().stream()
                       .map(Backend::node)
                       .filter(node -> !nodes.isUp(node, entry.address().family())))
-          .filter(node -> !down.hasLasted(node, DOWN_GRACE, now))
+          .filter(node -> !downTimers.hasLasted(node, DOWN_GRACE, now))
           .collect(Collectors.toSet());
     }
 

@@ -6,17 +6,14 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 
-/**
- * Measures how long states have lasted. A state ends with the first pass that does not ask about
- * it.
- */
+/** Measures how long states have lasted. A state ends when a pass does not query it. */
 final class Timers<K> {
   private final Map<K, Long> since = new HashMap<>();
-  private final Set<K> asked = new HashSet<>();
+  private final Set<K> queriedKeys = new HashSet<>();
   private boolean running;
 
   boolean hasLasted(K state, Duration duration, long now) {
-    asked.add(state);
+    queriedKeys.add(state);
     boolean lasted = now - since.computeIfAbsent(state, unused -> now) >= duration.toNanos();
     running |= !lasted;
     return lasted;
@@ -25,8 +22,8 @@ final class Timers<K> {
   /** Ends a pass, and returns whether a state has not lasted long enough yet. */
   boolean endPass() {
     boolean waiting = running;
-    since.keySet().retainAll(asked);
-    asked.clear();
+    since.keySet().retainAll(queriedKeys);
+    queriedKeys.clear();
     running = false;
     return waiting;
   }

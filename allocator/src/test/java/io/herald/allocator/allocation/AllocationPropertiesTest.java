@@ -55,7 +55,7 @@ class AllocationPropertiesTest {
       stale = api.snapshot();
       for (StatusUpdate update : writes) {
         if (random.nextInt(6) == 0) {
-          api.ledger = api.ledger.ended(update, new StatusResult.Failed("no answer"));
+          api.ledger = api.ledger.withWriteResult(update, new StatusResult.Failed("no answer"));
         } else {
           api.write(update);
         }
@@ -234,7 +234,7 @@ class AllocationPropertiesTest {
     AllocationResult first = reconcile(services);
     Collections.shuffle(services, random);
     AllocationResult second = reconcile(services);
-    assertThat(second.held()).isEqualTo(first.held());
+    assertThat(second.addressesByService()).isEqualTo(first.addressesByService());
     assertThat(second.writes()).isEqualTo(first.writes());
     assertThat(second.events()).isEqualTo(first.events());
   }

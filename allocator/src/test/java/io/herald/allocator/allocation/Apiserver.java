@@ -105,9 +105,9 @@ final class Apiserver {
     AllocationResult result = Allocation.reconcile(snapshot, ledger, settings);
     ledger = result.ledger();
     events.addAll(result.events());
-    held = result.held();
+    held = result.addressesByService();
     announced = result.announced();
-    adopted = result.adopted();
+    adopted = result.adoptedAddresses();
     unassigned =
         result.unassigned().entrySet().stream()
             .collect(Collectors.toMap(Map.Entry::getKey, e -> e.getValue().error()));

@@ -268,7 +268,7 @@ class KnownAllocationBugsTest {
     Apiserver api = Apiserver.with(pool("p", "10.0.0.0/30"));
     IntStream.range(0, 50).forEach(i -> api.apply(service("s" + i)));
     api.reconcile();
-    assertThat(api.ledger.published()).hasSize(46);
+    assertThat(api.ledger.publishedEvents()).hasSize(46);
     List.copyOf(api.services.keySet()).forEach(key -> api.services.remove(key));
     api.reconcile();
     assertThat(api.ledger).isEqualTo(Ledger.EMPTY);

@@ -48,7 +48,7 @@ class LedgerTest {
   void failedWrite_isRepeatedWithTheSameAddress() {
     StatusUpdate update = api.decide().get(0);
     api.published();
-    api.ledger = api.ledger.ended(update, new StatusResult.Failed("no answer"));
+    api.ledger = api.ledger.withWriteResult(update, new StatusResult.Failed("no answer"));
     api.apply(service("older").created(1));
     List<StatusUpdate> writes = api.decide();
     assertThat(writes).contains(update).hasSize(2);
@@ -62,12 +62,15 @@ class LedgerTest {
     ServiceKey key = update.service().key();
     assertThat(api.ledger.held()).containsEntry(key, update.ingress());
     assertThat(api.ledger.named(api.snapshot())).containsEntry(key, List.of());
-    assertThat(api.ledger.ended(update, new StatusResult.Conflict()).named(api.snapshot()))
+    assertThat(
+            api.ledger.withWriteResult(update, new StatusResult.Conflict()).named(api.snapshot()))
         .containsEntry(key, List.of());
-    assertThat(api.ledger.ended(update, new StatusResult.Failed("no")).named(api.snapshot()))
+    assertThat(
+            api.ledger.withWriteResult(update, new StatusResult.Failed("no")).named(api.snapshot()))
         .containsEntry(key, List.of());
     // The watch does not show it yet.
-    assertThat(api.ledger.ended(update, new StatusResult.Written("2")).named(api.snapshot()))
+    assertThat(
+            api.ledger.withWriteResult(update, new StatusResult.Written("2")).named(api.snapshot()))
         .containsEntry(key, update.ingress());
   }
 
@@ -77,7 +80,8 @@ class LedgerTest {
     api.write(first);
     api.decide();
     Ledger before = api.ledger;
-    assertThat(before.ended(first, new StatusResult.Failed("no answer"))).isSameAs(before);
+    assertThat(before.withWriteResult(first, new StatusResult.Failed("no answer")))
+        .isSameAs(before);
   }
 
   @Test

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 class UnreadServicesTest {
 
   private static final Map<String, String> LABELS =
-      Labels.kept(
+      Labels.bounded(
           IntStream.range(0, 12_000)
               .boxed()
               .collect(Collectors.toMap(String::valueOf, String::valueOf)));

@@ -41,7 +41,7 @@ class LocalTrafficTest {
   }
 
   private List<LocalTraffic.ProxyCheck> see(ClusterSnapshot now) {
-    return traffic.see(now, SPEAKERS, 0);
+    return traffic.update(now, SPEAKERS, 0);
   }
 
   private Endpoints withoutUnverified(ClusterSnapshot now) {

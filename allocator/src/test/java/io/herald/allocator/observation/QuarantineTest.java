@@ -60,7 +60,7 @@ class QuarantineTest {
 
   @Test
   void nodesOwnAddress_inAPoolOfSeveralNodes_isKeptOutWithTheNodesName() {
-    quarantine.see(
+    quarantine.update(
         cluster(node("n1"), node("n2")), List.of(speaker("n2", "192.0.2.10", "192.0.2.10")));
 
     assertThat(quarantine.addresses())
@@ -70,14 +70,14 @@ class QuarantineTest {
   @Test
   void anotherAddressOfANode_isKeptOutOnlyWhileItStandsThere() {
     ClusterSnapshot cluster = cluster(node("n1"), node("n2"));
-    quarantine.see(cluster, List.of(speaker("n2", "192.0.2.2", "192.0.2.10")));
+    quarantine.update(cluster, List.of(speaker("n2", "192.0.2.2", "192.0.2.10")));
     assertThat(quarantine.addresses())
         .containsExactly(
             Map.entry(
                 ADDRESS, new Occupant(Optional.of(new MacAddress(2)), Optional.of("n2"), true)));
 
     pass(Duration.ofSeconds(2));
-    quarantine.see(cluster, List.of(speaker("n2", "192.0.2.2", "192.0.2.2")));
+    quarantine.update(cluster, List.of(speaker("n2", "192.0.2.2", "192.0.2.2")));
     assertThat(quarantine.addresses()).isEmpty();
   }
 
@@ -85,32 +85,33 @@ class QuarantineTest {
   @Test
   void anotherAddressOfANode_thatItsNodeNamesForItsOwn_isNoneThatItLivesBy() {
     Node misled = new Node("n2", Map.of(), false, false, Set.of(ADDRESS));
-    quarantine.see(cluster(node("n1"), misled), List.of(speaker("n2", "192.0.2.2", "192.0.2.10")));
+    quarantine.update(
+        cluster(node("n1"), misled), List.of(speaker("n2", "192.0.2.2", "192.0.2.10")));
 
-    assertThat(quarantine.addresses().get(ADDRESS).additional()).isTrue();
+    assertThat(quarantine.addresses().get(ADDRESS).secondaryAddress()).isTrue();
   }
 
   @Test
   void addressesOfANode_whoseSpeakerRestarts_areKeptOutMeanwhileAndNotForEver() {
     ClusterSnapshot cluster = cluster(node("n1"), node("n2"));
-    quarantine.see(cluster, List.of(speaker("n2", "192.0.2.2", "192.0.2.10")));
+    quarantine.update(cluster, List.of(speaker("n2", "192.0.2.2", "192.0.2.10")));
 
     pass(Duration.ofMinutes(9));
-    quarantine.see(cluster, List.of());
+    quarantine.update(cluster, List.of());
     assertThat(quarantine.addresses()).containsOnlyKeys(ADDRESS);
 
     pass(Duration.ofMinutes(1));
-    quarantine.see(cluster, List.of());
+    quarantine.update(cluster, List.of());
     assertThat(quarantine.addresses()).isEmpty();
   }
 
   @Test
   void addressesOfANode_thatIsRemoved_areFreeAtOnce() {
-    quarantine.see(
+    quarantine.update(
         cluster(node("n1"), node("n2"), node("n3")),
         List.of(speaker("n3", "192.0.2.2", "192.0.2.10")));
     pass(Duration.ofSeconds(5));
-    quarantine.see(cluster(node("n1"), node("n2")), List.of());
+    quarantine.update(cluster(node("n1"), node("n2")), List.of());
 
     assertThat(quarantine.addresses()).isEmpty();
   }
@@ -118,7 +119,7 @@ class QuarantineTest {
   @Test
   void nodesOwnAddress_ofANodeWithoutASpeaker_isKeptOutAsItsNodeNamesIt() {
     Node down = new Node("n2", Map.of(), false, false, Set.of(ADDRESS));
-    quarantine.see(cluster(node("n1"), down), List.of());
+    quarantine.update(cluster(node("n1"), down), List.of());
 
     assertThat(quarantine.addresses())
         .containsExactly(Map.entry(ADDRESS, new Occupant(Optional.empty(), Optional.of("n2"))));
@@ -126,7 +127,7 @@ class QuarantineTest {
 
   @Test
   void nodesOwnAddress_outsideThePools_isNoConcern() {
-    quarantine.see(
+    quarantine.update(
         cluster(node("n1"), node("n2")), List.of(speaker("n2", "192.0.2.9", "192.0.2.9")));
 
     assertThat(quarantine.addresses()).isEmpty();
@@ -134,14 +135,14 @@ class QuarantineTest {
 
   @Test
   void nodesOwnAddress_ofTheOnlyNode_mayBeGiven() {
-    quarantine.see(cluster(node("n1")), List.of(speaker("n1", "192.0.2.10", "192.0.2.10")));
+    quarantine.update(cluster(node("n1")), List.of(speaker("n1", "192.0.2.10", "192.0.2.10")));
 
     assertThat(quarantine.addresses()).isEmpty();
   }
 
   @Test
   void nodesOwnAddress_ofTheOnlyMachineUnderTwoNames_mayBeGiven() {
-    quarantine.see(
+    quarantine.update(
         cluster(
             new Node("old", Map.of(), false, false, Set.of(ADDRESS)),
             new Node("new", Map.of(), false, false, Set.of(ADDRESS))),

@@ -78,8 +78,10 @@ class SpeakerWatchTest {
                     ? FishingOutcomes.complete()
                     : FishingOutcomes.continueAndIgnore());
     var lost = told.get(told.size() - 1);
-    assertThat(lost.away(NodeView.EMPTY)).as("it may be dead").isEmpty();
-    assertThat(lost.away(view(HelloStatus.NO_PROCESS, true))).as("its node answers").hasSize(1);
+    assertThat(lost.missingOnLiveNodes(NodeView.EMPTY)).as("it may be dead").isEmpty();
+    assertThat(lost.missingOnLiveNodes(view(HelloStatus.NO_PROCESS, true)))
+        .as("its node answers")
+        .hasSize(1);
 
     watch.tell(new SpeakerWatch.Nodes(Set.of("n1", "n2")));
     await().during(Duration.ofSeconds(1)).until(() -> members() == 2);
@@ -87,8 +89,10 @@ class SpeakerWatchTest {
     watch.tell(new SpeakerWatch.Nodes(Set.of("n1")));
     await().until(() -> members() == 1);
     var removed = owner.receiveMessage(Duration.ofSeconds(20));
-    assertThat(removed.away(view(HelloStatus.SILENT, false))).as("it is missed").isEmpty();
-    assertThat(removed.away(NodeView.EMPTY)).as("it is not watched").hasSize(1);
+    assertThat(removed.missingOnLiveNodes(view(HelloStatus.SILENT, false)))
+        .as("it is missed")
+        .isEmpty();
+    assertThat(removed.missingOnLiveNodes(NodeView.EMPTY)).as("it is not watched").hasSize(1);
   }
 
   @Test

@@ -88,7 +88,11 @@ class PlacementPropertiesTest {
     Collections.shuffle(shuffled, random);
     PlacementInput other =
         new PlacementInput(
-            input.snapshot(), new HashMap<>(input.held()), shuffled, Plan.EMPTY, Set.of());
+            input.snapshot(),
+            new HashMap<>(input.addressesByService()),
+            shuffled,
+            Plan.EMPTY,
+            Set.of());
     assertThat(Placement.place(other, site.settings, site.plan.version().next()).plan())
         .isEqualTo(Placement.place(input, site.settings, site.plan.version().next()).plan());
   }

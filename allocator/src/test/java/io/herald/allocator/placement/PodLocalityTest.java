@@ -110,7 +110,7 @@ class PodLocalityTest {
       site.servingOn("s", words(parts[1].replace('+', ' ')));
       site.plan = planner.plan();
       site.steady.clear();
-      site.steady.putAll(planner.steady(nanos));
+      site.steady.putAll(planner.stablePodNodes(nanos));
       planner.place(site.input(), List.of(), nanos);
 
       assertThat(planner.plan().assignment(IpAddress.parse(VIP)).flatMap(Assignment::owner))
@@ -156,12 +156,13 @@ class PodLocalityTest {
     Site site = Site.with("a", "b").service(near("s"), VIP).servingOn("s", "a").place();
     site.servingOn("s", "b").place();
     assertThat(site.explanation(VIP)).isEqualTo("stays on a while pods come and go");
-    assertThat(site.result.nearer()).isEqualTo(Map.of(IpAddress.parse(VIP), Set.of("b")));
+    assertThat(site.result.nodesWithLocalPods())
+        .isEqualTo(Map.of(IpAddress.parse(VIP), Set.of("b")));
 
     site.steadyOn(VIP, "b").place();
     assertThat(site.explanation(VIP))
         .isEqualTo("b took over from a, which has no ready pod, as trafficDistribution prefers");
-    assertThat(site.result.nearer()).isEmpty();
+    assertThat(site.result.nodesWithLocalPods()).isEmpty();
   }
 
   /** Kubernetes calls the pods of a dead node ready for 50 s. */
@@ -176,7 +177,7 @@ class PodLocalityTest {
 
     site.unreachableSpeaker("a").steadyOn(VIP, "a").place();
     assertThat(site.owner(VIP)).isEqualTo(standby);
-    assertThat(site.result.nearer()).isEqualTo(Map.of(IpAddress.parse(VIP), Set.of()));
+    assertThat(site.result.nodesWithLocalPods()).isEqualTo(Map.of(IpAddress.parse(VIP), Set.of()));
 
     site.dies("a").place();
     assertThat(site.assignment(VIP).epoch()).isEqualTo(2);

@@ -36,9 +36,10 @@ class SteadyPodsTest {
           Arrays.stream(parts[1].split(",", -1))
               .filter(node -> !node.isEmpty())
               .collect(Collectors.toSet());
-      pods.see(nodes.isEmpty() ? Map.of() : Map.of(VIP, nodes), Long.parseLong(parts[0]) * SECOND);
+      pods.update(
+          nodes.isEmpty() ? Map.of() : Map.of(VIP, nodes), Long.parseLong(parts[0]) * SECOND);
     }
-    Set<String> now = pods.steady(after * SECOND).getOrDefault(VIP, Set.of());
+    Set<String> now = pods.stablePodNodes(after * SECOND).getOrDefault(VIP, Set.of());
     assertThat(String.join(",", new TreeSet<>(now))).isEqualTo(steady);
   }
 }

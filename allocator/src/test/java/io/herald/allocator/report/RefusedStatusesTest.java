@@ -23,7 +23,7 @@ class RefusedStatusesTest {
   @Test
   void refusedOnce_isNobodysConcern() {
     refused.refused(UPDATE, "busy");
-    refused.ended(UPDATE.service().key());
+    refused.reset(UPDATE.service().key());
     refused.refused(UPDATE, "busy");
     assertThat(events).isEmpty();
   }

@@ -382,7 +382,7 @@ class ServiceConditionsTest {
     assertThat(due(NO_NODE, 0)).isEmpty();
     StatusUpdate first = due(NO_NODE, GRACE).get(0);
 
-    conditions.ended(first, new StatusResult.Failed("no answer"));
+    conditions.onWriteResult(first, new StatusResult.Failed("no answer"));
 
     assertThat(due(NO_NODE, GRACE + 1)).containsExactly(first);
     assertThat(events).hasSize(1);
@@ -394,7 +394,7 @@ class ServiceConditionsTest {
     assertThat(due(NO_NODE, 0)).isEmpty();
     StatusUpdate first = due(NO_NODE, GRACE).get(0);
 
-    conditions.ended(first, new StatusResult.Conflict());
+    conditions.onWriteResult(first, new StatusResult.Conflict());
 
     assertThat(due(NO_NODE, GRACE + 1)).isEmpty();
     see(assigned().version("2"));

@@ -36,7 +36,7 @@ class UnconfiguredTest {
     for (Service service : services) {
       byKey.put(service.key(), service);
     }
-    unconfigured.see(
+    unconfigured.update(
         new ClusterSnapshot(
             byKey,
             Map.of(),

@@ -39,31 +39,31 @@ class ExtraConfigurationTest {
   @Test
   void lines_stayWhileTheServerIsSilentOrRefuses_andGoWithTheConfigMap() {
     assertThat(extras.wasRead()).isFalse();
-    assertThat(extras.take(found("a"))).isTrue();
-    assertThat(extras.take(found("a"))).as("no news").isFalse();
-    extras.take(notRead());
+    assertThat(extras.update(found("a"))).isTrue();
+    assertThat(extras.update(found("a"))).as("no news").isFalse();
+    extras.update(notRead());
     assertThat(extras.text()).isEqualTo("a");
-    assertThat(extras.take(notRead(FORBIDDEN))).isTrue();
+    assertThat(extras.update(notRead(FORBIDDEN))).isTrue();
     assertThat(extras.text()).isEqualTo("a");
     assertThat(extras.problems(List.of())).containsExactly(FORBIDDEN);
-    extras.take(found(""));
+    extras.update(found(""));
     assertThat(extras.text()).isEmpty();
     assertThat(extras.problems(List.of())).isEmpty();
   }
 
   @Test
   void nextTerm_goesOnWithWhatTheSpeakersHave_untilItHasRead() {
-    extras.take(notRead());
+    extras.update(notRead());
     extras.inherit(told("old"));
     assertThat(extras.text()).isEqualTo("old");
-    extras.take(found("new"));
+    extras.update(found("new"));
     extras.inherit(told("old"));
     assertThat(extras.text()).isEqualTo("new");
   }
 
   @Test
   void refusedLine_isNamedOnTheConfigMap_onceForAllNodes() {
-    extras.take(found("no such thing"));
+    extras.update(found("no such thing"));
     assertThat(
             extras.problems(
                 List.of(

@@ -35,31 +35,31 @@ class PasswordsTest {
     assertThat(Passwords.secrets(List.of(PEER))).containsExactly("login");
     assertThat(passwords.wereRead(Set.of("login"))).isFalse();
     assertThat(used()).isEmpty();
-    assertThat(passwords.take("login", PasswordAnswer.found("one"))).isTrue();
-    assertThat(passwords.take("login", PasswordAnswer.found("one"))).as("no news").isFalse();
+    assertThat(passwords.update("login", PasswordAnswer.found("one"))).isTrue();
+    assertThat(passwords.update("login", PasswordAnswer.found("one"))).as("no news").isFalse();
     assertThat(passwords.wereRead(Set.of("login"))).isTrue();
     assertThat(used()).isEqualTo(password("one"));
-    assertThat(passwords.take("login", PasswordAnswer.found("two"))).isTrue();
+    assertThat(passwords.update("login", PasswordAnswer.found("two"))).isTrue();
     assertThat(used()).isEqualTo(password("two"));
   }
 
   @Test
   void secretThatGoes_passwordStays() {
-    passwords.take("login", PasswordAnswer.found("one"));
-    assertThat(passwords.take("login", PasswordAnswer.refused("gone"))).isTrue();
+    passwords.update("login", PasswordAnswer.found("one"));
+    assertThat(passwords.update("login", PasswordAnswer.refused("gone"))).isTrue();
     assertThat(passwords.problem(PEER)).contains("gone");
     assertThat(used()).isEqualTo(password("one"));
-    assertThat(passwords.take("login", PasswordAnswer.SILENCE)).isFalse();
-    assertThat(passwords.take("login", PasswordAnswer.found("one"))).as("is mended").isTrue();
+    assertThat(passwords.update("login", PasswordAnswer.SILENCE)).isFalse();
+    assertThat(passwords.update("login", PasswordAnswer.found("one"))).as("is mended").isTrue();
     assertThat(passwords.problem(PEER)).isEmpty();
   }
 
   @Test
   void nextTerm_goesOnWithWhatTheSpeakersHave() {
     passwords.remember(told(PEER.withPassword("old")));
-    passwords.take("login", PasswordAnswer.refused("gone"));
+    passwords.update("login", PasswordAnswer.refused("gone"));
     assertThat(used()).isEqualTo(password("old"));
-    passwords.take("login", PasswordAnswer.found("new"));
+    passwords.update("login", PasswordAnswer.found("new"));
     assertThat(used()).isEqualTo(password("new"));
   }
 
@@ -74,7 +74,7 @@ class PasswordsTest {
   @ParameterizedTest
   @MethodSource("noGood")
   void passwordThatIsNoGood_leavesTheSessionAsItWas(Optional<Authentication> changed) {
-    passwords.take("missing", PasswordAnswer.refused("gone"));
+    passwords.update("missing", PasswordAnswer.refused("gone"));
     BgpPeer peer = PEER.with(changed);
     assertThat(passwords.complete(peer)).as("no session yet").isEmpty();
 

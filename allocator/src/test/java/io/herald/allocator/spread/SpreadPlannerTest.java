@@ -111,7 +111,7 @@ class SpreadPlannerTest {
   private void loadTable() {
     result.table().stream()
         .flatMap(entry -> entry.backends().stream())
-        .filter(backend -> backend.verified() && !slow.contains(backend.node()))
+        .filter(backend -> backend.pathVerified() && !slow.contains(backend.node()))
         .forEach(
             backend ->
                 speakers.computeIfPresent(
@@ -266,7 +266,7 @@ class SpreadPlannerTest {
     report("a", Optional.of(DataPathStatus.STARTING), "10.0.0.");
     settle();
 
-    assertThat(entry().backends()).hasSize(3).noneMatch(backend -> backend.verified());
+    assertThat(entry().backends()).hasSize(3).noneMatch(backend -> backend.pathVerified());
   }
 
   @Test

@@ -48,10 +48,10 @@ public final class ForwardingCheck {
     Optional<ProbeTarget> lastAnswered = Optional.empty();
   }
 
-  /** A probe through {@code via}, which is a reference unless it is the {@code judged} path. */
-  private record Sent(Syn syn, ProbeTarget target, ProbePath via, ProbePath judged, long at) {
+  /** A probe through {@code via}, which is a reference unless it is the {@code testedPath} path. */
+  private record Sent(Syn syn, ProbeTarget target, ProbePath via, ProbePath testedPath, long at) {
     boolean isReference() {
-      return !via.equals(judged);
+      return !via.equals(testedPath);
     }
   }
 
@@ -112,7 +112,7 @@ public final class ForwardingCheck {
     }
     pending.remove(reply.id());
     overdue.remove(reply.id());
-    Probed path = probed.get(sent.judged());
+    Probed path = probed.get(sent.testedPath());
     if (path != null && !sent.isReference()) {
       path.history.answered(now);
       path.lastAnswered = Optional.of(sent.target());
@@ -157,7 +157,7 @@ public final class ForwardingCheck {
         pending.remove(sent.syn().id());
         overdue.put(sent.syn().id(), sent);
         cancel.accept(sent.syn());
-        Probed path = probed.get(sent.judged());
+        Probed path = probed.get(sent.testedPath());
         if (path != null && sent.isReference()) {
           path.history.reference(false);
           path.reference++;
@@ -196,11 +196,11 @@ public final class ForwardingCheck {
         .toList();
   }
 
-  private void send(ProbeTarget target, ProbePath via, ProbePath judged, long now) {
+  private void send(ProbeTarget target, ProbePath via, ProbePath testedPath, long now) {
     Syn syn =
         new Syn(nextId++, via.ownLink(), via.source(), via.via(), target.address(), target.port());
     if (send.test(syn)) {
-      pending.put(syn.id(), new Sent(syn, target, via, judged, now));
+      pending.put(syn.id(), new Sent(syn, target, via, testedPath, now));
     }
   }
 

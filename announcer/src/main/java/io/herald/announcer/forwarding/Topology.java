@@ -52,7 +52,7 @@ public record Topology(
   boolean isProbed(ProbePath path) {
     NodeView.Entry entry = nodes.entry(path.node());
     if (entry.hello().isMissed()) {
-      return entry.checked() && nodes.watched().contains(path.node());
+      return entry.kernelAnswered() && nodes.watched().contains(path.node());
     }
     return entry.status().isHeard()
         && reports.get(path.node()).links().stream()

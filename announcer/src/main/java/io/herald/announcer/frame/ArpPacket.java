@@ -111,9 +111,7 @@ public record ArpPacket(
         .to(request.senderHardware);
   }
 
-  /**
-   * Builds the ARP Announcement of RFC 5227, section 3: a broadcast request for the own address.
-   */
+  /** Builds an ARP Announcement (RFC 5227, 3): a broadcast request for the sender's address. */
   public static EthernetFrame gratuitousRequest(MacAddress sender, IpAddress address) {
     return request(sender, address, address);
   }

@@ -22,8 +22,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the hello protocol: an I/O loop around {@link PeerTable}. A single thread receives, sends
- * and checks deadlines, so no peer is suspected while its datagrams are unread.
+ * Runs the heartbeat (hello) protocol: an I/O loop around {@link PeerTable}. A single thread
+ * receives, sends and checks deadlines, so no peer is suspected while its datagrams are unread.
  *
  * <p>All methods may be called from any thread, and only {@link #close} blocks. They take effect in
  * order on the service's thread. The listener is called on that thread and must not block.
@@ -145,11 +145,9 @@ public final class HelloService implements AutoCloseable {
     command(() -> table.cluster(cluster, now()));
   }
 
-  /**
-   * Tells every peer at once, and in every hello from now on, whether this node is about to stop.
-   */
+  /** Tells all peers, now and in every later hello, whether this node is about to stop. */
   public void setLeaving(boolean leaving) {
-    command(() -> table.leaving(leaving, now()));
+    command(() -> table.setLeaving(leaving, now()));
   }
 
   /**
@@ -190,10 +188,7 @@ public final class HelloService implements AutoCloseable {
     return answer;
   }
 
-  /**
-   * Passes a snapshot of all peers to {@code viewer} on the service's thread, in order with the
-   * observations.
-   */
+  /** Passes all peers to {@code viewer} on the service's thread, in order with observations. */
   public void show(Consumer<List<PeerView>> viewer) {
     command(() -> viewer.accept(table.peers(now())));
   }

@@ -3,15 +3,15 @@ package io.herald.announcer.hello;
 import java.time.Duration;
 
 /**
- * How often to send hellos, and when to suspect a peer.
+ * How often to send heartbeats (hellos), and when to consider a peer dead.
  *
  * @param interval the time between hellos to a peer; it grows if a node would send more than {@link
  *     #PACKETS_PER_SECOND}
  * @param deadline the time without a hello until a watched peer's addresses are taken over; at
  *     least {@value #MIN_DEADLINE_INTERVALS} times the longer of both sides' intervals
- * @param stalled the longer deadline for a peer whose process is paused while its node answers
+ * @param stalledDeadline the longer deadline for a paused peer whose node still answers
  */
-public record HelloSettings(Duration interval, Duration deadline, Duration stalled) {
+public record HelloSettings(Duration interval, Duration deadline, Duration stalledDeadline) {
 
   /** The minimum deadline in intervals, so that four hellos in a row have to be lost. */
   public static final int MIN_DEADLINE_INTERVALS = 5;

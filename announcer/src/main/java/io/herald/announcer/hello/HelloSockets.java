@@ -14,10 +14,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The sockets of one speaker, all on one port: an unconnected socket that receives from anyone, and
- * a connected socket for each watched peer. The kernel delivers a datagram to the best match, so a
- * watched peer's hellos and ICMP errors arrive at its own socket. An unconnected socket gets no
- * ICMP errors.
+ * The heartbeat sockets of one speaker, all on one port: an unconnected socket that receives from
+ * anyone, and a connected socket for each watched peer. The kernel delivers a datagram to the best
+ * match, so a watched peer's hellos and ICMP errors arrive at its own socket. An unconnected socket
+ * gets no ICMP errors.
  *
  * <p>SO_REUSEADDR lets them share the port. The unconnected socket gets the option only after it is
  * bound, so that the bind fails if another process has the port. SO_REUSEPORT would also work, but
@@ -41,9 +41,7 @@ class HelloSockets implements AutoCloseable {
     bind();
   }
 
-  /**
-   * Closes every socket and opens the unconnected one again; {@link #connectTo} opens the others.
-   */
+  /** Closes every socket and reopens the unconnected one; {@link #connectTo} opens the others. */
   void reopen() throws IOException {
     close();
     connected.clear();

@@ -49,7 +49,7 @@ final class HostProbes implements AutoCloseable {
         begun.register(selector.get(), attempt);
         return Result.NONE;
       }
-      return ended(begun, answer);
+      return finish(begun, answer);
     } catch (IOException e) {
       return Result.NONE;
     }
@@ -58,10 +58,10 @@ final class HostProbes implements AutoCloseable {
   /** Ends an attempt that the selector has reported as ready. */
   Result end(Attempt attempt) {
     attempts.remove(attempt);
-    return ended(attempt.probe(), attempt.probe().result());
+    return finish(attempt.probe(), attempt.probe().result());
   }
 
-  private Result ended(TcpProbe probe, Result answer) {
+  private Result finish(TcpProbe probe, Result answer) {
     probe.close();
     if (answer == Result.ACCEPTED) {
       answered.increment();

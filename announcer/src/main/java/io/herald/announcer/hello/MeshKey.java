@@ -8,7 +8,7 @@ import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * A key for hellos, derived from the mesh secret so that other protocols can use the secret too.
+ * A heartbeat key, derived from the mesh secret so that other protocols can use the secret too.
  * Each datagram carries the {@link #id}, which selects the key and reveals nothing about it.
  */
 public final class MeshKey {

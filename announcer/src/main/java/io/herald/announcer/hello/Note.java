@@ -1,8 +1,8 @@
 package io.herald.announcer.hello;
 
 /**
- * A message between two processes that have verified each other's hellos. It may be lost, but it
- * cannot be forged, replayed or redirected to another process.
+ * A message between two processes that have verified each other's heartbeats. It may be lost, but
+ * it cannot be forged, replayed or redirected to another process.
  *
  * @param sender the incarnation of the sending process
  * @param receiver the incarnation of the receiving process

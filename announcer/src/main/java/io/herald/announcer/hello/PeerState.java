@@ -1,8 +1,8 @@
 package io.herald.announcer.hello;
 
 import static io.herald.announcer.hello.PeerStatus.ALIVE;
+import static io.herald.announcer.hello.PeerStatus.DEAD;
 import static io.herald.announcer.hello.PeerStatus.LEAVING;
-import static io.herald.announcer.hello.PeerStatus.SUSPECTED;
 import static io.herald.announcer.hello.PeerStatus.UNKNOWN;
 
 import java.net.InetSocketAddress;
@@ -16,16 +16,16 @@ import java.util.List;
  * @param listed whether it is a known peer, rather than an unknown sender that has the key
  * @param watched whether this node checks its deadline
  * @param incarnation the verified process at this address, or 0 if there is none yet
- * @param retired the previous incarnation, which is never accepted again
- * @param newest the highest sequence number received from {@code incarnation}. Each hello carries
- *     the full state, so older ones are ignored
+ * @param retiredIncarnation the previous incarnation, which is never accepted again
+ * @param highestSequence the highest sequence number received from {@code incarnation}. Each hello
+ *     carries the full state, so older ones are ignored
  * @param echo the peer's incarnation and sequence number to echo in the next hello
  * @param heardAt when its last hello arrived, or its deadline was restarted
  * @param host the TCP probes of its node since then
  * @param peerIntervalNanos the interval in its last hello
  * @param refusedAt when its port was first reported closed since its last hello, or {@link #NEVER}
  * @param subscribedUntil when its subscription to this node's hellos expires
- * @param foreign the foreign cluster last reported for it, or {@link ClusterIdentity#NONE}
+ * @param foreignCluster the foreign cluster last reported for it, or {@link ClusterIdentity#NONE}
  */
 record PeerState(
     InetSocketAddress address,
@@ -33,15 +33,15 @@ record PeerState(
     boolean watched,
     PeerStatus status,
     long incarnation,
-    long retired,
-    long newest,
+    long retiredIncarnation,
+    long highestSequence,
     Echo echo,
     long heardAt,
     HostProbe host,
     long peerIntervalNanos,
     long refusedAt,
     long subscribedUntil,
-    ClusterIdentity foreign) {
+    ClusterIdentity foreignCluster) {
 
   /** A time in the distant past that can be subtracted from any time without overflow. */
   static final long NEVER = Long.MIN_VALUE / 2;
@@ -119,7 +119,7 @@ record PeerState(
   }
 
   private long stalledNanos(Self self) {
-    return Math.max(self.settings().stalled().toNanos(), deadlineNanos(self));
+    return Math.max(self.settings().stalledDeadline().toNanos(), deadlineNanos(self));
   }
 
   /** Returns whether the peer is alive, even if it is leaving. */
@@ -134,15 +134,15 @@ record PeerState(
 
   /** Returns whether to ask for a reply: the last hello was unverified, or the port is closed. */
   boolean wantsReply() {
-    return !echo.equals(new Echo(incarnation, newest)) || refusedAt != NEVER;
+    return !echo.equals(new Echo(incarnation, highestSequence)) || refusedAt != NEVER;
   }
 
   private Step received(Hello hello, long now, Self self) {
-    if (hello.incarnation() == self.incarnation() || hello.incarnation() == retired) {
+    if (hello.incarnation() == self.incarnation() || hello.incarnation() == retiredIncarnation) {
       return noOutput(this);
     }
     boolean known = hello.incarnation() == incarnation;
-    if (known && hello.sequence() <= newest) {
+    if (known && hello.sequence() <= highestSequence) {
       return noOutput(this);
     }
     // A hello that does not echo our incarnation may be a replay of one for another receiver.
@@ -151,10 +151,11 @@ record PeerState(
           copy().echo(new Echo(hello.incarnation(), hello.sequence())).build(), List.of(), true);
     }
     if (known) {
-      return heard(hello, now, self, List.of());
+      return onHello(hello, now, self, List.of());
     }
-    PeerState adopted = copy().status(UNKNOWN).retired(incarnation).incarnation(hello).build();
-    return adopted.heard(
+    PeerState adopted =
+        copy().status(UNKNOWN).retiredIncarnation(incarnation).incarnation(hello).build();
+    return adopted.onHello(
         hello, now, self, isAlive() ? suspicion(Suspicion.NEW_INCARNATION) : List.of());
   }
 
@@ -164,15 +165,15 @@ record PeerState(
     return age >= -1000 && age <= FRESH_MICROS;
   }
 
-  private Step heard(Hello hello, long now, Self self, List<Observation> before) {
+  private Step onHello(Hello hello, long now, Self self, List<Observation> before) {
     List<Observation> observations = before;
-    PeerStatus heard = hello.leaving() ? LEAVING : ALIVE;
-    if (heard != status) {
+    PeerStatus newStatus = hello.leaving() ? LEAVING : ALIVE;
+    if (newStatus != status) {
       observations = with(observations, hello.leaving() ? leaving() : alive());
     }
     ClusterIdentity other =
         hello.cluster().isForeignTo(self.cluster()) ? hello.cluster() : ClusterIdentity.NONE;
-    if (!other.equals(foreign) && !other.equals(ClusterIdentity.NONE)) {
+    if (!other.equals(foreignCluster) && !other.equals(ClusterIdentity.NONE)) {
       observations = with(observations, new Observation.ForeignCluster(address, other));
     }
     PeerState next =
@@ -180,9 +181,9 @@ record PeerState(
             address,
             listed,
             watched,
-            heard,
+            newStatus,
             incarnation,
-            retired,
+            retiredIncarnation,
             hello.sequence(),
             new Echo(hello.incarnation(), hello.sequence()),
             now,
@@ -236,7 +237,7 @@ record PeerState(
   }
 
   private Step suspect(Suspicion reason) {
-    PeerState suspected = copy().status(SUSPECTED).refusedAt(NEVER).host(HostProbe.NONE).build();
+    PeerState suspected = copy().status(DEAD).refusedAt(NEVER).host(HostProbe.NONE).build();
     return new Step(suspected, suspicion(reason), false);
   }
 
@@ -266,7 +267,7 @@ record PeerState(
 
   /** Causes the peer's foreign cluster to be reported again. */
   PeerState forgetForeign() {
-    return copy().foreign(ClusterIdentity.NONE).build();
+    return copy().foreignCluster(ClusterIdentity.NONE).build();
   }
 
   private Builder copy() {
@@ -279,24 +280,24 @@ record PeerState(
     private boolean watched;
     private PeerStatus status;
     private long incarnation;
-    private long retired;
+    private long retiredIncarnation;
     private Echo echo;
     private long heardAt;
     private HostProbe host;
     private long refusedAt;
-    private ClusterIdentity foreign;
+    private ClusterIdentity foreignCluster;
 
     Builder(PeerState from) {
       this.from = from;
       watched = from.watched;
       status = from.status;
       incarnation = from.incarnation;
-      retired = from.retired;
+      retiredIncarnation = from.retiredIncarnation;
       echo = from.echo;
       heardAt = from.heardAt;
       host = from.host;
       refusedAt = from.refusedAt;
-      foreign = from.foreign;
+      foreignCluster = from.foreignCluster;
     }
 
     Builder watched(boolean value) {
@@ -314,8 +315,8 @@ record PeerState(
       return this;
     }
 
-    Builder retired(long value) {
-      retired = value;
+    Builder retiredIncarnation(long value) {
+      retiredIncarnation = value;
       return this;
     }
 
@@ -341,8 +342,8 @@ record PeerState(
       return this;
     }
 
-    Builder foreign(ClusterIdentity value) {
-      foreign = value;
+    Builder foreignCluster(ClusterIdentity value) {
+      foreignCluster = value;
       return this;
     }
 
@@ -353,15 +354,15 @@ record PeerState(
           watched,
           status,
           incarnation,
-          retired,
-          from.newest,
+          retiredIncarnation,
+          from.highestSequence,
           echo,
           heardAt,
           host,
           from.peerIntervalNanos,
           refusedAt,
           from.subscribedUntil,
-          foreign);
+          foreignCluster);
     }
   }
 }

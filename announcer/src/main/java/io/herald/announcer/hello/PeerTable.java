@@ -9,9 +9,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Runs the hello protocol for all peers: passes events to each {@link PeerState}, schedules the
- * hellos, and detects stalls of this process. It has no I/O, clock or thread. The caller supplies
- * the {@link Output} and a monotonic time in nanoseconds since the process started. Not
+ * Runs the heartbeat (hello) protocol for all peers: passes events to each {@link PeerState},
+ * schedules the hellos, and detects stalls of this process. It has no I/O, clock or thread. The
+ * caller supplies the {@link Output} and a monotonic time in nanoseconds since process start. Not
  * thread-safe.
  */
 public final class PeerTable {
@@ -35,7 +35,7 @@ public final class PeerTable {
   private final Map<InetSocketAddress, Entry> peers = new LinkedHashMap<>();
   private Self self;
   private boolean leaving;
-  private int unlisted;
+  private int unlistedCount;
   private long sequence;
   private long nextTick;
   private long nextCheck = Long.MAX_VALUE;
@@ -118,15 +118,15 @@ public final class PeerTable {
       return Rejection.WRONG_ADDRESS;
     }
     Entry entry = peers.get(from);
-    boolean fresh = entry == null;
-    if (fresh) {
+    boolean isNew = entry == null;
+    if (isNew) {
       entry = new Entry(PeerState.initial(from, false), Long.MAX_VALUE);
     }
     PeerState before = entry.state;
     apply(entry, new PeerEvent.Received(hello), now);
-    if (fresh && entry.state.incarnation() != 0 && unlisted < MAX_UNLISTED) {
+    if (isNew && entry.state.incarnation() != 0 && unlistedCount < MAX_UNLISTED) {
       peers.put(from, entry);
-      unlisted++;
+      unlistedCount++;
     }
     if (entry.state.equals(before)) {
       return Rejection.REPLAYED;
@@ -145,8 +145,7 @@ public final class PeerTable {
 
   /**
    * Handles an authentic note. It is reported only if it is new, addressed to this process, and
-   * from a verified peer that is alive. So {@link Observation.Alive} always precedes a process's
-   * notes.
+   * from a verified peer that is alive. So {@link Observation.Alive} always precedes its notes.
    */
   Decoded received(InetSocketAddress from, Note note) {
     Entry entry = peers.get(from);
@@ -194,7 +193,7 @@ public final class PeerTable {
       }
       Entry entry = peers.get(peer);
       if (entry == null || !entry.state.listed()) {
-        unlisted -= entry == null ? 0 : 1;
+        unlistedCount -= entry == null ? 0 : 1;
         entry = new Entry(PeerState.initial(peer, true), now);
         peers.put(peer, entry);
       }
@@ -205,7 +204,7 @@ public final class PeerTable {
   }
 
   /** Tells all peers, now and in every later hello, whether this speaker is about to stop. */
-  public void leaving(boolean leaving, long now) {
+  public void setLeaving(boolean leaving, long now) {
     this.leaving = leaving;
     for (Entry entry : peers.values()) {
       if (entry.state.linked(now) || entry.state.listed()) {
@@ -233,7 +232,7 @@ public final class PeerTable {
               peer.subscribedUntil() > now,
               peer.status(),
               peer.incarnation(),
-              peer.foreign()));
+              peer.foreignCluster()));
     }
     return List.copyOf(views);
   }
@@ -249,7 +248,7 @@ public final class PeerTable {
         entry.idleHelloAt = now + (entry.state.listed() ? IDLE_INTERVAL_NANOS : Long.MAX_VALUE / 2);
       } else if (!entry.state.listed() && !entry.state.isAlive()) {
         all.remove();
-        unlisted--;
+        unlistedCount--;
       }
     }
     scheduleCheck();

@@ -18,16 +18,16 @@ final class Signatures {
   private static final int KEY_ID_AT = 4;
 
   private final int signingId;
-  private final Mac signing;
-  private final Map<Integer, Mac> accepted = new HashMap<>();
+  private final Mac signingMac;
+  private final Map<Integer, Mac> macsByKeyId = new HashMap<>();
   private final byte[] digest = new byte[32];
   private final byte[] received = new byte[BYTES];
 
   Signatures(MeshKeys keys) {
     signingId = keys.signing().id();
-    signing = keys.signing().mac();
-    keys.others().forEach(other -> accepted.put(other.id(), other.mac()));
-    accepted.put(signingId, signing);
+    signingMac = keys.signing().mac();
+    keys.others().forEach(other -> macsByKeyId.put(other.id(), other.mac()));
+    macsByKeyId.put(signingId, signingMac);
   }
 
   /** Returns the id of the signing key. */
@@ -37,13 +37,13 @@ final class Signatures {
 
   /** Appends the signature of the bytes from {@code start} to the buffer's position. */
   void sign(ByteBuffer out, int start) {
-    digest(signing, out, start, out.position());
+    digest(signingMac, out, start, out.position());
     out.put(digest, 0, BYTES);
   }
 
   /** Returns why the datagram's signature is invalid, or {@code null} if it is valid. */
   @Nullable Rejection verify(ByteBuffer in, int start, int length) {
-    Mac mac = accepted.get(in.getInt(start + KEY_ID_AT));
+    Mac mac = macsByKeyId.get(in.getInt(start + KEY_ID_AT));
     if (mac == null) {
       return Rejection.UNKNOWN_KEY;
     }

@@ -18,7 +18,7 @@
  *   <li><i>Silence</i>: neither the peer nor its node answers for most of {@link
  *       HelloSettings#deadline()}, as after a power or cable failure.
  *   <li><i>Stall</i>: the node's kernel answers, but the peer is silent for {@link
- *       HelloSettings#stalled()}.
+ *       HelloSettings#stalledDeadline()}.
  * </ol>
  *
  * <p><b>Stalled or dead.</b> A long garbage collection looks like a power failure, but the kernel

@@ -3,10 +3,7 @@ package io.herald.announcer.lane;
 import io.herald.actors.net.IpAddress;
 import io.herald.actors.plan.Lane;
 
-/**
- * The sharding entity ID of an announcer, {@code lane|address}. The lane is the shard of the
- * speaker that runs it.
- */
+/** An announcer's sharding entity ID, {@code lane|address}. A lane is one speaker's shard. */
 public record LaneEntityId(Lane lane, IpAddress address) {
 
   private static final char SEPARATOR = '|';

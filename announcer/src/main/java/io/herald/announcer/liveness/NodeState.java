@@ -15,10 +15,10 @@ import java.time.Duration;
  * after the other would take each other's addresses when they return.
  *
  * @param hello what the hello says about the node's speaker
- * @param answers whether the node's kernel has answered on the speaker's port since the last hello
+ * @param kernelAnswers whether it has answered on the speaker's port since the last hello
  * @param since when the speaker went down or came back
  */
-public record NodeState(HelloStatus hello, Uptime uptime, boolean answers, long since) {
+public record NodeState(HelloStatus hello, Uptime uptime, boolean kernelAnswers, long since) {
 
   /** Whether the node has worked without interruption since its speaker was last heard. */
   public enum Uptime {
@@ -56,15 +56,15 @@ public record NodeState(HelloStatus hello, Uptime uptime, boolean answers, long 
       case SILENT ->
           down(
               next,
-              answers && hello != HelloStatus.HEARD && (isSpeakerDown() || standsIn(now)),
+              kernelAnswers && hello != HelloStatus.HEARD && (isSpeakerDown() || standsIn(now)),
               now);
     };
   }
 
-  private NodeState down(HelloStatus next, boolean answers, long now) {
+  private NodeState down(HelloStatus next, boolean kernelAnswers, long now) {
     boolean outdated = hello == HelloStatus.UNKNOWN && !standsIn(now);
     return new NodeState(
-        next, outdated ? Uptime.UNKNOWN : uptime, answers, isSpeakerDown() ? since : now);
+        next, outdated ? Uptime.UNKNOWN : uptime, kernelAnswers, isSpeakerDown() ? since : now);
   }
 
   /**
@@ -73,7 +73,7 @@ public record NodeState(HelloStatus hello, Uptime uptime, boolean answers, long 
    */
   NodeState interrupted(long now) {
     return hello == HelloStatus.HEARD
-        ? new NodeState(hello, uptime, answers, now - RETURN.toNanos())
+        ? new NodeState(hello, uptime, kernelAnswers, now - RETURN.toNanos())
         : new NodeState(hello, uptime == Uptime.UNKNOWN ? uptime : Uptime.BROKEN, false, since);
   }
 
@@ -103,7 +103,8 @@ public record NodeState(HelloStatus hello, Uptime uptime, boolean answers, long 
     if (awaitsConfirmation(now)) {
       return NodeStatus.UNKNOWN;
     }
-    boolean works = uptime == Uptime.CONTINUOUS && answers && now - since < MAX_STAND_IN.toNanos();
+    boolean works =
+        uptime == Uptime.CONTINUOUS && kernelAnswers && now - since < MAX_STAND_IN.toNanos();
     return isSpeakerDown() && works ? NodeStatus.SPEAKER_DOWN : statusWithoutStandIn();
   }
 

@@ -98,7 +98,7 @@ public final class NodeStates {
       node.failed = Optional.empty();
       node.probedAt = status.isMissed() ? Optional.empty() : node.probedAt;
     }
-    node.kernelAlive |= node.state.answers();
+    node.kernelAlive |= node.state.kernelAnswers();
   }
 
   /**
@@ -142,7 +142,7 @@ public final class NodeStates {
     nodes.forEach(
         (name, node) -> {
           node.checks = node.checks.forwarding(results.getOrDefault(name, Forwarding.UNKNOWN));
-          judge(node);
+          updateFailure(node);
         });
   }
 
@@ -158,7 +158,7 @@ public final class NodeStates {
     if (!node.hello.isMissed() || (result == Kubelet.UNREACHABLE && !hearsMajority())) {
       node.checks = node.checks.reset();
     }
-    judge(node);
+    updateFailure(node);
   }
 
   private boolean hearsMajority() {
@@ -170,7 +170,7 @@ public final class NodeStates {
     return 2 * (heard + 1) > watched.size() + 1;
   }
 
-  private void judge(Tracked node) {
+  private void updateFailure(Tracked node) {
     node.failed = isChecked(node) ? node.checks.failed() : Optional.empty();
     if (node.failed.isPresent()) {
       node.state = node.state.interrupted(nanoTime.getAsLong());

@@ -21,35 +21,35 @@ import java.util.Set;
  *
  * @param host the address that the other speakers connect to, which does not float
  * @param links the node's interfaces; empty if no speaker reports them
- * @param shared the addresses that more than one node reports
  */
-public record NodeIdentity(IpAddress host, List<Link> links, Set<IpAddress> shared) {
+public record NodeIdentity(IpAddress host, List<Link> links, Set<IpAddress> sharedAddresses) {
 
   public NodeIdentity {
     links = List.copyOf(links);
-    shared = Set.copyOf(shared);
+    sharedAddresses = Set.copyOf(sharedAddresses);
   }
 
   /** The identity of {@code node} among {@code all} nodes. */
   public static NodeIdentity of(SpeakerReport node, Collection<SpeakerReport> all) {
-    return new NodeIdentity(IpAddress.parse(node.lane().host()), node.links(), shared(all));
+    return new NodeIdentity(
+        IpAddress.parse(node.lane().host()), node.links(), sharedAddresses(all));
   }
 
   /** Reports with the same host are of one machine, which was renamed. */
-  private static Set<IpAddress> shared(Collection<SpeakerReport> all) {
+  private static Set<IpAddress> sharedAddresses(Collection<SpeakerReport> all) {
     Map<IpAddress, String> holders = new HashMap<>();
-    Set<IpAddress> shared = new HashSet<>();
+    Set<IpAddress> sharedAddresses = new HashSet<>();
     for (SpeakerReport report : all) {
       String host = report.lane().host();
       for (Link link : report.links()) {
         for (Cidr subnet : link.subnets()) {
           if (!holders.computeIfAbsent(subnet.address(), unused -> host).equals(host)) {
-            shared.add(subnet.address());
+            sharedAddresses.add(subnet.address());
           }
         }
       }
     }
-    return shared;
+    return sharedAddresses;
   }
 
   /** Whether the node reports this address. */
@@ -107,7 +107,7 @@ public record NodeIdentity(IpAddress host, List<Link> links, Set<IpAddress> shar
                     .thenComparing(Cidr::prefixLength))
             .map(Cidr::address)
             .filter(address -> address.isLinkLocal() == linkLocal && !has(local, address))
-            .filter(address -> address.equals(host) || !shared.contains(address))
+            .filter(address -> address.equals(host) || !sharedAddresses.contains(address))
             .filter(address -> source(local, address).isPresent())
             .toList();
     if (usable.isEmpty()) {
@@ -124,13 +124,13 @@ public record NodeIdentity(IpAddress host, List<Link> links, Set<IpAddress> shar
 
   /** An address of {@code local} that the probed host cannot take for one of its own. */
   private Optional<IpAddress> source(Link local, IpAddress target) {
-    if (!local.speaks(target.family()) || !local.isOnLink(target)) {
+    if (!local.supportsFamily(target.family()) || !local.isOnLink(target)) {
       return Optional.empty();
     }
     return local.subnets().stream()
         .filter(own -> target.isIpv4() ? own.contains(target) : own.address().isLinkLocal())
         .map(Cidr::address)
-        .filter(own -> !shared.contains(own) && !has(own))
+        .filter(own -> !sharedAddresses.contains(own) && !has(own))
         .findFirst();
   }
 }

@@ -6,8 +6,8 @@ import java.util.List;
 
 /**
  * Limits the ARP probes that this speaker sends to other hosts, however many there are. It also
- * remembers which probes are unanswered, so that the stand-in and the dead-node check do not repeat
- * each other's. Thread-safe; times are those of {@link System#nanoTime}.
+ * remembers which probes are unanswered, so that the stand-in check and the dead-node check do not
+ * repeat each other's. Thread-safe; times are those of {@link System#nanoTime}.
  */
 public final class ProbeBudget {
 

@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The claims of one node as the content of notes between speakers, as many notes as it takes.
+ * Encodes a node's {@link Claim} list as messages that are sent over the heartbeat sockets.
  *
  * <pre>
  *  1  version, 1
@@ -60,7 +60,7 @@ final class ClaimNotes {
 
   private static void put(ByteBuffer note, Claim claim) {
     byte[] address = claim.address().toBytes();
-    int kind = (claim.provisional() ? PROVISIONAL : 0) | (claim.doubtful() ? DOUBTFUL : 0);
+    int kind = (claim.provisional() ? PROVISIONAL : 0) | (claim.inDoubt() ? DOUBTFUL : 0);
     note.put((byte) (address.length | kind));
     note.put(address).putLong(claim.epoch());
   }

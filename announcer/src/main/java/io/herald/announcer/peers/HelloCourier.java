@@ -9,12 +9,12 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Sends claims through the hello's sockets to verified peers. This works as soon as datagrams get
- * through, even while the cluster is still partitioned. Thread-safe.
+ * Sends each {@link Claim} through the heartbeat sockets to verified peers. This works as soon as
+ * datagrams get through, even while the cluster is still partitioned. Thread-safe.
  */
 public final class HelloCourier implements ClaimCourier {
   private final HelloService hello;
-  private final Map<String, InetSocketAddress> learned = new ConcurrentHashMap<>();
+  private final Map<String, InetSocketAddress> learnedAddresses = new ConcurrentHashMap<>();
   private volatile Map<String, InetSocketAddress> addresses = Map.of();
 
   public HelloCourier(HelloPort hello) {
@@ -27,12 +27,12 @@ public final class HelloCourier implements ClaimCourier {
 
   /** Records the source of a node's note, since the node's report may be in another cluster. */
   void learn(String node, InetSocketAddress peer) {
-    learned.put(node, peer);
+    learnedAddresses.put(node, peer);
   }
 
   @Override
   public void tell(String node, List<Claim> claims) {
-    InetSocketAddress peer = addresses.getOrDefault(node, learned.get(node));
+    InetSocketAddress peer = addresses.getOrDefault(node, learnedAddresses.get(node));
     if (peer != null) {
       ClaimNotes.write(claims, HelloService.MAX_NOTE_BYTES).forEach(note -> hello.tell(peer, note));
     }

@@ -8,14 +8,14 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * Selects the hello's keys: the speakers' keys if there are any, otherwise the secret that the
+ * Selects the heartbeat keys: the speakers' keys if there are any, otherwise the secret that the
  * members agreed on. Not thread-safe.
  */
 public final class HelloKeys {
   private final Supplier<List<MeshKey>> speakers;
 
   /** The newest secret that was agreed on, and the one before it. */
-  private final List<MeshKey> agreed = new ArrayList<>();
+  private final List<MeshKey> agreedKeys = new ArrayList<>();
 
   /** {@code speakers} supplies the speakers' keys, if any, with the signing key first. */
   public HelloKeys(Supplier<List<MeshKey>> speakers) {
@@ -24,14 +24,14 @@ public final class HelloKeys {
 
   /** Adds a new secret. The previous one stays valid, since members switch at different times. */
   void agreed(MeshKey secret) {
-    agreed.remove(secret);
-    agreed.add(0, secret);
-    agreed.subList(Math.min(agreed.size(), 2), agreed.size()).clear();
+    agreedKeys.remove(secret);
+    agreedKeys.add(0, secret);
+    agreedKeys.subList(Math.min(agreedKeys.size(), 2), agreedKeys.size()).clear();
   }
 
   public Optional<MeshKeys> now() {
     List<MeshKey> own = speakers.get();
-    List<MeshKey> all = own.isEmpty() ? agreed : own;
+    List<MeshKey> all = own.isEmpty() ? agreedKeys : own;
     return all.isEmpty() ? Optional.empty() : Optional.of(MeshKeys.of(all));
   }
 }

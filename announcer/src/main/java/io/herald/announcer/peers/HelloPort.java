@@ -11,7 +11,7 @@ import java.security.SecureRandom;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 
-/** The hello of this process. It outlives the actor systems that listen to it. Thread-safe. */
+/** This process's heartbeat service, which outlives its actor systems. Thread-safe. */
 public final class HelloPort implements AutoCloseable {
 
   private static final int SECRET_BYTES = 32;

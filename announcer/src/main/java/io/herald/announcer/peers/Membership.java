@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
 
-/** The addresses of the cluster's members, for speakers that the hello has never heard. */
+/** The addresses of the cluster's members, for speakers whose heartbeats never arrived. */
 final class Membership {
   private static final Set<MemberStatus> PRESENT =
       Set.of(MemberStatus.up(), MemberStatus.leaving(), MemberStatus.exiting());

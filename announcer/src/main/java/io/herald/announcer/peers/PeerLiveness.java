@@ -40,8 +40,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tells the hello which speakers to watch, as the plan and the speakers' reports change, and passes
- * its observations on to the announcers, by node name.
+ * Tells the heartbeat service which speakers to watch, as the plan and the speakers' reports
+ * change, and passes its observations on to the announcers, by node name.
  */
 public final class PeerLiveness {
 
@@ -74,7 +74,7 @@ public final class PeerLiveness {
   private final HelloPort hello;
   private final ActorRef<Announcers.Command> announcers;
   private final HelloCourier courier;
-  private final Consumer<String> foreign;
+  private final Consumer<String> onForeignHost;
   private final Membership membership;
   private Set<String> unreachable = Set.of();
   private final WatchPlan watchPlan = WatchPlan.DEFAULTS;
@@ -84,7 +84,7 @@ public final class PeerLiveness {
   private Set<List<String>> candidateLists = Set.of();
   private Map<InetSocketAddress, String> nodes = Map.of();
   private final HelloKeys keys;
-  private Optional<MeshKeys> signing = Optional.empty();
+  private Optional<MeshKeys> signingKeys = Optional.empty();
 
   /** The members by age. The allocator usually runs on the first, and the next one watches it. */
   private List<InetSocketAddress> seniority = List.of();
@@ -95,12 +95,12 @@ public final class PeerLiveness {
       HelloCourier courier,
       ActorRef<Announcers.Command> announcers,
       HelloKeys keys,
-      Consumer<String> foreign) {
+      Consumer<String> onForeignHost) {
     this.hello = hello;
     this.keys = keys;
     this.courier = courier;
     this.announcers = announcers;
-    this.foreign = foreign;
+    this.onForeignHost = onForeignHost;
     ActorRef<Command> self = context.getSelf();
     membership = new Membership(Cluster.get(context.getSystem()));
     Cluster.get(context.getSystem())
@@ -114,18 +114,18 @@ public final class PeerLiveness {
     hello.listen(observation -> self.tell(new Observed(observation)));
   }
 
-  /** {@code foreign} receives the hosts of speakers that belong to another cluster. */
+  /** {@code onForeignHost} receives the hosts of speakers that belong to another cluster. */
   public static Behavior<Command> create(
       HelloPort hello,
       HelloCourier courier,
       ActorRef<Announcers.Command> announcers,
       HelloKeys keys,
-      Consumer<String> foreign) {
+      Consumer<String> onForeignHost) {
     return Behaviors.setup(
         context ->
             Behaviors.withTimers(
                 timers ->
-                    new PeerLiveness(context, hello, courier, announcers, keys, foreign)
+                    new PeerLiveness(context, hello, courier, announcers, keys, onForeignHost)
                         .receive(context, timers)));
   }
 
@@ -229,8 +229,8 @@ public final class PeerLiveness {
 
   private Behavior<Command> onKeys() {
     Optional<MeshKeys> now = keys.now();
-    if (!now.equals(signing)) {
-      signing = now;
+    if (!now.equals(signingKeys)) {
+      signingKeys = now;
       now.ifPresent(hello.service()::updateKeys);
     }
     return Behaviors.same();
@@ -257,16 +257,14 @@ public final class PeerLiveness {
     } else if (observation instanceof Observation.Noted noted) {
       onNote(noted);
     } else if (observation instanceof Observation.ForeignCluster) {
-      foreign.accept(host(observation.peer()));
+      onForeignHost.accept(host(observation.peer()));
     }
     return Behaviors.same();
   }
 
   // ---- peers that the hello has never heard
 
-  /**
-   * Akka may update {@code cluster.state()} after this event arrives, so it is read again later.
-   */
+  /** Akka may update {@code cluster.state()} after this event, so it is read again later. */
   private Behavior<Command> onMembers(TimerScheduler<Command> timers) {
     timers.startSingleTimer(Members.READ_AGAIN, Duration.ofSeconds(1));
     return readMembers();
@@ -319,7 +317,7 @@ public final class PeerLiveness {
       switch (peer.status()) {
         case ALIVE -> tell(peer.peer(), HelloStatus.HEARD, peer.incarnation());
         case LEAVING -> tell(peer.peer(), HelloStatus.LEAVING, peer.incarnation());
-        case SUSPECTED -> tell(peer.peer(), HelloStatus.SILENT, 0);
+        case DEAD -> tell(peer.peer(), HelloStatus.SILENT, 0);
         case UNKNOWN -> {
           // There is nothing to report.
         }

@@ -9,7 +9,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 
 /**
- * The peers as the hello sees them, for metrics and {@code /state}. The hello's thread usually
+ * The peers as the heartbeat service sees them, for metrics and {@code /state}. Its thread usually
  * answers within a millisecond; if it does not, the last answer is returned after a short wait.
  * Thread-safe.
  */
@@ -17,7 +17,7 @@ public final class PeerViews implements Supplier<List<PeerView>> {
   private static final long QUERY_TIMEOUT_MILLIS = 100;
 
   private final HelloService hello;
-  private volatile List<PeerView> last = List.of();
+  private volatile List<PeerView> lastViews = List.of();
 
   public PeerViews(HelloService hello) {
     this.hello = hello;
@@ -26,12 +26,13 @@ public final class PeerViews implements Supplier<List<PeerView>> {
   @Override
   public List<PeerView> get() {
     try {
-      last = hello.peers().toCompletableFuture().get(QUERY_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
+      lastViews =
+          hello.peers().toCompletableFuture().get(QUERY_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
     } catch (TimeoutException | ExecutionException e) {
-      return last;
+      return lastViews;
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
-    return last;
+    return lastViews;
   }
 }

@@ -18,7 +18,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Agrees with the other members on the secret that signs the hello, if the speakers have no keys,
+ * Agrees with the other members on the secret that signs heartbeats, if the speakers have no keys,
  * and passes it on. Without keys anybody who can connect can write the secret too, so an invalid
  * one is replaced.
  */

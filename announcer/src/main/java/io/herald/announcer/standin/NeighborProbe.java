@@ -40,24 +40,24 @@ final class NeighborProbe {
   private volatile MacAddress mac;
   private volatile boolean answered = true;
   private volatile boolean everAnswered;
-  private volatile int missed;
+  private volatile int missedReplies;
   private boolean waiting;
   private int attempt;
   private long unansweredSince;
 
   /** When the reply is due if one is awaited, and else the earliest time for the next probe. */
-  private long due;
+  private long dueAt;
 
   NeighborProbe(Port port, NeighborPath path, long now) {
     this.port = port;
     this.path = path;
     this.link = path.remote().orElseThrow();
     this.mac = link.mac();
-    this.due = now;
+    this.dueAt = now;
   }
 
   long due() {
-    return due;
+    return dueAt;
   }
 
   boolean isWaiting() {
@@ -66,22 +66,22 @@ final class NeighborProbe {
 
   /** Whether the next probe follows a miss, and so does not wait for this speaker's turn. */
   boolean isRetrying() {
-    return missed > 0 && missed < MAX_MISSED && !answered;
+    return missedReplies > 0 && missedReplies < MAX_MISSED && !answered;
   }
 
   void pauseUntil(long time) {
-    due = time;
+    dueAt = time;
   }
 
   /** Starts to wait for a reply. */
   void await(long now) {
     if (answered) {
       unansweredSince = now;
-      missed = 0;
+      missedReplies = 0;
     }
     answered = false;
     waiting = true;
-    due = now + ProbeBudget.REPLY_TIMEOUT;
+    dueAt = now + ProbeBudget.REPLY_TIMEOUT;
   }
 
   void send(long now) {
@@ -97,7 +97,7 @@ final class NeighborProbe {
   void timeOut(Function<InetSocketAddress, PendingProbe> tcp, int tcpPort, long now) {
     long unanswered = now - unansweredSince;
     if (answered || (unanswered < MAX_TCP_ONLY && answersByTcp())) {
-      missed = 0;
+      missedReplies = 0;
       waiting = false;
       close();
       return;
@@ -106,12 +106,12 @@ final class NeighborProbe {
     if (everAnswered && path.targets().size() == 1 && tcpProbes.size() < MAX_MISSED) {
       tcpProbes.add(tcp.apply(address(tcpPort)));
     }
-    if (now - due < (unanswered < BUSY_GRACE ? MAX_LATENESS : ProbeBudget.REPLY_TIMEOUT)) {
-      missed = Math.min(missed + 1, MAX_MISSED);
+    if (now - dueAt < (unanswered < BUSY_GRACE ? MAX_LATENESS : ProbeBudget.REPLY_TIMEOUT)) {
+      missedReplies = Math.min(missedReplies + 1, MAX_MISSED);
       attempt++;
       waiting = false;
     } else {
-      due = now + ProbeBudget.REPLY_TIMEOUT;
+      dueAt = now + ProbeBudget.REPLY_TIMEOUT;
     }
   }
 
@@ -154,7 +154,7 @@ final class NeighborProbe {
   }
 
   boolean isSilent() {
-    return missed >= MAX_MISSED && !answered;
+    return missedReplies >= MAX_MISSED && !answered;
   }
 
   /** Whether the last probe was answered. */

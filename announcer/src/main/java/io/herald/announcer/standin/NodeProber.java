@@ -157,7 +157,7 @@ final class NodeProber {
             .filter(probe -> probe.path.isArp() && probe.hasEverAnswered())
             .filter(
                 probe ->
-                    node.target.others().stream()
+                    node.target.otherStandIns().stream()
                         .anyMatch(other -> other.isOnLink(probe.path.target(0))))
             .findFirst();
     Optional<IpAddress> address =

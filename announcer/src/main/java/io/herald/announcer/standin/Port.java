@@ -30,7 +30,7 @@ public interface Port {
   /** Whether the address can be announced here now. */
   default boolean isReadyFor(IpAddress address) {
     Link link = link();
-    return link.carrier() && link.speaks(address.family());
+    return link.carrier() && link.supportsFamily(address.family());
   }
 
   /** The source of neighbor advertisements: the link-local address, else {@code fallback}. */

@@ -10,7 +10,7 @@ import java.util.function.LongSupplier;
 
 /**
  * The latest broadcast and multicast frames. Requests go unanswered until a speaker is known to be
- * down, and clients retry only after a second, so a new stand-in answers these first. Thread-safe.
+ * down, and clients retry only after a second, so its substitute answers these first. Thread-safe.
  */
 final class RecentRequests {
 

@@ -18,9 +18,9 @@ import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
 /**
- * Stands in for nodes whose speaker is down: {@link NodeProber} checks that they are up, and {@link
- * StandInResponder} answers for their addresses. {@link #update} and {@link #pump} must be called
- * on one thread; the other methods are thread-safe.
+ * Answers ARP and NDP on behalf of ("stands in for") nodes whose speaker is down: {@link
+ * NodeProber} checks that they are up, and {@link StandInResponder} answers for their addresses.
+ * {@link #update} and {@link #pump} must be called on one thread; the rest is thread-safe.
  */
 public final class StandIn {
 

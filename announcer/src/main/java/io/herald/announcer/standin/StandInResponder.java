@@ -146,10 +146,7 @@ final class StandInResponder {
     return frame.destination().equals(port.mac()) || frame.destination().equals(group);
   }
 
-  /**
-   * Distinguishes a speaker's probes from the requests of its node's kernel by their source
-   * address.
-   */
+  /** Distinguishes a speaker's probes from its kernel's requests by their source address. */
   private boolean isSpeakerProbe(MacAddress sender, IpAddress source, IpAddress target) {
     return speakers.test(sender)
         && (source.equals(UNSPECIFIED_IPV4)

@@ -4,9 +4,9 @@ import java.time.Duration;
 import java.util.function.Consumer;
 
 /**
- * Tests whether the network delivers stand-in replies: this node sends a client's ARP request and
- * expects another stand-in's reply. Some switches drop ARP frames whose Ethernet source differs
- * from the sender in the payload.
+ * Tests whether the network delivers replies on behalf of another node ({@link StandIn}): this node
+ * sends a client's ARP request and expects another stand-in's reply. Some switches drop ARP frames
+ * whose Ethernet source differs from the sender in the payload.
  */
 final class StandInSelfTest {
   private static final long INTERVAL = Duration.ofSeconds(2).toNanos();

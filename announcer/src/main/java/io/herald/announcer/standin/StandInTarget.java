@@ -9,13 +9,13 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * A node that this speaker stands in for.
+ * A node whose speaker is down, and for which this speaker answers ARP and NDP.
  *
  * @param identity as its speaker last reported it
  * @param addresses the addresses that it announces, each with its interfaces
  * @param newClients the addresses of retiring owners whose new clients it gets, as their successor
- * @param others the interfaces of other speakers that are known to stand in for it too; empty if
- *     this speaker is not to run the self-test
+ * @param otherStandIns the interfaces of other speakers that are known to stand in for it too;
+ *     empty if this speaker is not to run the self-test
  * @param port the TCP port that its speaker listened on
  * @param presumedUp whether to answer for it even before this speaker's first probe
  */
@@ -24,7 +24,7 @@ public record StandInTarget(
     NodeIdentity identity,
     Map<IpAddress, LinkSelection> addresses,
     Map<IpAddress, LinkSelection> newClients,
-    List<Link> others,
+    List<Link> otherStandIns,
     int port,
     ProbeTurn turn,
     boolean presumedUp) {
@@ -32,7 +32,7 @@ public record StandInTarget(
   public StandInTarget {
     addresses = Map.copyOf(addresses);
     newClients = Map.copyOf(newClients);
-    others = List.copyOf(others);
+    otherStandIns = List.copyOf(otherStandIns);
   }
 
   /** Every address that is answered for in the node's name. */
@@ -46,6 +46,6 @@ public record StandInTarget(
     return selection != null
         && selection.includes(link.name())
         && link.carrier()
-        && link.speaks(address.family());
+        && link.supportsFamily(address.family());
   }
 }

@@ -25,7 +25,7 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
-/** Chooses the nodes and addresses that this speaker stands in for. Not thread-safe. */
+/** Chooses the nodes and addresses for which {@link StandIn} answers. Not thread-safe. */
 public final class StandInTargets {
 
   private final String self;
@@ -130,7 +130,7 @@ public final class StandInTargets {
         tests ? others : List.of(),
         report.lane().port(),
         turn,
-        turn.standby() && states.get(node).answers());
+        turn.standby() && states.get(node).kernelAnswers());
   }
 
   /**

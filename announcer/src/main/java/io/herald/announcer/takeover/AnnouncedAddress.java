@@ -7,14 +7,15 @@ import io.herald.actors.plan.Claim;
 import io.herald.actors.plan.LinkSelection;
 
 /**
- * An address that this node answers for. Only the wire holds this state.
+ * An address that this node answers for. Only the ARP and NDP responder holds this state.
  *
  * @param claim the claim that it is announced with
  * @param assignment its assignment when the claim was made, from the plan or from a hand-over
  * @param since when the claim was made, by {@link System#nanoTime}
- * @param quiet whether announcements have stopped, so that another speaker may take it
+ * @param announcementsStopped whether they have stopped, so that another speaker may take it
  */
-public record AnnouncedAddress(Claim claim, Assignment assignment, long since, boolean quiet) {
+public record AnnouncedAddress(
+    Claim claim, Assignment assignment, long since, boolean announcementsStopped) {
 
   public AnnouncedAddress(Claim claim, Assignment assignment, long since) {
     this(claim, assignment, since, false);
@@ -45,8 +46,8 @@ public record AnnouncedAddress(Claim claim, Assignment assignment, long since, b
   }
 
   /** Whether it is announced with this claim already, for the same Services and interfaces. */
-  public boolean says(Claim next, Assignment of) {
-    return !quiet
+  public boolean matches(Claim next, Assignment of) {
+    return !announcementsStopped
         && claim.equals(next)
         && assignment.services().equals(of.services())
         && assignment.retiring() == of.retiring()

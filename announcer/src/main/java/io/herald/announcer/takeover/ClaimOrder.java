@@ -4,13 +4,13 @@ import io.herald.actors.plan.Claim;
 import java.util.Comparator;
 
 /**
- * Orders two claims on an address. A claim that is not in doubt wins, then the higher epoch, then
- * the higher node name.
+ * Decides which {@link Claim} on an address prevails. A claim that is not in doubt wins, then the
+ * higher epoch (a counter of owner changes), then the higher node name.
  */
 public final class ClaimOrder {
 
   private static final Comparator<Claim> ORDER =
-      Comparator.comparing(Claim::doubtful, Comparator.reverseOrder())
+      Comparator.comparing(Claim::inDoubt, Comparator.reverseOrder())
           .thenComparingLong(Claim::epoch)
           .thenComparing(Claim::node);
 

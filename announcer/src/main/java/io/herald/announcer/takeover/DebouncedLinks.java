@@ -34,7 +34,7 @@ public final class DebouncedLinks {
   private record Route(Cidr to) {}
 
   /** The parts that are missing but still reported, and since when. */
-  private final Map<Part, Long> missing = new HashMap<>();
+  private final Map<Part, Long> missingSince = new HashMap<>();
 
   private Map<String, Link> reported = Map.of();
 
@@ -42,7 +42,7 @@ public final class DebouncedLinks {
   public List<Link> update(List<Link> seen, long now) {
     Map<String, Link> next = new TreeMap<>();
     for (Link link : seen) {
-      next.put(link.name(), steady(link, Optional.ofNullable(reported.get(link.name())), now));
+      next.put(link.name(), debounce(link, Optional.ofNullable(reported.get(link.name())), now));
     }
     reported.forEach(
         (name, before) -> {
@@ -50,19 +50,19 @@ public final class DebouncedLinks {
             next.put(name, before);
           }
         });
-    missing.keySet().removeIf(part -> !next.containsKey(part.link()));
+    missingSince.keySet().removeIf(part -> !next.containsKey(part.link()));
     reported = next;
     return List.copyOf(next.values());
   }
 
   /** Returns whether a loss is pending, so that the result of {@link #update} will soon change. */
   public boolean isWaiting() {
-    return !missing.isEmpty();
+    return !missingSince.isEmpty();
   }
 
-  private Link steady(Link seen, Optional<Link> before, long now) {
+  private Link debounce(Link seen, Optional<Link> before, long now) {
     String name = seen.name();
-    missing.remove(new Part(name, Whole.INTERFACE));
+    missingSince.remove(new Part(name, Whole.INTERFACE));
     boolean carrier =
         has(name, Whole.CARRIER, seen.carrier(), before.filter(Link::carrier).isPresent(), now);
     List<Cidr> had = before.map(Link::subnets).orElse(List.of());
@@ -79,7 +79,7 @@ public final class DebouncedLinks {
         unrouted.add(one);
       }
     }
-    missing.keySet().removeIf(part -> part.link().equals(name) && isBack(part.what(), seen));
+    missingSince.keySet().removeIf(part -> part.link().equals(name) && isBack(part.what(), seen));
     return new Link(
         name, seen.index(), seen.mac(), carrier, seen.arp(), subnets, unrouted, seen.memberMacs());
   }
@@ -91,7 +91,7 @@ public final class DebouncedLinks {
   /** Whether something counts as present on an interface. */
   private boolean has(String link, Object what, boolean has, boolean counted, long now) {
     if (has) {
-      missing.remove(new Part(link, what));
+      missingSince.remove(new Part(link, what));
       return true;
     }
     return counted && stillCounts(link, what, now);
@@ -99,11 +99,11 @@ public final class DebouncedLinks {
 
   private boolean stillCounts(String link, Object what, long now) {
     Part part = new Part(link, what);
-    long since = missing.computeIfAbsent(part, unused -> now);
+    long since = missingSince.computeIfAbsent(part, unused -> now);
     if (now - since < Fitness.TOLERATED.toNanos()) {
       return true;
     }
-    missing.remove(part);
+    missingSince.remove(part);
     return false;
   }
 }

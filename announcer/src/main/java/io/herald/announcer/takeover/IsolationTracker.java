@@ -17,27 +17,29 @@ final class IsolationTracker {
 
   private boolean isolated;
   private boolean everIsolated;
-  private long from;
-  private long until;
+  private long isolatedFrom;
+  private long isolatedUntil;
 
   /** Records whether most of the others seem dead at {@code now}. */
   void isolated(boolean nowIsolated, long now) {
     if (nowIsolated && !isolated && !isActive(now)) {
-      from = now;
+      isolatedFrom = now;
     } else if (isolated && !nowIsolated) {
-      until = now;
+      isolatedUntil = now;
     }
     isolated = nowIsolated;
     everIsolated |= nowIsolated;
   }
 
   private boolean isActive(long now) {
-    return isolated || (everIsolated && now - until <= GRACE_PERIOD.toNanos());
+    return isolated || (everIsolated && now - isolatedUntil <= GRACE_PERIOD.toNanos());
   }
 
   /** Whether a takeover at {@code since} is in doubt. */
-  boolean concerns(long since, long now) {
-    return isActive(now) && isRecent(since, from) && (isolated || since - until <= 0);
+  boolean isInDoubt(long since, long now) {
+    return isActive(now)
+        && isRecent(since, isolatedFrom)
+        && (isolated || since - isolatedUntil <= 0);
   }
 
   /** Returns whether a takeover at {@code since} may still become doubtful. */

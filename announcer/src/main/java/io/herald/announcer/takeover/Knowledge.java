@@ -38,9 +38,7 @@ public final class Knowledge {
    */
   private static final Duration SETTLE_TIME = Duration.ofSeconds(15);
 
-  /**
-   * A provisional claim is repeated twice a second, and expires after this time without a repeat.
-   */
+  /** A provisional claim is repeated twice a second, and expires this long after the last. */
   private static final Duration CLAIM_TTL = Duration.ofSeconds(2);
 
   /**
@@ -70,7 +68,7 @@ public final class Knowledge {
   private final Map<IpAddress, Rival> rivals = new HashMap<>();
   private final Map<IpAddress, Long> epochsSeen = new HashMap<>();
   private final ProbeResultCache lan = new ProbeResultCache();
-  private final UnreachableRivals unheard = new UnreachableRivals();
+  private final UnreachableRivals unreachableRivals = new UnreachableRivals();
   private final Map<IpAddress, Long> probeFirst = new HashMap<>();
   private Set<String> connected = Set.of();
 
@@ -108,8 +106,7 @@ public final class Knowledge {
 
   /**
    * Whether another node may answer without knowing of the new plan. The first plan that this
-   * process reads may be older than a takeover, and an owner out of reach has not read the new
-   * plan.
+   * process reads may be older than a takeover, and an unreachable owner lacks the new plan.
    */
   private boolean mayBeAnswered(IpAddress address) {
     return plan.version().equals(PlanVersion.NONE)
@@ -212,12 +209,12 @@ public final class Knowledge {
     }
     lan.remove(address);
     if (!announced.containsKey(address)) {
-      unheard.remove(address);
+      unreachableRivals.remove(address);
     }
   }
 
   /** Records another node's claim, unless a known claim outranks it and that node will yield. */
-  public void heard(Claim claim) {
+  public void recordClaim(Claim claim) {
     IpAddress address = claim.address();
     epochsSeen.merge(address, claim.epoch(), Math::max);
     boolean outranked =
@@ -230,8 +227,8 @@ public final class Knowledge {
   }
 
   private Claim markedClaim(AnnouncedAddress own) {
-    boolean doubtful = own.isTakeover() && isolation.concerns(own.since(), nanoTime.getAsLong());
-    return own.claim().doubted(doubtful);
+    boolean doubtful = own.isTakeover() && isolation.isInDoubt(own.since(), nanoTime.getAsLong());
+    return own.claim().markedInDoubt(doubtful);
   }
 
   private Optional<Claim> rival(IpAddress address) {
@@ -247,7 +244,7 @@ public final class Knowledge {
   /** Whether no node but the planned owner is known to answer for an address. */
   public boolean isWithItsOwner(Assignment planned) {
     IpAddress address = planned.address();
-    return own(address).isEmpty()
+    return announcedAddress(address).isEmpty()
         && rival(address, MAX_PLAN_DELAY)
             .filter(claim -> !planned.isOwnedBy(claim.node()))
             .isEmpty();
@@ -258,8 +255,8 @@ public final class Knowledge {
    *
    * @return the claim to assume for that speaker if it is unreachable or has not sent one yet
    */
-  public Optional<Claim> seen(IpAddress address, String other) {
-    if (own(address).isEmpty()) {
+  public Optional<Claim> recordRival(IpAddress address, String other) {
+    if (announcedAddress(address).isEmpty()) {
       return plan.assignment(address)
           .filter(planned -> !planned.isOwnedBy(other))
           .map(planned -> new Claim(address, other, Claim.epochAfter(planned.epoch()), true));
@@ -267,18 +264,18 @@ public final class Knowledge {
     if (hasFailed(other, address)) {
       return claim(address).map(mine -> new Claim(address, other, 0, true, true));
     }
-    if (situation(address).better().contains(other) || isReplacedBy(other, address)) {
+    if (situation(address).betterCandidates().contains(other) || isReplacedBy(other, address)) {
       // This node cannot carry the traffic and may hear nobody, and the other has taken over.
       return claim(address)
           .map(
               mine ->
-                  new Claim(address, other, Claim.epochAfter(mine.epoch()), true, mine.doubtful()));
+                  new Claim(address, other, Claim.epochAfter(mine.epoch()), true, mine.inDoubt()));
     }
     boolean planned =
         plan.assignment(address).filter(assignment -> assignment.isOwnedBy(other)).isPresent();
     return claim(address)
         .filter(mine -> isOutOfReach(other))
-        .map(mine -> unheard.claimOf(other, mine, planned, nanoTime.getAsLong()));
+        .map(mine -> unreachableRivals.claimOf(other, mine, planned, nanoTime.getAsLong()));
   }
 
   /** Whether this node is cut off from the others, and one of them has taken its address. */
@@ -303,7 +300,7 @@ public final class Knowledge {
     if (nodes.failures().isEmpty()) {
       return Set.of();
     }
-    Set<String> unable = reports.unable(planned);
+    Set<String> unableCandidates = reports.candidatesWithoutCarrier(planned);
     Set<String> failed = new HashSet<>();
     boolean replaceable = false;
     for (Candidate candidate : planned.candidates()) {
@@ -312,14 +309,15 @@ public final class Knowledge {
         failed.add(name);
       } else {
         replaceable |=
-            name.equals(node) || (nodes.status(name) == NodeStatus.UP && !unable.contains(name));
+            name.equals(node)
+                || (nodes.status(name) == NodeStatus.UP && !unableCandidates.contains(name));
       }
     }
     return replaceable ? failed : Set.of();
   }
 
   /** Records the start of a probe. Returns whether there was no other probe a moment ago. */
-  public boolean asked(IpAddress address) {
+  public boolean recordProbeStart(IpAddress address) {
     return lan.put(address, WireProbe.ASKED, plannedEpoch(address), nanoTime.getAsLong());
   }
 
@@ -360,13 +358,13 @@ public final class Knowledge {
   }
 
   /** Returns the wire's entry for the address, if this node answers for it. */
-  public Optional<AnnouncedAddress> own(IpAddress address) {
+  public Optional<AnnouncedAddress> announcedAddress(IpAddress address) {
     return Optional.ofNullable(announced.get(address));
   }
 
   /** Returns this node's claim on {@code address}, marked if it is in doubt. */
   public Optional<Claim> claim(IpAddress address) {
-    return own(address).map(this::markedClaim);
+    return announcedAddress(address).map(this::markedClaim);
   }
 
   /**
@@ -375,8 +373,8 @@ public final class Knowledge {
    */
   public boolean isCertain(Claim claim) {
     long now = nanoTime.getAsLong();
-    return !claim.doubtful()
-        && own(claim.address())
+    return !claim.inDoubt()
+        && announcedAddress(claim.address())
             .filter(own -> !own.isTakeover() || !IsolationTracker.isRecent(own.since(), now))
             .isPresent();
   }
@@ -424,9 +422,7 @@ public final class Knowledge {
     return laneOf(other).map(lane -> connected.contains(lane.hostPort())).orElse(false);
   }
 
-  /**
-   * The hardware addresses with which the owner answers for {@code address}, if it is another node.
-   */
+  /** Returns the MAC addresses of the owner of {@code address}, if that is another node. */
   public Set<MacAddress> ownersMacs(IpAddress address) {
     return plan.assignment(address)
         .flatMap(Assignment::owner)
@@ -484,7 +480,7 @@ public final class Knowledge {
   /** Collects the inputs of the decision about {@code address}. */
   public Situation situation(IpAddress address) {
     // Read once, as an announcer may change it at any time.
-    Optional<AnnouncedAddress> own = own(address);
+    Optional<AnnouncedAddress> own = announcedAddress(address);
     // Without a plan, the assignment that was stored with the address applies.
     Optional<Assignment> assignment =
         plan.version().equals(PlanVersion.NONE)
@@ -495,14 +491,15 @@ public final class Knowledge {
             .map(planned -> AnnouncedAddress.linksOf(node, planned))
             .orElse(LinkSelection.ALL);
     Set<String> failed = assignment.map(this::failed).orElse(Set.of());
-    Set<String> unable = new HashSet<>(assignment.map(reports::unable).orElse(Set.of()));
-    unable.addAll(failed);
-    unable.remove(node);
+    Set<String> unableCandidates =
+        new HashSet<>(assignment.map(reports::candidatesWithoutCarrier).orElse(Set.of()));
+    unableCandidates.addAll(failed);
+    unableCandidates.remove(node);
     return new Situation(
         node,
         assignment,
         statuses,
-        unable,
+        unableCandidates,
         assignment.flatMap(Assignment::owner).filter(this::isSettledOwner).isPresent()
             && own.filter(this::isFresh).isEmpty(),
         own.map(this::markedClaim),
@@ -537,10 +534,7 @@ public final class Knowledge {
         .isPresent();
   }
 
-  /**
-   * Whether the claim is new: the node that handed the address over may have read a newer plan than
-   * this one.
-   */
+  /** Whether the claim is new: the previous owner may have read a newer plan than this node. */
   private boolean isFresh(AnnouncedAddress own) {
     return nanoTime.getAsLong() - own.since() < CLAIM_TTL.toNanos();
   }

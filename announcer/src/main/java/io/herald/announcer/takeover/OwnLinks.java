@@ -76,6 +76,6 @@ public record OwnLinks(Optional<List<Link>> links, boolean leaving) {
   }
 
   private static boolean suits(Link link, IpAddress address, LinkSelection selection) {
-    return selection.includes(link.name()) && link.speaks(address.family());
+    return selection.includes(link.name()) && link.supportsFamily(address.family());
   }
 }

@@ -7,18 +7,12 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/**
- * Caches the results of LAN probes while they are valid. Not thread-safe; times are those of {@link
- * System#nanoTime}.
- */
+/** Caches valid results of LAN probes. Not thread-safe; times are {@link System#nanoTime}. */
 final class ProbeResultCache {
 
   private static final Duration TTL = Duration.ofSeconds(2);
 
-  /**
-   * Every probe completes, but thousands at once take a while, and repeating them would only add to
-   * the delay.
-   */
+  /** Thousands of probes at once take a while, and repeating them would only add to the delay. */
   private static final Duration PENDING_TTL = Duration.ofSeconds(30);
 
   /** This is short, because nobody answers clients if that speaker has stopped. */

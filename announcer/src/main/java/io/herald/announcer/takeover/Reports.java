@@ -62,8 +62,7 @@ final class Reports {
 
   /**
    * The MAC addresses of the interfaces on which a candidate answers. Each costs a probe, so those
-   * of private bridges and tunnels are left out if another interface shares a subnet with this
-   * node.
+   * of private bridges and tunnels are omitted if another interface is on this node's subnet.
    */
   Set<MacAddress> macsOf(Candidate candidate) {
     Reported known = reports.get(candidate.node());
@@ -105,7 +104,7 @@ final class Reports {
   }
 
   /** The other candidates of an address that have no interface with a carrier for it. */
-  Set<String> unable(Assignment assignment) {
+  Set<String> candidatesWithoutCarrier(Assignment assignment) {
     Set<String> unable = Set.of();
     for (Candidate candidate : assignment.candidates()) {
       if (!candidate.node().equals(node) && !couldAnswer(candidate, assignment.address())) {

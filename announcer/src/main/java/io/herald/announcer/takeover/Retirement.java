@@ -23,7 +23,7 @@ public final class Retirement {
         planned
             .successor()
             .filter(next -> planned.isOwnedBy(now.node()))
-            .filter(next -> !now.unable().contains(next.node()))
+            .filter(next -> !now.unableCandidates().contains(next.node()))
             .filter(next -> now.status(next.node()) != NodeStatus.NODE_DOWN)
             .isPresent());
   }
@@ -45,7 +45,7 @@ public final class Retirement {
                 owner != NodeStatus.SPEAKER_DOWN
                     && owner != NodeStatus.NODE_DOWN
                     && owner != NodeStatus.RESTARTED)
-        .filter(owner -> now.own().isEmpty())
+        .filter(owner -> now.ownClaim().isEmpty())
         .filter(owner -> now.eligible() && now.carrier())
         .isPresent();
   }

@@ -14,11 +14,11 @@ import java.util.Set;
  * @param assignment the plan's entry for the address; empty if no Service holds it
  * @param peers the status of the other nodes; a missing node is {@link NodeStatus#UNKNOWN}. A
  *     speaker is {@link NodeStatus#RESTARTED}, and not the owner, until it has rejoined the cluster
- * @param unable the other candidates that fail a check, or report no interface with a carrier for
- *     the address
+ * @param unableCandidates the other candidates that fail a check, or report no interface with a
+ *     carrier for the address
  * @param ownerSettled whether the owner has been {@link NodeStatus#UP} and usable for long enough
  *     to get the address back
- * @param own this node's claim while it answers, marked if it is in doubt
+ * @param ownClaim this node's claim while it answers, marked if it is in doubt
  * @param resuming whether this node may have answered under the current assignment before it lost
  *     its carrier, was paused or restarted. Another node may have taken over meanwhile
  * @param rival the highest claim of another node, by {@link ClaimOrder}. It is dropped when it is
@@ -28,25 +28,25 @@ import java.util.Set;
  * @param carrier whether an interface that the address would be announced on has a carrier
  * @param eligible whether this node may take the address: it passes the checks, has a usable
  *     interface and is not about to stop
- * @param better the other candidates that, by their last reports, can carry the address's traffic
- *     better than this node ({@link io.herald.actors.plan.Fitness})
- * @param outdone whether {@code better} has been non-empty for longer than is tolerated
+ * @param betterCandidates the other candidates that, by their last reports, can carry the address's
+ *     traffic better than this node ({@link io.herald.actors.plan.Fitness})
+ * @param hasBetterAlternative whether {@code betterCandidates} has been non-empty for too long
  */
 public record Situation(
     String node,
     Optional<Assignment> assignment,
     Map<String, NodeStatus> peers,
-    Set<String> unable,
+    Set<String> unableCandidates,
     boolean ownerSettled,
-    Optional<Claim> own,
+    Optional<Claim> ownClaim,
     boolean resuming,
     Optional<Claim> rival,
     long epochSeen,
     WireProbe probe,
     boolean carrier,
     boolean eligible,
-    Set<String> better,
-    boolean outdone) {
+    Set<String> betterCandidates,
+    boolean hasBetterAlternative) {
 
   /** The state of {@code other}; this node itself is alive. */
   NodeStatus status(String other) {
@@ -55,13 +55,12 @@ public record Situation(
 
   /** Returns the epoch of this node's claim, or 0 if it has none. */
   long ownEpoch() {
-    return own.map(Claim::epoch).orElse(0L);
+    return ownClaim.map(Claim::epoch).orElse(0L);
   }
 
   /**
    * Whether the plan gives this node an address that nobody is known to have announced before. If
-   * another host has such an address, it keeps it (RFC 5227, section 2.1); any other address is in
-   * use.
+   * another host has such an address, it keeps it (RFC 5227, 2.1); any other address is in use.
    */
   public boolean isNew() {
     return isUnheard()
@@ -74,7 +73,7 @@ public record Situation(
    */
   public boolean isUnheard() {
     return assignment.filter(plan -> plan.isOwnedBy(node)).isPresent()
-        && own.isEmpty()
+        && ownClaim.isEmpty()
         && rivalEpoch() == 0;
   }
 
@@ -86,7 +85,7 @@ public record Situation(
     return assignment.stream()
         .flatMap(plan -> plan.candidates().stream())
         .map(Candidate::node)
-        .filter(other -> !other.equals(node) && !unable.contains(other))
+        .filter(other -> !other.equals(node) && !unableCandidates.contains(other))
         .anyMatch(other -> status(other) != NodeStatus.LEAVING);
   }
 

@@ -43,7 +43,7 @@ public final class Takeover {
    * yielded.
    */
   static boolean isOutdatedHandOver(Situation now, String sender) {
-    return now.own().isEmpty()
+    return now.ownClaim().isEmpty()
         && now.rival()
             .map(Claim::node)
             .or(() -> now.assignment().flatMap(Assignment::owner).map(Candidate::node))
@@ -65,17 +65,17 @@ public final class Takeover {
           "node " + rival.get().node() + " answers with epoch " + rival.get().epoch());
     }
     if (!now.eligible()) {
-      return answering()
+      return isAnswering()
           ? handOverToAny("this node is not eligible")
           : new StopAnswering("not eligible");
     }
-    if (answering() && !now.better().isEmpty()) {
+    if (isAnswering() && !now.betterCandidates().isEmpty()) {
       return stepBack();
     }
     if (plan.isOwnedBy(now.node())) {
       return planned();
     }
-    return answering() ? answeringUnplanned() : silentUnplanned();
+    return isAnswering() ? answeringUnplanned() : silentUnplanned();
   }
 
   /**
@@ -83,16 +83,16 @@ public final class Takeover {
    * that seems down, since its claim did arrive, and the LAN must be probed before overriding it.
    */
   private Optional<Claim> winningRival() {
-    return outranking()
-        .filter(rival -> answering() || now.status(rival.node()) != NodeStatus.NODE_DOWN);
+    return outrankingClaim()
+        .filter(rival -> isAnswering() || now.status(rival.node()) != NodeStatus.NODE_DOWN);
   }
 
   /** The claim of another node that outranks ours or, while we are silent, the plan's. */
-  private Optional<Claim> outranking() {
+  private Optional<Claim> outrankingClaim() {
     Claim planned = new Claim(plan.address(), owner(), plan.epoch(), false);
     boolean confirmed = plan.isOwnedBy(now.node()) && plan.epoch() >= now.ownEpoch();
-    Claim standing = now.own().filter(own -> !confirmed).orElse(planned);
-    return now.rival().filter(rival -> ClaimOrder.outranks(rival, standing));
+    Claim effectiveClaim = now.ownClaim().filter(own -> !confirmed).orElse(planned);
+    return now.rival().filter(rival -> ClaimOrder.outranks(rival, effectiveClaim));
   }
 
   // ---- this node cannot carry the traffic, and another can
@@ -107,7 +107,7 @@ public final class Takeover {
     String reason = "this node lacks an address or a route that others have";
     return plan.candidates().stream()
         .map(Candidate::node)
-        .filter(node -> now.outdone() && now.better().contains(node))
+        .filter(node -> now.hasBetterAlternative() && now.betterCandidates().contains(node))
         .filter(node -> now.status(node) == NodeStatus.UP)
         .findFirst()
         .<Decision>map(node -> new HandOver(node, handOverEpoch(node), reason))
@@ -118,16 +118,16 @@ public final class Takeover {
 
   private Decision planned() {
     long epoch = Math.max(plan.epoch(), now.ownEpoch());
-    if (now.rivalEpoch() > epoch || outranking().isPresent()) {
+    if (now.rivalEpoch() > epoch || outrankingClaim().isPresent()) {
       // The node that had that epoch is gone or in doubt, and must not win with it later.
       Decision above =
           new Provisional(nextEpoch(), "planned, above the epoch " + now.rivalEpoch() + " seen");
-      return answering() ? above : ifFree(above);
+      return isAnswering() ? above : ifFree(above);
     }
     if (epoch > plan.epoch()) {
       return new Provisional(epoch, "planned, ahead of the plan's epoch");
     }
-    if (!answering() && now.resuming()) {
+    if (!isAnswering() && now.resuming()) {
       // Another node may have taken over since the plan was made.
       return ifFree(new Announce(epoch, "planned, after a silence"));
     }
@@ -188,14 +188,14 @@ public final class Takeover {
     return isAble(node)
         && switch (now.status(node)) {
           case UP -> true;
-          case LEAVING, SPEAKER_DOWN -> node.equals(owner()) && !answering();
+          case LEAVING, SPEAKER_DOWN -> node.equals(owner()) && !isAnswering();
           case UNKNOWN -> node.equals(owner());
           case NODE_DOWN, RESTARTED -> false;
         };
   }
 
   private boolean isAble(String node) {
-    return !now.unable().contains(node);
+    return !now.unableCandidates().contains(node);
   }
 
   // ---- probing the LAN
@@ -240,8 +240,8 @@ public final class Takeover {
     return Claim.epochAfter(Math.max(plan.epoch(), Math.max(now.ownEpoch(), now.rivalEpoch())));
   }
 
-  private boolean answering() {
-    return now.own().isPresent();
+  private boolean isAnswering() {
+    return now.ownClaim().isPresent();
   }
 
   private String owner() {

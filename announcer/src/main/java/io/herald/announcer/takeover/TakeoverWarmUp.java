@@ -57,7 +57,7 @@ public final class TakeoverWarmUp {
     knowledge.nodes(nodes.view());
     knowledge.sharedWith(DEAD);
     Takeover.decide(knowledge.situation(ADDRESS));
-    knowledge.asked(ADDRESS);
+    knowledge.recordProbeStart(ADDRESS);
     knowledge.ownersMacs(ADDRESS);
     knowledge.probed(ADDRESS, WireProbe.NOBODY);
     Decision decision = Takeover.decide(knowledge.situation(ADDRESS));

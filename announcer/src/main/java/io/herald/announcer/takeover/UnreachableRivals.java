@@ -7,9 +7,9 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Resolves conflicts with speakers that announce the same address while neither the hello nor the
- * cluster connects them, so that epochs cannot be compared. The speaker that announces against its
- * own plan yields. If their plans differ, the lower node name yields after a while. Not
+ * Resolves conflicts with speakers that announce the same address while neither heartbeats nor the
+ * cluster connect them, so that their claims cannot be compared. The speaker that announces against
+ * its own plan yields. If their plans differ, the lower node name yields after a while. Not
  * thread-safe; times are those of {@link System#nanoTime}.
  */
 final class UnreachableRivals {
@@ -44,7 +44,7 @@ final class UnreachableRivals {
     } else if (now - first >= TIE_BREAK_AFTER.toNanos()) {
       epoch = mine.epoch();
     }
-    return new Claim(mine.address(), rival, epoch, true, mine.doubtful());
+    return new Claim(mine.address(), rival, epoch, true, mine.inDoubt());
   }
 
   void remove(IpAddress address) {

@@ -34,7 +34,7 @@ final class AddressEntry {
   volatile boolean asking;
 
   /** Whether the address was withdrawn, which cancels its remaining announcements. */
-  private volatile boolean ended;
+  private volatile boolean withdrawn;
 
   AddressEntry(AnnouncedAddress announced) {
     this.address = announced.address();
@@ -61,7 +61,7 @@ final class AddressEntry {
   }
 
   boolean announces() {
-    return !announced.quiet();
+    return !announced.announcementsStopped();
   }
 
   /** Returns whether gratuitous announcements are sent for it. */
@@ -75,11 +75,11 @@ final class AddressEntry {
   }
 
   void end() {
-    ended = true;
+    withdrawn = true;
   }
 
   boolean hasEnded() {
-    return ended;
+    return withdrawn;
   }
 
   boolean isOn(FramePort port) {

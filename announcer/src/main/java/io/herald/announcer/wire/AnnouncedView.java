@@ -16,21 +16,21 @@ import org.jspecify.annotations.Nullable;
 /** A live view of the announced addresses. It is read too often to be copied. */
 final class AnnouncedView extends AbstractMap<IpAddress, AnnouncedAddress> {
 
-  private final Map<IpAddress, AddressEntry> answers;
+  private final Map<IpAddress, AddressEntry> entries;
 
-  AnnouncedView(Map<IpAddress, AddressEntry> answers) {
-    this.answers = answers;
+  AnnouncedView(Map<IpAddress, AddressEntry> entries) {
+    this.entries = entries;
   }
 
   @Override
   public @Nullable AnnouncedAddress get(Object address) {
-    AddressEntry answer = answers.get(address);
+    AddressEntry answer = entries.get(address);
     return answer == null ? null : answer.announced();
   }
 
   @Override
   public boolean containsKey(Object address) {
-    return answers.containsKey(address);
+    return entries.containsKey(address);
   }
 
   @Override
@@ -52,7 +52,7 @@ final class AnnouncedView extends AbstractMap<IpAddress, AnnouncedAddress> {
     return new AbstractSet<>() {
       @Override
       public Iterator<T> iterator() {
-        return answers.values().stream().map(part).iterator();
+        return entries.values().stream().map(part).iterator();
       }
 
       /** The default reports a size, so a stream would fail if the map changes meanwhile. */
@@ -63,7 +63,7 @@ final class AnnouncedView extends AbstractMap<IpAddress, AnnouncedAddress> {
 
       @Override
       public int size() {
-        return answers.size();
+        return entries.size();
       }
     };
   }

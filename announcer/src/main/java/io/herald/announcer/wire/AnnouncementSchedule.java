@@ -55,9 +55,7 @@ final class AnnouncementSchedule {
     return family == IpFamily.IPV4 ? IPV4 : IPV6;
   }
 
-  /**
-   * Returns the step after {@code step}, skipping overdue ones that a later step makes redundant.
-   */
+  /** Returns the step after {@code step}, skipping overdue steps that a later one replaces. */
   static int after(List<Step> steps, int step, long elapsedMillis) {
     int next = step + 1;
     while (next + 1 < steps.size()

@@ -21,7 +21,7 @@ final class DeferredClients {
 
   private record Request(String port, IpAddress address, MacAddress client) {}
 
-  private final Map<Request, Long> asked =
+  private final Map<Request, Long> requestTimes =
       new LinkedHashMap<>() {
         @Override
         protected boolean removeEldestEntry(Map.Entry<Request, Long> eldest) {
@@ -32,12 +32,12 @@ final class DeferredClients {
   /** Records a broadcast request, and returns whether it repeats an unanswered one. */
   synchronized boolean asksAgain(FramePort port, IpAddress address, MacAddress client, long now) {
     Request request = new Request(port.name(), address, client);
-    Long before = asked.get(request);
+    Long before = requestTimes.get(request);
     if (before != null && now - before < MIN_RETRY_DELAY) {
       return false;
     }
-    asked.remove(request);
-    asked.put(request, now);
+    requestTimes.remove(request);
+    requestTimes.put(request, now);
     return before != null && now - before < MAX_RETRY_DELAY;
   }
 }

@@ -6,8 +6,8 @@ import java.util.Map;
 import java.util.function.Predicate;
 
 /**
- * Classifies another host's claim or probe: it may be the result of this node's probe, a conflict,
- * or come from a speaker that needs proof that this node is alive. Called on the capture threads.
+ * Classifies another host's use of or probe for an address: a reply to this node's probe, a
+ * conflict, or a speaker that needs proof that this node is alive. Called on the capture threads.
  */
 final class ForeignClaims {
 
@@ -15,20 +15,21 @@ final class ForeignClaims {
   interface Events {
 
     /** A host has, or is about to take, an address that this node is probing for. */
-    void found(FramePort port, ProbeResult.Held held);
+    void addressInUse(FramePort port, ProbeResult.Held held);
 
     /** A host claims one of this node's addresses. Called at most once a second per address. */
-    void conflict(FramePort port, AddressEntry answer, Conflict conflict);
+    void conflict(FramePort port, AddressEntry entry, Conflict conflict);
   }
 
-  private final Map<IpAddress, AddressEntry> answers;
-  private final Predicate<IpAddress> probed;
+  private final Map<IpAddress, AddressEntry> entries;
+  private final Predicate<IpAddress> isProbing;
   private final Events events;
 
-  /** {@code probed} tests whether this node is probing for an address. */
-  ForeignClaims(Map<IpAddress, AddressEntry> answers, Predicate<IpAddress> probed, Events events) {
-    this.answers = answers;
-    this.probed = probed;
+  /** {@code isProbing} tests whether this node is probing for an address. */
+  ForeignClaims(
+      Map<IpAddress, AddressEntry> entries, Predicate<IpAddress> isProbing, Events events) {
+    this.entries = entries;
+    this.isProbing = isProbing;
     this.events = events;
   }
 
@@ -37,24 +38,25 @@ final class ForeignClaims {
       FramePort port,
       IpAddress address,
       MacAddress mac,
-      boolean speaker,
+      boolean fromSpeaker,
       Evidence evidence,
       long now) {
-    boolean probes = evidence == Evidence.PROBE;
+    boolean isProbe = evidence == Evidence.PROBE;
     // Two speakers that probe at the same time must not wait for each other: epochs decide.
-    if (!(speaker && probes) && probed.test(address)) {
-      events.found(port, new ProbeResult.Held(address, mac, port.name(), speaker, evidence));
+    if (!(fromSpeaker && isProbe) && isProbing.test(address)) {
+      events.addressInUse(
+          port, new ProbeResult.Held(address, mac, port.name(), fromSpeaker, evidence));
     }
-    AddressEntry answer = answers.get(address);
-    if (probes || answer == null || !answer.isOn(port)) {
+    AddressEntry entry = entries.get(address);
+    if (isProbe || entry == null || !entry.isOn(port)) {
       return;
     }
-    answer.conflictsSeen.increment();
-    if (speaker && answer.announces() && answer.provesLifeAt(now)) {
-      Responder.sendProofOfLife(port, answer, mac);
+    entry.conflictsSeen.increment();
+    if (fromSpeaker && entry.announces() && entry.provesLifeAt(now)) {
+      Responder.sendProofOfLife(port, entry, mac);
     }
-    if (isConflict(answer, speaker, evidence) && answer.reportsConflictAt(now)) {
-      events.conflict(port, answer, new Conflict(address, mac, port.name(), speaker));
+    if (isConflict(entry, fromSpeaker, evidence) && entry.reportsConflictAt(now)) {
+      events.conflict(port, entry, new Conflict(address, mac, port.name(), fromSpeaker));
     }
   }
 
@@ -63,7 +65,8 @@ final class ForeignClaims {
    * counts only while this node is giving up the address, as a sign that the other speaker has
    * taken it.
    */
-  private static boolean isConflict(AddressEntry answer, boolean speaker, Evidence evidence) {
-    return !speaker || evidence == Evidence.QUESTION || !answer.announces();
+  private static boolean isConflict(AddressEntry entry, boolean fromSpeaker, Evidence evidence) {
+    boolean isGratuitousRequest = evidence == Evidence.QUESTION;
+    return !fromSpeaker || isGratuitousRequest || !entry.announces();
   }
 }

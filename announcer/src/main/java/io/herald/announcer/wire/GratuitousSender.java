@@ -47,7 +47,7 @@ final class GratuitousSender {
 
   /** One address's announcements on one interface. */
   private static final class Series {
-    final AddressEntry answer;
+    final AddressEntry entry;
     final FramePort port;
     final List<AnnouncementSchedule.Step> steps;
     final long start;
@@ -56,10 +56,10 @@ final class GratuitousSender {
     boolean cancelled;
     @Nullable List<ClientCache.Client> unconfirmed;
 
-    Series(AddressEntry answer, FramePort port, long now) {
-      this.answer = answer;
+    Series(AddressEntry entry, FramePort port, long now) {
+      this.entry = entry;
       this.port = port;
-      this.steps = AnnouncementSchedule.steps(answer.address.family());
+      this.steps = AnnouncementSchedule.steps(entry.address.family());
       this.start = now;
       this.due = now;
     }
@@ -70,7 +70,7 @@ final class GratuitousSender {
   }
 
   private final Map<Key, Series> series = new HashMap<>();
-  private final Deque<Series> first = new ArrayDeque<>();
+  private final Deque<Series> firstAnnouncements = new ArrayDeque<>();
   private final PriorityQueue<Series> repeats =
       new PriorityQueue<>(Comparator.comparingLong((Series s) -> s.due));
   private final Map<Key, Long> defences = new HashMap<>();
@@ -78,7 +78,7 @@ final class GratuitousSender {
   private final long refreshNanos;
   private final FrameBudget budget;
   private final PacketCeiling ceiling;
-  private int bursting;
+  private int activeBursts;
 
   /** {@code refresh} is the mean refresh interval, or zero to disable refreshes. */
   GratuitousSender(Duration refresh, PacketCeiling ceiling, long now) {
@@ -87,40 +87,38 @@ final class GratuitousSender {
     budget = new FrameBudget(REPEATS_PER_SECOND, now);
   }
 
-  /**
-   * Starts and ends the series of an address to match {@code answer}, which is null if withdrawn.
-   */
+  /** Starts and ends an address's series to match {@code entry}, which is null if withdrawn. */
   void sync(
       IpAddress address,
-      @Nullable AddressEntry answer,
+      @Nullable AddressEntry entry,
       Collection<? extends FramePort> ports,
       long now) {
     for (FramePort port : ports) {
       Key key = new Key(address, port);
       Series running = series.get(key);
       boolean wanted =
-          answer != null
-              && answer.sendsGratuitous()
-              && answer.isOn(port)
+          entry != null
+              && entry.sendsGratuitous()
+              && entry.isOn(port)
               && port.isReadyFor(address)
-              && !port.yieldsTo(answer);
-      if (running != null && (!wanted || running.answer != answer)) {
+              && !port.yieldsTo(entry);
+      if (running != null && (!wanted || running.entry != entry)) {
         cancel(key);
         running = null;
       }
       if (wanted && running == null) {
-        start(key, answer, now);
+        start(key, entry, now);
       }
     }
-    if (answer == null) {
+    if (entry == null) {
       defences.keySet().removeIf(key -> key.address.equals(address));
     }
   }
 
   /** Starts the series of an address again on each of these interfaces where it is announced. */
-  void restart(AddressEntry answer, Collection<? extends FramePort> ports, long now) {
-    ports.forEach(port -> cancel(new Key(answer.address, port)));
-    sync(answer.address, answer, ports, now);
+  void restart(AddressEntry entry, Collection<? extends FramePort> ports, long now) {
+    ports.forEach(port -> cancel(new Key(entry.address, port)));
+    sync(entry.address, entry, ports, now);
   }
 
   /** Ends every series on an interface that is gone. */
@@ -133,11 +131,11 @@ final class GratuitousSender {
     defences.keySet().removeIf(key -> key.port == port);
   }
 
-  private void start(Key key, AddressEntry answer, long now) {
-    Series started = new Series(answer, key.port, now);
+  private void start(Key key, AddressEntry entry, long now) {
+    Series started = new Series(entry, key.port, now);
     series.put(key, started);
-    first.add(started);
-    bursting++;
+    firstAnnouncements.add(started);
+    activeBursts++;
   }
 
   private void cancel(Key key) {
@@ -145,24 +143,24 @@ final class GratuitousSender {
     if (ended != null) {
       ended.cancelled = true;
       if (!ended.isRefreshing()) {
-        bursting--;
+        activeBursts--;
       }
     }
   }
 
   /** Answers a conflict with one announcement, at most once per interval (RFC 5227, 2.4 c). */
-  void defend(AddressEntry answer, FramePort port, long now) {
-    Key key = new Key(answer.address, port);
+  void defend(AddressEntry entry, FramePort port, long now) {
+    Key key = new Key(entry.address, port);
     Long last = defences.get(key);
     if (series.containsKey(key) && (last == null || now - last >= DEFENCE_NANOS)) {
       defences.put(key, now);
-      ceiling.sent(sendGratuitous(answer, port), now);
+      ceiling.sent(sendGratuitous(entry, port), now);
     }
   }
 
   /** Records that {@code client} has replied, so it knows the new owner. */
-  void acknowledged(AddressEntry answer, FramePort port, IpAddress client) {
-    Series running = series.get(new Key(answer.address, port));
+  void acknowledged(AddressEntry entry, FramePort port, IpAddress client) {
+    Series running = series.get(new Key(entry.address, port));
     if (running != null && running.unconfirmed != null) {
       running.unconfirmed.removeIf(unconfirmed -> unconfirmed.address().equals(client));
     }
@@ -170,11 +168,11 @@ final class GratuitousSender {
 
   /** Sends what is due. Returns when to call again, or {@link Long#MAX_VALUE} if idle. */
   long pump(long now) {
-    while (!first.isEmpty()) {
-      if (!first.element().cancelled && ceiling.firstAt(now, 1) > now) {
+    while (!firstAnnouncements.isEmpty()) {
+      if (!firstAnnouncements.element().cancelled && ceiling.firstAt(now, 1) > now) {
         return ceiling.firstAt(now, 1);
       }
-      take(first.remove(), now);
+      sendNext(firstAnnouncements.remove(), now);
     }
     while (!repeats.isEmpty()) {
       Series next = repeats.element();
@@ -184,18 +182,18 @@ final class GratuitousSender {
         return next.due;
       } else if (!budget.isLeft(now)) {
         return now + MILLI;
-      } else if (ceiling.repeatAt(now, bursting) > now) {
-        return ceiling.repeatAt(now, bursting);
+      } else if (ceiling.repeatAt(now, activeBursts) > now) {
+        return ceiling.repeatAt(now, activeBursts);
       } else {
         repeats.remove();
-        take(next, now);
+        sendNext(next, now);
       }
     }
     return Long.MAX_VALUE;
   }
 
-  private void take(Series next, long now) {
-    if (next.cancelled || next.answer.hasEnded()) {
+  private void sendNext(Series next, long now) {
+    if (next.cancelled || next.entry.hasEnded()) {
       return;
     }
     boolean refreshing = next.isRefreshing();
@@ -210,9 +208,9 @@ final class GratuitousSender {
     } else {
       next.due = now + (long) (refreshNanos * (0.75 + 0.5 * jitter.nextDouble()));
       if (!refreshing) {
-        bursting--;
+        activeBursts--;
         next.unconfirmed = null;
-        next.answer.asking = false;
+        next.entry.asking = false;
       }
     }
     if (!next.isRefreshing() || refreshNanos > 0) {
@@ -226,9 +224,9 @@ final class GratuitousSender {
    * 2.1 forbids periodic probes.
    */
   private static int refresh(Series series) {
-    conflictCheck(series.answer.address, series.port)
+    conflictCheck(series.entry.address, series.port)
         .ifPresent(frame -> series.port.send(frame.encode()));
-    return 1 + sendGratuitous(series.answer, series.port);
+    return 1 + sendGratuitous(series.entry, series.port);
   }
 
   /** Builds a request for the address, unless the interface has no source address for it. */
@@ -248,25 +246,25 @@ final class GratuitousSender {
     AnnouncementSchedule.Step step = series.steps.get(series.step);
     int frames = 0;
     if (step.gratuitous()) {
-      frames += sendGratuitous(series.answer, series.port);
+      frames += sendGratuitous(series.entry, series.port);
     }
-    if (step.reply() && series.answer.address.isIpv4()) {
-      frames += sendCounted(series.answer, series.port, gratuitousReply(series));
+    if (step.reply() && series.entry.address.isIpv4()) {
+      frames += sendCounted(series.entry, series.port, gratuitousReply(series));
     }
     if (step.clients()) {
-      frames += askClients(series, ceiling.room(now, bursting) - frames);
+      frames += askClients(series, ceiling.room(now, activeBursts) - frames);
     }
     return frames;
   }
 
   private static EthernetFrame gratuitousReply(Series series) {
-    return ArpPacket.gratuitousReply(series.port.mac(), series.answer.address);
+    return ArpPacket.gratuitousReply(series.port.mac(), series.entry.address);
   }
 
-  private static int sendGratuitous(AddressEntry answer, FramePort port) {
-    IpAddress address = answer.address;
+  private static int sendGratuitous(AddressEntry entry, FramePort port) {
+    IpAddress address = entry.address;
     return sendCounted(
-        answer,
+        entry,
         port,
         address.isIpv4()
             ? ArpPacket.gratuitousRequest(port.mac(), address)
@@ -274,9 +272,9 @@ final class GratuitousSender {
                 port.mac(), port.advertisementSource(address), address));
   }
 
-  private static int sendCounted(AddressEntry answer, FramePort port, EthernetFrame frame) {
+  private static int sendCounted(AddressEntry entry, FramePort port, EthernetFrame frame) {
     if (port.send(frame.encode())) {
-      answer.gratuitousSent.increment();
+      entry.gratuitousSent.increment();
     }
     return 1;
   }
@@ -285,24 +283,24 @@ final class GratuitousSender {
   private int askClients(Series series, int room) {
     List<ClientCache.Client> unconfirmed = series.unconfirmed;
     if (unconfirmed == null) {
-      int limit = Math.max(1, Math.min(MAX_CLIENTS, MAX_TOTAL_CLIENTS / Math.max(1, bursting)));
-      unconfirmed = new ArrayList<>(series.port.clients().clientsOf(series.answer.address, limit));
+      int limit = Math.max(1, Math.min(MAX_CLIENTS, MAX_TOTAL_CLIENTS / Math.max(1, activeBursts)));
+      unconfirmed = new ArrayList<>(series.port.clients().clientsOf(series.entry.address, limit));
       series.unconfirmed = unconfirmed;
       if (!unconfirmed.isEmpty()) {
-        series.answer.asking = true;
+        series.entry.asking = true;
       }
     }
     int asked = Math.max(0, Math.min(room, unconfirmed.size()));
     for (ClientCache.Client client : unconfirmed.subList(0, asked)) {
       if (series.port.send(request(series, client).encode())) {
-        series.answer.clientUpdatesSent.increment();
+        series.entry.clientUpdatesSent.increment();
       }
     }
     return asked;
   }
 
   private static EthernetFrame request(Series series, ClientCache.Client client) {
-    IpAddress address = series.answer.address;
+    IpAddress address = series.entry.address;
     MacAddress mac = series.port.mac();
     return address.isIpv4()
         ? ArpPacket.unicastRequest(mac, address, client.mac(), client.address())
@@ -315,7 +313,7 @@ final class GratuitousSender {
   }
 
   /** The number of series still in their first seconds. */
-  int bursting() {
-    return bursting;
+  int activeBursts() {
+    return activeBursts;
   }
 }

@@ -13,8 +13,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The thread that follows the node's interfaces: it reads their state whenever the kernel reports a
- * change, and passes on differences. It also does slow work, such as opening captures and joining
- * groups.
+ * change, and passes on differences. It also does slow work: opening captures and joining groups.
  */
 final class LinkMonitor implements Executor, AutoCloseable {
 
@@ -24,9 +23,7 @@ final class LinkMonitor implements Executor, AutoCloseable {
   /** The state is read this often anyway, since events can be lost when thousands come at once. */
   private static final Duration RESYNC_INTERVAL = Duration.ofSeconds(30);
 
-  /**
-   * Starting pods causes hundreds of changes. The first is handled at once, the rest in batches.
-   */
+  /** Starting pods causes hundreds of changes. All but the first are handled in batches. */
   private static final long PAUSE_NANOS = 20_000_000;
 
   private static final long STACK_BYTES = 512 << 10;
@@ -41,7 +38,7 @@ final class LinkMonitor implements Executor, AutoCloseable {
   private final Progress progress;
   private volatile boolean closed;
   private volatile boolean retryRequested;
-  private LinkScanner.Scan last = LinkScanner.Scan.NONE;
+  private LinkScanner.Scan lastScan = LinkScanner.Scan.NONE;
 
   /**
    * Prepares the thread; {@link #start} makes it run.
@@ -99,10 +96,10 @@ final class LinkMonitor implements Executor, AutoCloseable {
       }
       progress.markBusy();
       long now = System.nanoTime();
-      boolean late =
+      boolean scanDue =
           now - scannedAt
               >= (hasKernelEvents() && !retry ? RESYNC_INTERVAL : POLL_INTERVAL).toNanos();
-      if (!closed && (changed || late)) {
+      if (!closed && (changed || scanDue)) {
         LockSupport.parkNanos(this, PAUSE_NANOS - (now - scannedAt));
         retryRequested = false;
         guarded(() -> scan(retry));
@@ -112,12 +109,12 @@ final class LinkMonitor implements Executor, AutoCloseable {
   }
 
   private void scan(boolean report) {
-    LinkScanner.Scan scan = scanner.scan(last);
+    LinkScanner.Scan scan = scanner.scan(lastScan);
     if (!scan.unreadable().isEmpty()) {
       retrySoon();
     }
-    if (report || !scan.equals(last)) {
-      last = scan;
+    if (report || !scan.equals(lastScan)) {
+      lastScan = scan;
       onScan.accept(scan);
     }
   }

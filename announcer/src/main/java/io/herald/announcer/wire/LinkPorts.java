@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
  * Keeps a {@link LinkResponder} open for each usable interface that {@link LinkMonitor} finds, and
  * manages its multicast groups and capture filter.
  *
- * <p>Only {@link #open} and {@link #groups} may be called from other threads than the monitor's.
+ * <p>Only {@link #openPorts} and {@link #groups} may be called outside the monitor's thread.
  */
 final class LinkPorts implements AutoCloseable {
 
@@ -35,9 +35,9 @@ final class LinkPorts implements AutoCloseable {
      *
      * @param ready those that have to announce again: opened, carrier back, new hardware or
      *     link-local address
-     * @param gone those that were closed
+     * @param removed those that were closed
      */
-    void changed(List<Link> links, List<LinkResponder> ready, List<LinkResponder> gone);
+    void changed(List<Link> links, List<LinkResponder> ready, List<LinkResponder> removed);
 
     /** An interface stopped capturing without being closed. Called on its capture thread. */
     void died(LinkResponder port);
@@ -51,11 +51,11 @@ final class LinkPorts implements AutoCloseable {
   private final Problems problems;
   private final Map<LinkResponder, GroupMembership> memberships = new HashMap<>();
   private final Map<IpAddress, Integer> groups = new ConcurrentHashMap<>();
-  private final Map<IpAddress, Integer> wanted = new HashMap<>();
-  private final Set<IpAddress> uncovered = new HashSet<>();
-  private CaptureFilter preferred = CaptureFilter.BROAD;
+  private final Map<IpAddress, Integer> captureCounts = new HashMap<>();
+  private final Set<IpAddress> uncoveredAddresses = new HashSet<>();
+  private CaptureFilter preferredFilter = CaptureFilter.BROAD;
   private CaptureFilter filter = CaptureFilter.BROAD;
-  private volatile Map<String, LinkResponder> open = Map.of();
+  private volatile Map<String, LinkResponder> openPorts = Map.of();
 
   LinkPorts(
       boolean promiscuous,
@@ -70,7 +70,7 @@ final class LinkPorts implements AutoCloseable {
 
   /** Returns the open interfaces. */
   Collection<LinkResponder> open() {
-    return open.values();
+    return openPorts.values();
   }
 
   /** Returns a live view of the joined groups. */
@@ -79,12 +79,12 @@ final class LinkPorts implements AutoCloseable {
   }
 
   /** Opens and closes interfaces to match the scan. Returns whether all usable ones are open. */
-  boolean follow(LinkScanner.Scan scan) {
+  boolean reconcile(LinkScanner.Scan scan) {
     Map<String, LinkResponder> next = new TreeMap<>();
     List<LinkResponder> ready = new ArrayList<>();
     boolean complete = true;
     for (Link link : scan.links()) {
-      LinkResponder port = open.get(link.name());
+      LinkResponder port = openPorts.get(link.name());
       if (port != null && port.link().index() == link.index()) {
         if (update(port, link)) {
           ready.add(port);
@@ -94,13 +94,14 @@ final class LinkPorts implements AutoCloseable {
         complete &= openPort(link, next, ready);
       }
     }
-    List<LinkResponder> gone = open.values().stream().filter(p -> !next.containsValue(p)).toList();
-    open = Map.copyOf(next);
-    gone.forEach(this::closePort);
+    List<LinkResponder> removed =
+        openPorts.values().stream().filter(p -> !next.containsValue(p)).toList();
+    openPorts = Map.copyOf(next);
+    removed.forEach(this::closePort);
     ready.forEach(moved -> next.values().forEach(port -> port.forgetSegmentOf(moved)));
     problems.noUsableInterface(next.isEmpty(), scan.unusable());
     problems.unreadable(scan.unreadable());
-    events.changed(next.values().stream().map(LinkResponder::link).toList(), ready, gone);
+    events.changed(next.values().stream().map(LinkResponder::link).toList(), ready, removed);
     return complete;
   }
 
@@ -154,10 +155,10 @@ final class LinkPorts implements AutoCloseable {
 
   /** Closes an interface that stopped capturing; the next scan opens it again. */
   void closeFailed(LinkResponder port) {
-    if (open.get(port.name()) == port) {
-      Map<String, LinkResponder> next = new TreeMap<>(open);
+    if (openPorts.get(port.name()) == port) {
+      Map<String, LinkResponder> next = new TreeMap<>(openPorts);
       next.remove(port.name());
-      open = Map.copyOf(next);
+      openPorts = Map.copyOf(next);
       closePort(port);
       events.changed(
           next.values().stream().map(LinkResponder::link).toList(), List.of(), List.of(port));
@@ -166,44 +167,46 @@ final class LinkPorts implements AutoCloseable {
 
   /** Sets the preferred filter, which is used while it covers every captured address. */
   void prefer(CaptureFilter newFilter) {
-    preferred = newFilter;
-    uncovered.clear();
-    wanted.keySet().stream().filter(address -> !preferred.covers(address)).forEach(uncovered::add);
+    preferredFilter = newFilter;
+    uncoveredAddresses.clear();
+    captureCounts.keySet().stream()
+        .filter(address -> !preferredFilter.covers(address))
+        .forEach(uncoveredAddresses::add);
     applyFilter();
   }
 
   private void applyFilter() {
-    CaptureFilter wide = uncovered.isEmpty() ? preferred : CaptureFilter.BROAD;
+    CaptureFilter wide = uncoveredAddresses.isEmpty() ? preferredFilter : CaptureFilter.BROAD;
     if (!wide.equals(filter)) {
       filter = wide;
-      open.values().forEach(port -> port.filter(wide));
+      openPorts.values().forEach(port -> port.filter(wide));
     }
   }
 
   /** Captures frames about {@code address} until a matching call of {@link #ignore}. */
   void listenFor(IpAddress address) {
-    if (wanted.merge(address, 1, Integer::sum) > 1) {
+    if (captureCounts.merge(address, 1, Integer::sum) > 1) {
       return;
     }
-    if (!preferred.covers(address)) {
-      uncovered.add(address);
+    if (!preferredFilter.covers(address)) {
+      uncoveredAddresses.add(address);
       applyFilter();
     }
     if (!address.isIpv4()) {
       // Addresses may share a group, because it contains only their last 24 bits.
       IpAddress group = NeighborDiscovery.solicitedNodeGroup(address);
       if (groups.merge(group, 1, Integer::sum) == 1) {
-        open.values().forEach(port -> join(port, group));
+        openPorts.values().forEach(port -> join(port, group));
       }
     }
   }
 
   /** Undoes one {@link #listenFor}. */
   void ignore(IpAddress address) {
-    if (!wanted.containsKey(address) || decrement(wanted, address)) {
+    if (!captureCounts.containsKey(address) || decrement(captureCounts, address)) {
       return;
     }
-    if (uncovered.remove(address)) {
+    if (uncoveredAddresses.remove(address)) {
       applyFilter();
     }
     if (!address.isIpv4()) {
@@ -245,8 +248,8 @@ final class LinkPorts implements AutoCloseable {
 
   @Override
   public void close() {
-    Collection<LinkResponder> last = open.values();
-    open = Map.of();
+    Collection<LinkResponder> last = openPorts.values();
+    openPorts = Map.of();
     last.forEach(this::closePort);
   }
 }

@@ -199,9 +199,7 @@ final class LinkResponder implements FramePort, AutoCloseable {
     }
   }
 
-  /**
-   * Lets an older interface on the same segment answer instead. Returns whether that is a change.
-   */
+  /** Lets an older interface on the same segment answer instead. Returns true on a change. */
   boolean deferTo(LinkResponder other) {
     boolean changed = primary != other;
     primary = other;

@@ -50,8 +50,7 @@ public record ProbePlan(
     }
   }
 
-  /** Returns a copy that also probes these hosts by unicast. */
-  public ProbePlan asking(Set<MacAddress> hosts) {
+  public ProbePlan withUnicastTo(Set<MacAddress> hosts) {
     return new ProbePlan(probes, interval, lastWait, hosts, lastResort);
   }
 }

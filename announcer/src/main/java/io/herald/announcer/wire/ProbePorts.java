@@ -64,7 +64,7 @@ final class ProbePorts implements AutoCloseable {
   private record Reserved(int port, int fd) {}
 
   private final List<Reserved> reserved = new ArrayList<>();
-  private int turn;
+  private int nextIndex;
   private boolean warned;
   private boolean closed;
 
@@ -76,8 +76,8 @@ final class ProbePorts implements AutoCloseable {
     if (reserved.isEmpty()) {
       return OptionalInt.empty();
     }
-    turn = (turn + 1) % reserved.size();
-    return OptionalInt.of(reserved.get(turn).port());
+    nextIndex = (nextIndex + 1) % reserved.size();
+    return OptionalInt.of(reserved.get(nextIndex).port());
   }
 
   private void reserve() {

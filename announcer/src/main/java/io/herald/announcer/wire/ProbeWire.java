@@ -50,8 +50,6 @@ public interface ProbeWire {
   /** Resets a probe that got no reply, so that no connection tracking entry remains. */
   void cancel(Syn probe);
 
-  /**
-   * Captures the SYNs and SYN-ACKs on an interface for this long. Never fails, and never blocks.
-   */
+  /** Captures the SYNs and SYN-ACKs on an interface for this long. It never fails or blocks. */
   CompletionStage<Set<Handshake>> sampleHandshakes(String link, Duration duration);
 }

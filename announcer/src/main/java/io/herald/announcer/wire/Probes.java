@@ -79,7 +79,7 @@ final class Probes {
   private final PacketCeiling ceiling;
 
   /** The speakers that were found last, the oldest first. */
-  private final Map<IpAddress, Found> found = new LinkedHashMap<>();
+  private final Map<IpAddress, Found> recentSpeakers = new LinkedHashMap<>();
 
   private @Nullable Long speakerHeardAt;
 
@@ -107,7 +107,7 @@ final class Probes {
     Running probe = new Running(address, ports, plan, result, now);
     running.merge(address, List.of(probe), Probes::joined);
     forgetBefore(now - RECENT_NANOS);
-    Found last = found.get(address);
+    Found last = recentSpeakers.get(address);
     if (last != null) {
       probeByUnicast(probe, last.speaker(), now);
     }
@@ -120,7 +120,7 @@ final class Probes {
   }
 
   private void forgetBefore(long time) {
-    Iterator<Found> oldestFirst = found.values().iterator();
+    Iterator<Found> oldestFirst = recentSpeakers.values().iterator();
     while (oldestFirst.hasNext() && oldestFirst.next().at() - time < 0) {
       oldestFirst.remove();
     }
@@ -158,16 +158,16 @@ final class Probes {
   /** Sends due frames and ends finished probes. Returns when to call again, if ever. */
   long pump(long now) {
     long next = Long.MAX_VALUE;
-    List<Ended> over = new ArrayList<>();
+    List<Ended> finished = new ArrayList<>();
     for (List<Running> probes : running.values()) {
       for (Running probe : probes) {
         Optional<ProbeResult> result =
             probe.due - now <= 0 ? advance(probe, now) : Optional.empty();
-        result.ifPresent(known -> over.add(new Ended(probe, known)));
+        result.ifPresent(known -> finished.add(new Ended(probe, known)));
         next = result.isPresent() ? next : Math.min(next, probe.due);
       }
     }
-    over.forEach(ended -> end(ended, now));
+    finished.forEach(ended -> end(ended, now));
     return next;
   }
 
@@ -226,9 +226,9 @@ final class Probes {
 
   private void end(Ended ended, long now) {
     IpAddress address = ended.probe.address;
-    found.remove(address);
+    recentSpeakers.remove(address);
     if (ended.result instanceof ProbeResult.Held held && held.speaker()) {
-      found.put(address, new Found(held, now));
+      recentSpeakers.put(address, new Found(held, now));
     }
     end(ended);
   }

@@ -10,17 +10,17 @@ import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The wire's current problems, worded for the operator. Each is logged when it appears. */
+/** The current problems of the {@link Wire}, worded for the operator. Each new one is logged. */
 final class Problems {
 
   private static final Logger LOG = LoggerFactory.getLogger(Problems.class);
 
   private record Key(WireProblem.Kind kind, String subject) {}
 
-  private final Map<Key, WireProblem> standing = new LinkedHashMap<>();
+  private final Map<Key, WireProblem> current = new LinkedHashMap<>();
 
-  synchronized List<WireProblem> standing() {
-    return new ArrayList<>(standing.values());
+  synchronized List<WireProblem> current() {
+    return new ArrayList<>(current.values());
   }
 
   void interfaceFailed(String name, String reason) {
@@ -58,7 +58,7 @@ final class Problems {
 
   /** Replaces the set of unreadable interfaces. */
   void unreadable(SortedMap<String, String> reasons) {
-    standing().stream()
+    current().stream()
         .filter(problem -> problem.kind() == WireProblem.Kind.STATE_UNREADABLE)
         .map(WireProblem::subject)
         .filter(subject -> !reasons.containsKey(subject))
@@ -120,12 +120,12 @@ final class Problems {
   }
 
   private synchronized void put(WireProblem problem) {
-    if (!problem.equals(standing.put(new Key(problem.kind(), problem.subject()), problem))) {
+    if (!problem.equals(current.put(new Key(problem.kind(), problem.subject()), problem))) {
       LOG.atWarn().addKeyValue("subject", problem.subject()).log(problem.toString());
     }
   }
 
   private synchronized void remove(WireProblem.Kind kind, String subject) {
-    standing.remove(new Key(kind, subject));
+    current.remove(new Key(kind, subject));
   }
 }

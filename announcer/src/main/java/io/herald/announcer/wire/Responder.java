@@ -35,13 +35,13 @@ final class Responder {
     void claimed(FramePort port, IpAddress address, MacAddress mac, Evidence evidence);
 
     /** {@code client} has replied to a unicast request from the announced address. */
-    void acknowledged(FramePort port, AddressEntry answer, IpAddress client);
+    void acknowledged(FramePort port, AddressEntry entry, IpAddress client);
 
     /** The first answer for an address was sent. */
-    void firstAnswer(FramePort port, AddressEntry answer);
+    void firstAnswer(FramePort port, AddressEntry entry);
   }
 
-  private final ConcurrentMap<IpAddress, AddressEntry> answers;
+  private final ConcurrentMap<IpAddress, AddressEntry> entries;
   private final Predicate<IpAddress> watched;
   private final Predicate<MacAddress> speakers;
   private final Events events;
@@ -55,12 +55,12 @@ final class Responder {
    * @param speakers the MAC addresses of the other speakers
    */
   Responder(
-      ConcurrentMap<IpAddress, AddressEntry> answers,
+      ConcurrentMap<IpAddress, AddressEntry> entries,
       Predicate<IpAddress> watched,
       Predicate<MacAddress> speakers,
       Events events,
       LongSupplier nanoTime) {
-    this.answers = answers;
+    this.entries = entries;
     this.watched = watched;
     this.speakers = speakers;
     this.events = events;
@@ -101,17 +101,17 @@ final class Responder {
       if (!arp.isProbe()) {
         remember(port, address, arp.senderProtocol(), arp.senderHardware());
       }
-      AddressEntry answer = answers.get(address);
-      if (answer != null && answer.isOn(port)) {
+      AddressEntry entry = entries.get(address);
+      if (entry != null && entry.isOn(port)) {
         if (arp.isProbe()) {
-          if (!arp.isLastResort() && mayTake(arp.senderHardware(), answer)) {
+          if (!arp.isLastResort() && mayTake(arp.senderHardware(), entry)) {
             return;
           }
-          sendProofOfLife(port, answer, arp.senderHardware());
-        } else if (!toUs && isLeftToAnother(port, answer, arp.senderHardware())) {
+          sendProofOfLife(port, entry, arp.senderHardware());
+        } else if (!toUs && isLeftToAnother(port, entry, arp.senderHardware())) {
           return;
         }
-        answer(port, answer, ArpPacket.reply(port.mac(), arp));
+        answer(port, entry, ArpPacket.reply(port.mac(), arp));
       }
     }
   }
@@ -139,34 +139,34 @@ final class Responder {
       remember(
           port, address, solicitation.source(), linkLayer == null ? frame.source() : linkLayer);
     }
-    AddressEntry answer = answers.get(address);
-    if (answer != null && answer.isOn(port)) {
-      boolean mayTake = mayTake(frame.source(), answer);
+    AddressEntry entry = entries.get(address);
+    if (entry != null && entry.isOn(port)) {
+      boolean mayTake = mayTake(frame.source(), entry);
       if (probes && mayTake) {
         return;
       }
       if (probes || mayTake) {
-        sendProofOfLife(port, answer, frame.source());
-      } else if (!toUs && isLeftToAnother(port, answer, frame.source())) {
+        sendProofOfLife(port, entry, frame.source());
+      } else if (!toUs && isLeftToAnother(port, entry, frame.source())) {
         return;
       }
       IpAddress source = port.advertisementSource(address);
       EthernetFrame advertisement =
           NeighborAdvertisement.answer(port.mac(), source, solicitation, frame.source());
       // A probing host has no address yet, so the reply is multicast unless the probe was unicast.
-      answer(port, answer, probes && toUs ? advertisement.to(frame.source()) : advertisement);
+      answer(port, entry, probes && toUs ? advertisement.to(frame.source()) : advertisement);
     }
   }
 
-  private boolean mayTake(MacAddress host, AddressEntry answer) {
-    return !answer.announces() && speakers.test(host);
+  private boolean mayTake(MacAddress host, AddressEntry entry) {
+    return !entry.announces() && speakers.test(host);
   }
 
   /** Returns whether a client's broadcast request is left to the successor. */
-  private boolean isLeftToAnother(FramePort port, AddressEntry answer, MacAddress client) {
-    return answer.retiring()
+  private boolean isLeftToAnother(FramePort port, AddressEntry entry, MacAddress client) {
+    return entry.retiring()
         && !speakers.test(client)
-        && !deferredClients.asksAgain(port, answer.address, client, nanoTime.getAsLong());
+        && !deferredClients.asksAgain(port, entry.address, client, nanoTime.getAsLong());
   }
 
   private void onAdvertisement(
@@ -183,7 +183,7 @@ final class Responder {
   }
 
   private boolean isTracked(IpAddress address) {
-    return answers.containsKey(address) || watched.test(address);
+    return entries.containsKey(address) || watched.test(address);
   }
 
   private void remember(FramePort port, IpAddress address, IpAddress client, MacAddress mac) {
@@ -193,16 +193,16 @@ final class Responder {
   }
 
   private void acknowledged(FramePort port, IpAddress address, IpAddress client) {
-    AddressEntry answer = answers.get(address);
-    if (answer != null && answer.asking) {
-      events.acknowledged(port, answer, client);
+    AddressEntry entry = entries.get(address);
+    if (entry != null && entry.asking) {
+      events.acknowledged(port, entry, client);
     }
   }
 
   /** Proves to a host that this node has the address, with a request that no switch would send. */
-  static void sendProofOfLife(FramePort port, AddressEntry answer, MacAddress host) {
-    if (!port.yieldsTo(answer)) {
-      IpAddress address = answer.address;
+  static void sendProofOfLife(FramePort port, AddressEntry entry, MacAddress host) {
+    if (!port.yieldsTo(entry)) {
+      IpAddress address = entry.address;
       EthernetFrame request =
           address.isIpv4()
               ? ArpPacket.gratuitousRequest(port.mac(), address)
@@ -211,12 +211,12 @@ final class Responder {
     }
   }
 
-  private void answer(FramePort port, AddressEntry answer, EthernetFrame reply) {
-    answer.requestsReceived.increment();
-    if (!port.yieldsTo(answer)
+  private void answer(FramePort port, AddressEntry entry, EthernetFrame reply) {
+    entry.requestsReceived.increment();
+    if (!port.yieldsTo(entry)
         && port.send(reply.encode())
-        && answer.responsesSent.getAndIncrement() == 0) {
-      events.firstAnswer(port, answer);
+        && entry.responsesSent.getAndIncrement() == 0) {
+      events.firstAnswer(port, entry);
     }
   }
 }

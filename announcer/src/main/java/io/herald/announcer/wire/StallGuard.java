@@ -11,7 +11,7 @@ import java.util.function.LongConsumer;
  */
 final class StallGuard {
 
-  private final LongConsumer stalled;
+  private final LongConsumer onStall;
   private volatile long maxStallNanos = Long.MAX_VALUE;
   private volatile long lastBeat;
   private volatile boolean beating;
@@ -19,11 +19,11 @@ final class StallGuard {
   /**
    * Creates a guard.
    *
-   * @param stalled called once per stall with its length in nanoseconds, on the thread that noticed
+   * @param onStall called once per stall with its length in nanoseconds, on the thread that noticed
    *     it; other threads that check wait for the call
    */
-  StallGuard(LongConsumer stalled) {
-    this.stalled = stalled;
+  StallGuard(LongConsumer onStall) {
+    this.onStall = onStall;
   }
 
   /** Sets the longest time between two heartbeats that is not a stall. */
@@ -48,7 +48,7 @@ final class StallGuard {
   private synchronized void report(long now) {
     long silence = now - lastBeat;
     if (silence > maxStallNanos) {
-      stalled.accept(silence);
+      onStall.accept(silence);
       lastBeat = now;
     }
   }

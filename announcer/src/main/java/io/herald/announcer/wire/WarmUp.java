@@ -119,7 +119,7 @@ final class WarmUp {
   /** Simulates takeovers from a dead speaker and from one that a proxy answers for. */
   private static void probe(FramePort port, long start) {
     Probes probes = new Probes(new PacketCeiling(0, System.nanoTime()));
-    ProbePlan plan = ProbePlan.TAKEOVER.asking(Set.of(CLIENT));
+    ProbePlan plan = ProbePlan.TAKEOVER.withUnicastTo(Set.of(CLIENT));
     long now = start;
     for (IpAddress address : List.of(V4, V6, V4, V6)) {
       CompletableFuture<ProbeResult> result = new CompletableFuture<>();

@@ -34,7 +34,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Announces addresses on the node's interfaces.
+ * Announces addresses on the node's interfaces ("the wire") with ARP and NDP.
  *
  * <p>The wire answers ARP and Neighbor Discovery for each announced address, sends gratuitous
  * announcements and refreshes, and defends the address against other hosts. It tracks interface
@@ -49,8 +49,8 @@ public final class Wire implements AddressWire, AutoCloseable {
   private static final Duration STUCK = Duration.ofSeconds(30);
 
   private final WireListener listener;
-  private final ConcurrentMap<IpAddress, AddressEntry> answers = new ConcurrentHashMap<>();
-  private final Map<IpAddress, AnnouncedAddress> announced = new AnnouncedView(answers);
+  private final ConcurrentMap<IpAddress, AddressEntry> entries = new ConcurrentHashMap<>();
+  private final Map<IpAddress, AnnouncedAddress> announced = new AnnouncedView(entries);
   private final Set<IpAddress> standbys = ConcurrentHashMap.newKeySet();
   private final Probes probes;
   private final StallGuard guard = new StallGuard(this::silence);
@@ -83,7 +83,7 @@ public final class Wire implements AddressWire, AutoCloseable {
     announcements = new GratuitousSender(settings.refreshInterval(), ceiling, System.nanoTime());
     Responder responder =
         new Responder(
-            answers,
+            entries,
             this::isWatched,
             mac -> speakers.contains(mac, System.nanoTime()),
             new FromCapture(),
@@ -91,7 +91,7 @@ public final class Wire implements AddressWire, AutoCloseable {
     ports = new LinkPorts(settings.promiscuous(), guarded(responder), new FromPorts(), problems);
     synProber = new SynProber(ports::open, probePorts::next, System::nanoTime);
     reports = new GroupReports(ports.groups());
-    monitor = new LinkMonitor(LinkScanner.ofNode(settings.excludedInterfaces()), this::follow);
+    monitor = new LinkMonitor(LinkScanner.ofNode(settings.excludedInterfaces()), this::onLinkScan);
     budget = new ProbeBudget(ceiling.forNodeProbes());
     checks = new NeighborChecks(budget, this::send);
     standIn =
@@ -171,7 +171,7 @@ public final class Wire implements AddressWire, AutoCloseable {
   }
 
   private void silence(long nanos) {
-    Set<IpAddress> silenced = Set.copyOf(answers.keySet());
+    Set<IpAddress> silenced = Set.copyOf(entries.keySet());
     if (!silenced.isEmpty()) {
       LOG.atWarn()
           .addKeyValue("millis", nanos / 1_000_000)
@@ -194,8 +194,8 @@ public final class Wire implements AddressWire, AutoCloseable {
 
   /** Returns the problems that currently interfere with announcing. */
   public List<WireProblem> problems() {
-    List<WireProblem> all = new ArrayList<>(problems.standing());
-    all.addAll(kernel.problems(links, answers.keySet()));
+    List<WireProblem> all = new ArrayList<>(problems.current());
+    all.addAll(kernel.problems(links, entries.keySet()));
     return all;
   }
 
@@ -215,7 +215,7 @@ public final class Wire implements AddressWire, AutoCloseable {
   @Override
   public void announce(AnnouncedAddress next) {
     IpAddress address = next.address();
-    answers.compute(
+    entries.compute(
         address,
         (key, old) -> {
           if (old == null) {
@@ -230,18 +230,18 @@ public final class Wire implements AddressWire, AutoCloseable {
 
   @Override
   public void stopAnnouncing(IpAddress address) {
-    answers.computeIfPresent(
+    entries.computeIfPresent(
         address,
-        (key, answer) -> {
-          answer.update(answer.announced().asQuiet());
-          return answer;
+        (key, entry) -> {
+          entry.update(entry.announced().asQuiet());
+          return entry;
         });
     thread.execute(() -> sync(address));
   }
 
   @Override
   public void withdraw(IpAddress address) {
-    AddressEntry withdrawn = answers.remove(address);
+    AddressEntry withdrawn = entries.remove(address);
     if (withdrawn != null) {
       withdrawn.end();
       monitor.execute(() -> ignore(address));
@@ -253,9 +253,9 @@ public final class Wire implements AddressWire, AutoCloseable {
   public void reannounce(IpAddress address) {
     thread.execute(
         () -> {
-          AddressEntry answer = answers.get(address);
-          if (answer != null) {
-            announcements.restart(answer, ports.open(), System.nanoTime());
+          AddressEntry entry = entries.get(address);
+          if (entry != null) {
+            announcements.restart(entry, ports.open(), System.nanoTime());
           }
         });
   }
@@ -358,7 +358,7 @@ public final class Wire implements AddressWire, AutoCloseable {
   /** The counters of every announced address. */
   public Map<IpAddress, AddressStats> stats() {
     Map<IpAddress, AddressStats> stats = new TreeMap<>();
-    answers.forEach((address, answer) -> stats.put(address, answer.stats()));
+    entries.forEach((address, entry) -> stats.put(address, entry.stats()));
     return stats;
   }
 
@@ -373,7 +373,7 @@ public final class Wire implements AddressWire, AutoCloseable {
   @Override
   public void close() {
     closed = true;
-    answers.clear();
+    entries.clear();
     thread.close();
     probes.close();
     checks.close();
@@ -388,15 +388,15 @@ public final class Wire implements AddressWire, AutoCloseable {
 
   // Runs on the monitor's thread.
 
-  private void follow(LinkScanner.Scan scan) {
-    if (!ports.follow(scan)) {
+  private void onLinkScan(LinkScanner.Scan scan) {
+    if (!ports.reconcile(scan)) {
       monitor.retrySoon();
     }
   }
 
   private void ignore(IpAddress address) {
     ports.ignore(address);
-    if (!answers.containsKey(address) && !standbys.contains(address)) {
+    if (!entries.containsKey(address) && !standbys.contains(address)) {
       ports.open().forEach(port -> port.clients().forget(address));
     }
   }
@@ -414,7 +414,7 @@ public final class Wire implements AddressWire, AutoCloseable {
             // Frames sent without a carrier were lost, so the announcements start again.
             ready.forEach(announcements::forget);
             ready.forEach(port -> reports.start(port, System.nanoTime()));
-            answers.keySet().forEach(Wire.this::sync);
+            entries.keySet().forEach(Wire.this::sync);
           });
       if (news) {
         tell(l -> l.linksChanged(now));
@@ -434,8 +434,8 @@ public final class Wire implements AddressWire, AutoCloseable {
   private final class FromStandIn implements StandIn.Events {
 
     @Override
-    public void nodeAnswers(String node, boolean answers) {
-      tell(l -> l.nodeAnswers(node, answers));
+    public void nodeAnswers(String node, boolean entries) {
+      tell(l -> l.nodeAnswers(node, entries));
     }
 
     @Override
@@ -469,7 +469,7 @@ public final class Wire implements AddressWire, AutoCloseable {
   }
 
   private void sync(IpAddress address) {
-    announcements.sync(address, answers.get(address), ports.open(), System.nanoTime());
+    announcements.sync(address, entries.get(address), ports.open(), System.nanoTime());
   }
 
   private void tell(Consumer<WireListener> news) {
@@ -486,7 +486,7 @@ public final class Wire implements AddressWire, AutoCloseable {
   // Handles the events of the capture threads.
 
   private final class FromCapture implements Responder.Events, ForeignClaims.Events {
-    private final ForeignClaims foreign = new ForeignClaims(answers, probes::isProbing, this);
+    private final ForeignClaims foreignClaims = new ForeignClaims(entries, probes::isProbing, this);
 
     @Override
     public void claimed(FramePort port, IpAddress address, MacAddress mac, Evidence evidence) {
@@ -501,18 +501,18 @@ public final class Wire implements AddressWire, AutoCloseable {
         }
       }
       long now = System.nanoTime();
-      foreign.claimed(port, address, mac, speakers.contains(mac, now), evidence, now);
+      foreignClaims.claimed(port, address, mac, speakers.contains(mac, now), evidence, now);
     }
 
     @Override
-    public void found(FramePort port, ProbeResult.Held held) {
+    public void addressInUse(FramePort port, ProbeResult.Held held) {
       thread.execute(() -> probes.claimed(port, held, System.nanoTime()));
     }
 
     @Override
-    public void conflict(FramePort port, AddressEntry answer, Conflict conflict) {
+    public void conflict(FramePort port, AddressEntry entry, Conflict conflict) {
       if (!conflict.speaker()) {
-        thread.execute(() -> announcements.defend(answer, port, System.nanoTime()));
+        thread.execute(() -> announcements.defend(entry, port, System.nanoTime()));
       }
       tell(l -> l.conflict(conflict));
     }
@@ -529,20 +529,20 @@ public final class Wire implements AddressWire, AutoCloseable {
         thread.execute(
             () -> {
               announcements.forget(sender);
-              answers.keySet().forEach(Wire.this::sync);
+              entries.keySet().forEach(Wire.this::sync);
             });
       }
     }
 
     @Override
-    public void acknowledged(FramePort port, AddressEntry answer, IpAddress client) {
-      thread.execute(() -> announcements.acknowledged(answer, port, client));
+    public void acknowledged(FramePort port, AddressEntry entry, IpAddress client) {
+      thread.execute(() -> announcements.acknowledged(entry, port, client));
     }
 
     @Override
-    public void firstAnswer(FramePort port, AddressEntry answer) {
-      Duration since = Duration.ofNanos(System.nanoTime() - answer.announcedAt);
-      tell(l -> l.firstAnswer(answer.address, port.name(), since));
+    public void firstAnswer(FramePort port, AddressEntry entry) {
+      Duration since = Duration.ofNanos(System.nanoTime() - entry.announcedAt);
+      tell(l -> l.firstAnswer(entry.address, port.name(), since));
     }
   }
 }

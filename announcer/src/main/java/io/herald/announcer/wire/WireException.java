@@ -1,6 +1,6 @@
 package io.herald.announcer.wire;
 
-/** The wire cannot be opened at all. */
+/** The packet capture ({@link Wire}) cannot be opened at all. */
 public final class WireException extends RuntimeException {
 
   private static final long serialVersionUID = 1;

@@ -6,7 +6,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 
-/** Receives the wire's events. It is called on the wire's threads and must not block. */
+/** Receives the events of the {@link Wire}. It is called on its threads and must not block. */
 public interface WireListener {
 
   /** A listener that ignores everything. */

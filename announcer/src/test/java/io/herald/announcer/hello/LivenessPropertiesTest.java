@@ -67,7 +67,9 @@ class LivenessPropertiesTest {
       PeerState.Step step = before.step(event, now * 1_000_000, SELF);
       state = step.next();
       if (state.incarnation() != before.incarnation()) {
-        assertThat(state.incarnation()).as("no echo, no trust").isNotEqualTo(before.retired());
+        assertThat(state.incarnation())
+            .as("no echo, no trust")
+            .isNotEqualTo(before.retiredIncarnation());
         assertThat(happening.proves()).isTrue();
       }
       for (Observation observation : step.observations()) {
@@ -85,7 +87,7 @@ class LivenessPropertiesTest {
         nodeAnswered = now;
       }
       if (event instanceof PeerEvent.OwnStall
-          || state.newest() != before.newest()
+          || state.highestSequence() != before.highestSequence()
           || state.incarnation() != before.incarnation()) {
         evidence = now;
       }

@@ -258,7 +258,7 @@ class PeerStateTest {
     hello(810, FIRST, 1).arrives();
 
     assertThat(told).isEmpty();
-    assertThat(state.status()).isEqualTo(PeerStatus.SUSPECTED);
+    assertThat(state.status()).isEqualTo(PeerStatus.DEAD);
   }
 
   @Test
@@ -345,7 +345,7 @@ class PeerStateTest {
     step(TICK, 600);
     step(OWN_STALL, 3000);
 
-    assertThat(state.status()).isEqualTo(PeerStatus.SUSPECTED);
+    assertThat(state.status()).isEqualTo(PeerStatus.DEAD);
   }
 
   @Test

@@ -159,7 +159,7 @@ class PeerTableTest {
 
   @Test
   void leaving_isToldAtOnce() {
-    network.table(B).leaving(true, network.now(B));
+    network.table(B).setLeaving(true, network.now(B));
     network.run(2);
 
     assertThat(network.told(A)).containsExactly(new Observation.Leaving(B, 2));

@@ -46,14 +46,13 @@ class CutOffTest {
     "100, 100, true"
   })
   void cableOut_everyNodeThatIsWatchedFallsSilent(int nodes, int addresses, boolean doubtful) {
-    assertThat(takeover(nodes, addresses, watched(nodes, addresses)).doubtful())
-        .isEqualTo(doubtful);
+    assertThat(takeover(nodes, addresses, watched(nodes, addresses)).inDoubt()).isEqualTo(doubtful);
   }
 
   @ParameterizedTest(name = "{0} nodes, {1} addresses")
   @CsvSource({"2, 2", "3, 1", "3, 3", "5, 1", "5, 5", "20, 1", "20, 20", "100, 1", "100, 100"})
   void ownerDies_claimIsNotDoubted(int nodes, int addresses) {
-    assertThat(takeover(nodes, addresses, Set.of("0")).doubtful()).isFalse();
+    assertThat(takeover(nodes, addresses, Set.of("0")).inDoubt()).isFalse();
   }
 
   /** What node 1 claims when these others fall silent. */

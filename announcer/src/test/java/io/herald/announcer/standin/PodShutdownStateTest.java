@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.herald.actors.nodes.HelloStatus;
 import io.herald.actors.nodes.NodeStatus;
 import io.herald.announcer.liveness.NodeState;
+import io.herald.announcer.standin.PodShutdownState.Step;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -39,20 +41,25 @@ class PodShutdownStateTest {
           """)
   void speaker_whosePodEnds_goesWhenAnotherAnswers(
       String what,
-      PodShutdownState.Step step,
+      String label,
       NodeStatus statusOfA,
       long atA,
       NodeStatus statusOfC,
       long atC,
       long now,
-      PodShutdownState.Step next) {
+      String next) {
     Map<String, NodeState> others = new TreeMap<>();
     others.put("a", state(statusOfA, atA));
     others.put("c", state(statusOfC, atC));
     long told = 100_000 * MS;
+    var step = Stream.of(Step.values()).filter(s -> s.label().equals(label)).findAny();
 
-    assertThat(new PodShutdownState(step, told).next("b", others, told + now * MS).step())
+    assertThat(
+            new PodShutdownState(step.orElseThrow(), told)
+                .next("b", others, told + now * MS)
+                .step())
         .as(what)
+        .extracting(Step::label)
         .isEqualTo(next);
   }
 

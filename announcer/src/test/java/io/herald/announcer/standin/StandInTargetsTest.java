@@ -98,7 +98,7 @@ class StandInTargetsTest {
   void oneAddressIsElsewhere_isLeftOut_andNobodyElseIsKnownToAnswer() {
     StandInTarget target = follow(Set.of(SECOND));
     assertThat(target.addresses()).containsOnlyKeys(FIRST);
-    assertThat(target.others()).isEmpty();
+    assertThat(target.otherStandIns()).isEmpty();
   }
 
   @ParameterizedTest(name = "{0}")
@@ -145,6 +145,6 @@ class StandInTargetsTest {
     nodes.hello("a", HelloStatus.HEARD, 0);
     StandInTarget target = follow(Set.of());
     assertThat(target.addresses()).containsOnlyKeys(FIRST, SECOND);
-    assertThat(target.others()).isEmpty();
+    assertThat(target.otherStandIns()).isEmpty();
   }
 }

@@ -89,13 +89,13 @@ class FailedCandidateTest {
   void ownerIsCutOff_yieldsToTheNodeThatAnnouncesItsAddress() {
     Knowledge owner = knowledge("a", "-", "bc");
     Claim own = owner.claim(VIP).orElseThrow();
-    assertThat(ClaimOrder.outranks(own, owner.seen(VIP, "b").orElseThrow()))
+    assertThat(ClaimOrder.outranks(own, owner.recordRival(VIP, "b").orElseThrow()))
         .as("a takeover this early is a mistake")
         .isTrue();
 
     now += Duration.ofSeconds(2).toNanos();
 
-    assertThat(ClaimOrder.outranks(owner.seen(VIP, "b").orElseThrow(), own)).isTrue();
+    assertThat(ClaimOrder.outranks(owner.recordRival(VIP, "b").orElseThrow(), own)).isTrue();
   }
 
   @Test
@@ -116,7 +116,7 @@ class FailedCandidateTest {
     wire.put(VIP, new AnnouncedAddress(own, PLANNED, now));
 
     for (int second = 0; second < 5; second++) {
-      assertThat(ClaimOrder.outranks(own, standby.seen(VIP, "a").orElseThrow())).isTrue();
+      assertThat(ClaimOrder.outranks(own, standby.recordRival(VIP, "a").orElseThrow())).isTrue();
       now += Duration.ofSeconds(1).toNanos();
     }
   }

@@ -156,7 +156,7 @@ class KnowledgeTest {
     knowledge.reports(REPORTS_OF_ALL);
     assertThat(knowledge.isOutdatedHandOver(VIP, "10.0.0.3:7946")).as("the owner answers").isTrue();
 
-    knowledge.heard(new Claim(VIP, "c", 7, true));
+    knowledge.recordClaim(new Claim(VIP, "c", 7, true));
     assertThat(knowledge.isOutdatedHandOver(VIP, "10.0.0.3:7946")).as("c took it over").isFalse();
     assertThat(knowledge.isOutdatedHandOver(VIP, "10.0.0.1:7946")).as("a yielded to c").isTrue();
 
@@ -189,13 +189,13 @@ class KnowledgeTest {
     Views.set(knowledge, "a", NodeStatus.NODE_DOWN, now);
     Views.set(knowledge, "c", NodeStatus.NODE_DOWN, now);
     started(OWN);
-    assertThat(knowledge.provisional()).containsExactly(OWN.doubted(true));
+    assertThat(knowledge.provisional()).containsExactly(OWN.markedInDoubt(true));
 
     Views.set(knowledge, "c", NodeStatus.UP, now);
     Views.set(knowledge, "a", NodeStatus.UP, now);
     assertThat(decision()).as("it may be silent").isInstanceOf(Decision.Provisional.class);
 
-    knowledge.heard(new Claim(VIP, "a", 4, false));
+    knowledge.recordClaim(new Claim(VIP, "a", 4, false));
     assertThat(decision()).isInstanceOf(Decision.StopAnswering.class);
   }
 
@@ -218,7 +218,7 @@ class KnowledgeTest {
     started(OWN);
 
     Views.set(knowledge, "c", NodeStatus.UP, now);
-    assertThat(knowledge.provisional()).containsExactly(OWN.doubted(true));
+    assertThat(knowledge.provisional()).containsExactly(OWN.markedInDoubt(true));
     pass(Duration.ofSeconds(2));
 
     assertThat(knowledge.provisional()).containsExactly(OWN);
@@ -235,7 +235,7 @@ class KnowledgeTest {
     pass(Duration.ofMillis(500));
     Views.set(knowledge, "c", NodeStatus.NODE_DOWN, now);
 
-    assertThat(knowledge.provisional()).containsExactly(OWN.doubted(true));
+    assertThat(knowledge.provisional()).containsExactly(OWN.markedInDoubt(true));
   }
 
   @Test
@@ -243,17 +243,17 @@ class KnowledgeTest {
     Views.set(knowledge, "a", NodeStatus.NODE_DOWN, now);
     started(OWN);
     Claim doubtful = new Claim(VIP, "c", 9, true, true);
-    knowledge.heard(doubtful);
+    knowledge.recordClaim(doubtful);
     assertThat(decision()).isInstanceOf(Decision.Provisional.class);
 
     Views.set(knowledge, "c", NodeStatus.NODE_DOWN, now);
-    knowledge.heard(doubtful);
+    knowledge.recordClaim(doubtful);
     assertThat(decision()).isInstanceOf(Decision.StopAnswering.class);
   }
 
   @Test
   void rivalsClaim_notRepeated_isGone() {
-    knowledge.heard(new Claim(VIP, "c", 9, true));
+    knowledge.recordClaim(new Claim(VIP, "c", 9, true));
     started(OWN);
     assertThat(decision()).isInstanceOf(Decision.StopAnswering.class);
 
@@ -268,7 +268,7 @@ class KnowledgeTest {
     Views.set(knowledge, "a", NodeStatus.SPEAKER_DOWN, now);
     assertThat(knowledge.isWithItsOwner(planned)).isTrue();
 
-    knowledge.heard(new Claim(VIP, "c", 5, true));
+    knowledge.recordClaim(new Claim(VIP, "c", 5, true));
     pass(Duration.ofSeconds(5));
     assertThat(knowledge.isWithItsOwner(planned)).as("confirmed, and not repeated").isFalse();
 
@@ -278,8 +278,8 @@ class KnowledgeTest {
 
   @Test
   void anotherIsSeenAnnouncing_beforeItsClaimIsHeard_isTakenForIt() {
-    assertThat(knowledge.seen(VIP, "c")).contains(new Claim(VIP, "c", 5, true));
-    assertThat(knowledge.seen(VIP, "a")).as("the owner").isEmpty();
+    assertThat(knowledge.recordRival(VIP, "c")).contains(new Claim(VIP, "c", 5, true));
+    assertThat(knowledge.recordRival(VIP, "a")).as("the owner").isEmpty();
   }
 
   @Test
@@ -409,19 +409,19 @@ class KnowledgeTest {
   }
 
   private Decision asked(WireProbe answer) {
-    knowledge.asked(VIP);
+    knowledge.recordProbeStart(VIP);
     knowledge.probed(VIP, answer);
     return decision();
   }
 
   @Test
   void asked_saysWhetherThatIsNews() {
-    assertThat(knowledge.asked(VIP)).isTrue();
+    assertThat(knowledge.recordProbeStart(VIP)).isTrue();
     knowledge.probed(VIP, WireProbe.SPEAKER);
     pass(Duration.ofMillis(500));
-    assertThat(knowledge.asked(VIP)).isFalse();
+    assertThat(knowledge.recordProbeStart(VIP)).isFalse();
     pass(Duration.ofSeconds(5));
-    assertThat(knowledge.asked(VIP)).isTrue();
+    assertThat(knowledge.recordProbeStart(VIP)).isTrue();
   }
 
   /** The allocator has lost the owner, which lives and cannot read the plan. */
@@ -485,7 +485,7 @@ class KnowledgeTest {
     pass(Duration.ofMillis(40));
     Views.set(knowledge, "c", NodeStatus.NODE_DOWN, now);
 
-    assertThat(knowledge.provisional()).containsExactly(OWN.doubted(true));
+    assertThat(knowledge.provisional()).containsExactly(OWN.markedInDoubt(true));
   }
 
   @Test

@@ -58,7 +58,7 @@ class ResumeTest {
 
   @Test
   void rivalHasAHigherClaim_yieldsBeforeThereIsAPlan() {
-    knowledge.heard(new Claim(MINE, "a", 6, false));
+    knowledge.recordClaim(new Claim(MINE, "a", 6, false));
 
     assertThat(decision(MINE)).isInstanceOf(StopAnswering.class);
   }

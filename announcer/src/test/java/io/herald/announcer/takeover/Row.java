@@ -98,12 +98,12 @@ final class Row {
   }
 
   Row ownInDoubt() {
-    own = own.map(claim -> claim.doubted(true));
+    own = own.map(claim -> claim.markedInDoubt(true));
     return this;
   }
 
   Row rivalInDoubt() {
-    rival = rival.map(claim -> claim.doubted(true));
+    rival = rival.map(claim -> claim.markedInDoubt(true));
     return this;
   }
 

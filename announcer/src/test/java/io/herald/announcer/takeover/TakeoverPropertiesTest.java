@@ -56,7 +56,7 @@ class TakeoverPropertiesTest {
       EnumSet.of(WireProbe.NOBODY, WireProbe.PROXY, WireProbe.OTHER_HOST);
 
   private static Optional<Claim> inDoubt(Optional<Claim> claim) {
-    return claim.map(sure -> sure.doubted(true));
+    return claim.map(sure -> sure.markedInDoubt(true));
   }
 
   @Test
@@ -72,7 +72,7 @@ class TakeoverPropertiesTest {
   }
 
   private static void check(Situation now, Decision decision) {
-    boolean answering = now.own().isPresent();
+    boolean answering = now.ownClaim().isPresent();
     long seen = Math.max(now.rivalEpoch(), now.ownEpoch());
     long plan = now.assignment().map(Assignment::epoch).orElse(0L);
     if (decision instanceof Decision.Announce announce) {
@@ -88,10 +88,10 @@ class TakeoverPropertiesTest {
       must(answering || isOurs(now) || isGone("o", now), "the owner is gone", now);
     } else if (decision instanceof Decision.HandOver over) {
       must(answering, "only who answers hands over", now);
-      must(!over.to().equals(ME) && !now.unable().contains(over.to()), "to another", now);
+      must(!over.to().equals(ME) && !now.unableCandidates().contains(over.to()), "to another", now);
       must(over.epoch() > now.ownEpoch() && over.epoch() >= plan, "with a higher epoch", now);
     } else if (decision instanceof Decision.AnswerUntilReplaced) {
-      must(answering && !now.better().isEmpty(), "only for a better node", now);
+      must(answering && !now.betterCandidates().isEmpty(), "only for a better node", now);
     } else if (decision instanceof Decision.StopAnswering && answering) {
       boolean nobodyMay =
           now.assignment().map(assignment -> assignment.candidates().isEmpty()).orElse(true);
@@ -106,12 +106,12 @@ class TakeoverPropertiesTest {
   private static boolean isGone(String node, Situation now) {
     return now.status(node) == NODE_DOWN
         || now.status(node) == RESTARTED
-        || now.unable().contains(node);
+        || now.unableCandidates().contains(node);
   }
 
   private static boolean isOutranked(Situation now) {
     return now.rival()
-        .filter(rival -> ClaimOrder.outranks(rival, now.own().orElseThrow()))
+        .filter(rival -> ClaimOrder.outranks(rival, now.ownClaim().orElseThrow()))
         .isPresent();
   }
 
@@ -143,7 +143,7 @@ class TakeoverPropertiesTest {
   private static List<Claim> claims(String node) {
     return Stream.of(4, 5, 6)
         .flatMap(epoch -> Row.claim(node, epoch).stream())
-        .flatMap(claim -> Stream.of(claim, claim.doubted(true)))
+        .flatMap(claim -> Stream.of(claim, claim.markedInDoubt(true)))
         .toList();
   }
 

@@ -47,7 +47,7 @@ class UnreachableRivalsTest {
 
   /** Returns whether {@code node} goes on answering. */
   private static boolean standsAgainst(Knowledge node, String other) {
-    node.seen(VIP, other).ifPresent(node::heard);
+    node.recordRival(VIP, other).ifPresent(node::recordClaim);
     return !(Takeover.decide(node.situation(VIP)) instanceof Decision.StopAnswering);
   }
 
@@ -91,6 +91,6 @@ class UnreachableRivalsTest {
     answers(b, "b", 5, "a", "b");
     Views.set(b, "a", NodeStatus.UP, now);
 
-    assertThat(b.seen(VIP, "a")).isEmpty();
+    assertThat(b.recordRival(VIP, "a")).isEmpty();
   }
 }

@@ -33,7 +33,7 @@ class ForeignClaimsTest {
           probed::contains,
           new ForeignClaims.Events() {
             @Override
-            public void found(FramePort on, ProbeResult.Held held) {
+            public void addressInUse(FramePort on, ProbeResult.Held held) {
               found.add(held);
             }
 

@@ -130,7 +130,7 @@ class GratuitousSenderTest {
     port.sent.clear();
     assertThat(announcements.pump(now + 3_600_000 * MILLI)).isEqualTo(Long.MAX_VALUE);
     assertThat(port.sent).isEmpty();
-    assertThat(announcements.bursting()).isZero();
+    assertThat(announcements.activeBursts()).isZero();
   }
 
   @Test
@@ -163,7 +163,7 @@ class GratuitousSenderTest {
     announcements.sync(V4, null, List.of(port), now);
     runUntil(200_000);
     assertThat(port.sent).hasSize(before);
-    assertThat(announcements.bursting()).isZero();
+    assertThat(announcements.activeBursts()).isZero();
   }
 
   @Test

@@ -27,7 +27,7 @@ class PacketCeilingTest {
     PacketCeiling ceiling = new PacketCeiling(perSecond, 0);
     Probes probes = new Probes(ceiling);
     GratuitousSender announcements = new GratuitousSender(Duration.ofSeconds(60), ceiling, 0);
-    ProbePlan plan = ProbePlan.TAKEOVER.asking(Set.of(RecordingPort.MAC));
+    ProbePlan plan = ProbePlan.TAKEOVER.withUnicastTo(Set.of(RecordingPort.MAC));
     IpAddress address = IpAddress.parse("10.0.0.0");
     for (int i = 0; i < addresses; i++, address = address.next()) {
       IpAddress taken = address;

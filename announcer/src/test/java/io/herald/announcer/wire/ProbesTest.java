@@ -101,7 +101,7 @@ class ProbesTest {
 
   @Test
   void ownerThatIsKnown_isAskedAloneAsWell_atOnce() {
-    start(V4, ProbePlan.TAKEOVER.asking(Set.of(SPEAKER)));
+    start(V4, ProbePlan.TAKEOVER.withUnicastTo(Set.of(SPEAKER)));
     probes.pump(0);
     EthernetFrame probe = ArpPacket.probe(RecordingPort.MAC, V4);
     assertThat(port.sent).containsExactly(probe, probe.to(SPEAKER));

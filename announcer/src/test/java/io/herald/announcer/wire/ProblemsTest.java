@@ -44,26 +44,26 @@ class ProblemsTest {
   void unreadable_standsUntilItCanBeReadAgain() {
     problems.unreadable(new TreeMap<>(Map.of("eth0", "Too many open files")));
     problems.unreadable(new TreeMap<>(Map.of("eth0", "Too many open files")));
-    assertThat(problems.standing())
+    assertThat(problems.current())
         .extracting(WireProblem::toString)
         .singleElement()
         .asString()
         .contains("the state of eth0 cannot be read: Too many open files", "limit of open files");
 
     problems.unreadable(new TreeMap<>());
-    assertThat(problems.standing()).isEmpty();
+    assertThat(problems.current()).isEmpty();
   }
 
   @Test
   void answersInAnothersName_areDropped_untilOneIsHeard() {
     problems.standInHeard("k8s-node", "eth0", false);
-    assertThat(problems.standing())
+    assertThat(problems.current())
         .extracting(WireProblem::toString)
         .singleElement()
         .asString()
         .contains("network at eth0 drops", "k8s-node", "HERALD_ANNOUNCING_STAND_IN");
 
     problems.standInHeard("k8s-node-2", "eth0", true);
-    assertThat(problems.standing()).isEmpty();
+    assertThat(problems.current()).isEmpty();
   }
 }

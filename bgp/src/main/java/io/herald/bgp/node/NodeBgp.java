@@ -28,7 +28,7 @@ public final class NodeBgp implements AutoCloseable {
   private final String node;
   private final Router router;
   private volatile Routing routing = Routing.NONE;
-  private volatile NodeRouting own = NodeRouting.NONE;
+  private volatile NodeRouting nodeRouting = NodeRouting.NONE;
   private volatile List<Session> sessions = List.of();
   private volatile String problem = "";
   private volatile List<String> refusedExtras = List.of();
@@ -53,13 +53,12 @@ public final class NodeBgp implements AutoCloseable {
   /** Has the router do this node's part. */
   public void obey(Routing next) {
     routing = next;
-    own = next.of(node);
-    router.apply(own);
+    nodeRouting = next.of(node);
+    router.apply(nodeRouting);
   }
 
-  /** What this node does. */
-  public NodeRouting own() {
-    return own;
+  public NodeRouting nodeRouting() {
+    return nodeRouting;
   }
 
   /** The sessions with this node's neighbours. */
@@ -79,7 +78,7 @@ public final class NodeBgp implements AutoCloseable {
 
   /** The addresses that this node announces, for each of their Services. */
   public List<RoutedAddress> announced() {
-    return own.peers().isEmpty()
+    return nodeRouting.peers().isEmpty()
         ? List.of()
         : routing.addresses().stream()
             .filter(
@@ -90,7 +89,7 @@ public final class NodeBgp implements AutoCloseable {
   /** The neighbour of a session, as MetalLB's metrics name it. */
   public String label(Session session) {
     int port =
-        own.peers().stream()
+        nodeRouting.peers().stream()
             .filter(peer -> peer.name().equals(session.peer()))
             .map(BgpPeer::port)
             .findFirst()
@@ -127,9 +126,7 @@ public final class NodeBgp implements AutoCloseable {
     router.leave();
   }
 
-  /**
-   * The router goes on with what it has: its neighbours lose nothing while this process is away.
-   */
+  /** The router keeps its routes, so its neighbours lose nothing while this process is down. */
   @Override
   public void close() {
     router.close();

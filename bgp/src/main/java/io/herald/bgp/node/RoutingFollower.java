@@ -27,7 +27,7 @@ public final class RoutingFollower {
 
   private final ActorContext<Command> context;
   private final NodeBgp bgp;
-  private @Nullable RouterReport last;
+  private @Nullable RouterReport lastReport;
 
   private RoutingFollower(ActorContext<Command> context, NodeBgp bgp) {
     this.context = context;
@@ -57,8 +57,8 @@ public final class RoutingFollower {
 
   private Behavior<Command> report() {
     RouterReport report = bgp.report();
-    if (!report.equals(last)) {
-      last = report;
+    if (!report.equals(lastReport)) {
+      lastReport = report;
       DistributedData data = DistributedData.get(context.getSystem());
       data.replicator()
           .tell(

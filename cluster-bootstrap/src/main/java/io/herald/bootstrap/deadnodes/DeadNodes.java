@@ -102,16 +102,16 @@ public final class DeadNodes {
   private final TimerScheduler<DeadNodeCommand> timers;
   private final String self;
   private final ClusterState speakers;
-  private final OtherSpeakers others = new OtherSpeakers();
-  private final NodeProber signs;
+  private final OtherSpeakers otherSpeakers = new OtherSpeakers();
+  private final NodeProber prober;
   private final Heartbeats heartbeats;
   private final SpeakerlessNodes speakerless = new SpeakerlessNodes();
   private final Optional<PodWithdrawal> kubernetes;
   private final WithdrawnPods withdrawnPods;
-  private final Map<String, SilentNode> missed = new HashMap<>();
+  private final Map<String, SilentNode> silentNodes = new HashMap<>();
 
   /** The nodes whose pods are being marked ready again. A new vote on such a node waits. */
-  private final Set<String> releasing = new HashSet<>();
+  private final Set<String> releasingNodes = new HashSet<>();
 
   private NodeView nodes = NodeView.EMPTY;
   private NodeList list = NodeList.NONE;
@@ -122,7 +122,7 @@ public final class DeadNodes {
       TimerScheduler<DeadNodeCommand> timers,
       String self,
       ClusterState speakers,
-      NodeProber signs,
+      NodeProber prober,
       Heartbeats heartbeats,
       Optional<PodWithdrawal> kubernetes,
       WithdrawnPods withdrawnPods) {
@@ -131,7 +131,7 @@ public final class DeadNodes {
     this.self = self;
     this.speakers = speakers;
 
-    this.signs = signs;
+    this.prober = prober;
     this.heartbeats = heartbeats;
     this.kubernetes = kubernetes;
     this.withdrawnPods = withdrawnPods;
@@ -147,14 +147,15 @@ public final class DeadNodes {
                 listing ->
                     new Step(
                         () ->
-                            others.update(listing.getServiceInstances(KEY), context.getSelf())))));
+                            otherSpeakers.update(
+                                listing.getServiceInstances(KEY), context.getSelf())))));
   }
 
   /** Creates the actor. Without {@code kubernetes}, this speaker only votes. */
   static Behavior<DeadNodeCommand> create(
       String self,
       ClusterState speakers,
-      NodeProber signs,
+      NodeProber prober,
       Heartbeats heartbeats,
       Optional<PodWithdrawal> kubernetes,
       WithdrawnPods withdrawnPods) {
@@ -167,7 +168,7 @@ public final class DeadNodes {
                             timers,
                             self,
                             speakers,
-                            signs,
+                            prober,
                             heartbeats,
                             kubernetes,
                             withdrawnPods)
@@ -191,7 +192,7 @@ public final class DeadNodes {
             Heartbeats.toPort(parts.hello().local().getPort()),
             kubernetes.enabled() && kubernetes.withdrawDeadEndpoints()
                 ? Optional.of(
-                    PodWithdrawal.over(AllocatorWiring.kubernetesSettings(settings), executor))
+                    PodWithdrawal.create(AllocatorWiring.kubernetesSettings(settings), executor))
                 : Optional.empty(),
             parts.deadNodes());
     return Behaviors.setup(
@@ -236,7 +237,12 @@ public final class DeadNodes {
 
   private Voters voters() {
     return Voters.of(
-        self, speakers.speakers(), currentList(), nodes, missed.keySet(), speakerless.reached());
+        self,
+        speakers.speakers(),
+        currentList(),
+        nodes,
+        silentNodes.keySet(),
+        speakerless.reached());
   }
 
   /** Ignores an outdated list, because an allocator of an earlier release does not update it. */
@@ -261,7 +267,7 @@ public final class DeadNodes {
         .forEach(name -> onBack(name, SilentNode.MAY_HAVE_REBOOTED));
     speakerless.silent().forEach(this::onMissed);
     Set<String> answering = speakerless.answering();
-    List.copyOf(missed.values()).stream()
+    List.copyOf(silentNodes.values()).stream()
         .filter(node -> answering.contains(node.name) && !failsKubeletCheck(nodes, node.name))
         .forEach(node -> onAnswers(node, now));
     logCoverage();
@@ -273,7 +279,7 @@ public final class DeadNodes {
   }
 
   private Map<String, IpAddress> findSpeakerless() {
-    Set<String> members = others.hosts();
+    Set<String> members = otherSpeakers.hosts();
     List<SpeakerReport> running =
         speakers.speakers().values().stream()
             .filter(
@@ -292,7 +298,7 @@ public final class DeadNodes {
     SpeakerReport target = speakerless.target(node.name).orElseThrow();
     boolean brief =
         node.process == 0 && now - node.missedAt < SpeakerlessNodes.BRIEF_SILENCE.toNanos();
-    onBack(node.name, brief ? () -> signs.kubeletResponds(target) : SilentNode.MAY_HAVE_REBOOTED);
+    onBack(node.name, brief ? () -> prober.kubeletResponds(target) : SilentNode.MAY_HAVE_REBOOTED);
   }
 
   private void logCoverage() {
@@ -325,7 +331,7 @@ public final class DeadNodes {
               }
             });
     // When a node fails the kubelet check, do not wait for the next regular probe.
-    missed.values().stream()
+    silentNodes.values().stream()
         .filter(node -> failsKubeletCheck(next, node.name) && !failsKubeletCheck(before, node.name))
         .filter(node -> node.stage == Stage.WAITING || node.stage == Stage.PROBING)
         .forEach(node -> probeIn(TURN.multipliedBy(turn(node)), node));
@@ -337,13 +343,13 @@ public final class DeadNodes {
   }
 
   private void onMissed(String name) {
-    if (kubernetes.isPresent() && !missed.containsKey(name)) {
+    if (kubernetes.isPresent() && !silentNodes.containsKey(name)) {
       long process = speakerless.isReached(name) ? 0 : process(name);
       SilentNode node = new SilentNode(name, process, System.nanoTime());
-      missed.put(node.name, node);
+      silentNodes.put(node.name, node);
       probeIn(TURN.multipliedBy(turn(node)), node);
       // The speakers whose turn was before this one's may have fallen silent just now.
-      missed.values().stream()
+      silentNodes.values().stream()
           .filter(other -> other.stage == Stage.WAITING && turn(other) == 0)
           .forEach(other -> probeIn(Duration.ZERO, other));
     }
@@ -367,7 +373,7 @@ public final class DeadNodes {
   }
 
   private void onHeard(String name, HelloStatus hello) {
-    SilentNode node = missed.get(name);
+    SilentNode node = silentNodes.get(name);
     boolean same =
         node != null
             && hello != HelloStatus.RESTARTED
@@ -377,7 +383,7 @@ public final class DeadNodes {
   }
 
   private void onBack(String name, Supplier<CompletionStage<Boolean>> sameBoot) {
-    SilentNode node = missed.remove(name);
+    SilentNode node = silentNodes.remove(name);
     withdrawnPods.returned(name);
     if (node != null) {
       timers.cancel(node);
@@ -385,7 +391,7 @@ public final class DeadNodes {
       if (node.stage == Stage.VOTING) {
         node.end(Optional.empty());
       } else if (node.stage == Stage.CLOSED) {
-        others.tellAll(new Examined(node.name, self, true));
+        otherSpeakers.tellAll(new Examined(node.name, self, true));
       }
       if (node.stage != Stage.WITHDRAWING) {
         release(node);
@@ -397,7 +403,7 @@ public final class DeadNodes {
 
   private void probe(SilentNode node) {
     Optional<SpeakerReport> report = report(node.name);
-    if (releasing.contains(node.name)) {
+    if (releasingNodes.contains(node.name)) {
       probeIn(RELEASE_POLL, node);
     } else if (report.isPresent() && System.nanoTime() - node.missedAt < MAX_PROBING.toNanos()) {
       node.stage = Stage.PROBING;
@@ -408,7 +414,7 @@ public final class DeadNodes {
       } else if (node.kubeletFailed) {
         probed(node, false);
       } else {
-        then(signs.respondsQuickly(report.get()), (alive, e) -> probed(node, e != null || alive));
+        then(prober.respondsQuickly(report.get()), (alive, e) -> probed(node, e != null || alive));
       }
     }
   }
@@ -422,7 +428,7 @@ public final class DeadNodes {
 
   private void probed(SilentNode node, boolean alive) {
     Optional<SpeakerReport> report = report(node.name);
-    if (node.stage == Stage.PROBING && report.isPresent() && missed.containsValue(node)) {
+    if (node.stage == Stage.PROBING && report.isPresent() && silentNodes.containsValue(node)) {
       if (alive) {
         // Only its speaker is down, but the node may still fail before the speaker returns.
         probeAgain(node);
@@ -445,13 +451,13 @@ public final class DeadNodes {
     if (node.isLikelyDead()) {
       node.pods = kubernetes.map(api -> api.open(node.name));
     }
-    others.tell(witnesses, new Examine(node.name, node.kubeletFailed, context.getSelf()));
+    otherSpeakers.tell(witnesses, new Examine(node.name, node.kubeletFailed, context.getSelf()));
     then(
-        node.kubeletFailed ? CompletableFuture.completedFuture(false) : signs.of(report),
+        node.kubeletFailed ? CompletableFuture.completedFuture(false) : prober.of(report),
         (alive, e) -> onExamined(new Examined(node.name, self, e != null || alive)));
     if (Verdict.decidesAlone(node.seats, node.asked)) {
       then(
-          signs.otherHostResponds(report),
+          prober.otherHostResponds(report),
           (heard, e) -> {
             node.othersHeard = e == null && heard;
             decideEarly(node);
@@ -485,15 +491,15 @@ public final class DeadNodes {
 
   private CompletionStage<Boolean> isAlive(SpeakerReport report, boolean kubelet) {
     if (!kubelet) {
-      return signs.of(report);
+      return prober.of(report);
     }
     boolean heard =
         nodes.watched().contains(report.node()) && nodes.entry(report.node()).hello().isHeard();
-    return heard ? CompletableFuture.completedFuture(true) : signs.kubeletResponds(report);
+    return heard ? CompletableFuture.completedFuture(true) : prober.kubeletResponds(report);
   }
 
   private void onExamined(Examined examined) {
-    SilentNode node = missed.get(examined.node());
+    SilentNode node = silentNodes.get(examined.node());
     if (examined.alive()) {
       withdrawnPods.returned(examined.node());
     }
@@ -514,7 +520,7 @@ public final class DeadNodes {
   }
 
   private void decide(SilentNode node, Verdict verdict) {
-    if (node.stage == Stage.VOTING && missed.containsValue(node)) {
+    if (node.stage == Stage.VOTING && silentNodes.containsValue(node)) {
       conclude(node, verdict == Verdict.DEAD && !mayJudge(node) ? Verdict.UNSURE : verdict);
     }
   }
@@ -550,7 +556,7 @@ public final class DeadNodes {
     node.written = true;
     node.pods = node.pods.or(() -> kubernetes.map(api -> api.open(node.name)));
     Set<String> silent =
-        missed.values().stream()
+        silentNodes.values().stream()
             .filter(this::mayBeDead)
             .map(other -> other.name)
             .collect(Collectors.toSet());
@@ -570,7 +576,7 @@ public final class DeadNodes {
     NodeView.Entry entry = nodes.entry(node.name);
     boolean kernelAnswers =
         !speakerless.isReached(node.name)
-            && (entry.checked() || entry.hello() == HelloStatus.NO_PROCESS);
+            && (entry.kernelAnswered() || entry.hello() == HelloStatus.NO_PROCESS);
     return node.isSilent()
         || failsKubeletCheck(nodes, node.name)
         || (!kernelAnswers && node.stage != Stage.PROBING);
@@ -579,7 +585,7 @@ public final class DeadNodes {
   private void onWithdrawalOutcome(SilentNode node, Outcome outcome) {
     node.withdrawn.addAll(outcome.withdrawn());
     withdrawnPods.count(outcome.withdrawn().size());
-    boolean missing = missed.containsValue(node);
+    boolean missing = silentNodes.containsValue(node);
     if (missing && node.isWorthRetrying(outcome, System.nanoTime())) {
       if (node.isNewFinding(outcome.problem())) {
         LOG.atWarn()
@@ -599,13 +605,13 @@ public final class DeadNodes {
             Instant.now(),
             self,
             node.withdrawn.size(),
-            outcome.kept(),
+            outcome.skippedPods(),
             outcome.problem());
     LOG.atWarn().addKeyValue("node", node.name).log("{}", WithdrawnText.of(result));
     node.end(WithdrawnText.event(result));
     if (missing) {
       withdrawnPods.withdrawn(result);
-      others.tellAll(result);
+      otherSpeakers.tellAll(result);
     } else {
       // Its speaker returned while the pods were being marked.
       release(node);
@@ -614,7 +620,7 @@ public final class DeadNodes {
 
   private void onWithdrawn(Withdrawn result) {
     withdrawnPods.withdrawn(result);
-    SilentNode node = missed.get(result.node());
+    SilentNode node = silentNodes.get(result.node());
     if (node != null && node.stage != Stage.WITHDRAWING) {
       timers.cancel(node);
       node.end(Optional.empty());
@@ -629,14 +635,14 @@ public final class DeadNodes {
     if (node.written) {
       PodWithdrawal api = kubernetes.orElseThrow();
       List<ObjectRef> pods = List.copyOf(node.withdrawn);
-      releasing.add(node.name);
+      releasingNodes.add(node.name);
       then(
           node.sameBoot
               .get()
               .exceptionally(failure -> false)
               .thenCompose(same -> api.release(node.name, same ? pods : List.of())),
           (ready, failure) -> {
-            releasing.remove(node.name);
+            releasingNodes.remove(node.name);
             logTakeBack(node.name, ready, failure);
             if (failure != null || ready < node.withdrawn.size()) {
               scheduleTakeBack(node);
@@ -653,9 +659,10 @@ public final class DeadNodes {
         new Step(
             () ->
                 report(node.name)
-                    .filter(report -> !missed.containsKey(node.name))
+                    .filter(report -> !silentNodes.containsKey(node.name))
                     .ifPresent(
-                        report -> others.tell(Set.of(report.lane().host()), TakeBack.MARKS))));
+                        report ->
+                            otherSpeakers.tell(Set.of(report.lane().host()), TakeBack.MARKS))));
   }
 
   private void takeBack() {

@@ -21,9 +21,7 @@ final class Heartbeats {
     this.prober = prober;
   }
 
-  /**
-   * Probes the mesh port, which such a node refuses. A kubelet would log probes of its own port.
-   */
+  /** Probes the mesh port, which such a node refuses. A kubelet would log probes of its port. */
   static Heartbeats toPort(int port) {
     return new Heartbeats(
         address -> TcpProbe.start(new InetSocketAddress(address.toInetAddress(), port)));

@@ -44,7 +44,7 @@ interface PodWithdrawal {
   CompletionStage<Integer> release(String node, List<ObjectRef> pods);
 
   /** Returns an implementation that opens a separate connection for each node. */
-  static PodWithdrawal over(KubernetesSettings settings, Executor executor) {
+  static PodWithdrawal create(KubernetesSettings settings, Executor executor) {
     return new PodWithdrawal() {
       @Override
       public Case open(String node) {

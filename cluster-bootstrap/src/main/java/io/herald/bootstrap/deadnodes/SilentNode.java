@@ -82,8 +82,7 @@ final class SilentNode {
 
   private OptionalLong silentSince = OptionalLong.empty();
 
-  /** The findings that have already been logged. */
-  private final Set<String> logged = new HashSet<>();
+  private final Set<String> loggedFindings = new HashSet<>();
 
   SilentNode(String name, long process, long now) {
     this.name = name;
@@ -148,7 +147,7 @@ final class SilentNode {
   }
 
   boolean isNewFinding(String finding) {
-    return logged.add(finding);
+    return loggedFindings.add(finding);
   }
 
   boolean hasAllVotes() {

@@ -76,8 +76,8 @@ final class Downing {
     // Skip the work in the usual case, in which all of possibly hundreds of members are reachable.
     boolean settled =
         state.unreachable().isEmpty() && cluster.selfMember().status().equals(MemberStatus.up());
-    List<DowningRule.Seen<UniqueAddress>> members = settled ? List.of() : seen(state);
-    for (var address : rule.look(members, allocator(), now())) {
+    List<DowningRule.MemberView<UniqueAddress>> members = settled ? List.of() : memberViews(state);
+    for (var address : rule.membersToRemove(members, allocator(), now())) {
       LOG.atWarn()
           .addKeyValue("member", address.address().hostPort())
           .addKeyValue("members", state.members().size())
@@ -98,16 +98,16 @@ final class Downing {
         : speakers.isEmpty() ? DowningRule.Allocator.NOWHERE : DowningRule.Allocator.ELSEWHERE;
   }
 
-  private List<DowningRule.Seen<UniqueAddress>> seen(CurrentClusterState state) {
-    var seen = new ArrayList<DowningRule.Seen<UniqueAddress>>();
+  private List<DowningRule.MemberView<UniqueAddress>> memberViews(CurrentClusterState state) {
+    var views = new ArrayList<DowningRule.MemberView<UniqueAddress>>();
     var announcing = lanes.get();
     // Akka's public state does not say which node marked a member unreachable. Akka Management
     // reads the same view.
     var reachability = cluster.readView().reachability();
     for (Member member : Members.byAge(state)) {
       var address = member.uniqueAddress();
-      seen.add(
-          new DowningRule.Seen<>(
+      views.add(
+          new DowningRule.MemberView<>(
               address,
               address.equals(cluster.selfUniqueAddress()),
               !state.getUnreachable().contains(member),
@@ -116,7 +116,7 @@ final class Downing {
               stage(member, announcing),
               CollectionConverters.asJava(reachability.allUnreachableFrom(address))));
     }
-    return seen;
+    return views;
   }
 
   private static DowningRule.Stage stage(Member member, Set<Lane> announcing) {
@@ -124,11 +124,11 @@ final class Downing {
     if (status.equals(MemberStatus.up())) {
       return announcing.isEmpty() || announcing.contains(Lane.of(member.uniqueAddress()))
           ? DowningRule.Stage.UP
-          : DowningRule.Stage.STARTS;
+          : DowningRule.Stage.STARTING;
     }
     return status.equals(MemberStatus.down()) || status.equals(MemberStatus.removed())
-        ? DowningRule.Stage.GONE
-        : DowningRule.Stage.WAITS;
+        ? DowningRule.Stage.DOWN
+        : DowningRule.Stage.JOINING_OR_LEAVING;
   }
 
   private static Duration now() {

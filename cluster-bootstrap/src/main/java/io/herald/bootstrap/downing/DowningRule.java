@@ -32,8 +32,7 @@ import org.jspecify.annotations.Nullable;
  * <p><b>When.</b> A member must be continuously unreachable for {@link Timeouts#unreachable()}, or
  * for {@link Timeouts#silent()} if Herald's independent heartbeats have stopped too. An unreachable
  * member that has seen the latest gossip is alive, and stays. A full member never removes itself,
- * but one that is stuck joining or leaving for an extra {@link #STUCK_TIMEOUT} does, and starts
- * over.
+ * but one that is stuck joining or leaving for an extra {@link #STUCK_TIMEOUT} does, and restarts.
  *
  * <p>After a stall, a process sees all members as unreachable. So all timers restart if two calls
  * are more than {@code stallThreshold} apart.
@@ -61,11 +60,11 @@ public final class DowningRule<M> {
   private final Map<M, Duration> unreachableSince = new HashMap<>();
   private final Map<M, Duration> returnedAt = new HashMap<>();
   private final Map<M, Duration> silentSince = new HashMap<>();
-  private final Map<M, Duration> accusingSince = new HashMap<>();
+  private final Map<M, Duration> reportingSince = new HashMap<>();
   private Duration lastCall;
-  private @Nullable Duration nobodyAllocatesSince;
+  private @Nullable Duration noAllocatorSince;
   private @Nullable Duration blockedSince;
-  private @Nullable Duration selfWaitsSince;
+  private @Nullable Duration selfWaitingSince;
 
   /**
    * Creates the rule.
@@ -99,14 +98,14 @@ public final class DowningRule<M> {
   public enum Stage {
     UP,
     /** The member is up but cannot announce yet. */
-    STARTS,
+    STARTING,
     /** The member is joining or leaving, which requires gossip convergence. */
-    WAITS,
+    JOINING_OR_LEAVING,
     /** The member is down, and will be removed once gossip converges. */
-    GONE;
+    DOWN;
 
     boolean isMember() {
-      return this == UP || this == STARTS;
+      return this == UP || this == STARTING;
     }
   }
 
@@ -117,26 +116,25 @@ public final class DowningRule<M> {
    * @param reachable whether no member has marked it unreachable
    * @param silent whether Herald's heartbeats consider it dead
    * @param seenGossip whether it has the latest gossip, and is therefore alive and connected
-   * @param accuses the members that it has marked unreachable
    */
-  public record Seen<M>(
+  public record MemberView<M>(
       M id,
       boolean self,
       boolean reachable,
       boolean silent,
       boolean seenGossip,
       Stage stage,
-      Set<M> accuses) {
-    boolean lost() {
-      return !self && !reachable && !seenGossip && stage != Stage.GONE;
+      Set<M> markedUnreachable) {
+    boolean isLost() {
+      return !self && !reachable && !seenGossip && stage != Stage.DOWN;
     }
 
-    boolean takesPart() {
-      return stage.isMember() && !lost();
+    boolean isLiveMember() {
+      return stage.isMember() && !isLost();
     }
 
-    boolean waits() {
-      return stage == Stage.GONE || (stage != Stage.UP && !lost());
+    boolean needsConvergence() {
+      return stage == Stage.DOWN || (stage != Stage.UP && !isLost());
     }
   }
 
@@ -146,55 +144,64 @@ public final class DowningRule<M> {
    * @param members all members, the oldest first
    * @param now the current time on the clock of {@code start}
    */
-  public Set<M> look(List<Seen<M>> members, Allocator allocator, Duration now) {
+  public Set<M> membersToRemove(List<MemberView<M>> members, Allocator allocator, Duration now) {
     if (now.minus(lastCall).compareTo(stallThreshold) > 0) {
       unreachableSince.clear();
       silentSince.clear();
-      accusingSince.clear();
-      nobodyAllocatesSince = null;
+      reportingSince.clear();
+      noAllocatorSince = null;
       blockedSince = null;
-      selfWaitsSince = null;
+      selfWaitingSince = null;
     }
     lastCall = now;
-    boolean somebodyWaits = members.stream().anyMatch(Seen::waits);
-    var selfWaiting = members.stream().filter(m -> m.self() && m.stage() == Stage.WAITS).findAny();
-    nobodyAllocatesSince = since(nobodyAllocatesSince, allocator == Allocator.NOWHERE, now);
-    blockedSince = since(blockedSince, somebodyWaits && members.stream().anyMatch(Seen::lost), now);
-    selfWaitsSince = since(selfWaitsSince, selfWaiting.isPresent(), now);
-    if (hasLasted(selfWaitsSince, timeouts.unreachable().plus(STUCK_TIMEOUT), now)) {
+    boolean convergenceNeeded = members.stream().anyMatch(MemberView::needsConvergence);
+    var selfWaiting =
+        members.stream().filter(m -> m.self() && m.stage() == Stage.JOINING_OR_LEAVING).findAny();
+    noAllocatorSince = since(noAllocatorSince, allocator == Allocator.NOWHERE, now);
+    boolean blocked = convergenceNeeded && members.stream().anyMatch(MemberView::isLost);
+    blockedSince = since(blockedSince, blocked, now);
+    selfWaitingSince = since(selfWaitingSince, selfWaiting.isPresent(), now);
+    if (hasLasted(selfWaitingSince, timeouts.unreachable().plus(STUCK_TIMEOUT), now)) {
       return Set.of(selfWaiting.orElseThrow().id());
     }
     boolean overloaded = isOverloaded(members, now);
     var unreachable = new LinkedHashSet<M>();
     var silent = new LinkedHashSet<M>();
-    for (var member : members.stream().filter(Seen::lost).toList()) {
+    for (var member : members.stream().filter(MemberView::isLost).toList()) {
       unreachable.add(member.id());
       if (member.silent() && !overloaded) {
         silent.add(member.id());
       }
     }
-    var byTheCluster = lasting(unreachableSince, unreachable, timeouts.unreachable(), now);
-    var byBoth = lasting(silentSince, silent, timeouts.silent(), now);
-    var accusing = accusing(members);
-    var forLong = lasting(accusingSince, accusing, timeouts.unreachable(), now);
-    var forAWhile = lasting(accusingSince, accusing, STALE_REPORT_TIMEOUT, now);
-    if (!decides(members, allocator, now)) {
+    var unreachableTimedOut =
+        presentForAtLeast(unreachableSince, unreachable, timeouts.unreachable(), now);
+    var silentTimedOut = presentForAtLeast(silentSince, silent, timeouts.silent(), now);
+    var reporters = lostReporters(members);
+    var reportTimedOut = presentForAtLeast(reportingSince, reporters, timeouts.unreachable(), now);
+    var reportIsStale = presentForAtLeast(reportingSince, reporters, STALE_REPORT_TIMEOUT, now);
+    if (!isDecider(members, allocator, now)) {
       return Set.of();
     }
-    unreachable.removeIf(id -> !byTheCluster.contains(id) && !byBoth.contains(id));
-    if (!somebodyWaits) {
+    unreachable.removeIf(id -> !unreachableTimedOut.contains(id) && !silentTimedOut.contains(id));
+    if (!convergenceNeeded) {
       unreachable.removeIf(
-          id -> !forLong.contains(id) && !(forAWhile.contains(id) && byBoth.contains(id)));
+          id ->
+              !reportTimedOut.contains(id)
+                  && !(reportIsStale.contains(id) && silentTimedOut.contains(id)));
     }
     return unreachable;
   }
 
   /** Returns the lost members that have marked a live member unreachable. */
-  private static <M> Set<M> accusing(List<Seen<M>> members) {
-    var living = members.stream().filter(Seen::takesPart).map(Seen::id).collect(Collectors.toSet());
+  private static <M> Set<M> lostReporters(List<MemberView<M>> members) {
+    var liveIds =
+        members.stream()
+            .filter(MemberView::isLiveMember)
+            .map(MemberView::id)
+            .collect(Collectors.toSet());
     return members.stream()
-        .filter(member -> member.lost() && !Collections.disjoint(living, member.accuses()))
-        .map(Seen::id)
+        .filter(m -> m.isLost() && !Collections.disjoint(liveIds, m.markedUnreachable()))
+        .map(MemberView::id)
         .collect(Collectors.toSet());
   }
 
@@ -202,22 +209,22 @@ public final class DowningRule<M> {
    * Whether several lost members have come back lately. Overload fools both failure detectors at
    * once, and a removed speaker that starts over adds to it.
    */
-  private boolean isOverloaded(List<Seen<M>> members, Duration now) {
+  private boolean isOverloaded(List<MemberView<M>> members, Duration now) {
     members.stream()
-        .filter(m -> !m.lost() && m.stage() != Stage.GONE && unreachableSince.containsKey(m.id()))
+        .filter(m -> !m.isLost() && m.stage() != Stage.DOWN && unreachableSince.containsKey(m.id()))
         .forEach(member -> returnedAt.put(member.id(), now));
     returnedAt.values().removeIf(at -> hasLasted(at, timeouts.unreachable(), now));
     return returnedAt.size() >= OVERLOAD_RETURNS;
   }
 
-  private boolean decides(List<Seen<M>> members, Allocator allocator, Duration now) {
-    if (!hasLasted(nobodyAllocatesSince, timeouts.unreachable(), now)) {
+  private boolean isDecider(List<MemberView<M>> members, Allocator allocator, Duration now) {
+    if (!hasLasted(noAllocatorSince, timeouts.unreachable(), now)) {
       return allocator == Allocator.HERE;
     }
     long olderReachable =
         members.stream()
             .takeWhile(member -> !member.self())
-            .filter(member -> !member.lost() && member.stage() != Stage.GONE)
+            .filter(member -> !member.isLost() && member.stage() != Stage.DOWN)
             .count();
     return leadsMajority(members)
         || hasLasted(
@@ -231,26 +238,26 @@ public final class DowningRule<M> {
     return !holds ? null : before == null ? now : before;
   }
 
-  private static boolean hasLasted(@Nullable Duration since, Duration enough, Duration now) {
-    return since != null && now.minus(since).compareTo(enough) >= 0;
+  private static boolean hasLasted(@Nullable Duration since, Duration minimum, Duration now) {
+    return since != null && now.minus(since).compareTo(minimum) >= 0;
   }
 
-  private static <M> boolean leadsMajority(List<Seen<M>> members) {
+  private static <M> boolean leadsMajority(List<MemberView<M>> members) {
     var all = members.stream().filter(member -> member.stage().isMember()).toList();
-    var here = all.stream().filter(Seen::takesPart).toList();
-    return !here.isEmpty()
-        && here.get(0).self()
-        && (2 * here.size() > all.size()
-            || (2 * here.size() == all.size() && all.get(0).takesPart()));
+    var liveMembers = all.stream().filter(MemberView::isLiveMember).toList();
+    return !liveMembers.isEmpty()
+        && liveMembers.get(0).self()
+        && (2 * liveMembers.size() > all.size()
+            || (2 * liveMembers.size() == all.size() && all.get(0).isLiveMember()));
   }
 
   /** Returns the members that have been in the set continuously for long enough. */
-  private static <M> Set<M> lasting(
-      Map<M, Duration> since, Set<M> now, Duration enough, Duration time) {
+  private static <M> Set<M> presentForAtLeast(
+      Map<M, Duration> since, Set<M> now, Duration minimum, Duration time) {
     since.keySet().retainAll(now);
     now.forEach(id -> since.putIfAbsent(id, time));
     return now.stream()
-        .filter(id -> time.minus(since.get(id)).compareTo(enough) >= 0)
+        .filter(id -> time.minus(since.get(id)).compareTo(minimum) >= 0)
         .collect(Collectors.toSet());
   }
 }

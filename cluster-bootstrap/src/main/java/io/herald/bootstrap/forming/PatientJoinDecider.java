@@ -51,7 +51,7 @@ public final class PatientJoinDecider implements JoinDecider {
   private final WaitLog waitLog = new WaitLog(LOG, System::nanoTime);
 
   /** The Akka address that each contact point reported, if it has ever responded. */
-  private final Map<ResolvedTarget, Address> answered = new HashMap<>();
+  private final Map<ResolvedTarget, Address> reportedAddresses = new HashMap<>();
 
   private long nextPortCheck = System.nanoTime();
 
@@ -69,7 +69,7 @@ public final class PatientJoinDecider implements JoinDecider {
   @Override
   public Future<JoinDecision> decide(SeedNodesInformation information) {
     for (SeedNodesObservation observation : information.getSeedNodesObservations()) {
-      answered.put(observation.contactPoint(), observation.sourceAddress());
+      reportedAddresses.put(observation.contactPoint(), observation.sourceAddress());
     }
     // Port checks cost connections, so they run only just before forming a cluster.
     var view = view(information, Set.of());
@@ -146,7 +146,7 @@ public final class PatientJoinDecider implements JoinDecider {
     for (ResolvedTarget target : information.getContactPoints()) {
       Address speaker = speakerAt(target);
       (here.contains(target) ? present : absent).add(speaker);
-      if (here.contains(target) && !answered.containsKey(target)) {
+      if (here.contains(target) && !reportedAddresses.containsKey(target)) {
         silent.add(speaker);
       }
     }
@@ -159,7 +159,7 @@ public final class PatientJoinDecider implements JoinDecider {
   }
 
   private Address speakerAt(ResolvedTarget target) {
-    Address known = answered.get(target);
+    Address known = reportedAddresses.get(target);
     return known != null
         ? known
         : new Address(

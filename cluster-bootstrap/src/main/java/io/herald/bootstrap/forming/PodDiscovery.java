@@ -44,9 +44,9 @@ public final class PodDiscovery extends ServiceDiscovery {
   private static final Duration CACHE_TIME_PER_POD = Duration.ofMillis(100);
 
   private final Settings settings;
-  private final KnownSpeakers known;
+  private final KnownSpeakers knownSpeakers;
   private final AtomicBoolean warnedEmpty = new AtomicBoolean();
-  private final AtomicBoolean unanswered = new AtomicBoolean();
+  private final AtomicBoolean lookupFailing = new AtomicBoolean();
 
   private @Nullable CompletableFuture<List<String>> latest;
   private volatile long reuseUntil = System.nanoTime();
@@ -55,7 +55,7 @@ public final class PodDiscovery extends ServiceDiscovery {
   public PodDiscovery(ExtendedActorSystem system) {
     var speaker = SpeakerSetup.of(system);
     this.settings = speaker.settings();
-    this.known = speaker.knownSpeakers();
+    this.knownSpeakers = speaker.knownSpeakers();
   }
 
   @Override
@@ -85,8 +85,8 @@ public final class PodDiscovery extends ServiceDiscovery {
               settings.discovery().podLabelSelector());
       var addresses = pods.addresses(this::answers);
       warnIfEmpty(addresses.isEmpty());
-      known.add(addresses);
-      unanswered.set(false);
+      knownSpeakers.add(addresses);
+      lookupFailing.set(false);
       reuseUntil = System.nanoTime() + CACHE_TIME_PER_POD.multipliedBy(addresses.size()).toNanos();
       return addresses;
     } catch (IOException e) {
@@ -107,8 +107,8 @@ public final class PodDiscovery extends ServiceDiscovery {
   /** Returns the last known addresses after a failed lookup. */
   private List<String> knownAddresses(Throwable failure) {
     var reason = failure.getCause() == null ? failure : failure.getCause();
-    var addresses = known.all();
-    if (!unanswered.getAndSet(true)) {
+    var addresses = knownSpeakers.all();
+    if (!lookupFailing.getAndSet(true)) {
       LOG.atWarn()
           .addKeyValue("reason", reason)
           .addKeyValue("speakers", addresses)

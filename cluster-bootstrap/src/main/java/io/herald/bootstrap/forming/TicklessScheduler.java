@@ -112,7 +112,7 @@ public final class TicklessScheduler extends AbstractScheduler implements Closea
     /** Maps one due time to the next. It is {@code null} for a one-shot timer. */
     private final @Nullable LongUnaryOperator next;
 
-    private @Nullable Future<?> waiting;
+    private @Nullable Future<?> scheduledRun;
     private boolean cancelled;
     private boolean finished;
 
@@ -136,7 +136,7 @@ public final class TicklessScheduler extends AbstractScheduler implements Closea
     private synchronized boolean scheduleAt(long due) {
       try {
         if (!finished) {
-          waiting = clock.schedule(() -> fire(due), due - now(), TimeUnit.NANOSECONDS);
+          scheduledRun = clock.schedule(() -> fire(due), due - now(), TimeUnit.NANOSECONDS);
         }
         return true;
       } catch (RejectedExecutionException e) {
@@ -175,8 +175,8 @@ public final class TicklessScheduler extends AbstractScheduler implements Closea
         return false;
       }
       cancelled = true;
-      if (waiting != null) {
-        waiting.cancel(false);
+      if (scheduledRun != null) {
+        scheduledRun.cancel(false);
       }
       return true;
     }

@@ -12,7 +12,7 @@ final class WaitLog {
   private final Logger log;
   private final LongSupplier nanoTime;
   private long loggedAt;
-  private String logged = "";
+  private String lastLogged = "";
 
   WaitLog(Logger log, LongSupplier nanoTime) {
     this.log = log;
@@ -22,9 +22,9 @@ final class WaitLog {
 
   synchronized void waitsFor(String reason) {
     long now = nanoTime.getAsLong();
-    if (now - loggedAt >= PAUSE.toNanos() && !reason.equals(logged)) {
+    if (now - loggedAt >= PAUSE.toNanos() && !reason.equals(lastLogged)) {
       loggedAt = now;
-      logged = reason;
+      lastLogged = reason;
       log.info("waiting for {}", reason);
     }
   }

@@ -18,7 +18,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
 
-/** Writes the {@link AllocatorStatus} as JSON. The plan has its own section. */
+/** Writes the {@link AllocatorStatus} as JSON. The address plan has its own section. */
 final class AllocatorFormat {
   private AllocatorFormat() {}
 

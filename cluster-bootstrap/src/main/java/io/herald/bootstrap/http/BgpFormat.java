@@ -19,7 +19,7 @@ public final class BgpFormat {
         field("problem", bgp.problem()),
         field("refusedExtras", bgp.refusedExtras()),
         field("sessions", array(bgp.sessions(), BgpFormat::session)),
-        field("routes", array(bgp.own().routes(), BgpFormat::route)));
+        field("routes", array(bgp.nodeRouting().routes(), BgpFormat::route)));
   }
 
   private static JsonObject session(Session session) {

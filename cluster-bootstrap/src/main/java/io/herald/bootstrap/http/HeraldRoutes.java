@@ -114,7 +114,7 @@ public final class HeraldRoutes extends AllDirectives implements ManagementRoute
               .flatMap(RemoteAddress::getAddress)
               // No speaker has a link-local address, and a URL cannot hold its zone.
               .filter(asking -> !asking.isLinkLocalAddress())
-              .ifPresent(asking -> cluster.asked(asking.getHostAddress()));
+              .ifPresent(asking -> cluster.recordRequester(asking.getHostAddress()));
           return keys.areUsed()
               ? respondWithHeader(
                   RawHeader.create(

@@ -19,7 +19,7 @@ import java.util.function.Supplier;
 public final class StateRegistry {
   private final Map<String, Supplier<JsonElement>> sections = new ConcurrentSkipListMap<>();
   private final Map<String, Supplier<String>> readiness = new ConcurrentSkipListMap<>();
-  private final Set<String> costly = ConcurrentHashMap.newKeySet();
+  private final Set<String> expensiveSections = ConcurrentHashMap.newKeySet();
   private final Map<String, Supplier<String>> liveness = new ConcurrentSkipListMap<>();
 
   /** Adds a field to the object that {@code /state} serves. */
@@ -30,7 +30,7 @@ public final class StateRegistry {
   /** Adds a field that is expensive to compute, and served only to requests that name it. */
   void costlySection(String name, Supplier<JsonElement> value) {
     section(name, value);
-    costly.add(name);
+    expensiveSections.add(name);
   }
 
   /** Adds a condition of {@code /ready}; {@code problem} is empty when it holds. */
@@ -49,7 +49,7 @@ public final class StateRegistry {
   /** Returns every section except the expensive ones. */
   SortedMap<String, JsonElement> state() {
     Set<String> names = new HashSet<>(sections.keySet());
-    names.removeAll(costly);
+    names.removeAll(expensiveSections);
     return state(names);
   }
 

@@ -225,7 +225,7 @@ public final class StateSections {
     return object(
         field("node", node),
         field("address", hostOf(peer)),
-        field("status", peer.status().name().toLowerCase(Locale.ROOT)),
+        field("status", peer.status().label()),
         field("watched", peer.watched()),
         field("watchesUs", peer.watchesUs()),
         field("listed", peer.listed()));

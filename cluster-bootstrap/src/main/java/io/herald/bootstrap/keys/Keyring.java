@@ -119,9 +119,7 @@ public record Keyring(
     return files;
   }
 
-  /**
-   * Returns the files of the keyring that rotates from {@code old} to the key {@code generated}.
-   */
+  /** Returns the keyring files for a rotation from {@code old} to the key {@code generated}. */
   static Map<String, byte[]> next(
       Map<String, byte[]> generated, Map<String, byte[]> old, Instant now) throws IOException {
     Keyring before = read(old);

@@ -22,7 +22,7 @@ public final class ServerCertificate {
   private final Path folder;
   private final Handshakes handshakes;
   private SSLContext context;
-  private FileTime changed;
+  private FileTime modifiedAt;
 
   /**
    * Loads {@code tls.crt} and {@code tls.key} from the directory.
@@ -33,7 +33,7 @@ public final class ServerCertificate {
     this.folder = folder;
     this.handshakes = new Handshakes(system);
     try {
-      changed = changed();
+      modifiedAt = changed();
       context = read();
     } catch (IOException e) {
       throw new StartException(
@@ -48,9 +48,9 @@ public final class ServerCertificate {
   private SSLContext read() throws IOException {
     SpeakerKey key = new KeyFolder(folder).read().newest();
     try {
-      SSLContext made = SSLContext.getInstance("TLS");
-      made.init(SingleKeyManager.managers(key), null, null);
-      return made;
+      SSLContext newContext = SSLContext.getInstance("TLS");
+      newContext.init(SingleKeyManager.managers(key), null, null);
+      return newContext;
     } catch (GeneralSecurityException e) {
       throw new IOException("the certificate cannot be used: " + e.getMessage(), e);
     }
@@ -63,9 +63,9 @@ public final class ServerCertificate {
   private synchronized SSLEngine engine() {
     try {
       FileTime now = changed();
-      if (!now.equals(changed)) {
+      if (!now.equals(modifiedAt)) {
         context = read();
-        changed = now;
+        modifiedAt = now;
       }
     } catch (IOException e) {
       LOG.atWarn()

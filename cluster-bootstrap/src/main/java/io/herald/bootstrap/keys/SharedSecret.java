@@ -28,21 +28,21 @@ final class SharedSecret implements KeySource {
   }
 
   private final SharedFiles secret;
-  private final Optional<KeyFolder> issued;
+  private final Optional<KeyFolder> issuedKeys;
   private final Others others;
   private final Path folder;
   private final KeyFolder copy;
-  private @Nullable Map<String, byte[]> known;
+  private @Nullable Map<String, byte[]> knownFiles;
 
   /**
    * Creates the source.
    *
-   * @param issued the directory with externally issued keys; empty if the speakers generate them
+   * @param issuedKeys the directory with external keys; empty if the speakers generate them
    * @param folder this speaker's directory, in which it caches the Secret
    */
-  SharedSecret(SharedFiles secret, Optional<KeyFolder> issued, Others others, Path folder) {
+  SharedSecret(SharedFiles secret, Optional<KeyFolder> issuedKeys, Others others, Path folder) {
     this.secret = secret;
-    this.issued = issued;
+    this.issuedKeys = issuedKeys;
     this.others = others;
     this.folder = folder;
     this.copy = new KeyFolder(folder.resolve("keys"));
@@ -59,7 +59,7 @@ final class SharedSecret implements KeySource {
     try {
       return readOrRotate();
     } catch (IOException e) {
-      if (known != null || !copy.exists()) {
+      if (knownFiles != null || !copy.exists()) {
         throw e;
       }
       LOG.atWarn()
@@ -67,7 +67,7 @@ final class SharedSecret implements KeySource {
           .log("the speakers' Secret cannot be read; using the cached keys");
       Keyring keyring = copy.read();
       // If the Secret turns out to be deleted, this causes a rotation instead of a first key.
-      known = copy.files();
+      knownFiles = copy.files();
       return keyring;
     }
   }
@@ -97,7 +97,7 @@ final class SharedSecret implements KeySource {
     if (isChanged(content.files())) {
       cache(content.files());
     }
-    known = content.files();
+    knownFiles = content.files();
     return keyring;
   }
 
@@ -113,7 +113,7 @@ final class SharedSecret implements KeySource {
   }
 
   private boolean isChanged(Map<String, byte[]> files) {
-    Map<String, byte[]> before = known;
+    Map<String, byte[]> before = knownFiles;
     return before == null
         || !before.keySet().equals(files.keySet())
         || files.entrySet().stream()
@@ -129,7 +129,7 @@ final class SharedSecret implements KeySource {
       return Optional.of(Keyring.read(content.files()));
     } catch (IOException e) {
       try {
-        if (secret.replace(content, known == null ? first() : known)) {
+        if (secret.replace(content, knownFiles == null ? first() : knownFiles)) {
           LOG.atWarn()
               .addKeyValue("secret", secret)
               .addKeyValue("reason", e.getMessage())
@@ -148,7 +148,8 @@ final class SharedSecret implements KeySource {
 
   private void create() throws IOException {
     // If the Secret existed before, it was deleted to request a rotation.
-    Map<String, byte[]> files = known == null ? first() : Keyring.next(newKey(), known, now());
+    Map<String, byte[]> files =
+        knownFiles == null ? first() : Keyring.next(newKey(), knownFiles, now());
     if (secret.create(files)) {
       LOG.atInfo().addKeyValue("secret", secret).log("created a key for the speakers");
     }
@@ -171,16 +172,16 @@ final class SharedSecret implements KeySource {
 
   /** Returns the externally issued key, if it is valid. */
   private Optional<Map<String, byte[]>> issued() {
-    if (issued.isEmpty()) {
+    if (issuedKeys.isEmpty()) {
       return Optional.empty();
     }
     try {
-      Map<String, byte[]> files = issued.get().files();
+      Map<String, byte[]> files = issuedKeys.get().files();
       Keyring.read(files);
       return Optional.of(files);
     } catch (IOException e) {
       LOG.atWarn()
-          .addKeyValue("folder", issued.get())
+          .addKeyValue("folder", issuedKeys.get())
           .addKeyValue("reason", e.getMessage())
           .log("ignoring the key that was issued for the speakers: it is invalid");
       return Optional.empty();

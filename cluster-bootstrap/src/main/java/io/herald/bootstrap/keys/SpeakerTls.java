@@ -106,7 +106,7 @@ public final class SpeakerTls implements SSLEngineProvider {
   }
 
   private class Rules implements WatchedEngine.Rules {
-    private @Nullable Material checked = material;
+    private @Nullable Material checkedMaterial = material;
     private long checkedAt = System.nanoTime();
 
     @Override
@@ -122,13 +122,13 @@ public final class SpeakerTls implements SSLEngineProvider {
       }
       checkedAt = time;
       Material now = material();
-      if (now == checked) {
+      if (now == checkedMaterial) {
         return;
       }
       try {
         X509Certificate[] chain = (X509Certificate[]) session.getPeerCertificates();
         now.trust().checkServerTrusted(chain, "UNKNOWN");
-        checked = now;
+        checkedMaterial = now;
       } catch (SSLPeerUnverifiedException | CertificateException e) {
         throw new SSLException("the other speaker's key is not accepted any more", e);
       }

@@ -44,7 +44,7 @@ final class BlockedPorts {
   }
 
   /** Returns the messages that are due. A finding is reported once, and again if it recurs. */
-  List<String> see(Map<String, Open> outsiders, long nanos) {
+  List<String> update(Map<String, Open> outsiders, long nanos) {
     findings
         .entrySet()
         .removeIf(entry -> !entry.getValue().open().equals(outsiders.get(entry.getKey())));

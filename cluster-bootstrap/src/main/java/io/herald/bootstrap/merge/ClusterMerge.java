@@ -47,7 +47,7 @@ public final class ClusterMerge {
   }
 
   private record Answered(
-      String host, @Nullable ClusterSummary foreign, @Nullable Throwable failure)
+      String host, @Nullable ClusterSummary otherCluster, @Nullable Throwable failure)
       implements Command {}
 
   private final ActorContext<Command> context;
@@ -57,7 +57,7 @@ public final class ClusterMerge {
   private final MergeProbes probes;
 
   /** The last state seen. Akka creates a new instance for each change. */
-  private @Nullable CurrentClusterState seen;
+  private @Nullable CurrentClusterState lastState;
 
   private ClusterMerge(ActorContext<Command> context, SpeakerContext speaker) {
     this.context = context;
@@ -88,10 +88,10 @@ public final class ClusterMerge {
 
   private Behavior<Command> onUpdateView() {
     var state = cluster.state();
-    if (state == seen) {
+    if (state == lastState) {
       return Behaviors.same();
     }
-    seen = state;
+    lastState = state;
     probes.update(membership());
     Members.byAge(state).stream().filter(this::isTooOld).forEach(this::refuse);
     return Behaviors.same();
@@ -134,14 +134,14 @@ public final class ClusterMerge {
   }
 
   private Behavior<Command> onAnswered(Answered answer) {
-    if (answer.foreign() == null) {
+    if (answer.otherCluster() == null) {
       probes.unanswered(answer.host());
       LOG.atDebug()
           .addKeyValue("host", answer.host())
           .setCause(answer.failure())
           .log("foreign speaker did not answer");
     } else {
-      applyVerdict(answer.host(), answer.foreign());
+      applyVerdict(answer.host(), answer.otherCluster());
     }
     return Behaviors.same();
   }

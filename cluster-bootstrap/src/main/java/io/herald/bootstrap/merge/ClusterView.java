@@ -8,10 +8,7 @@ import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
-/**
- * This speaker's cluster, and the known speakers of other clusters. It outlives the actor systems.
- * Thread-safe.
- */
+/** This speaker's cluster and known outside speakers. Thread-safe; outlives actor systems. */
 public final class ClusterView {
   private static final int MAX_FOREIGN_HOSTS = 64;
 
@@ -32,7 +29,7 @@ public final class ClusterView {
   }
 
   /** Records a host that requested the summary. Any client can, so the number is limited. */
-  public void asked(String host) {
+  public void recordRequester(String host) {
     if (foreignHosts.size() < MAX_FOREIGN_HOSTS) {
       foreignHosts.add(Membership.normalize(host));
     }

@@ -26,10 +26,10 @@ public record Membership(Lane self, List<Entry> members) {
   /**
    * One member.
    *
-   * @param full whether the cluster has admitted it; false while it is Joining or WeaklyUp
+   * @param admitted whether the cluster has admitted it; false while it is Joining or WeaklyUp
    * @param seenGossip whether it is known to have this speaker's view
    */
-  public record Entry(Lane lane, boolean full, boolean reachable, boolean seenGossip) {
+  public record Entry(Lane lane, boolean admitted, boolean reachable, boolean seenGossip) {
     public String host() {
       return normalize(lane.host());
     }
@@ -64,7 +64,7 @@ public record Membership(Lane self, List<Entry> members) {
   }
 
   public boolean isFull() {
-    return members.stream().anyMatch(member -> member.lane().equals(self) && member.full());
+    return members.stream().anyMatch(member -> member.lane().equals(self) && member.admitted());
   }
 
   /** Returns whether this speaker is the oldest of the full members that it can reach. */
@@ -73,7 +73,7 @@ public record Membership(Lane self, List<Entry> members) {
   }
 
   public List<Entry> reachableFull() {
-    return members.stream().filter(member -> member.full() && member.reachable()).toList();
+    return members.stream().filter(member -> member.admitted() && member.reachable()).toList();
   }
 
   public Set<String> hosts() {
@@ -87,7 +87,7 @@ public record Membership(Lane self, List<Entry> members) {
     }
     Optional<UUID> identity =
         members.stream()
-            .filter(Entry::full)
+            .filter(Entry::admitted)
             .findFirst()
             .map(oldest -> oldest.lane().id().getBytes(StandardCharsets.UTF_8))
             .map(UUID::nameUUIDFromBytes);
@@ -96,7 +96,7 @@ public record Membership(Lane self, List<Entry> members) {
 
   private Set<String> lanes(boolean full) {
     return members.stream()
-        .filter(member -> member.full() == full)
+        .filter(member -> member.admitted() == full)
         .map(member -> member.lane().id())
         .collect(Collectors.toSet());
   }

@@ -45,7 +45,7 @@ public final class MergeProbes {
   private final ClusterView view;
   private final Map<String, History> histories = new HashMap<>();
   private Set<String> members = Set.of();
-  private Set<String> behind = Set.of();
+  private Set<String> behindOnGossip = Set.of();
   private int turn;
 
   public MergeProbes(ClusterView view) {
@@ -91,8 +91,9 @@ public final class MergeProbes {
    */
   private List<String> suspects(Membership own) {
     List<Entry> others = own.members().stream().filter(m -> !m.lane().equals(own.self())).toList();
-    Set<String> before = behind;
-    behind = Set.copyOf(others.stream().filter(m -> !m.seenGossip()).map(Entry::host).toList());
+    Set<String> before = behindOnGossip;
+    behindOnGossip =
+        Set.copyOf(others.stream().filter(m -> !m.seenGossip()).map(Entry::host).toList());
     return others.stream()
         .filter(m -> !m.reachable() || (!m.seenGossip() && before.contains(m.host())))
         .map(Entry::host)

@@ -142,7 +142,7 @@ public final class OutsiderWatch {
   }
 
   private Behavior<Command> onProbed(Probed probed) {
-    for (String message : blocked.see(probed.outsiders(), System.nanoTime())) {
+    for (String message : blocked.update(probed.outsiders(), System.nanoTime())) {
       LOG.warn(message);
       speaker.warnAboutNode("SpeakersUnreachable", message);
     }

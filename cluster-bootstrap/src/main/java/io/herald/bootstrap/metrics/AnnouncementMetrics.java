@@ -6,7 +6,7 @@ import io.herald.actors.snapshot.ServiceKey;
 import io.herald.announcer.takeover.AnnouncedAddress;
 import java.util.Map;
 
-/** Metrics for the plan, this node's announcements, and nodes that fail a check. */
+/** Metrics for the address plan, this node's announcements, and nodes that fail a check. */
 public final class AnnouncementMetrics {
   private static final String LAYER2 = "layer2";
   private static final String BGP = "bgp";

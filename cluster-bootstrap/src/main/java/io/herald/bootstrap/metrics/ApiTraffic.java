@@ -31,7 +31,8 @@ public final class ApiTraffic {
   private final LongAdder errors = new LongAdder();
   private final Map<String, LongAdder> writes = new TreeMap<>();
   private final Map<String, LongAdder> events = new TreeMap<>();
-  private final AtomicReference<Optional<Observed>> open = new AtomicReference<>(Optional.empty());
+  private final AtomicReference<Optional<Observed>> openConnection =
+      new AtomicReference<>(Optional.empty());
 
   public ApiTraffic() {
     RESULTS.forEach(result -> writes.put(result, new LongAdder()));
@@ -43,7 +44,7 @@ public final class ApiTraffic {
   /** Wraps the API to count its traffic. {@code silence} is the time since the last response. */
   public KubernetesApi observe(KubernetesApi api, Supplier<Duration> silence) {
     Observed observed = new Observed(api, silence);
-    open.set(Optional.of(observed));
+    openConnection.set(Optional.of(observed));
     return observed;
   }
 
@@ -54,7 +55,7 @@ public final class ApiTraffic {
     registrar.perKey(Catalogue.EVENTS, () -> events);
     registrar.perItem(
         Catalogue.API_SILENCE,
-        () -> open.get().stream().toList(),
+        () -> openConnection.get().stream().toList(),
         observed -> observed.silence.get().toMillis() / 1000.0);
   }
 
@@ -131,7 +132,7 @@ public final class ApiTraffic {
     @Override
     public void close() {
       api.close();
-      open.updateAndGet(current -> current.filter(observed -> observed != this));
+      openConnection.updateAndGet(current -> current.filter(observed -> observed != this));
     }
   }
 

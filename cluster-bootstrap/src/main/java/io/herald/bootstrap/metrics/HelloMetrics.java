@@ -20,7 +20,7 @@ public final class HelloMetrics {
           List<PeerView> watched = peers.get().stream().filter(PeerView::watched).toList();
           for (PeerStatus status : PeerStatus.values()) {
             long count = watched.stream().filter(peer -> peer.status() == status).count();
-            series.add(count, label(status));
+            series.add(count, status.label());
           }
         });
     registrar.value(Catalogue.HELLO_SENT, () -> stats.get().sent());

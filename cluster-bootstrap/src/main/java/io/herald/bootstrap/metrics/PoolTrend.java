@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.OptionalDouble;
 import java.util.Set;
 
-/** Extrapolates pool usage linearly over the last hour of an allocator's term. Thread-safe. */
+/** Extrapolates pool usage linearly over the allocator's last hour with the Lease. Thread-safe. */
 final class PoolTrend {
 
   static final Duration WINDOW = Duration.ofHours(1);

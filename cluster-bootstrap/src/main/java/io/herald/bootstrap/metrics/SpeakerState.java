@@ -29,7 +29,7 @@ public final class SpeakerState implements AnnouncerListener {
   private final ClusterState cluster;
   private final LongSupplier nanoTime;
   private final LongAdder takeovers = new LongAdder();
-  private final Map<String, Long> lost = new ConcurrentHashMap<>();
+  private final Map<String, Long> lostAt = new ConcurrentHashMap<>();
   private final ConflictingHosts conflictingHosts = new ConflictingHosts();
   private final PoolTrend trend = new PoolTrend();
   private volatile DoubleConsumer takeoverTimes = seconds -> {};
@@ -86,7 +86,7 @@ public final class SpeakerState implements AnnouncerListener {
 
   @Override
   public void lost(String node) {
-    lost.put(node, nanoTime.getAsLong());
+    lostAt.put(node, nanoTime.getAsLong());
   }
 
   @Override
@@ -95,7 +95,7 @@ public final class SpeakerState implements AnnouncerListener {
     long now = nanoTime.getAsLong();
     cluster.plan().assignment(address).stream()
         .flatMap(assignment -> assignment.candidates().stream())
-        .flatMap(candidate -> Optional.ofNullable(lost.get(candidate.node())).stream())
+        .flatMap(candidate -> Optional.ofNullable(lostAt.get(candidate.node())).stream())
         .mapToLong(at -> now - at)
         .filter(nanos -> nanos <= RECENT.toNanos())
         .min()

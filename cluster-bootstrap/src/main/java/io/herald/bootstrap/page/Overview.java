@@ -52,7 +52,7 @@ final class Overview {
 
   private final ActorSystem system;
   private final SpeakerContext speaker;
-  private @Nullable CompletableFuture<JsonObject> last;
+  private @Nullable CompletableFuture<JsonObject> lastResult;
   private long lastFetched;
 
   Overview(ActorSystem system, SpeakerContext speaker) {
@@ -63,10 +63,10 @@ final class Overview {
   /** Returns the cluster's state, which is cached for a second. */
   synchronized CompletionStage<JsonObject> now() {
     long now = System.nanoTime();
-    CompletableFuture<JsonObject> answer = last;
+    CompletableFuture<JsonObject> answer = lastResult;
     if (answer == null || (answer.isDone() && now - lastFetched > CACHE_NANOS)) {
       answer = fetch();
-      last = answer;
+      lastResult = answer;
       lastFetched = now;
     }
     return answer;

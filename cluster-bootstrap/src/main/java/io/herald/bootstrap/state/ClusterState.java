@@ -8,7 +8,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
-/** The latest plan, speaker reports and node states that this speaker has. Thread-safe. */
+/** This speaker's latest {@link Plan}, speaker reports and node states. Thread-safe. */
 public final class ClusterState {
 
   private volatile Plan plan = Plan.EMPTY;

@@ -17,7 +17,7 @@ class PodWithdrawalTest {
         KubernetesSettings.of("metallb-system", "node-1").withKubeconfig(folder.resolve("missing"));
 
     var outcome =
-        PodWithdrawal.over(settings, Runnable::run)
+        PodWithdrawal.create(settings, Runnable::run)
             .open("node-2")
             .withdraw(Set.of("node-2"), Set.of(), List.of())
             .toCompletableFuture()

@@ -1,9 +1,10 @@
 package io.herald.bootstrap.downing;
 
+import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.herald.bootstrap.downing.DowningRule.Allocator;
-import io.herald.bootstrap.downing.DowningRule.Seen;
+import io.herald.bootstrap.downing.DowningRule.MemberView;
 import io.herald.bootstrap.downing.DowningRule.Stage;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -19,12 +20,11 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Members are numbered by age; 100 is on its way into the cluster. */
 class DowningRuleTest {
   private static final DowningRule.Timeouts TIMEOUTS =
-      new DowningRule.Timeouts(Duration.ofSeconds(5), Duration.ofSeconds(2));
-  private static final Seen<Integer> NEWCOMER =
-      new Seen<>(100, false, true, false, true, Stage.WAITS, Set.of());
+      new DowningRule.Timeouts(ofSeconds(5), ofSeconds(2));
+  private static final MemberView<Integer> NEWCOMER =
+      new MemberView<>(100, false, true, false, true, Stage.JOINING_OR_LEAVING, Set.of());
 
-  private DowningRule<Integer> rule =
-      new DowningRule<>(TIMEOUTS, Duration.ofSeconds(2), Duration.ZERO);
+  private DowningRule<Integer> rule = new DowningRule<>(TIMEOUTS, ofSeconds(2), Duration.ZERO);
 
   @ParameterizedTest
   @EnumSource(Allocator.class)
@@ -69,7 +69,7 @@ class DowningRuleTest {
               : self == 0 || self == left ? Allocator.HERE : Allocator.ELSEWHERE;
       var members = members(left + right, self, reachable);
       lookEverySecond(20, where, members);
-      var seen = rule.look(with(NEWCOMER, members), where, Duration.ofSeconds(21));
+      var seen = rule.membersToRemove(with(NEWCOMER, members), where, ofSeconds(21));
       if (!seen.isEmpty()) {
         assertThat(seen).hasSize(isLeft ? right : left);
         removed.add(isLeft ? "left" : "right");
@@ -94,13 +94,14 @@ class DowningRuleTest {
   @ParameterizedTest(name = "{0} came back: removed after 3 s: {1}")
   @CsvSource({"2, true", "3, false"})
   void look_severalLostMembersCameBack_onlyTheLongTimeoutCounts(int returned, boolean early) {
-    rule.look(with(NEWCOMER, members(9, 0, range(0, 9 - returned))), Allocator.HERE, Duration.ZERO);
-    var silent = new Seen<>(50, false, false, true, false, Stage.UP, Set.<Integer>of());
+    rule.membersToRemove(
+        with(NEWCOMER, members(9, 0, range(0, 9 - returned))), Allocator.HERE, Duration.ZERO);
+    var silent = new MemberView<>(50, false, false, true, false, Stage.UP, Set.<Integer>of());
     var members = with(silent, with(NEWCOMER, members(9, 0, range(0, 9))));
 
     var removed = new ArrayList<Set<Integer>>();
     for (int second = 1; second <= 6; second++) {
-      removed.add(rule.look(members, Allocator.HERE, Duration.ofSeconds(second)));
+      removed.add(rule.membersToRemove(members, Allocator.HERE, ofSeconds(second)));
     }
 
     assertThat(removed.get(3)).isEqualTo(early ? Set.of(50) : Set.of());
@@ -114,15 +115,17 @@ class DowningRuleTest {
 
     var blocked = with(NEWCOMER, members);
     for (int second = 61; second < 81; second++) {
-      assertThat(rule.look(blocked, Allocator.NOWHERE, Duration.ofSeconds(second))).isEmpty();
+      assertThat(rule.membersToRemove(blocked, Allocator.NOWHERE, ofSeconds(second))).isEmpty();
     }
-    assertThat(rule.look(blocked, Allocator.NOWHERE, Duration.ofSeconds(81))).containsExactly(0, 1);
+    assertThat(rule.membersToRemove(blocked, Allocator.NOWHERE, ofSeconds(81)))
+        .containsExactly(0, 1);
   }
 
   @Test
   void look_noFullMemberInReach_theFirstNewcomerRemovesTheLost() {
-    var leaving = new Seen<>(1, false, false, true, false, Stage.WAITS, Set.of());
-    var self = new Seen<>(2, true, true, false, true, Stage.WAITS, Set.of());
+    var leaving =
+        new MemberView<>(1, false, false, true, false, Stage.JOINING_OR_LEAVING, Set.of());
+    var self = new MemberView<>(2, true, true, false, true, Stage.JOINING_OR_LEAVING, Set.of());
     var members = List.of(leaving, self, NEWCOMER);
 
     assertThat(lookEverySecond(21, Allocator.NOWHERE, members)).containsExactly(1);
@@ -130,8 +133,8 @@ class DowningRuleTest {
 
   @Test
   void look_neverAdmittedThoughNobodyIsLost_startsOver() {
-    var other = new Seen<>(1, false, true, false, false, Stage.UP, Set.of());
-    var self = new Seen<>(2, true, true, false, true, Stage.WAITS, Set.of());
+    var other = new MemberView<>(1, false, true, false, false, Stage.UP, Set.of());
+    var self = new MemberView<>(2, true, true, false, true, Stage.JOINING_OR_LEAVING, Set.of());
 
     assertThat(lookEverySecond(95, Allocator.ELSEWHERE, List.of(other, self))).isEmpty();
     assertThat(lookEverySecond(96, Allocator.ELSEWHERE, List.of(other, self))).containsExactly(2);
@@ -141,7 +144,7 @@ class DowningRuleTest {
   void look_beforeTheTime_removesNobody() {
     var members = with(NEWCOMER, members(2, 0, Set.of(0)));
     assertThat(lookEverySecond(5, Allocator.HERE, members)).isEmpty();
-    assertThat(rule.look(members, Allocator.HERE, Duration.ofSeconds(6))).containsExactly(1);
+    assertThat(rule.membersToRemove(members, Allocator.HERE, ofSeconds(6))).containsExactly(1);
   }
 
   /** A node that died long ago is not waited for again. */
@@ -149,7 +152,7 @@ class DowningRuleTest {
   void look_lostForLong_isRemovedAsSoonAsSomebodyJoins() {
     var members = members(3, 0, Set.of(0, 1));
     assertThat(lookEverySecond(60, Allocator.HERE, members)).isEmpty();
-    assertThat(rule.look(with(NEWCOMER, members), Allocator.HERE, Duration.ofSeconds(61)))
+    assertThat(rule.membersToRemove(with(NEWCOMER, members), Allocator.HERE, ofSeconds(61)))
         .containsExactly(2);
   }
 
@@ -158,15 +161,15 @@ class DowningRuleTest {
     var one = with(NEWCOMER, members(2, 0, Set.of(0)));
     var both = with(NEWCOMER, members(2, 0, Set.of(0, 1)));
     lookEverySecond(4, Allocator.HERE, one);
-    rule.look(both, Allocator.HERE, Duration.ofSeconds(5));
+    rule.membersToRemove(both, Allocator.HERE, ofSeconds(5));
 
-    assertThat(rule.look(one, Allocator.HERE, Duration.ofSeconds(6))).isEmpty();
-    assertThat(rule.look(one, Allocator.HERE, Duration.ofSeconds(7))).isEmpty();
+    assertThat(rule.membersToRemove(one, Allocator.HERE, ofSeconds(6))).isEmpty();
+    assertThat(rule.membersToRemove(one, Allocator.HERE, ofSeconds(7))).isEmpty();
   }
 
   @Test
   void look_unreachableButSeesGossip_staysForEver() {
-    var badlyConnected = new Seen<>(1, false, false, true, true, Stage.UP, Set.of());
+    var badlyConnected = new MemberView<>(1, false, false, true, true, Stage.UP, Set.of());
 
     assertThat(lookEverySecond(600, Allocator.HERE, List.of(self(), badlyConnected, NEWCOMER)))
         .isEmpty();
@@ -174,15 +177,15 @@ class DowningRuleTest {
 
   @Test
   void look_selfCalledUnreachableByOthers_isNotRemoved() {
-    var accused = new Seen<>(0, true, false, false, false, Stage.UP, Set.of());
-    var other = new Seen<>(1, false, true, false, true, Stage.UP, Set.of());
+    var accused = new MemberView<>(0, true, false, false, false, Stage.UP, Set.of());
+    var other = new MemberView<>(1, false, true, false, true, Stage.UP, Set.of());
 
     assertThat(lookEverySecond(600, Allocator.HERE, List.of(accused, other, NEWCOMER))).isEmpty();
   }
 
   @Test
   void look_alreadyDown_isNotRemovedAgain() {
-    var down = new Seen<>(1, false, false, false, false, Stage.GONE, Set.of());
+    var down = new MemberView<>(1, false, false, false, false, Stage.DOWN, Set.of());
 
     assertThat(lookEverySecond(60, Allocator.HERE, List.of(self(), down, NEWCOMER))).isEmpty();
   }
@@ -193,8 +196,8 @@ class DowningRuleTest {
    */
   @Test
   void look_lastProcessOfANewcomerIsStillAMember_othersThatAreLostAreInItsWay() {
-    var last = new Seen<>(1, false, false, true, false, Stage.GONE, Set.of());
-    var lost = new Seen<>(2, false, false, true, false, Stage.UP, Set.of());
+    var last = new MemberView<>(1, false, false, true, false, Stage.DOWN, Set.of());
+    var lost = new MemberView<>(2, false, false, true, false, Stage.UP, Set.of());
 
     assertThat(lookEverySecond(10, Allocator.HERE, List.of(self(), last, lost))).containsExactly(2);
   }
@@ -202,15 +205,15 @@ class DowningRuleTest {
   /** The oldest member died just when another had joined, and nobody else will ever join. */
   @Test
   void look_memberHasNoWorkYet_whoeverIsLostIsInItsWay() {
-    var oldest = new Seen<>(1, false, false, true, false, Stage.UP, Set.of());
-    var joined = new Seen<>(2, false, true, false, true, Stage.STARTS, Set.of());
+    var oldest = new MemberView<>(1, false, false, true, false, Stage.UP, Set.of());
+    var joined = new MemberView<>(2, false, true, false, true, Stage.STARTING, Set.of());
 
     assertThat(lookEverySecond(10, Allocator.HERE, List.of(oldest, self(), joined)))
         .containsExactly(1);
     // It counts like any other when nobody allocates.
     assertThat(lookEverySecond(20, Allocator.NOWHERE, List.of(oldest, self(), joined)))
         .containsExactly(1);
-    var lostAtOnce = new Seen<>(2, false, false, true, false, Stage.STARTS, Set.of());
+    var lostAtOnce = new MemberView<>(2, false, false, true, false, Stage.STARTING, Set.of());
     assertThat(lookEverySecond(600, Allocator.HERE, List.of(oldest, self(), lostAtOnce))).isEmpty();
   }
 
@@ -218,13 +221,13 @@ class DowningRuleTest {
   void look_afterOwnPause_everyoneGetsFreshGrace() {
     var all = with(NEWCOMER, members(3, 0, Set.of(0, 1, 2)));
     var alone = with(NEWCOMER, members(3, 0, Set.of(0)));
-    rule.look(all, Allocator.HERE, Duration.ofSeconds(1));
-    rule.look(alone, Allocator.HERE, Duration.ofSeconds(2));
+    rule.membersToRemove(all, Allocator.HERE, ofSeconds(1));
+    rule.membersToRemove(alone, Allocator.HERE, ofSeconds(2));
 
     // Paused for half a minute; the first look shows everybody unreachable.
-    assertThat(rule.look(alone, Allocator.HERE, Duration.ofSeconds(32))).isEmpty();
-    assertThat(rule.look(alone, Allocator.HERE, Duration.ofSeconds(33))).isEmpty();
-    assertThat(rule.look(all, Allocator.HERE, Duration.ofSeconds(34))).isEmpty();
+    assertThat(rule.membersToRemove(alone, Allocator.HERE, ofSeconds(32))).isEmpty();
+    assertThat(rule.membersToRemove(alone, Allocator.HERE, ofSeconds(33))).isEmpty();
+    assertThat(rule.membersToRemove(all, Allocator.HERE, ofSeconds(34))).isEmpty();
   }
 
   /**
@@ -246,9 +249,13 @@ class DowningRuleTest {
     int seen = 99;
     for (int second = 1; second < 30 && seen == 99; second++) {
       var one =
-          new Seen<>(1, false, second < unreachable, second >= silent, false, Stage.UP, Set.of());
-      var now = Duration.ofSeconds(second);
-      seen = rule.look(List.of(self(), one, NEWCOMER), Allocator.HERE, now).isEmpty() ? 99 : second;
+          new MemberView<>(
+              1, false, second < unreachable, second >= silent, false, Stage.UP, Set.of());
+      var now = ofSeconds(second);
+      seen =
+          rule.membersToRemove(List.of(self(), one, NEWCOMER), Allocator.HERE, now).isEmpty()
+              ? 99
+              : second;
     }
 
     assertThat(seen).isEqualTo(removed);
@@ -272,16 +279,16 @@ class DowningRuleTest {
   })
   void look_lostMemberCallsALivingOneUnreachable_itAloneIsRemoved(
       int accused, int from, boolean silent, boolean seesGossip, int removed) {
-    var waitTimeout = new DowningRule.Timeouts(Duration.ofSeconds(30), Duration.ofSeconds(2));
-    rule = new DowningRule<>(waitTimeout, Duration.ofSeconds(2), Duration.ZERO);
-    var living = new Seen<>(2, false, accused != 2, false, true, Stage.UP, Set.of());
-    var dead = new Seen<>(3, false, false, true, false, Stage.UP, Set.of());
+    var waitTimeout = new DowningRule.Timeouts(ofSeconds(30), ofSeconds(2));
+    rule = new DowningRule<>(waitTimeout, ofSeconds(2), Duration.ZERO);
+    var living = new MemberView<>(2, false, accused != 2, false, true, Stage.UP, Set.of());
+    var dead = new MemberView<>(3, false, false, true, false, Stage.UP, Set.of());
     int seen = 99;
     for (int second = 1; second < 99 && seen == 99; second++) {
       Set<Integer> accuses = second < from ? Set.of() : Set.of(accused);
-      var lost = new Seen<>(1, false, false, silent, seesGossip, Stage.UP, accuses);
+      var lost = new MemberView<>(1, false, false, silent, seesGossip, Stage.UP, accuses);
       var members = List.of(self(), lost, living, dead);
-      var named = rule.look(members, Allocator.HERE, Duration.ofSeconds(second));
+      var named = rule.membersToRemove(members, Allocator.HERE, ofSeconds(second));
       assertThat(named).isSubsetOf(1);
       seen = named.isEmpty() ? 99 : second;
     }
@@ -291,11 +298,11 @@ class DowningRuleTest {
 
   /** From the first second on; {@link #rule} knows afterwards what it saw. */
   private Set<Integer> lookEverySecond(
-      int seconds, Allocator allocator, List<Seen<Integer>> members) {
-    rule = new DowningRule<>(TIMEOUTS, Duration.ofSeconds(2), Duration.ZERO);
+      int seconds, Allocator allocator, List<MemberView<Integer>> members) {
+    rule = new DowningRule<>(TIMEOUTS, ofSeconds(2), Duration.ZERO);
     var removed = new HashSet<Integer>();
     for (int second = 1; second <= seconds; second++) {
-      removed.addAll(rule.look(members, allocator, Duration.ofSeconds(second)));
+      removed.addAll(rule.membersToRemove(members, allocator, ofSeconds(second)));
     }
     return removed;
   }
@@ -304,17 +311,18 @@ class DowningRuleTest {
     return Set.copyOf(IntStream.range(from, to).boxed().toList());
   }
 
-  private static List<Seen<Integer>> with(Seen<Integer> one, List<Seen<Integer>> members) {
+  private static List<MemberView<Integer>> with(
+      MemberView<Integer> one, List<MemberView<Integer>> members) {
     var all = new ArrayList<>(members);
     all.add(one);
     return all;
   }
 
-  private static List<Seen<Integer>> members(int size, int self, Set<Integer> reachable) {
+  private static List<MemberView<Integer>> members(int size, int self, Set<Integer> reachable) {
     return IntStream.range(0, size)
         .mapToObj(
             i ->
-                new Seen<>(
+                new MemberView<>(
                     i,
                     i == self,
                     reachable.contains(i),
@@ -325,7 +333,7 @@ class DowningRuleTest {
         .toList();
   }
 
-  private static Seen<Integer> self() {
-    return new Seen<>(0, true, true, false, true, Stage.UP, Set.of());
+  private static MemberView<Integer> self() {
+    return new MemberView<>(0, true, true, false, true, Stage.UP, Set.of());
   }
 }

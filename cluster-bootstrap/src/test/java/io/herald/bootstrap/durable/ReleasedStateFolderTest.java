@@ -54,7 +54,7 @@ class ReleasedStateFolderTest {
     DurableStore.LoadData loaded = load(folder);
 
     PlanAssembly assembly = new PlanAssembly();
-    assembly.take(ReplicatedBytes.PLAN_HEAD.read(bytes(loaded, PlanParts.TABLE.headKey().id())));
+    assembly.add(ReplicatedBytes.PLAN_HEAD.read(bytes(loaded, PlanParts.TABLE.headKey().id())));
     Plan plan = assembly.planAfter(PlanVersion.NONE).orElseThrow();
     assertThat(plan.version()).isEqualTo(new PlanVersion(3, 14));
     Assignment assignment = plan.assignment(IpAddress.parse("192.168.1.210")).orElseThrow();

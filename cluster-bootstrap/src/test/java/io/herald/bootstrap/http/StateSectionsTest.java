@@ -136,7 +136,7 @@ class StateSectionsTest {
             Map.of(
                 "node-1",
                 new SpeakerReport("node-1", new Lane("192.0.2.1:7946#5"), List.of(link), false)));
-    peers = List.of(peer("192.0.2.1", PeerStatus.SUSPECTED), peer("192.0.2.9", PeerStatus.UNKNOWN));
+    peers = List.of(peer("192.0.2.1", PeerStatus.DEAD), peer("192.0.2.9", PeerStatus.UNKNOWN));
 
     assertThat(section("speakers"))
         .contains("\"node\":\"node-1\",\"lane\":\"192.0.2.1:7946#5\",\"leaving\":false")

@@ -15,7 +15,7 @@ class BlockedPortsTest {
   private final BlockedPorts blocked = new BlockedPorts(8558, 7946);
 
   private List<String> at(int second, Open open) {
-    return blocked.see(
+    return blocked.update(
         Map.of("10.0.0.2", open, "10.0.0.3", open), Duration.ofSeconds(second).toNanos());
   }
 
@@ -34,7 +34,7 @@ class BlockedPortsTest {
     assertThat(at(seconds, open)).singleElement().asString().contains("10.0.0.2, 10.0.0.3", text);
     assertThat(at(1000, open)).isEmpty();
 
-    blocked.see(Map.of(), 0);
+    blocked.update(Map.of(), 0);
     assertThat(at(2000, open)).isEmpty();
     assertThat(at(2000 + seconds, open)).as("it has come back").hasSize(1);
   }

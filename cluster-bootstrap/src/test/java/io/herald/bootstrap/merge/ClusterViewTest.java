@@ -11,7 +11,7 @@ class ClusterViewTest {
   void asked_byThousands_notesSome_andStillEverySpeakerThatIsKnown() {
     ClusterView clusterView = new ClusterView();
     for (int i = 0; i < 5000; i++) {
-      clusterView.asked("10.0." + i / 256 + "." + i % 256);
+      clusterView.recordRequester("10.0." + i / 256 + "." + i % 256);
     }
     clusterView.foreign("192.0.2.1");
 

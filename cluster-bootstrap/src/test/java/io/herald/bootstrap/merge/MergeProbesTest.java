@@ -17,7 +17,7 @@ class MergeProbesTest {
   /** Whoever is asked asks back, so two members would never stop. */
   @Test
   void nextRound_memberHasAsked_isForgottenWithoutAProbe() {
-    view.asked("b");
+    view.recordRequester("b");
 
     assertThat(probes.nextRound(membership("a1", "a1 b1"))).isEmpty();
     assertThat(view.foreignHosts()).isEmpty();
@@ -27,7 +27,7 @@ class MergeProbesTest {
   void nextRound_memberHasAskedFromAnIpv6Address_isRecognized() {
     var self = new Membership.Entry(new Lane("[fd00::1]:7946#1"), true, true, true);
     var other = new Membership.Entry(new Lane("[fd00::2]:7946#1"), true, true, true);
-    view.asked("fd00:0:0:0:0:0:0:2");
+    view.recordRequester("fd00:0:0:0:0:0:0:2");
 
     assertThat(probes.nextRound(new Membership(self.lane(), List.of(self, other)))).isEmpty();
   }

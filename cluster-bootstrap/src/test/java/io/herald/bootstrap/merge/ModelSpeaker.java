@@ -227,7 +227,7 @@ final class ModelSpeaker {
         gossip.byAge().stream()
             .map(
                 one ->
-                    new DowningRule.Seen<>(
+                    new DowningRule.MemberView<>(
                         one,
                         one.equals(lane),
                         isReachable(one),
@@ -235,12 +235,12 @@ final class ModelSpeaker {
                         seen.contains(one),
                         switch (gossip.status(one)) {
                           case UP -> Stage.UP;
-                          case DOWN -> Stage.GONE;
-                          default -> Stage.WAITS;
+                          case DOWN -> Stage.DOWN;
+                          default -> Stage.JOINING_OR_LEAVING;
                         },
                         gossip.accusedBy(one)))
             .toList();
-    for (Lane member : downing.look(members, allocator(), seconds(network.now))) {
+    for (Lane member : downing.membersToRemove(members, allocator(), seconds(network.now))) {
       change(gossip.with(member, Status.DOWN));
     }
   }
@@ -269,7 +269,7 @@ final class ModelSpeaker {
   }
 
   private void ask(ModelSpeaker other) {
-    other.view.asked(host);
+    other.view.recordRequester(host);
     Membership own = membership();
     ClusterSummary foreign = other.view.own();
     var outcome = probes.answered(own, other.host, foreign);

@@ -324,7 +324,7 @@ class CollectorsTest {
         List.of(
             peer(1, true, PeerStatus.ALIVE),
             peer(2, true, PeerStatus.ALIVE),
-            peer(3, true, PeerStatus.SUSPECTED),
+            peer(3, true, PeerStatus.DEAD),
             peer(4, false, PeerStatus.UNKNOWN));
     HelloMetrics.register(registrar, () -> stats, () -> peers);
 

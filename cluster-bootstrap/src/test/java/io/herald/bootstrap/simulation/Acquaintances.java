@@ -42,7 +42,7 @@ final class Acquaintances implements PeerTable.Output {
   }
 
   void leaving(boolean leaving) {
-    table.leaving(leaving, clock());
+    table.setLeaving(leaving, clock());
   }
 
   void received(InetSocketAddress from, Hello hello) {

@@ -25,7 +25,7 @@ enum Disturbance {
   /** Silence, but the owners are found on the LAN. */
   MESH(Duration.ZERO),
   /** Silence, but the node's kernel answers for the process. */
-  PAUSED(DEFAULTS.stalled()),
+  PAUSED(DEFAULTS.stalledDeadline()),
   /** The node tells at once. */
   CARRIER(Duration.ZERO),
   /** The new owner answers before the old one stops, and nothing is left when its process ends. */

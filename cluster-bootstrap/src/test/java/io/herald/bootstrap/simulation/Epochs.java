@@ -52,7 +52,7 @@ final class Epochs {
 
   /** Who had the claim {@code own} stops answering because of another's. */
   void givesWay(Claim own, Claim other) {
-    if (other.epoch() < own.epoch() && !own.doubtful()) {
+    if (other.epoch() < own.epoch() && !own.inDoubt()) {
       throw new Violation(own + " gave way to " + other);
     }
   }

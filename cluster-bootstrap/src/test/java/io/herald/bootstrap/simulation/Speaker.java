@@ -200,18 +200,18 @@ final class Speaker {
   /** Its pod ends, and another takes its place. */
   void stepAside() {
     peers.leaving(true);
-    part(new PodShutdownState(PodShutdownState.Step.LEAVES, world.now));
+    part(new PodShutdownState(PodShutdownState.Step.LEAVING, world.now));
   }
 
   private void part(PodShutdownState parting) {
     PodShutdownState next = parting.next(machine.name, nodes.states(), world.now);
-    if (world.bug == Bug.HASTY || next.step() == PodShutdownState.Step.GOES) {
+    if (world.bug == Bug.HASTY || next.step() == PodShutdownState.Step.READY_TO_STOP) {
       note("stops: others answer in its name");
       machine.kill();
       world.after(1_000 * World.MS, machine::start);
     } else {
       if (next.step() != parting.step()) {
-        peers.leaving(next.step() == PodShutdownState.Step.LEAVES);
+        peers.leaving(next.step() == PodShutdownState.Step.LEAVING);
       }
       later(WATCH, () -> part(next));
     }
@@ -307,7 +307,7 @@ final class Speaker {
       updateNodes();
     }
     Optional<Claim> before = knowledge.claim(claim.address());
-    knowledge.heard(claim);
+    knowledge.recordClaim(claim);
     if (!absent.isEmpty()) {
       standIn();
     }
@@ -340,7 +340,7 @@ final class Speaker {
     standIn();
     others(peer -> world.tell(machine, peer, gossip()));
     if (world.bug == Bug.NEVER_EXPIRES) {
-      rivals.values().forEach(knowledge::heard);
+      rivals.values().forEach(knowledge::recordClaim);
     }
     reconcileAll();
     seeRivals();
@@ -385,7 +385,7 @@ final class Speaker {
   }
 
   private Claim told(Claim claim) {
-    return world.bug == Bug.LONELY_KING ? claim.doubted(false) : claim;
+    return world.bug == Bug.LONELY_KING ? claim.markedInDoubt(false) : claim;
   }
 
   private void tellCluster(List<Claim> claims) {
@@ -473,7 +473,7 @@ final class Speaker {
   }
 
   private void probe(IpAddress address) {
-    knowledge.asked(address);
+    knowledge.recordProbeStart(address);
     later(
         PROBE,
         () -> {
@@ -497,7 +497,9 @@ final class Speaker {
         others(
             peer -> {
               if (world.share(machine, peer) && peer.answers(address)) {
-                knowledge.seen(address, peer.name).ifPresent(claim -> onClaim(peer, claim, true));
+                knowledge
+                    .recordRival(address, peer.name)
+                    .ifPresent(claim -> onClaim(peer, claim, true));
               }
             });
       }

@@ -17,10 +17,7 @@ public record AddressHistory(String since, String from, String reason) {
 
   private static final AddressHistory UNKNOWN = new AddressHistory("", "", "");
 
-  /**
-   * Uses the allocator's record of the moves in its term, or else the creation time of the
-   * Service's status object.
-   */
+  /** Uses the allocator's record of moves, or else the age of the Service's status object. */
   public static AddressHistory of(
       String address, ServiceKey service, HeraldClient client, Speakers speakers)
       throws AccessException {

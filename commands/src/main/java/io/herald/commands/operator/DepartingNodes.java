@@ -44,13 +44,16 @@ public final class DepartingNodes {
   }
 
   /** Describes, for each node whose speaker is down, which nodes stand in for it. */
-  public static SortedMap<String, String> away(Speakers speakers) {
-    SortedMap<String, String> away = new TreeMap<>();
-    speakers.standIns().forEach((node, others) -> away.put(node, away(speakers, node, others)));
-    return away;
+  public static SortedMap<String, String> describeStandIns(Speakers speakers) {
+    SortedMap<String, String> descriptions = new TreeMap<>();
+    speakers
+        .standIns()
+        .forEach(
+            (node, others) -> descriptions.put(node, describeStandIns(speakers, node, others)));
+    return descriptions;
   }
 
-  private static String away(Speakers speakers, String node, Set<String> others) {
+  private static String describeStandIns(Speakers speakers, String node, Set<String> others) {
     List<Assignment> owned =
         speakers.plan().assignments().values().stream()
             .filter(planned -> planned.isOwnedBy(node))

@@ -210,7 +210,7 @@ public record Diagnosis(String cause, String message, String fix) {
       }
     }
     Map<String, Set<String>> announcers = speakers.announcers();
-    Map<String, String> away = DepartingNodes.away(speakers);
+    Map<String, String> away = DepartingNodes.describeStandIns(speakers);
     Plan plan = speakers.plan();
     Set<String> awayOwners = new TreeSet<>();
     List<String> unanswered = new ArrayList<>();

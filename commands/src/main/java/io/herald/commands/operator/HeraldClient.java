@@ -55,15 +55,15 @@ public final class HeraldClient implements AutoCloseable {
   private @Nullable Future<Documents> prefetched;
 
   /** The speakers' pods, if the search for the namespace has just listed them. */
-  private List<SpeakerPod> found;
+  private List<SpeakerPod> discoveredPods;
 
   private HeraldClient(Kubeconfig kubeconfig, ClusterAccess cluster, Optional<String> given)
       throws IOException {
     this.kubeconfig = kubeconfig;
     this.cluster = cluster;
     client = new SpeakerClient(cluster);
-    found = given.isPresent() ? List.of() : podsInAllNamespaces();
-    namespace = given.orElseGet(() -> namespaceOf(found));
+    discoveredPods = given.isPresent() ? List.of() : podsInAllNamespaces();
+    namespace = given.orElseGet(() -> namespaceOf(discoveredPods));
     threads = Executors.newFixedThreadPool(THREADS, task -> Threads.daemon("survey", task));
     scatterGather = new ScatterGather(threads, SpeakerClient.REQUEST_TIMEOUT, LINGER);
   }
@@ -88,8 +88,8 @@ public final class HeraldClient implements AutoCloseable {
         throw e;
       }
       List<SpeakerPod> pods = new ArrayList<>();
-      for (String usual : DEFAULT_NAMESPACES) {
-        pods.addAll(pods("/api/v1/namespaces/" + usual + "/pods"));
+      for (String candidateNamespace : DEFAULT_NAMESPACES) {
+        pods.addAll(pods("/api/v1/namespaces/" + candidateNamespace + "/pods"));
       }
       return pods;
     }
@@ -127,7 +127,7 @@ public final class HeraldClient implements AutoCloseable {
    */
   public String token() throws IOException {
     try {
-      if (found.isEmpty()) {
+      if (discoveredPods.isEmpty()) {
         pods();
       }
     } catch (AccessException e) {
@@ -146,8 +146,7 @@ public final class HeraldClient implements AutoCloseable {
   /**
    * Requests every speaker's state.
    *
-   * @throws IOException if the user lacks the permission, so that this is not mistaken for an
-   *     outage
+   * @throws IOException if the user lacks the permission, which must not look like an outage
    */
   public Speakers speakers() throws IOException {
     Speakers speakers = speakersEvenIfForbidden();
@@ -166,10 +165,10 @@ public final class HeraldClient implements AutoCloseable {
   /** Works like {@link #speakers}, but treats a forbidden request as no response. */
   Speakers speakersEvenIfForbidden() throws IOException {
     List<SpeakerPod> pods =
-        found.isEmpty()
+        discoveredPods.isEmpty()
             ? pods()
-            : found.stream().filter(pod -> pod.namespace().equals(namespace)).toList();
-    found = List.of();
+            : discoveredPods.stream().filter(pod -> pod.namespace().equals(namespace)).toList();
+    discoveredPods = List.of();
     Map<SpeakerPod, SpeakerView> views = scatterGather.ask(pods, this::view, SpeakerView::answers);
     return new Speakers(
         pods.stream()

@@ -48,7 +48,7 @@ public record NodeEligibility(String node, String may, String reason) {
         .all()
         .forEach(
             view -> problems.put(view.node(), view.answers() ? "" : "its speaker does not answer"));
-    problems.putAll(DepartingNodes.away(speakers));
+    problems.putAll(DepartingNodes.describeStandIns(speakers));
     problems.putAll(speakers.deadNodes());
     speakers.failedNodes().values().stream()
         .filter(failed -> service.ingress().stream().anyMatch(failed::affects))

@@ -23,10 +23,7 @@ public final class Rebalancer {
 
   private Rebalancer() {}
 
-  /**
-   * A move to another node. The addresses of a Service move together, and so do those of Services
-   * that share an address.
-   */
+  /** A move of addresses that belong together because they have Services in common. */
   public record Move(List<IpAddress> addresses, Set<ServiceKey> services, String from, String to) {}
 
   private record Group(
@@ -60,7 +57,8 @@ public final class Rebalancer {
    *
    * @param targets the eligible nodes for each address that has to move
    */
-  public static List<Move> away(String node, Plan plan, Map<IpAddress, Set<String>> targets) {
+  public static List<Move> movesOffNode(
+      String node, Plan plan, Map<IpAddress, Set<String>> targets) {
     List<Assignment> owned =
         plan.assignments().values().stream().filter(one -> one.isOwnedBy(node)).toList();
     Map<String, Integer> load = new HashMap<>();

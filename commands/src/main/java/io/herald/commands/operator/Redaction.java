@@ -21,7 +21,7 @@ import java.util.regex.Pattern;
  */
 public final class Redaction {
 
-  static final String LEFT_OUT = SecretText.LEFT_OUT;
+  static final String LEFT_OUT = SecretText.REDACTED;
 
   static final int MAX_OBJECT_CHARACTERS = 100_000;
 
@@ -97,11 +97,10 @@ public final class Redaction {
   /** Copies one object. */
   private final class Copy {
 
-    /** The number of characters that may still be copied. */
-    private int remaining;
+    private int remainingCharacters;
 
     Copy(int maxCharacters) {
-      remaining = maxCharacters;
+      remainingCharacters = maxCharacters;
     }
 
     /** Copies a map; {@code secret} means that the map's own field name indicates a secret. */
@@ -110,11 +109,11 @@ public final class Redaction {
       for (Map.Entry<?, ?> field : map.entrySet()) {
         String name = field.getKey().toString();
         Object value = field.getValue();
-        if (remaining <= 0) {
+        if (remainingCharacters <= 0) {
           fields.put("…", "too long");
           break;
         }
-        remaining -= name.length();
+        remainingCharacters -= name.length();
         if (name.equals("annotations") && value instanceof Map<?, ?> annotations) {
           fields.put(name, fields(ours(annotations), secret));
         } else if (name.equals("binaryData")) {
@@ -152,8 +151,8 @@ public final class Redaction {
     }
 
     private String shortened(String text) {
-      int kept = Math.min(text.length(), Math.max(0, remaining));
-      remaining -= text.length();
+      int kept = Math.min(text.length(), Math.max(0, remainingCharacters));
+      remainingCharacters -= text.length();
       return kept == text.length()
           ? text
           : text.substring(0, kept) + "… (%d characters)".formatted(text.length());
@@ -163,11 +162,11 @@ public final class Redaction {
       List<Object> items = new ArrayList<>();
       String before = "";
       for (Object item : list) {
-        if (remaining <= 0) {
+        if (remainingCharacters <= 0) {
           items.add("…");
           break;
         }
-        remaining--;
+        remainingCharacters--;
         if (name.equals("env")) {
           items.add(variable(item));
         } else if (COMMAND.contains(name) && item instanceof String word) {

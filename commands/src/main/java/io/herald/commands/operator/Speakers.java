@@ -25,10 +25,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-/**
- * The responses of all speakers, sorted by node. Fields that an older release does not report are
- * treated as absent.
- */
+/** The responses of all speakers, sorted by node. An older release may omit some fields. */
 public record Speakers(List<SpeakerView> all) {
 
   public Speakers {

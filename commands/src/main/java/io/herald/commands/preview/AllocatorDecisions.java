@@ -49,8 +49,8 @@ public final class AllocatorDecisions {
       Set.of("AdditionalAssignFailed", "ForeignAddressRefused");
 
   private final Facts facts;
-  private final AllocationSettings allocating;
-  private final PlacementSettings placing;
+  private final AllocationSettings allocationSettings;
+  private final PlacementSettings placementSettings;
   private final AllocationResult allocation;
   private final PlacementInput input;
   private final PlacementResult placement;
@@ -80,7 +80,7 @@ public final class AllocatorDecisions {
     this.facts = facts;
     PreviewSettings settings = facts.settings();
     AddressHolders holders = new AddressHolders(facts.snapshot().nodes(), facts.speakers());
-    allocating =
+    allocationSettings =
         new AllocationSettings(
             settings.loadBalancerClass(),
             NODE,
@@ -90,18 +90,18 @@ public final class AllocatorDecisions {
                         at -> at,
                         at ->
                             new Occupant(Optional.empty(), holders.of(at).stream().findFirst()))));
-    placing =
+    placementSettings =
         new PlacementSettings(
             settings.ignoreExcludeLabel(),
             settings.honourExcludeLabelStrictly(),
             PlacementSettings.DEFAULT_MAX_CANDIDATES,
             NODE);
-    allocation = Allocation.reconcile(facts.snapshot(), Ledger.EMPTY, allocating);
+    allocation = Allocation.reconcile(facts.snapshot(), Ledger.EMPTY, allocationSettings);
     Map<ServiceKey, List<IpAddress>> announced = allocation.announced();
     ClusterSnapshot observed = observed(facts);
     input = new PlacementInput(observed, announced, facts.speakers(), facts.plan(), Set.of());
-    placement = Placement.place(input, placing, new PlanVersion(1, 1));
-    routing = RoutingDecision.decide(observed, announced, facts.routers(), placing);
+    placement = Placement.place(input, placementSettings, new PlanVersion(1, 1));
+    routing = RoutingDecision.decide(observed, announced, facts.routers(), placementSettings);
     unannounced = Reasons.ofServices(placement.unannouncedServices(), routing);
     routed = routing.addresses().stream().map(RoutedAddress::address).collect(Collectors.toSet());
     events =
@@ -127,12 +127,12 @@ public final class AllocatorDecisions {
 
   /** Returns whether Herald allocates this Service's addresses. */
   public boolean isOurs(Service service) {
-    return Allocation.isOurs(service, allocating.loadBalancerClass());
+    return Allocation.isOurs(service, allocationSettings.loadBalancerClass());
   }
 
   /** Returns the addresses that Herald allocates to a Service. */
   public List<IpAddress> held(ServiceKey service) {
-    return allocation.held().getOrDefault(service, List.of());
+    return allocation.addressesByService().getOrDefault(service, List.of());
   }
 
   /** Returns the messages of the events that the allocator would publish for a Service. */
@@ -153,11 +153,10 @@ public final class AllocatorDecisions {
     return events.getOrDefault(service, List.of()).stream();
   }
 
-  /**
-   * Returns the Service with its announced addresses, which another controller may have assigned.
-   */
+  /** Returns the Service with its announced addresses, even those from another controller. */
   public Service asAnnounced(Service service) {
-    List<IpAddress> addresses = allocation.foreign().getOrDefault(service.key(), List.of());
+    List<IpAddress> addresses =
+        allocation.foreignAddresses().getOrDefault(service.key(), List.of());
     return isOurs(service) || addresses.isEmpty() ? service : service.withIngress(addresses);
   }
 
@@ -168,7 +167,7 @@ public final class AllocatorDecisions {
 
   /** Returns whether Herald announces an address that another controller assigned. */
   public boolean announcesForeign(ServiceKey service) {
-    return allocation.foreign().containsKey(service);
+    return allocation.foreignAddresses().containsKey(service);
   }
 
   /** Returns why a Service cannot get an address. */
@@ -197,17 +196,18 @@ public final class AllocatorDecisions {
 
   /** Returns for each pool whether it could serve the Service. */
   public List<PoolVerdict> pools(Service service) {
-    return Allocation.judgePools(service, facts.snapshot(), allocation.announced(), allocating);
+    return Allocation.judgePools(
+        service, facts.snapshot(), allocation.announced(), allocationSettings);
   }
 
   /** Returns the nodes that may not announce {@code address} at layer 2, with the reason. */
   public SortedMap<String, Refusal> refusals(IpAddress address) {
-    return Placement.refusals(input, placing, address);
+    return Placement.refusals(input, placementSettings, address);
   }
 
   /** Returns the best-ranked nodes for each address. */
   public SortedMap<IpAddress, Set<String>> fittest() {
-    return Placement.fittest(input, placing);
+    return Placement.fittest(input, placementSettings);
   }
 
   /** Returns the node that owns an address at layer 2. */

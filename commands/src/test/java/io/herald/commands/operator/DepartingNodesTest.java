@@ -28,7 +28,7 @@ class DepartingNodesTest {
   void speakerIsAway_saysWhoAnswersAndWhatCannotMove() {
     String state = PLAN.formatted(false) + ", \"standsInFor\": [\"n1\"]";
 
-    assertThat(DepartingNodes.away(new Scene().speaker("n2", state).asked()))
+    assertThat(DepartingNodes.describeStandIns(new Scene().speaker("n2", state).asked()))
         .containsOnlyKeys("n1")
         .hasValueSatisfying(
             new org.assertj.core.api.Condition<>(

@@ -19,11 +19,14 @@ import java.util.Set;
  * @param self this node's name
  * @param balancing false while a live speaker does not take part in spreading. That one may be the
  *     allocator, which would then leave the table stale
- * @param skipped the IP families for which each dead or failing node is skipped
- * @param verified the paths on which the allocator has verified this node at some time
+ * @param skippedFamilies the IP families for which each dead or failing node is skipped
+ * @param verifiedPaths the paths on which the allocator has verified this node at some time
  */
 public record LocalView(
-    String self, boolean balancing, Map<String, Set<IpFamily>> skipped, Set<Path> verified) {
+    String self,
+    boolean balancing,
+    Map<String, Set<IpFamily>> skippedFamilies,
+    Set<Path> verifiedPaths) {
   /** An interface of this node, for one IP family. */
   public record Path(String link, IpFamily family) {}
 
@@ -33,7 +36,7 @@ public record LocalView(
   }
 
   boolean skips(String node, IpFamily family) {
-    return skipped.getOrDefault(node, Set.of()).contains(family);
+    return skippedFamilies.getOrDefault(node, Set.of()).contains(family);
   }
 
   /**
@@ -42,15 +45,15 @@ public record LocalView(
    */
   public LocalView next(
       List<SpreadAddress> table, Map<String, SpeakerReport> reports, NodeView nodes) {
-    Map<String, Set<IpFamily>> skip = new HashMap<>(skipped);
+    Map<String, Set<IpFamily>> skip = new HashMap<>(skippedFamilies);
     skip.keySet().removeIf(node -> !reports.containsKey(node) || isBack(reports.get(node), nodes));
     nodes.failures().forEach((node, failure) -> skip.putIfAbsent(node, failure.families()));
     nodes.down().forEach(node -> skip.put(node, Set.of(IpFamily.values())));
-    Set<Path> paths = new HashSet<>(verified);
+    Set<Path> paths = new HashSet<>(verifiedPaths);
     for (SpreadAddress entry : table) {
       entry
           .backend(self)
-          .filter(Backend::verified)
+          .filter(Backend::pathVerified)
           .ifPresent(own -> paths.add(new Path(own.link(), entry.address().family())));
     }
     boolean allEnabled =

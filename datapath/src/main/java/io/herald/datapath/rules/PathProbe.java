@@ -44,18 +44,18 @@ public record PathProbe(String link, MacAddress via, IpAddress address, int port
     Map<Key, PathProbe> probes = new HashMap<>();
     for (SpreadAddress entry : table) {
       IpFamily family = entry.address().family();
-      if (entry.backends().stream().allMatch(Backend::verified)) {
+      if (entry.backends().stream().allMatch(Backend::pathVerified)) {
         continue;
       }
       List<Backend> ring =
           entry.backends().stream()
-              .filter(backend -> !view.skips(backend.node(), family) || !backend.verified())
+              .filter(backend -> !view.skips(backend.node(), family) || !backend.pathVerified())
               .toList();
       int position = ring.stream().map(Backend::node).toList().indexOf(view.self());
       for (int offset = -NEIGHBORS; position >= 0 && offset <= NEIGHBORS; offset++) {
         Backend own = ring.get(position);
         Backend peer = ring.get(Math.floorMod(position + offset, ring.size()));
-        if (!peer.equals(own) && !(peer.verified() && own.verified())) {
+        if (!peer.equals(own) && !(peer.pathVerified() && own.pathVerified())) {
           target(entry, peer, reports.get(peer.node()))
               .map(
                   via ->
@@ -82,7 +82,7 @@ public record PathProbe(String link, MacAddress via, IpAddress address, int port
     return Optional.ofNullable(report)
         .filter(
             known ->
-                peer.verified()
+                peer.pathVerified()
                     || known
                         .dataPath()
                         .filter(status -> status.installed().contains(entry.address()))

@@ -24,11 +24,15 @@ import java.util.stream.Stream;
  *
  * @param active whether new connections are passed to the bucket's owner
  * @param link this node's interface for the address
- * @param listed the bucket's owner and its former owners
- * @param others further nodes that may have connections; the first replaces a dead owner
+ * @param owners the bucket's owner and its former owners
+ * @param otherBackends further nodes that may have connections; the first replaces a dead owner
  */
 record Route(
-    IpFamily family, boolean active, String link, List<Backend> listed, List<Backend> others) {
+    IpFamily family,
+    boolean active,
+    String link,
+    List<Backend> owners,
+    List<Backend> otherBackends) {
   /** The most nodes that are asked for a TCP connection. */
   static final int MAX_RING = 10;
 
@@ -72,25 +76,26 @@ record Route(
         entry.backends().stream()
             .filter(backend -> backend.mayHaveConnections() && !nodes.contains(backend.node()))
             .collect(Collectors.partitioningBy(backend -> backend.share() == Share.ACTIVE));
-    List<Backend> others = new ArrayList<>(unlisted.get(true));
-    Collections.rotate(others, rotation);
-    others.addAll(unlisted.get(false));
+    List<Backend> otherBackends = new ArrayList<>(unlisted.get(true));
+    Collections.rotate(otherBackends, rotation);
+    otherBackends.addAll(unlisted.get(false));
     return new Route(
         entry.address().family(),
         entry.active(),
         link,
         nodes.stream().flatMap(node -> entry.backend(node).stream()).toList(),
-        others.stream().limit(MAX_RING).toList());
+        otherBackends.stream().limit(MAX_RING).toList());
   }
 
   Actions actions(LocalView view) {
     // On a path that may be blocked, only packets that would otherwise be reset are passed on.
-    boolean verified = view.verified().contains(new LocalView.Path(link, family));
+    boolean verified = view.verifiedPaths().contains(new LocalView.Path(link, family));
     Predicate<Backend> reachable =
         backend ->
             backend.node().equals(view.self())
-                || (backend.verified() && !view.skips(backend.node(), family));
-    List<Backend> all = Stream.concat(listed.stream(), others.stream()).filter(reachable).toList();
+                || (backend.pathVerified() && !view.skips(backend.node(), family));
+    List<Backend> all =
+        Stream.concat(owners.stream(), otherBackends.stream()).filter(reachable).toList();
     Optional<Backend> owner =
         all.stream().filter(backend -> backend.share() == Share.ACTIVE).findFirst();
     boolean balancing = active && view.balancing();
@@ -101,9 +106,9 @@ record Route(
         // One more hop allows for a node whose table has one more backend.
         search(Stream.concat(owner.stream(), all.stream()), view.self(), 1),
         // Every new UDP flow is searched for, so only the listed nodes are asked.
-        search(Stream.concat(owner.stream(), listed.stream().filter(reachable)), view.self(), 0)
+        search(Stream.concat(owner.stream(), owners.stream().filter(reachable)), view.self(), 0)
             .filter(search -> verified),
-        balancing && !listed.stream().allMatch(reachable));
+        balancing && !owners.stream().allMatch(reachable));
   }
 
   /**

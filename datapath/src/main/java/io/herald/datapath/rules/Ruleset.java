@@ -27,10 +27,7 @@ import org.jspecify.annotations.Nullable;
  * has failed, the object must be discarded. Not thread-safe.
  */
 public final class Ruleset {
-  /**
-   * The most addresses in one transaction. It bounds nft's memory, and the wait of an urgent
-   * change.
-   */
+  /** Limits the addresses per transaction, to bound nft's memory and urgent changes' delay. */
   static final int MAX_BATCH = 50;
 
   private static final String NETDEV = "netdev";
@@ -156,8 +153,8 @@ public final class Ruleset {
                   entry ->
                       new Loaded(
                           entry,
-                          target.own(entry).link(),
-                          Route.of(entry, target.own(entry).link())));
+                          target.localBackend(entry).link(),
+                          Route.of(entry, target.localBackend(entry).link())));
       load(elements, address, Optional.ofNullable(addresses.remove(address)), next, target.view());
       next.ifPresent(loaded -> addresses.put(address, loaded));
     }

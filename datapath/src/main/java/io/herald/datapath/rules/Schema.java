@@ -63,9 +63,7 @@ public record Schema(SortedMap<String, Integer> devices, Set<IpFamily> families,
       $ip daddr @served$v
       """;
 
-  /**
-   * An ICMP error is hashed by the packet that it quotes. UDP and fragments are hashed by client.
-   */
+  /** An ICMP error is hashed by its quoted packet. UDP and fragments are hashed by client. */
   private static final String HASH =
       """
       $ip saddr $prober goto probe$v
@@ -138,12 +136,12 @@ public record Schema(SortedMap<String, Integer> devices, Set<IpFamily> families,
 
   /** The nftables family of the table that searches for connections of an IP family. */
   static String tableFamily(IpFamily family) {
-    return words(family).get("ip");
+    return familyKeywords(family).get("ip");
   }
 
   /** The name of a set of the netdev table for an IP family. */
   public static String set(String name, IpFamily family) {
-    return name + words(family).get("v");
+    return name + familyKeywords(family).get("v");
   }
 
   /** The name of the set of the addresses that arrive on an interface. */
@@ -252,9 +250,7 @@ public record Schema(SortedMap<String, Integer> devices, Set<IpFamily> families,
             "meta priority & ff00:0 == " + routeId(0) + " goto spread");
   }
 
-  /**
-   * A route's number as a priority. The low bits are zero, so that no queue treats it specially.
-   */
+  /** Encodes a route's number as a priority. Its low bits are zero, so no queue favours it. */
   static String routeId(int number) {
     return Integer.toHexString(0x4800 + (number >> 12))
         + ":"
@@ -281,7 +277,7 @@ public record Schema(SortedMap<String, Integer> devices, Set<IpFamily> families,
   }
 
   private static String expand(String template, String table, IpFamily family) {
-    Map<String, String> values = new HashMap<>(words(family));
+    Map<String, String> values = new HashMap<>(familyKeywords(family));
     values.put("table", table);
     values.put("prober", PathProbe.source(family).toString());
     // Every node must compute the same hash, in every release.
@@ -291,7 +287,7 @@ public record Schema(SortedMap<String, Integer> devices, Set<IpFamily> families,
     return VARIABLE.matcher(template).replaceAll(name -> values.get(name.group(1)));
   }
 
-  private static Map<String, String> words(IpFamily family) {
+  private static Map<String, String> familyKeywords(IpFamily family) {
     return family == IpFamily.IPV4 ? IPV4 : IPV6;
   }
 }

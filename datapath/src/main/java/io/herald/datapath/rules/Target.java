@@ -65,12 +65,12 @@ public record Target(
   /** The addresses for which the table still lists this node as not verified. */
   public Set<IpAddress> unverified() {
     return addresses.values().stream()
-        .filter(entry -> !own(entry).verified())
+        .filter(entry -> !localBackend(entry).pathVerified())
         .map(SpreadAddress::address)
         .collect(Collectors.toSet());
   }
 
-  Backend own(SpreadAddress entry) {
+  Backend localBackend(SpreadAddress entry) {
     return entry.backend(view.self()).orElseThrow();
   }
 }

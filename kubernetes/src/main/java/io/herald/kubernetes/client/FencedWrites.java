@@ -60,9 +60,7 @@ public final class FencedWrites {
         timeout);
   }
 
-  /**
-   * Applies a merge patch (RFC 7396) to the status, and returns empty if the object was deleted.
-   */
+  /** Applies a merge patch (RFC 7396) to the status. Returns empty if the object is gone. */
   public Optional<JsonObject> patchStatus(String path, JsonObject patch)
       throws ApiException, FenceClosedException {
     return unlessGone("PATCH", path + "/status", patch);

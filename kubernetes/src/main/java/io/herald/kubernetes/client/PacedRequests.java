@@ -14,12 +14,12 @@ public final class PacedRequests {
 
   /** Waits until the next request may be sent, and returns the time for {@link #answered}. */
   public long next() throws InterruptedException {
-    TimeUnit.NANOSECONDS.sleep(pace.rest(System.nanoTime()).toNanos());
+    TimeUnit.NANOSECONDS.sleep(pace.requiredPause(System.nanoTime()).toNanos());
     return System.nanoTime();
   }
 
   public void answered(long begun) {
     long now = System.nanoTime();
-    pace.worked(begun, now - begun, now);
+    pace.recordPass(begun, now - begun, now);
   }
 }

@@ -44,7 +44,7 @@ public final class ActiveConfiguration {
   /** The longest delay of a removal, even if the sources keep changing. */
   static final Duration MAX_DEBOUNCE = Duration.ofSeconds(5);
 
-  private final ObjectRef expected;
+  private final ObjectRef expectedConfigMap;
   private final LongSupplier nanoTime;
   private final Consumer<Boolean> source;
   private final BooleanSupplier crdsRecreated;
@@ -54,8 +54,8 @@ public final class ActiveConfiguration {
   private List<ConfigurationProblem> errors = List.of();
   private List<ConfigurationProblem> warnings = List.of();
   private boolean fromResources;
-  private List<AddressPool> refused = List.of();
-  private Optional<Configuration> remaining = Optional.empty();
+  private List<AddressPool> rejectedPools = List.of();
+  private Optional<Configuration> remainingPools = Optional.empty();
 
   private @Nullable Pending pending;
   private @Nullable PendingWarnings pendingWarnings;
@@ -63,10 +63,10 @@ public final class ActiveConfiguration {
   /**
    * Starts without an active configuration.
    *
-   * @param expected the ConfigMap to name in the error if there is no configuration
+   * @param expectedConfigMap the ConfigMap to name in the error if there is no configuration
    */
-  public ActiveConfiguration(ObjectRef expected, LongSupplier nanoTime) {
-    this(expected, nanoTime, false, () -> false, unused -> {});
+  public ActiveConfiguration(ObjectRef expectedConfigMap, LongSupplier nanoTime) {
+    this(expectedConfigMap, nanoTime, false, () -> false, unused -> {});
   }
 
   /**
@@ -79,12 +79,12 @@ public final class ActiveConfiguration {
    * @param source receives {@code fromResources} for the next allocator when it changes
    */
   public ActiveConfiguration(
-      ObjectRef expected,
+      ObjectRef expectedConfigMap,
       LongSupplier nanoTime,
       boolean fromResources,
       BooleanSupplier crdsRecreated,
       Consumer<Boolean> source) {
-    this.expected = expected;
+    this.expectedConfigMap = expectedConfigMap;
     this.nanoTime = nanoTime;
     this.fromResources = fromResources;
     this.crdsRecreated = crdsRecreated;
@@ -110,8 +110,8 @@ public final class ActiveConfiguration {
   public PendingConfiguration pending() {
     Pending next = pending;
     return next == null || active.isEmpty()
-        ? new PendingConfiguration(remaining, false, refused)
-        : new PendingConfiguration(Optional.of(next.configuration), true, refused);
+        ? new PendingConfiguration(remainingPools, false, rejectedPools)
+        : new PendingConfiguration(Optional.of(next.configuration), true, rejectedPools);
   }
 
   public void onInput(ConfigurationInput input) {
@@ -123,8 +123,8 @@ public final class ActiveConfiguration {
       recordSource(false);
     }
     ParseResult reading = read(input);
-    refused = reading.refused();
-    remaining = reading.pools().isPresent() ? Optional.empty() : remaining(input);
+    rejectedPools = reading.rejectedPools();
+    remainingPools = reading.pools().isPresent() ? Optional.empty() : withoutDeletedPools(input);
     onErrors(reading.errors());
     if (fromResources && active.isPresent() && isBlankOfPools(input)) {
       recordSource(false);
@@ -144,7 +144,7 @@ public final class ActiveConfiguration {
     ParseResult reading =
         fromEmptiedResources(input)
             ? CustomResourceReader.read(input)
-            : ConfigurationReader.read(input, expected);
+            : ConfigurationReader.read(input, expectedConfigMap);
     return fromResources && active.isPresent() && ConfigurationReader.usesResources(input)
         ? withoutBlank(reading, input, active.get())
         : reading;
@@ -168,7 +168,7 @@ public final class ActiveConfiguration {
 
   private ConfigurationProblem crdDeleted(String kind) {
     return new ConfigurationProblem(
-        expected,
+        expectedConfigMap,
         "",
         "every %s was deleted together with its CRD".formatted(kind),
         "install Herald's custom resource definitions if they are missing, and create each %s again"
@@ -201,7 +201,7 @@ public final class ActiveConfiguration {
    * Returns the active pools without the deleted ones, for use while the new pools are invalid.
    * Services keep their addresses from a deleted pool, but no other Service gets one.
    */
-  private Optional<Configuration> remaining(ConfigurationInput input) {
+  private Optional<Configuration> withoutDeletedPools(ConfigurationInput input) {
     if (active.isEmpty() || (!fromResources && input.configMap().isPresent())) {
       return Optional.empty();
     }
@@ -247,8 +247,8 @@ public final class ActiveConfiguration {
     long first = pending == null ? now : pending.firstChange;
     // Wait longer for the last object of a kind: its CRD may be in the middle of being deleted, or
     // a backup may be being restored.
-    Duration quiet = isEmptied(next) ? MAX_DEBOUNCE : DEBOUNCE;
-    long due = Math.min(now + quiet.toNanos(), first + MAX_DEBOUNCE.toNanos());
+    Duration debounce = isEmptied(next) ? MAX_DEBOUNCE : DEBOUNCE;
+    long due = Math.min(now + debounce.toNanos(), first + MAX_DEBOUNCE.toNanos());
     return new Pending(next, resources, first, waits ? due : now);
   }
 

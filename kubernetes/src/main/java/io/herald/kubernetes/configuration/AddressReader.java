@@ -55,8 +55,8 @@ final class AddressReader {
   }
 
   private static String reason(String text, IllegalArgumentException e) {
-    String odd = Value.nonAsciiHint(text);
-    return quoted(text) + (odd.isEmpty() ? ": " + e.getMessage() : " is not a range" + odd);
+    String hint = Value.nonAsciiHint(text);
+    return quoted(text) + (hint.isEmpty() ? ": " + e.getMessage() : " is not a range" + hint);
   }
 
   /** Reports special addresses in an entry, and returns the part that can be allocated. */

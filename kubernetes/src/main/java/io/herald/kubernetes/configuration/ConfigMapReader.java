@@ -57,10 +57,10 @@ public final class ConfigMapReader {
   /** Works like {@link #read}, but keeps the order of the text. */
   static ParseResult readInOrder(ConfigMapSource source) {
     ConfigMapReader reader = new ConfigMapReader(source);
-    if (source.flaw().isPresent()) {
+    if (source.decodingError().isPresent()) {
       reader.problems.add(
           "binaryData." + ConfigMapSource.KEY,
-          source.flaw().get(),
+          source.decodingError().get(),
           "save the file as UTF-8 and create the ConfigMap again");
       return ParseResult.invalid(reader.problems.found());
     }

@@ -9,9 +9,10 @@ import java.util.Optional;
  * The v0.9 ConfigMap.
  *
  * @param text the value of its data key {@link #KEY}
- * @param flaw why that value cannot be decoded as text, if that is the case
+ * @param decodingError why that value cannot be decoded as text, if that is the case
  */
-public record ConfigMapSource(ObjectRef ref, Optional<String> text, Optional<String> flaw) {
+public record ConfigMapSource(
+    ObjectRef ref, Optional<String> text, Optional<String> decodingError) {
 
   public static final String KEY = "config";
 
@@ -38,6 +39,6 @@ public record ConfigMapSource(ObjectRef ref, Optional<String> text, Optional<Str
 
   /** Returns whether the key has a value, even one that cannot be decoded. */
   public boolean hasValue() {
-    return text.isPresent() || flaw.isPresent();
+    return text.isPresent() || decodingError.isPresent();
   }
 }

@@ -10,18 +10,18 @@ import java.util.Set;
  *
  * @param resources every custom resource of group {@code metallb.io}
  * @param nodeLabels the labels of each Node, by name; empty if the nodes are unknown
- * @param blank the kinds whose CRD is or was missing, and that have had no object since
+ * @param kindsWithoutCrd the kinds whose CRD is or was missing, and that have had no object since
  */
 public record ConfigurationInput(
     Optional<ConfigMapSource> configMap,
     List<ResourceSource> resources,
     Map<String, Map<String, String>> nodeLabels,
-    Set<String> blank) {
+    Set<String> kindsWithoutCrd) {
 
   public ConfigurationInput {
     resources = List.copyOf(resources);
     nodeLabels = Map.copyOf(nodeLabels);
-    blank = Set.copyOf(blank);
+    kindsWithoutCrd = Set.copyOf(kindsWithoutCrd);
   }
 
   /** Creates the input for a cluster that has all CRDs. */
@@ -34,7 +34,7 @@ public record ConfigurationInput(
 
   /** Returns whether the kind has no objects because its CRD is or was missing. */
   boolean isBlank(String kind) {
-    return blank.contains(kind);
+    return kindsWithoutCrd.contains(kind);
   }
 
   public List<ResourceSource> ofKind(String kind) {

@@ -61,12 +61,12 @@ public final class ConfigurationReader {
 
   /** Still validates the other objects: the pools may be in another file, or not created yet. */
   private static ParseResult withoutPools(ConfigurationInput input, ObjectRef expected) {
-    List<ConfigurationProblem> problems = new ArrayList<>(List.of(nothing(expected)));
+    List<ConfigurationProblem> problems = new ArrayList<>(List.of(noConfiguration(expected)));
     problems.addAll(CustomResourceReader.read(input).errors());
     return ParseResult.invalid(problems);
   }
 
-  private static ConfigurationProblem nothing(ObjectRef expected) {
+  private static ConfigurationProblem noConfiguration(ObjectRef expected) {
     return new ConfigurationProblem(
         expected,
         "",

@@ -17,34 +17,34 @@ import java.util.stream.Stream;
  * the pools, and a layer 2 error affects no other part. BGP is valid only if the pools are, because
  * its rules depend on them.
  *
- * @param refused the pools as far as they could be read, if one of them has an error
+ * @param rejectedPools the pools as far as they could be read, if one of them has an error
  * @param problems errors and warnings
  */
 public record ParseResult(
     Optional<List<AddressPool>> pools,
     Optional<List<L2Advertisement>> layer2,
     Optional<BgpConfiguration> bgp,
-    List<AddressPool> refused,
+    List<AddressPool> rejectedPools,
     List<ConfigurationProblem> problems) {
 
   /** A ConfigMap is one object, so it is valid as a whole or not at all. */
   private static final String CONFIG_MAP = "ConfigMap";
 
   public ParseResult {
-    refused = List.copyOf(refused);
+    rejectedPools = List.copyOf(rejectedPools);
     problems = List.copyOf(problems);
   }
 
   /** Leaves out the parts that have an error. */
   static ParseResult of(Configuration read, List<ConfigurationProblem> problems) {
-    Set<String> wrong =
+    Set<String> invalidObjects =
         problems.stream()
             .filter(ConfigurationProblem::isInvalidating)
             .map(problem -> problem.object().kind())
             .collect(Collectors.toSet());
-    boolean pools = Collections.disjoint(wrong, Set.of(CONFIG_MAP, "IPAddressPool"));
-    boolean layer2 = Collections.disjoint(wrong, Set.of(CONFIG_MAP, "L2Advertisement"));
-    boolean bgp = Set.of("L2Advertisement").containsAll(wrong);
+    boolean pools = Collections.disjoint(invalidObjects, Set.of(CONFIG_MAP, "IPAddressPool"));
+    boolean layer2 = Collections.disjoint(invalidObjects, Set.of(CONFIG_MAP, "L2Advertisement"));
+    boolean bgp = Set.of("L2Advertisement").containsAll(invalidObjects);
     return new ParseResult(
         Optional.of(read.pools()).filter(all -> pools),
         Optional.of(read.l2Advertisements()).filter(all -> layer2),
@@ -59,15 +59,15 @@ public record ParseResult(
   }
 
   ParseResult withProblems(List<ConfigurationProblem> others) {
-    return new ParseResult(pools, layer2, bgp, refused, others);
+    return new ParseResult(pools, layer2, bgp, rejectedPools, others);
   }
 
   ParseResult withoutLayer2(ConfigurationProblem why) {
-    return new ParseResult(pools, Optional.empty(), bgp, refused, and(why));
+    return new ParseResult(pools, Optional.empty(), bgp, rejectedPools, and(why));
   }
 
   ParseResult withoutBgp(ConfigurationProblem why) {
-    return new ParseResult(pools, layer2, Optional.empty(), refused, and(why));
+    return new ParseResult(pools, layer2, Optional.empty(), rejectedPools, and(why));
   }
 
   private List<ConfigurationProblem> and(ConfigurationProblem another) {

@@ -6,10 +6,7 @@ import io.herald.actors.snapshot.ObjectRef;
 import java.util.ArrayList;
 import java.util.List;
 
-/**
- * Collects the problems of one object: the first {@link #MAX_PROBLEMS} errors, and as many
- * warnings.
- */
+/** Collects an object's first {@link #MAX_PROBLEMS} errors, and as many warnings. */
 final class Problems {
 
   /** The number is limited because each problem may become an event. */

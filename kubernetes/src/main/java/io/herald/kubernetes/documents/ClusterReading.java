@@ -46,14 +46,14 @@ public final class ClusterReading {
    * @param snapshot the input for the allocator's decisions
    * @param announcers the node that announces each Service, where known
    */
-  public record Moment(ClusterSnapshot snapshot, Map<ServiceKey, String> announcers) {}
+  public record State(ClusterSnapshot snapshot, Map<ServiceKey, String> announcers) {}
 
   /**
    * Reads the next state.
    *
    * @throws DocumentException if a document is not a valid object of its kind
    */
-  public Moment read(Documents all) throws DocumentException {
+  public State read(Documents all) throws DocumentException {
     Documents documents = all.seenBy(namespace, configMap);
     StoredCluster stored = new StoredCluster();
     for (Document document : documents.all()) {
@@ -67,12 +67,12 @@ public final class ClusterReading {
         }
       }
     }
-    ClusterSnapshot snapshot = stored.snapshot(configuration, this::letTimePass);
-    return new Moment(NewServices.complete(snapshot, documents), announcers(documents));
+    ClusterSnapshot snapshot = stored.snapshot(configuration, this::advanceClock);
+    return new State(NewServices.complete(snapshot, documents), announcers(documents));
   }
 
   /** Advances the simulated clock, because removals are applied only after a delay. */
-  private void letTimePass() {
+  private void advanceClock() {
     now += Duration.ofMinutes(1).toNanos();
   }
 

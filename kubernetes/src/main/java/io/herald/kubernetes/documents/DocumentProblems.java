@@ -77,7 +77,7 @@ public final class DocumentProblems {
   /** Returns whether an API server would reject the document because of its structure. */
   static boolean isRefused(Document document) {
     return document.asWritten()
-        && (document.name().isEmpty() || !SchemaCheck.flaws(document).isEmpty());
+        && (document.name().isEmpty() || !SchemaCheck.violations(document).isEmpty());
   }
 
   private void check(Document document) {
@@ -91,7 +91,7 @@ public final class DocumentProblems {
       checkNamespace(document);
       checkKeys(document);
       if (document.asWritten()) {
-        ResourceLimits.flaws(document)
+        ResourceLimits.violations(document)
             .forEach(flaw -> add(document, flaw.field(), flaw.message(), flaw.fix()));
       }
     } else if (document.apiVersion().equals("v1") && !CORE.contains(kind)) {
@@ -104,7 +104,7 @@ public final class DocumentProblems {
       checkGroup(document, kind);
     }
     if (document.asWritten()) {
-      for (SchemaCheck.Flaw flaw : SchemaCheck.flaws(document)) {
+      for (SchemaCheck.Violation flaw : SchemaCheck.violations(document)) {
         add(document, flaw.field(), flaw.message(), flaw.fix());
       }
       checkName(document);
@@ -112,21 +112,21 @@ public final class DocumentProblems {
   }
 
   private void checkCoreKind(Document document, String kind) {
-    List<String> ours = CustomResourceReader.kinds();
-    Optional<String> meant =
-        Spelling.similar(kind, Stream.concat(CORE.stream(), ours.stream()).toList());
-    if (meant.filter(ours::contains).isPresent()) {
+    List<String> knownKinds = CustomResourceReader.kinds();
+    Optional<String> suggestion =
+        Spelling.similar(kind, Stream.concat(CORE.stream(), knownKinds.stream()).toList());
+    if (suggestion.filter(knownKinds::contains).isPresent()) {
       add(
           document,
           "apiVersion",
-          "is not that of " + meant.get(),
-          "give " + preferredVersion(meant.get()));
+          "is not that of " + suggestion.get(),
+          "give " + preferredVersion(suggestion.get()));
     } else {
       add(
           document,
           "kind",
           "\"" + kind + "\" is not a kind of v1",
-          meant.map("write "::concat).orElse("correct it, or give its apiVersion"));
+          suggestion.map("write "::concat).orElse("correct it, or give its apiVersion"));
     }
   }
 
@@ -136,12 +136,12 @@ public final class DocumentProblems {
     if (!group.equals(GROUP)
         && Spelling.similar(kind, CustomResourceReader.kinds()).isPresent()
         && Spelling.similar(group, List.of(GROUP)).isPresent()) {
-      String meant = Spelling.nearest(kind, CustomResourceReader.kinds());
+      String suggestion = Spelling.nearest(kind, CustomResourceReader.kinds());
       add(
           document,
           "apiVersion",
           "\"" + group + "\" is not an API group",
-          "write " + preferredVersion(meant));
+          "write " + preferredVersion(suggestion));
     }
   }
 

@@ -5,7 +5,7 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonPrimitive;
 import io.herald.actors.json.Json;
-import io.herald.kubernetes.documents.SchemaCheck.Flaw;
+import io.herald.kubernetes.documents.SchemaCheck.Violation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -57,14 +57,14 @@ final class ResourceLimits {
   private static final Set<String> WITHOUT_SPACES =
       Set.of("addresses", "dynamicASN", "peerAddress", "routerID", "sourceAddress");
 
-  private final List<Flaw> flaws = new ArrayList<>();
+  private final List<Violation> violations = new ArrayList<>();
 
   private ResourceLimits() {}
 
-  static List<Flaw> flaws(Document resource) {
+  static List<Violation> violations(Document resource) {
     ResourceLimits limits = new ResourceLimits();
     limits.check("spec", Json.child(resource.content(), "spec"), "spec");
-    return limits.flaws;
+    return limits.violations;
   }
 
   private void check(String name, JsonElement value, String path) {
@@ -74,8 +74,8 @@ final class ResourceLimits {
     } else if (value instanceof JsonArray list) {
       int max = MAX_ITEMS.getOrDefault(name, Integer.MAX_VALUE);
       if (list.size() > max) {
-        flaws.add(
-            new Flaw(
+        violations.add(
+            new Violation(
                 path,
                 "has %d items, and the API server accepts at most %d".formatted(list.size(), max),
                 "remove some, or split the object in two"));
@@ -93,18 +93,20 @@ final class ResourceLimits {
     int max = MAX_LENGTH.getOrDefault(name, Integer.MAX_VALUE);
     boolean isRange = name.equals("addresses") && text.matches("[^-\\t\\r\\n]+-[^\\t\\r\\n]+");
     if (length > max) {
-      flaws.add(
-          new Flaw(
+      violations.add(
+          new Violation(
               path,
               "has %d characters, and the API server accepts at most %d".formatted(length, max),
               "shorten it"));
     } else if (text.isBlank() && (DURATIONS.contains(name) || name.equals("dynamicASN"))) {
-      flaws.add(new Flaw(path, "is empty, which the API server rejects", "remove the field"));
+      violations.add(
+          new Violation(path, "is empty, which the API server rejects", "remove the field"));
     } else if (WITHOUT_SPACES.contains(name) && !isRange && !text.equals(text.strip())) {
-      flaws.add(new Flaw(path, "begins or ends with white space", "remove the white space"));
+      violations.add(
+          new Violation(path, "begins or ends with white space", "remove the white space"));
     } else if (DURATIONS.contains(name) && text.matches("\\+.*|.*[µμ].*")) {
-      flaws.add(
-          new Flaw(path, "has a + or a µ, which the API server rejects", "write it like 90s"));
+      violations.add(
+          new Violation(path, "has a + or a µ, which the API server rejects", "write it like 90s"));
     }
   }
 }

@@ -49,14 +49,14 @@ final class SchemaCheck {
       };
 
   /** A field that the API server would refuse. */
-  record Flaw(String field, String message, String fix) {}
+  record Violation(String field, String message, String fix) {}
 
-  private final List<Flaw> flaws = new ArrayList<>();
+  private final List<Violation> violations = new ArrayList<>();
 
   private SchemaCheck() {}
 
   /** Checks only the {@code metadata} of custom resources and of kinds that Herald ignores. */
-  static List<Flaw> flaws(Document document) {
+  static List<Violation> violations(Document document) {
     SchemaCheck form = new SchemaCheck();
     Class<?> model = MODELS.get(document.apiVersion() + " " + document.kind());
     if (model != null) {
@@ -64,7 +64,7 @@ final class SchemaCheck {
     } else if (document.content().has("metadata")) {
       form.check(document.content().get("metadata"), V1ObjectMeta.class, "metadata");
     }
-    return List.copyOf(form.flaws);
+    return List.copyOf(form.violations);
   }
 
   private void check(JsonElement value, Type type, String path) {
@@ -128,7 +128,8 @@ final class SchemaCheck {
         check(entry.getValue(), known.get(name), field);
       } else if (!field.startsWith("status")) {
         // Unknown status fields are allowed, because a newer API server may have written them.
-        flaws.add(new Flaw(field, "unknown key \"" + name + "\"", fix(name, known.keySet())));
+        violations.add(
+            new Violation(field, "unknown key \"" + name + "\"", fix(name, known.keySet())));
       }
     }
   }
@@ -148,7 +149,7 @@ final class SchemaCheck {
           value instanceof JsonPrimitive scalar
               ? scalar.toString()
               : value.isJsonArray() ? "a list" : "a map";
-      flaws.add(new Flaw(path, shown + " " + message, fix));
+      violations.add(new Violation(path, shown + " " + message, fix));
     }
   }
 }

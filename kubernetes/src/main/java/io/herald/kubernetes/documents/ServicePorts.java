@@ -5,7 +5,7 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonPrimitive;
 import io.herald.actors.json.Json;
-import io.herald.kubernetes.documents.SchemaCheck.Flaw;
+import io.herald.kubernetes.documents.SchemaCheck.Violation;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -20,13 +20,13 @@ final class ServicePorts {
   private static final int MAX_PORT = 65_535;
   private static final Set<String> PROTOCOLS = Set.of("", "TCP", "UDP", "SCTP");
 
-  private final List<Flaw> flaws = new ArrayList<>();
+  private final List<Violation> violations = new ArrayList<>();
   private final Set<String> names = new HashSet<>();
   private final Set<String> numbers = new HashSet<>();
 
   private ServicePorts() {}
 
-  static List<Flaw> flaws(JsonObject spec) {
+  static List<Violation> violations(JsonObject spec) {
     ServicePorts found = new ServicePorts();
     JsonElement given = spec.get("ports");
     if (given instanceof JsonArray ports && !ports.isEmpty()) {
@@ -39,7 +39,7 @@ final class ServicePorts {
     } else if ((given == null || given.isJsonNull() || given.isJsonArray()) && needsPorts(spec)) {
       found.add("spec.ports", "is missing", "list at least one port");
     }
-    return found.flaws;
+    return found.violations;
   }
 
   private static boolean needsPorts(JsonObject spec) {
@@ -97,6 +97,6 @@ final class ServicePorts {
   }
 
   private void add(String field, String message, String fix) {
-    flaws.add(new Flaw(field, message, fix));
+    violations.add(new Violation(field, message, fix));
   }
 }

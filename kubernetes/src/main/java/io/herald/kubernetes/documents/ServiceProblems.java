@@ -84,7 +84,7 @@ final class ServiceProblems {
 
   /** Applies the API server's rules to the fields that a load balancer depends on. */
   private void checkSpec(JsonObject spec) {
-    ServicePorts.flaws(spec).forEach(flaw -> error(flaw.field(), flaw.message(), flaw.fix()));
+    ServicePorts.violations(spec).forEach(flaw -> error(flaw.field(), flaw.message(), flaw.fix()));
     if (Set.of("", "ClusterIP", "NodePort", "ExternalName").contains(Json.text(spec, "type"))) {
       for (String field : FOR_LOAD_BALANCERS) {
         if (spec.get(field) instanceof JsonPrimitive || !Json.texts(spec, field).isEmpty()) {

@@ -47,11 +47,12 @@ public final class DeadEndpoints implements AutoCloseable {
    * The result of an attempt.
    *
    * @param withdrawn the pods that were marked as not ready
-   * @param kept the number of pods that were skipped because a Service depends on them
+   * @param skippedPods the number of pods that were skipped because a Service depends on them
    * @param problem why writes failed, or an empty string
    * @param retryable whether a retry may succeed
    */
-  public record Outcome(List<ObjectRef> withdrawn, int kept, String problem, boolean retryable) {}
+  public record Outcome(
+      List<ObjectRef> withdrawn, int skippedPods, String problem, boolean retryable) {}
 
   private final ApiConnection connection;
   private final String node;
@@ -73,10 +74,10 @@ public final class DeadEndpoints implements AutoCloseable {
 
   /** The node's serving pods, and the other nodes that serve their Services. */
   public final class Survey {
-    private final EndpointSurvey found;
+    private final EndpointSurvey endpointSurvey;
 
-    private Survey(EndpointSurvey found) {
-      this.found = found;
+    private Survey(EndpointSurvey endpointSurvey) {
+      this.endpointSurvey = endpointSurvey;
     }
 
     /**
@@ -89,30 +90,34 @@ public final class DeadEndpoints implements AutoCloseable {
      */
     public Outcome withdraw(
         Set<String> silent, Set<ServiceKey> announced, Collection<ObjectRef> before) {
-      List<ObjectRef> pods = found.expendable(silent, announced);
-      int kept = found.size() - pods.size();
+      List<ObjectRef> pods = endpointSurvey.expendable(silent, announced);
+      int skippedPods = endpointSurvey.size() - pods.size();
       if (pods.stream().anyMatch(before::contains)) {
-        return new Outcome(List.of(), kept, "its kubelet declares its pods ready again", false);
+        return new Outcome(
+            List.of(), skippedPods, "its kubelet declares its pods ready again", false);
       }
       PolicyCheck policyCheck = policyCheck(pods);
       if (!policyCheck.reason().isEmpty()) {
-        return new Outcome(List.of(), kept, policyCheck.reason(), policyCheck.retryable());
+        return new Outcome(List.of(), skippedPods, policyCheck.reason(), policyCheck.retryable());
       }
       if (!pods.isEmpty()) {
         try {
           Set<String> dead = new HashSet<>(silent);
           dead.addAll(lease.add(Instant.now()));
-          pods = found.expendable(dead, announced);
-          kept = found.size() - pods.size();
+          pods = endpointSurvey.expendable(dead, announced);
+          skippedPods = endpointSurvey.size() - pods.size();
         } catch (ApiException e) {
-          return new Outcome(List.of(), kept, ApiProblem.of(e).message(), true);
+          return new Outcome(List.of(), skippedPods, ApiProblem.of(e).message(), true);
         }
       }
       List<Write> writes = write(pods, pod -> ReadyPatch.withdraw(pod.uid(), Instant.now()));
       Optional<String> problem =
           writes.stream().map(Write::problem).filter(text -> !text.isEmpty()).findFirst();
       return new Outcome(
-          done(writes), kept, problem.orElse(""), writes.stream().anyMatch(Write::retryable));
+          done(writes),
+          skippedPods,
+          problem.orElse(""),
+          writes.stream().anyMatch(Write::retryable));
     }
   }
 
@@ -194,10 +199,7 @@ public final class DeadEndpoints implements AutoCloseable {
     return PolicyCheck.NONE;
   }
 
-  /**
-   * The result of one write. If it is not done and has no problem, the pod was deleted or already
-   * has the condition.
-   */
+  /** The result of one write. It is neither done nor failed if the pod is gone or up to date. */
   private record Write(ObjectRef pod, boolean done, String problem, boolean retryable) {}
 
   private List<Write> write(List<ObjectRef> pods, Function<ObjectRef, JsonObject> patch) {

@@ -41,7 +41,7 @@ final class EndpointSurvey {
   private final Set<ObjectRef> unready = new HashSet<>();
 
   /** The pods that a headless Service publishes under a DNS name of their own. */
-  private final Set<ObjectRef> named = new HashSet<>();
+  private final Set<ObjectRef> podsWithDnsName = new HashSet<>();
 
   private final Set<ServiceKey> headless = new HashSet<>();
 
@@ -80,7 +80,7 @@ final class EndpointSurvey {
     } else if (isServing) {
       pods.computeIfAbsent(pod(target), key -> new HashSet<>(4)).add(service);
       if (headless.contains(service) && !Json.text(endpoint, "hostname").isEmpty()) {
-        named.add(pod(target));
+        podsWithDnsName.add(pod(target));
       }
     } else {
       unready.add(pod(target));
@@ -128,7 +128,9 @@ final class EndpointSurvey {
    */
   List<ObjectRef> expendable(Set<String> silent, Set<ServiceKey> announced) {
     return proxied()
-        .filter(pod -> !named.contains(pod) || !Collections.disjoint(pods.get(pod), announced))
+        .filter(
+            pod ->
+                !podsWithDnsName.contains(pod) || !Collections.disjoint(pods.get(pod), announced))
         .filter(pod -> pods.get(pod).stream().allMatch(service -> isServed(service, silent)))
         .sorted(
             Comparator.<ObjectRef>comparingInt(pod -> rank(pods.get(pod), announced))

@@ -62,9 +62,9 @@ public final class KubernetesLease implements AllocatorLease {
   private volatile boolean finished;
 
   private volatile boolean contending;
-  private volatile @Nullable HeldTerm held;
+  private volatile @Nullable HeldTerm heldTerm;
   private volatile State state = State.IDLE;
-  private volatile String inherited = "";
+  private volatile String inheritedNote = "";
 
   /** Why the Lease cannot be held, or empty if there is no such problem. */
   private volatile String blocker = "";
@@ -125,12 +125,12 @@ public final class KubernetesLease implements AllocatorLease {
    * Returns how much longer the Lease is held without a renewal, or zero or less if it is not held.
    * No other process can acquire it until {@link LeaseSettings#margin} after that.
    */
-  public Duration left() {
+  public Duration remainingTime() {
     return Duration.ofNanos(nanosLeft());
   }
 
   private long nanosLeft() {
-    HeldTerm now = held;
+    HeldTerm now = heldTerm;
     return now == null ? 0 : now.until - System.nanoTime();
   }
 
@@ -140,8 +140,8 @@ public final class KubernetesLease implements AllocatorLease {
   }
 
   /** Returns the note that the previous holder {@linkplain #leave left}, which may be empty. */
-  public String inherited() {
-    return inherited;
+  public String inheritedNote() {
+    return inheritedNote;
   }
 
   /** Sets a note for the next holder. It is written with the next renewal. */
@@ -176,11 +176,11 @@ public final class KubernetesLease implements AllocatorLease {
       return;
     }
     try {
-      HeldTerm now = held;
+      HeldTerm now = heldTerm;
       pause(now == null ? tryToAcquire() : tryToRenew(now));
     } catch (RuntimeException | Error e) {
       // A failing listener or a malformed object must not stop the renewals silently.
-      if (held != null) {
+      if (heldTerm != null) {
         setBlocker("renewing the Lease failed: " + e, Duration.ZERO);
         lose("internal error: " + e);
       }
@@ -296,7 +296,7 @@ public final class KubernetesLease implements AllocatorLease {
   /** Records that the Lease is held, unless this instance has finished. */
   private synchronized boolean hold(HeldTerm gained) {
     if (!finished) {
-      held = gained;
+      heldTerm = gained;
       state = State.HELD;
     }
     return !finished;
@@ -304,9 +304,9 @@ public final class KubernetesLease implements AllocatorLease {
 
   /** Leaves the election for good, and returns the term that was held, if any. */
   private synchronized @Nullable HeldTerm finish() {
-    HeldTerm last = held;
+    HeldTerm last = heldTerm;
     finished = true;
-    held = null;
+    heldTerm = null;
     state = State.IDLE;
     return last;
   }
@@ -314,7 +314,7 @@ public final class KubernetesLease implements AllocatorLease {
   private void lose(String reason) {
     view = LeaseView.NONE;
     lastFailure = "";
-    HeldTerm now = held == null ? null : finish();
+    HeldTerm now = heldTerm == null ? null : finish();
     if (now != null) {
       LOG.atWarn()
           .addKeyValue("lease", lease)
@@ -334,14 +334,14 @@ public final class KubernetesLease implements AllocatorLease {
       record = found.orElseGet(lease::fresh);
       if (found.isEmpty()) {
         if (contending) {
-          take(lease::create);
+          acquire(lease::create);
         }
         return settings.renewInterval().toMillis();
       }
       highestTerm = Math.max(highestTerm, record.transitions());
       view = view.observe(record, System.nanoTime());
       if (nanosToWait() <= 0) {
-        take(next -> lease.replace(next, LeaseObject.TIMEOUT));
+        acquire(next -> lease.replace(next, LeaseObject.TIMEOUT));
         return settings.renewInterval().toMillis();
       }
       setState(State.HELD_BY_ANOTHER, "held by " + record.holder());
@@ -371,13 +371,13 @@ public final class KubernetesLease implements AllocatorLease {
     return millis - ThreadLocalRandom.current().nextLong(millis / 5 + 1);
   }
 
-  private void take(Write write) throws ApiException {
+  private void acquire(Write write) throws ApiException {
     long last = Math.max(highestTerm, record.transitions());
     long term = last < PlanVersion.LAST_TERM ? last + 1 : 1;
     long sent = System.nanoTime();
     record = write.send(record.takenBy(settings, term, Instant.now()));
     highestTerm = term;
-    inherited = record.note();
+    inheritedNote = record.note();
     view = LeaseView.NONE;
     HeldTerm taken = new HeldTerm(term, until(sent));
     if (taken.until - System.nanoTime() <= 0 || !hold(taken)) {

@@ -40,14 +40,14 @@ public final class ConfigurationStateWriter implements AutoCloseable {
   private final ApiConnection connection;
   private final String namespace;
   private final String node;
-  private final FencedWrites fenced;
+  private final FencedWrites fencedWrites;
   private final WriterLoop loop =
       new WriterLoop(
           "herald-config-state", Duration.ZERO, this::write, ConfigurationStateWriter::logFailure);
 
   private volatile boolean begins;
   private volatile @Nullable ConfigurationReport latest;
-  private volatile @Nullable Written written;
+  private volatile @Nullable Written lastWritten;
 
   /** The kinds that may have conditions. A previous allocator may have left some on any kind. */
   private Set<ResourceKind> withConditions = EnumSet.allOf(ResourceKind.class);
@@ -61,7 +61,7 @@ public final class ConfigurationStateWriter implements AutoCloseable {
     this.connection = connection;
     this.namespace = namespace;
     this.node = node;
-    this.fenced = new FencedWrites(connection, fence);
+    this.fencedWrites = new FencedWrites(connection, fence);
   }
 
   /**
@@ -93,7 +93,7 @@ public final class ConfigurationStateWriter implements AutoCloseable {
   }
 
   private boolean isWritten(ConfigurationReport report) {
-    Written last = written;
+    Written last = lastWritten;
     return last != null
         && last.report().equals(report)
         && System.nanoTime() - last.nanos() < RESYNC_INTERVAL.toNanos();
@@ -101,7 +101,7 @@ public final class ConfigurationStateWriter implements AutoCloseable {
 
   private void write() throws ApiException, FenceClosedException, InterruptedException {
     if (begins) {
-      var change = ConfigurationStates.begins(node, list(path()), Instant.now());
+      var change = ConfigurationStates.initialChange(node, list(path()), Instant.now());
       if (change.isPresent()) {
         send(change.get());
       }
@@ -119,7 +119,7 @@ public final class ConfigurationStateWriter implements AutoCloseable {
       send(change);
     }
     writeConditions(ObjectConditions.byObject(report.problems(), namespace));
-    written = new Written(report, System.nanoTime());
+    lastWritten = new Written(report, System.nanoTime());
   }
 
   /** Lists only kinds that have or had a condition, so a valid configuration costs nothing. */
@@ -158,7 +158,7 @@ public final class ConfigurationStateWriter implements AutoCloseable {
     String object = kind.kind() + " " + namespace + "/" + patch.name();
     loop.unlessRefused(
         object,
-        () -> fenced.patchStatus(kind.path(namespace) + "/" + patch.name(), patch.patch()),
+        () -> fencedWrites.patchStatus(kind.path(namespace) + "/" + patch.name(), patch.patch()),
         problem ->
             LOG.atWarn()
                 .addKeyValue("object", object)
@@ -185,12 +185,12 @@ public final class ConfigurationStateWriter implements AutoCloseable {
   private void send(Change change) throws ApiException, FenceClosedException {
     String path = path() + "/" + change.name();
     if (change instanceof Change.Create create) {
-      fenced.send("POST", path(), create.object(), ApiConnection.OBJECT);
-      fenced.patchStatus(path, create.patch());
+      fencedWrites.send("POST", path(), create.object(), ApiConnection.OBJECT);
+      fencedWrites.patchStatus(path, create.patch());
     } else if (change instanceof Change.Patch patch) {
-      fenced.patchStatus(path, patch.patch());
+      fencedWrites.patchStatus(path, patch.patch());
     } else {
-      fenced.delete(path);
+      fencedWrites.delete(path);
     }
   }
 

@@ -61,12 +61,12 @@ final class ConfigurationStates {
     List<Change> changes = new ArrayList<>();
     Map<String, Condition> controller = conditions(report, true);
     controller.put(ALLOCATING, allocating(node));
-    Map<String, Map<String, Condition>> wanted = new TreeMap<>(Map.of(CONTROLLER, controller));
+    Map<String, Map<String, Condition>> desired = new TreeMap<>(Map.of(CONTROLLER, controller));
     report.speakers().stream()
         .map(SPEAKER::concat)
         .filter(name -> name.length() <= MAX_NAME_LENGTH)
-        .forEach(name -> wanted.put(name, conditions(report, false)));
-    wanted.forEach(
+        .forEach(name -> desired.put(name, conditions(report, false)));
+    desired.forEach(
         (name, conditions) -> {
           JsonObject object = found.get(name);
           JsonObject before = object == null ? new JsonObject() : Json.child(object, "status");
@@ -102,7 +102,7 @@ final class ConfigurationStates {
    * Updates only the allocator's node, ahead of the first report, because an admission policy may
    * allow only that node to write the status of a Service.
    */
-  static Optional<Change> begins(String node, List<JsonObject> existing, Instant now) {
+  static Optional<Change> initialChange(String node, List<JsonObject> existing, Instant now) {
     return existing.stream()
         .filter(object -> name(object).equals(CONTROLLER))
         .map(object -> Json.child(object, "status"))

@@ -34,7 +34,7 @@ final class EventSeries {
   /** Takes a token from the object's bucket, and returns whether there was one. */
   boolean admit(Event event, long nanos) {
     Bucket bucket = buckets.computeIfAbsent(event.regarding().toString(), key -> new Bucket(nanos));
-    return bucket.take(nanos);
+    return bucket.tryTakeToken(nanos);
   }
 
   Optional<Series> find(Event event, long nanos) {
@@ -50,15 +50,15 @@ final class EventSeries {
 
   private static final class Bucket {
     private double tokens = BURST;
-    private long filled;
+    private long refilledAt;
 
     Bucket(long nanos) {
-      this.filled = nanos;
+      this.refilledAt = nanos;
     }
 
-    boolean take(long nanos) {
-      tokens = Math.min(BURST, tokens + (double) (nanos - filled) / REFILL.toNanos());
-      filled = nanos;
+    boolean tryTakeToken(long nanos) {
+      tokens = Math.min(BURST, tokens + (double) (nanos - refilledAt) / REFILL.toNanos());
+      refilledAt = nanos;
       if (tokens < 1) {
         return false;
       }

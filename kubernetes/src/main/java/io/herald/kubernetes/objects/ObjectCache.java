@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /** Caches the objects of one kind by name, from a watch and from our own writes. Thread-safe. */
 final class ObjectCache<V> implements Sink<Stored<String, V>> {
 
-  private final Runnable changed;
+  private final Runnable onChange;
   private final Map<String, Entry<V>> objects = new HashMap<>();
 
   /** The UIDs of recently deleted objects. A response to an earlier write may still arrive. */
@@ -37,16 +37,16 @@ final class ObjectCache<V> implements Sink<Stored<String, V>> {
   /**
    * A cached object.
    *
-   * @param seen the last resource version from the watch; may be empty
-   * @param awaited the version that was written but has not arrived from the watch; may be empty
+   * @param seenVersion the last resource version from the watch; may be empty
+   * @param awaitedVersion the written version that the watch has not shown yet; may be empty
    */
-  private record Entry<V>(V value, String seen, String awaited) {}
+  private record Entry<V>(V value, String seenVersion, String awaitedVersion) {}
 
   /**
-   * @param changed called after each change from the watch; must not block
+   * @param onChange called after each change from the watch; must not block
    */
-  ObjectCache(Runnable changed) {
-    this.changed = changed;
+  ObjectCache(Runnable onChange) {
+    this.onChange = onChange;
   }
 
   /** Returns empty until the objects have been listed, or while the CRD is missing. */
@@ -68,8 +68,8 @@ final class ObjectCache<V> implements Sink<Stored<String, V>> {
       return;
     }
     Entry<V> before = objects.get(name);
-    String seen = before == null ? "" : before.seen();
-    objects.put(name, new Entry<>(value, seen, seen.equals(version) ? "" : version));
+    String seenVersion = before == null ? "" : before.seenVersion();
+    objects.put(name, new Entry<>(value, seenVersion, seenVersion.equals(version) ? "" : version));
   }
 
   synchronized void deleted(String name) {
@@ -83,7 +83,7 @@ final class ObjectCache<V> implements Sink<Stored<String, V>> {
       all.forEach(this::observe);
       listed = true;
     }
-    changed.run();
+    onChange.run();
   }
 
   @Override
@@ -94,7 +94,7 @@ final class ObjectCache<V> implements Sink<Stored<String, V>> {
       different = !Objects.equals(value(before), value(observe(object)));
     }
     if (different) {
-      changed.run();
+      onChange.run();
     }
   }
 
@@ -103,10 +103,12 @@ final class ObjectCache<V> implements Sink<Stored<String, V>> {
     String version = object.version();
     Entry<V> before = objects.get(name);
     boolean older =
-        before != null && !before.awaited().isEmpty() && !before.awaited().equals(version);
+        before != null
+            && !before.awaitedVersion().isEmpty()
+            && !before.awaitedVersion().equals(version);
     Entry<V> next =
         older
-            ? new Entry<>(before.value(), version, before.awaited())
+            ? new Entry<>(before.value(), version, before.awaitedVersion())
             : new Entry<>(object.value(), version, "");
     objects.put(name, next);
     return next;
@@ -124,7 +126,7 @@ final class ObjectCache<V> implements Sink<Stored<String, V>> {
         deletedUids.add(object.uid());
       }
     }
-    changed.run();
+    onChange.run();
   }
 
   @Override

@@ -37,7 +37,7 @@ public final class ReportWriter implements AutoCloseable {
   private static final String GROUP = "/apis/metallb.io/v1beta1/namespaces/";
 
   private final String namespace;
-  private final FencedWrites fenced;
+  private final FencedWrites fencedWrites;
   private final WriterLoop loop =
       new WriterLoop("herald-report", DEBOUNCE, this::write, ReportWriter::logFailure);
 
@@ -48,13 +48,13 @@ public final class ReportWriter implements AutoCloseable {
 
   private final ObjectCache<PoolStatus> pools = new ObjectCache<>(loop::wake);
   private final List<ListWatch<?>> watches = new ArrayList<>();
-  private volatile @Nullable StatusReport newest;
+  private volatile @Nullable StatusReport latestReport;
 
   private record Statuses(ServiceStatusKind kind, ObjectCache<ServiceStatusObject> objects) {}
 
   public ReportWriter(ApiConnection connection, KubernetesSettings settings, Fence fence) {
     this.namespace = settings.namespace();
-    this.fenced = new FencedWrites(connection, fence);
+    this.fencedWrites = new FencedWrites(connection, fence);
     watches.add(watch(connection, settings, "ipaddresspools", PoolStatusObject::read, pools));
     for (Statuses each : statuses) {
       watches.add(
@@ -82,15 +82,15 @@ public final class ReportWriter implements AutoCloseable {
     if (loop.isClosed()) {
       return;
     }
-    if (newest == null) {
+    if (latestReport == null) {
       watches.forEach(ListWatch::start);
     }
-    newest = report;
+    latestReport = report;
     loop.wake();
   }
 
   private void write() throws ApiException, FenceClosedException, InterruptedException {
-    StatusReport report = newest;
+    StatusReport report = latestReport;
     if (report == null) {
       return;
     }
@@ -106,20 +106,23 @@ public final class ReportWriter implements AutoCloseable {
         statuses
             .objects()
             .all()
-            .map(objects -> ServiceStatusChange.between(wanted(statuses.kind(), report), objects))
+            .map(
+                objects ->
+                    ServiceStatusChange.between(desiredStatuses(statuses.kind(), report), objects))
             .orElse(List.of());
     for (ServiceStatusChange change : changes) {
-      if (newest != report || loop.isClosed()) {
+      if (latestReport != report || loop.isClosed()) {
         return;
       }
       unlessRefused(Map.entry(statuses.kind(), change), () -> write(statuses, change));
     }
   }
 
-  private static Set<ServiceStatus> wanted(ServiceStatusKind kind, StatusReport report) {
+  private static Set<ServiceStatus> desiredStatuses(ServiceStatusKind kind, StatusReport report) {
     return switch (kind) {
       case L2 -> report.announcements().stream().map(ServiceStatus::of).collect(Collectors.toSet());
-      case BGP -> report.routed().stream().map(ServiceStatus::of).collect(Collectors.toSet());
+      case BGP ->
+          report.bgpAnnouncements().stream().map(ServiceStatus::of).collect(Collectors.toSet());
     };
   }
 
@@ -135,7 +138,7 @@ public final class ReportWriter implements AutoCloseable {
   }
 
   private void write(String pool, PoolStatus status) throws ApiException, FenceClosedException {
-    fenced
+    fencedWrites
         .patchStatus(path("ipaddresspools") + "/" + pool, PoolStatusObject.patch(status))
         .ifPresentOrElse(answer -> pools.wrote(status, answer), () -> pools.deleted(pool));
   }
@@ -161,7 +164,7 @@ public final class ReportWriter implements AutoCloseable {
     } else if (change instanceof ServiceStatusChange.Patch patch) {
       patch(statuses, patch.name(), patch.status());
     } else if (change instanceof ServiceStatusChange.Delete delete) {
-      fenced.delete(path(statuses.kind().plural()) + "/" + delete.name());
+      fencedWrites.delete(path(statuses.kind().plural()) + "/" + delete.name());
       statuses.objects().deleted(delete.name());
     }
   }
@@ -169,7 +172,7 @@ public final class ReportWriter implements AutoCloseable {
   private void create(Statuses statuses, ServiceStatus status)
       throws ApiException, FenceClosedException {
     JsonObject created =
-        fenced.send(
+        fencedWrites.send(
             "POST",
             path(statuses.kind().plural()),
             ServiceStatusObject.create(statuses.kind(), status.subject(), namespace),
@@ -185,7 +188,7 @@ public final class ReportWriter implements AutoCloseable {
       throws ApiException, FenceClosedException {
     ServiceStatusObject written =
         new ServiceStatusObject(Optional.of(status.subject()), Optional.of(status));
-    fenced
+    fencedWrites
         .patchStatus(
             path(statuses.kind().plural()) + "/" + name,
             ServiceStatusObject.patch(statuses.kind(), status))
@@ -213,7 +216,7 @@ public final class ReportWriter implements AutoCloseable {
   public void close() {
     loop.close();
     synchronized (this) {
-      if (newest != null) {
+      if (latestReport != null) {
         watches.forEach(ListWatch::close);
       }
     }

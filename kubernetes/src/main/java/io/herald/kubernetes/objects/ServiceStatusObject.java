@@ -16,10 +16,10 @@ import java.util.stream.Stream;
 /**
  * A status object that says who announces a Service.
  *
- * @param labelled the Service and node in its labels; empty if one is missing
+ * @param labelSubject the Service and node in its labels; empty if one is missing
  * @param status empty while it is missing or incomplete
  */
-record ServiceStatusObject(Optional<Subject> labelled, Optional<ServiceStatus> status) {
+record ServiceStatusObject(Optional<Subject> labelSubject, Optional<ServiceStatus> status) {
 
   static final String NODE = "metallb.io/node";
   static final String SERVICE_NAME = "metallb.io/service-name";
@@ -54,7 +54,7 @@ record ServiceStatusObject(Optional<Subject> labelled, Optional<ServiceStatus> s
 
   /** Returns the Service and node from the status, or else from the labels. */
   Optional<Subject> subject() {
-    return status.map(ServiceStatus::subject).or(() -> labelled);
+    return status.map(ServiceStatus::subject).or(() -> labelSubject);
   }
 
   /** The server drops the status of a new object, so it is written separately. */

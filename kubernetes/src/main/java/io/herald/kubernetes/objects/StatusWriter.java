@@ -37,7 +37,7 @@ public final class StatusWriter implements AutoCloseable {
   private static final Duration CLOSE_TIMEOUT = Duration.ofMillis(500);
 
   private final ApiConnection connection;
-  private final FencedWrites fenced;
+  private final FencedWrites fencedWrites;
   private final ThreadPoolExecutor threads =
       Threads.pool("herald-status", MAX_IN_FLIGHT, Integer.MAX_VALUE);
 
@@ -45,7 +45,7 @@ public final class StatusWriter implements AutoCloseable {
 
   public StatusWriter(ApiConnection connection, Fence fence) {
     this.connection = connection;
-    this.fenced = new FencedWrites(connection, fence);
+    this.fencedWrites = new FencedWrites(connection, fence);
   }
 
   /** Queues the update. The stage completes on a thread of the writer. */
@@ -91,7 +91,7 @@ public final class StatusWriter implements AutoCloseable {
     String path =
         "/api/v1/namespaces/" + service.namespace() + "/services/" + service.name() + "/status";
     try {
-      JsonObject written = fenced.send("PATCH", path, patch, ApiConnection.STRATEGIC_PATCH);
+      JsonObject written = fencedWrites.send("PATCH", path, patch, ApiConnection.STRATEGIC_PATCH);
       return new StatusResult.Written(
           written.getAsJsonObject("metadata").get("resourceVersion").getAsString());
     } catch (FenceClosedException e) {

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * clock may be wrong or may jump, so it is used only until the first response. Thread-safe.
  */
 final class ServerClock {
-  private final InstantSource own;
+  private final InstantSource localClock;
   private final LongSupplier nanos;
   private volatile @Nullable Sample sample;
 
@@ -22,11 +22,10 @@ final class ServerClock {
   }
 
   /**
-   * @param own the local wall clock
    * @param nanos a monotonic clock, such as {@link System#nanoTime()}
    */
-  ServerClock(InstantSource own, LongSupplier nanos) {
-    this.own = own;
+  ServerClock(InstantSource localClock, LongSupplier nanos) {
+    this.localClock = localClock;
     this.nanos = nanos;
   }
 
@@ -38,7 +37,7 @@ final class ServerClock {
   Instant now() {
     var last = sample;
     return last == null
-        ? own.instant()
+        ? localClock.instant()
         : last.time().plus(Duration.ofNanos(nanos.getAsLong() - last.at()));
   }
 }

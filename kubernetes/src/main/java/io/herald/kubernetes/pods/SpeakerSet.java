@@ -48,10 +48,7 @@ public record SpeakerSet(ServiceAccount account, String namespace, String labelS
     return own.stream().noneMatch(found -> selects(pods, found)) || runsOnlyElsewhere(pods, own);
   }
 
-  /**
-   * Returns whether this node gets no speaker while another node does. Blocks for a few seconds at
-   * most.
-   */
+  /** Returns whether only other nodes get a speaker. Blocks for a few seconds at most. */
   public boolean runsOnlyElsewhere(String node) throws IOException {
     List<JsonObject> pods = pods(daemonSets().orElse(List.of()));
     return !pods.isEmpty() && runsOnlyElsewhere(pods, nodesNamed(node));

@@ -14,10 +14,7 @@ import java.util.Set;
 public enum StopReason {
   /** The pod is replaced, evicted or deleted. The node stays up and keeps its addresses. */
   POD_DELETED,
-  /**
-   * The node is or may be going down, or gets no speaker again, so other nodes must take over its
-   * addresses.
-   */
+  /** The node may be going down or gets no new speaker, so its addresses must move. */
   NODE_SHUTDOWN;
 
   /** These taints mark a node that is shutting down or out of service. */

@@ -89,9 +89,10 @@ public final class ClusterWatch implements AutoCloseable {
       long cpu = CpuThrottle.cpuTime();
       deliver();
       long ended = System.nanoTime();
-      pace.worked(begun, CpuThrottle.cpuTime() - cpu, ended);
+      pace.recordPass(begun, CpuThrottle.cpuTime() - cpu, ended);
       progress.markIdle();
-      Thread.sleep(Math.max(times.batchInterval().toMillis(), pace.rest(ended).toMillis()));
+      Thread.sleep(
+          Math.max(times.batchInterval().toMillis(), pace.requiredPause(ended).toMillis()));
     }
   }
 

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 final class EndpointsIndex {
 
   private final Map<ServiceKey, Map<ServiceKey, Slice>> slices = new HashMap<>();
-  private final Map<ServiceKey, Endpoints> gathered = new HashMap<>();
+  private final Map<ServiceKey, Endpoints> endpointsByService = new HashMap<>();
   private final Set<ServiceKey> stale = new HashSet<>();
   private boolean nodesChanged;
   private final Map<Long, String> nodes = new HashMap<>();
@@ -57,13 +57,13 @@ final class EndpointsIndex {
         Map<ServiceKey, Slice> parts = slices.getOrDefault(service, Map.of());
         if (parts.isEmpty()) {
           slices.remove(service);
-          gathered.remove(service);
+          endpointsByService.remove(service);
         } else {
-          gathered.put(service, gather(parts.values()));
+          endpointsByService.put(service, gather(parts.values()));
         }
       }
       stale.clear();
-      view = Map.copyOf(gathered);
+      view = Map.copyOf(endpointsByService);
     }
     return view;
   }
@@ -86,7 +86,7 @@ final class EndpointsIndex {
         ready.add(node);
         counts.merge(node, 1, Integer::sum);
       }
-      part.idle().resolve(nodes).forEach(node -> counts.putIfAbsent(node, 0));
+      part.notServing().resolve(nodes).forEach(node -> counts.putIfAbsent(node, 0));
     }
     counts.entrySet().removeIf(count -> count.getValue() <= 1 && serving.contains(count.getKey()));
     return new Endpoints(anyServing, serving, ready, counts);

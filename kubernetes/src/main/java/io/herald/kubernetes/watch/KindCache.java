@@ -8,10 +8,7 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Caches the objects of one kind. An update with an equal value is not reported as a change.
- * Guarded by the store's lock.
- */
+/** Caches the objects of one kind and reports only real changes. Guarded by the store's lock. */
 final class KindCache<K, V> implements Sink<Stored<K, V>> {
 
   private final Object lock;
@@ -27,10 +24,7 @@ final class KindCache<K, V> implements Sink<Stored<K, V>> {
   private boolean blank;
   private @Nullable Map<K, V> view;
 
-  /**
-   * Creates an empty cache; {@code onPresence} runs at the first sync and when the CRD is added or
-   * removed.
-   */
+  /** {@code onPresence} runs at the first sync and when the CRD is added or removed. */
   KindCache(Object lock, Listener<K, V> listener, Runnable onPresence) {
     this.lock = lock;
     this.listener = listener;

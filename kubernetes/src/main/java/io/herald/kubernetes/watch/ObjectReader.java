@@ -111,7 +111,7 @@ public final class ObjectReader {
 
   /** Applies a higher limit to nodes, because hardware discovery tools add hundreds of labels. */
   private static Map<String, String> nodeLabels(Map<String, String> all) {
-    Map<String, String> kept = Labels.kept(all, MAX_NODE_LABELS, MAX_NODE_LABEL_CHARACTERS);
+    Map<String, String> kept = Labels.bounded(all, MAX_NODE_LABELS, MAX_NODE_LABEL_CHARACTERS);
     if (kept == all) {
       return kept;
     }
@@ -172,7 +172,7 @@ public final class ObjectReader {
   }
 
   static Map<String, String> namespace(JsonObject object) {
-    return Labels.kept(labels(object));
+    return Labels.bounded(labels(object));
   }
 
   /** Reads the v0.9 configuration from a ConfigMap. */

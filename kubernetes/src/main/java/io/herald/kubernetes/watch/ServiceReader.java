@@ -104,7 +104,7 @@ final class ServiceReader {
         Json.text(metadata, "uid"),
         Json.text(metadata, "resourceVersion"),
         time(Json.text(metadata, "creationTimestamp")),
-        relevant ? Labels.kept(ObjectReader.labels(object)) : Map.of(),
+        relevant ? Labels.bounded(ObjectReader.labels(object)) : Map.of(),
         annotations,
         loadBalancer,
         nonEmpty(Json.text(spec, "loadBalancerClass")),
@@ -114,7 +114,7 @@ final class ServiceReader {
         policy(Json.text(spec, "ipFamilyPolicy")),
         families(spec),
         addresses(clusterIps(spec)),
-        shares ? ServicePort.kept(ports(spec)) : List.of(),
+        shares ? ServicePort.bounded(ports(spec)) : List.of(),
         shares && local ? Truncation.shorten(Json.map(spec, "selector")) : Map.of(),
         addresses,
         addresses.size() != entries.size()

@@ -9,14 +9,13 @@ import java.util.Optional;
  * @param service empty if the slice belongs to no Service
  * @param serving the nodes of the serving endpoints
  * @param ready the nodes of the ready endpoints
- * @param idle the nodes of the endpoints that are not serving
  */
 record Slice(
     Optional<ServiceKey> service,
     boolean anyServing,
     NodeNames serving,
     NodeNames ready,
-    NodeNames idle) {
+    NodeNames notServing) {
 
   /** Shares equal values to save memory, because there are thousands of slices. */
   Slice {

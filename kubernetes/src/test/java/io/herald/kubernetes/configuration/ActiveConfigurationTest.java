@@ -261,7 +261,7 @@ class ActiveConfigurationTest {
     state.onInput(input(null, List.of(pool("a", "10.0.1.0/31")), List.of(announcesAll())));
 
     assertThat(ranges(state.active())).containsExactly("10.0.0.0-10.0.0.1");
-    assertThat(state.pending().soon()).isTrue();
+    assertThat(state.pending().activatesSoon()).isTrue();
     assertThat(ranges(state.pending().successor())).containsExactly("10.0.1.0-10.0.1.1");
 
     pass(ActiveConfiguration.DEBOUNCE);
@@ -276,7 +276,7 @@ class ActiveConfigurationTest {
     state.onInput(input(null, List.of(), List.of()));
     pass(Duration.ofMinutes(1));
 
-    assertThat(state.pending().soon()).isFalse();
+    assertThat(state.pending().activatesSoon()).isFalse();
     assertThat(ranges(state.pending().successor())).isEmpty();
   }
 
@@ -304,7 +304,7 @@ class ActiveConfigurationTest {
             List.of()));
 
     assertThat(state.pending().successor()).isEmpty();
-    assertThat(state.pending().refused())
+    assertThat(state.pending().rejectedPools())
         .extracting(AddressPool::name)
         .containsExactly("a", "b", "c");
   }

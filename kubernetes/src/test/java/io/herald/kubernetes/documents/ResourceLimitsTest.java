@@ -68,7 +68,7 @@ class ResourceLimitsTest {
 
   private void assertLimit(String path, JsonElement atLimit, JsonElement beyond) throws Exception {
     limits++;
-    assertThat(ResourceLimits.flaws(document(atLimit))).as(path).isEmpty();
+    assertThat(ResourceLimits.violations(document(atLimit))).as(path).isEmpty();
     Documents documents = Documents.of(List.of(document(beyond)));
     List<ConfigurationProblem> problems =
         new ArrayList<>(DocumentProblems.of(documents, NAMESPACE, "config"));

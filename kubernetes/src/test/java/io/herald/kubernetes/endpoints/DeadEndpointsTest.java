@@ -88,7 +88,7 @@ class DeadEndpointsTest {
     Outcome outcome =
         endpoints.survey().withdraw(SILENT, Set.of(new ServiceKey("default", "web")), List.of());
     assertThat(outcome.withdrawn()).extracting(ObjectRef::name).containsExactly("a", "c");
-    assertThat(outcome.kept()).isEqualTo(1);
+    assertThat(outcome.skippedPods()).isEqualTo(1);
     assertThat(outcome.problem()).isEmpty();
     assertThat(writes())
         .extracting(Request::path)

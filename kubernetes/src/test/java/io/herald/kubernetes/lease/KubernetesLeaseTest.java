@@ -141,7 +141,7 @@ class KubernetesLeaseTest {
     RecordingLeaseListener hears = contend(next);
     await().until(next::isHeld);
     assertThat(hears.terms).containsExactly(51L);
-    assertThat(next.inherited()).isEqualTo("a word");
+    assertThat(next.inheritedNote()).isEqualTo("a word");
   }
 
   /** Somebody may write any number there; the greatest has no successor that the API would take. */
@@ -162,19 +162,19 @@ class KubernetesLeaseTest {
     KubernetesLease first = lease("node-a");
     contend(first);
     await().until(first::isHeld);
-    assertThat(first.inherited()).isEmpty();
+    assertThat(first.inheritedNote()).isEmpty();
     first.leave("a word");
     await().until(() -> server.get(PATH).toString().contains("a word"));
     first.close();
     KubernetesLease second = lease("node-b");
     contend(second);
     await().until(second::isHeld);
-    assertThat(second.inherited()).isEqualTo("a word");
+    assertThat(second.inheritedNote()).isEqualTo("a word");
     second.close();
     KubernetesLease third = lease("node-c");
     contend(third);
     await().until(third::isHeld);
-    assertThat(third.inherited()).as("who leaves none passes it on").isEqualTo("a word");
+    assertThat(third.inheritedNote()).as("who leaves none passes it on").isEqualTo("a word");
   }
 
   @Test
@@ -268,7 +268,7 @@ class KubernetesLeaseTest {
     assertThat(hears.terms).hasSize(1);
     assertThat(hears.losses).isEmpty();
     assertThat(text("leaseTransitions")).isEqualTo(hears.terms.get(0).toString());
-    assertThat(lease.left()).as("its fence stays closed").isEqualTo(Duration.ZERO);
+    assertThat(lease.remainingTime()).as("its fence stays closed").isEqualTo(Duration.ZERO);
     assertThat(lease.isContending()).isTrue();
   }
 

@@ -61,7 +61,7 @@ class KnownWatchBugsTest {
         .satisfies(
             contents -> {
               assertThat(contents.inputChanged()).isTrue();
-              assertThat(contents.input().blank()).isEmpty();
+              assertThat(contents.input().kindsWithoutCrd()).isEmpty();
             });
     pools.absent();
     assertThat(somethingChanged()).isTrue();
@@ -69,7 +69,7 @@ class KnownWatchBugsTest {
         .satisfies(
             contents -> {
               assertThat(contents.inputChanged()).isTrue();
-              assertThat(contents.input().blank()).containsExactly("IPAddressPool");
+              assertThat(contents.input().kindsWithoutCrd()).containsExactly("IPAddressPool");
             });
     pools.absent();
     pools.absent();
@@ -78,12 +78,12 @@ class KnownWatchBugsTest {
     assertThat(somethingChanged()).as("nothing new").isFalse();
 
     pools.replaceAll(List.of());
-    assertThat(store.take().input().blank())
+    assertThat(store.take().input().kindsWithoutCrd())
         .as("the kind is there again, and nobody has deleted a pool")
         .containsExactly("IPAddressPool");
     pools.put(pool);
     pools.remove(pool);
-    assertThat(store.take().input().blank()).as("somebody has").isEmpty();
+    assertThat(store.take().input().kindsWithoutCrd()).as("somebody has").isEmpty();
   }
 
   // Endless or needless reprocessing.

@@ -143,8 +143,8 @@ public final class Controllers implements AutoCloseable {
       worker.schedule(this::wake, 500, TimeUnit.MILLISECONDS);
     } finally {
       long ended = System.nanoTime();
-      pace.worked(begun, ended - begun, ended);
-      restUntil = ended + pace.rest(ended).toNanos();
+      pace.recordPass(begun, ended - begun, ended);
+      restUntil = ended + pace.requiredPause(ended).toNanos();
     }
   }
 

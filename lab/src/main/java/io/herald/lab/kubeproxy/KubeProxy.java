@@ -117,8 +117,8 @@ public final class KubeProxy implements AutoCloseable {
       }
     } finally {
       long ended = System.nanoTime();
-      pace.worked(begun, ended - begun, ended);
-      restUntil = ended + pace.rest(ended).toNanos();
+      pace.recordPass(begun, ended - begun, ended);
+      restUntil = ended + pace.requiredPause(ended).toNanos();
     }
   }
 
