@@ -41,7 +41,11 @@ class LinkChangesIT {
         .pollInterval(Duration.ofMillis(5))
         .until(() -> lan.nodeA.ask("links").contains("carrier=false"));
     System.out.println("carrier loss seen after ms: " + (System.nanoTime() - cut) / 1_000_000);
-    assertThat(lan.nodeA.events()).anyMatch(e -> e.startsWith("links") && e.contains("carrier=f"));
+    await()
+        .untilAsserted(
+            () ->
+                assertThat(lan.nodeA.events())
+                    .anyMatch(e -> e.startsWith("links") && e.contains("carrier=f")));
     lan.nodeB().ask("announce " + V4);
     await().until(() -> lan.client.neighbour(V4).contains(Lan.MAC_B));
     lan.nodeB().ask("withdraw " + V4);

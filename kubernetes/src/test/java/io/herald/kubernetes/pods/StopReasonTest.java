@@ -15,15 +15,15 @@ class StopReasonTest {
       quoteCharacter = '`',
       textBlock =
           """
-          node deleted         | []                                | [{"metadata": {"deletionTimestamp": "t"}}]     | NODE_ENDS
-          cordoned             | [{"spec": {"unschedulable": true}}] | [{"metadata": {"deletionTimestamp": "t"}}]   | NODE_ENDS
-          out of service       | [{"spec": {"taints": [{"key": "node.kubernetes.io/out-of-service"}]}}] | [{"metadata": {"deletionTimestamp": "t"}}] | NODE_ENDS
-          shut down            | [{"spec": {"taints": [{"key": "node.cloudprovider.kubernetes.io/shutdown"}]}}] | [{"metadata": {"deletionTimestamp": "t"}}] | NODE_ENDS
-          another taint        | [{"spec": {"taints": [{"key": "mine"}]}}] | [{"metadata": {"deletionTimestamp": "t"}}] | POD_ENDS
-          replaced             | [{"spec": {}}]                    | [{"metadata": {"deletionTimestamp": "t"}}]     | POD_ENDS
-          uncordoned           | [{"spec": {"unschedulable": false}}] | [{"metadata": {"deletionTimestamp": "t"}}]  | POD_ENDS
-          the kubelet's doing  | [{"spec": {}}]                    | [{"metadata": {}}]                             | NODE_ENDS
-          no pod of a speaker  | [{}]                              | []                                             | NODE_ENDS
+          node deleted         | []                                | [{"metadata": {"deletionTimestamp": "t"}}]     | NODE_SHUTDOWN
+          cordoned             | [{"spec": {"unschedulable": true}}] | [{"metadata": {"deletionTimestamp": "t"}}]   | NODE_SHUTDOWN
+          out of service       | [{"spec": {"taints": [{"key": "node.kubernetes.io/out-of-service"}]}}] | [{"metadata": {"deletionTimestamp": "t"}}] | NODE_SHUTDOWN
+          shut down            | [{"spec": {"taints": [{"key": "node.cloudprovider.kubernetes.io/shutdown"}]}}] | [{"metadata": {"deletionTimestamp": "t"}}] | NODE_SHUTDOWN
+          another taint        | [{"spec": {"taints": [{"key": "mine"}]}}] | [{"metadata": {"deletionTimestamp": "t"}}] | POD_DELETED
+          replaced             | [{"spec": {}}]                    | [{"metadata": {"deletionTimestamp": "t"}}]     | POD_DELETED
+          uncordoned           | [{"spec": {"unschedulable": false}}] | [{"metadata": {"deletionTimestamp": "t"}}]  | POD_DELETED
+          the kubelet's doing  | [{"spec": {}}]                    | [{"metadata": {}}]                             | NODE_SHUTDOWN
+          no pod of a speaker  | [{}]                              | []                                             | NODE_SHUTDOWN
           """)
   void reason_byWhatTheApiSaysOfNodeAndPods(
       String what, String nodes, String pods, StopReason expected) {
