@@ -58,7 +58,8 @@ class ReturningNodeTest {
     awaitReady();
     throttle(Blackhole.getInstance());
     awaitMembers(2, 0, 1);
-    start(4);
+    // The newcomer does not discover the node that is cut off, whose HTTP port still answers.
+    speakers.add(new SpeakerThread(network.settings(settings(4), 4, 1, 2, 4)));
     awaitMembers(3, 0, 1, 3);
     // Meanwhile the three prune what the member that is gone has written.
     await().during(SETTLED).atMost(LONG).until(() -> !Members.all(system(0)).contains("127.0.0.3"));
