@@ -3,7 +3,7 @@ package io.herald.datapath;
 import io.herald.actors.net.IpAddress;
 import io.herald.actors.net.IpFamily;
 import io.herald.actors.net.MacAddress;
-import io.herald.actors.spread.DataPathStatus;
+import io.herald.actors.plan.DataPathStatus;
 import io.herald.datapath.rules.Schema;
 import java.io.IOException;
 import java.io.InputStream;

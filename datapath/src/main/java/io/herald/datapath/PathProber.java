@@ -1,7 +1,7 @@
 package io.herald.datapath;
 
 import io.herald.actors.net.IpFamily;
-import io.herald.actors.spread.DataPathStatus;
+import io.herald.actors.plan.DataPathStatus;
 import io.herald.datapath.rules.PathProbe;
 import io.herald.datapath.rules.Ruleset;
 import java.io.IOException;

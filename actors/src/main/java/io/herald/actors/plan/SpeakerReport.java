@@ -2,7 +2,6 @@ package io.herald.actors.plan;
 
 import io.herald.actors.net.Link;
 import io.herald.actors.snapshot.NodeFailure;
-import io.herald.actors.spread.DataPathStatus;
 import java.util.List;
 import java.util.Optional;
 

@@ -36,7 +36,7 @@ final class SpreadConnections implements AutoCloseable {
   private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(60);
 
   private static final Pattern CLIENT_PORT =
-      Pattern.compile("ESTABLISHED src=\\S+ dst=\\S+ sport=(\\d+)");
+      Pattern.compile("(?m)^tcp .*? src=\\S+ dst=\\S+ sport=(\\d+)");
 
   private final Look look;
   private final Map<Socket, String> nodes = new LinkedHashMap<>();
@@ -68,7 +68,7 @@ final class SpreadConnections implements AutoCloseable {
     return held;
   }
 
-  /** The conntrack table of each node tells which connections it has. */
+  /** The conntrack table of each node tells which connections it has. A listing can miss one. */
   private void connect(String address) {
     Map<Integer, Socket> byPort = new HashMap<>();
     look.cluster()
@@ -121,7 +121,9 @@ final class SpreadConnections implements AutoCloseable {
             .map(hit -> look.cluster().nodes().get(hit.node()).name())
             .collect(Collectors.toSet());
     List<Socket> expected =
-        nodes.keySet().stream().filter(socket -> !failed.contains(nodes.get(socket))).toList();
+        nodes.keySet().stream()
+            .filter(socket -> !nodes.get(socket).isEmpty() && !failed.contains(nodes.get(socket)))
+            .toList();
     expected.forEach(socket -> send(socket, "\r\n"));
     long deadline = System.nanoTime() + ANSWER_TIMEOUT.toNanos();
     Map<String, List<String>> errors = new TreeMap<>();

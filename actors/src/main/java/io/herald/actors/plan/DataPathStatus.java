@@ -1,4 +1,4 @@
-package io.herald.actors.spread;
+package io.herald.actors.plan;
 
 import io.herald.actors.net.IpAddress;
 import io.herald.actors.net.IpFamily;
