@@ -1,7 +1,4 @@
-/**
- * Spreading an address over several nodes: the table that the allocator writes, and what speakers
- * report.
- */
+/** Spreading an address over several nodes: the table that the allocator writes. */
 @NullMarked
 package io.herald.actors.spread;
 

@@ -74,11 +74,22 @@ enum Trouble {
   }
 
   /**
-   * Whether it keeps packets from reaching the pods on the node that it hits, or stops those pods.
+   * Whether it keeps packets from reaching the pods on the node that it hits, or stops those pods
+   * or removes their endpoints.
    */
   boolean cutsItsNode() {
     return isNodeFailure()
-        || EnumSet.of(POWER, CABLE, SILENCE, DEAF, MUTE, LOSS, CONGESTION, SPLIT, STANDSTILL)
+        || EnumSet.of(
+                POWER,
+                CABLE,
+                SILENCE,
+                DEAF,
+                MUTE,
+                LOSS,
+                CONGESTION,
+                SPLIT,
+                STANDSTILL,
+                NODE_DELETED)
             .contains(this);
   }
 
