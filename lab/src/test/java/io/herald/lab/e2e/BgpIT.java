@@ -1,6 +1,7 @@
 package io.herald.lab.e2e;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.herald.actors.testing.NeedsRoot;
 import io.herald.lab.Checkout;
@@ -82,6 +83,8 @@ class BgpIT {
   void service_isReachedThroughTheRouter_overBothFamilies_byEveryNode() {
     await(nodes, routed.frr(), routed.bird());
     for (var address : addresses) {
+      // The routes can arrive before the nodes have their rules.
+      new Expectations(lab, WAIT_TIMEOUT).awaitPage(address, Cluster.PORT);
       var result = asked(address, Duration.ofSeconds(1));
       assertThat(result.answered()).as("answers from %s", address).isGreaterThan(50);
       assertThat(result.lost()).as("requests lost at %s", address).isZero();
