@@ -121,11 +121,12 @@ class RightsIT {
                 condition.formatted("Ready", "False", reason),
                 condition.formatted("ContainersReady", containers, "Test"),
                 condition.formatted("example.com/gate", gate, "Test"))));
+    // kubectl reads the status first, which a speaker may not do. The policy applies to any group.
     var asSpeaker =
         patch.formatted(condition.formatted("Ready", "True", ""))
             + " --as="
             + SPEAKER
-            + " --as-user-extra=authentication.kubernetes.io/node-name=other";
+            + " --as-group=system:masters --as-user-extra=authentication.kubernetes.io/node-name=other";
     return herald.cluster().kubectl(asSpeaker.split(" "));
   }
 
