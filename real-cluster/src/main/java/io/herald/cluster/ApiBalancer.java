@@ -4,7 +4,6 @@ import io.herald.lab.apiserver.net.Gate;
 import io.herald.lab.apiserver.net.Relay;
 import io.herald.lab.network.Namespace;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.time.Duration;
@@ -24,6 +23,7 @@ final class ApiBalancer implements AutoCloseable {
   private final List<InetSocketAddress> servers;
   private InetSocketAddress server;
   private Relay relay;
+  private volatile boolean relayIsClosed;
   private volatile boolean closed;
 
   private ApiBalancer(InetSocketAddress address, List<InetSocketAddress> servers)
@@ -50,7 +50,7 @@ final class ApiBalancer implements AutoCloseable {
 
   private void checkUntilClosed() {
     while (!closed) {
-      if (!accepts(server)) {
+      if (relayIsClosed || !accepts(server)) {
         servers.stream()
             .filter(other -> !other.equals(server))
             .filter(ApiBalancer::accepts)
@@ -76,8 +76,11 @@ final class ApiBalancer implements AutoCloseable {
         relay.close();
         relay = Relay.start(address, next, new Gate());
         server = next;
+        relayIsClosed = false;
       } catch (IOException e) {
-        throw new UncheckedIOException(e);
+        // The port stays in use until the old relay's thread has woken up. The next check tries
+        // again.
+        relayIsClosed = true;
       }
     }
   }

@@ -1,5 +1,6 @@
 package io.herald.lab.probe;
 
+import io.herald.actors.watchdog.Threads;
 import io.herald.lab.network.Host;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -7,15 +8,25 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Connections of a client that are open while something happens. Each has half a request under way.
  */
 public final class HeldConnections implements AutoCloseable {
   private static final int NUMBER = 40;
+
+  /** The web server closes a connection whose request makes no progress for a minute. */
+  private static final int KEEP_ALIVE_SECONDS = 20;
+
   private static final int SOCKET_TIMEOUT_MILLIS = 10_000;
 
   private final List<Socket> sockets = new ArrayList<>();
+
+  private final ScheduledExecutorService sender =
+      Executors.newSingleThreadScheduledExecutor(task -> Threads.daemon("held-connections", task));
 
   private HeldConnections() {}
 
@@ -35,7 +46,20 @@ public final class HeldConnections implements AutoCloseable {
               }
               return held;
             });
+    var unused =
+        held.sender.scheduleWithFixedDelay(
+            held::sendHeader, KEEP_ALIVE_SECONDS, KEEP_ALIVE_SECONDS, TimeUnit.SECONDS);
     return held;
+  }
+
+  private synchronized void sendHeader() {
+    for (Socket socket : sockets) {
+      try {
+        send(socket, "Keep-Waiting: yes\r\n");
+      } catch (IOException e) {
+        // The connection is cut, which cut() reports.
+      }
+    }
   }
 
   private static void send(Socket socket, String text) throws IOException {
@@ -43,7 +67,8 @@ public final class HeldConnections implements AutoCloseable {
   }
 
   /** Completes the requests; how many are not answered. */
-  public long cut() {
+  public synchronized long cut() {
+    sender.shutdown();
     return sockets.stream().filter(socket -> !isAnswered(socket)).count();
   }
 
@@ -59,6 +84,7 @@ public final class HeldConnections implements AutoCloseable {
 
   @Override
   public void close() throws IOException {
+    sender.shutdown();
     for (Socket socket : sockets) {
       socket.close();
     }
