@@ -423,6 +423,13 @@ final class AllocatorTerm {
   }
 
   private Behavior<AllocatorCommand> onConflict(Conflict conflict) {
+    // A speaker that has just joined may lack another's report, and mistake it for a foreign host.
+    if (!conflict.announced()
+        && speakers.values().stream()
+            .flatMap(report -> report.links().stream())
+            .anyMatch(link -> link.macs().anyMatch(conflict.mac()::equals))) {
+      return Behaviors.same();
+    }
     if (snapshot != null && planner != null) {
       reportedClaims.onConflict(conflict, planner.plan(), snapshot);
     }

@@ -433,6 +433,17 @@ class AllocatorTermTest {
   }
 
   @Test
+  void speakerMistakenForAnotherHost_serviceKeepsItsAddress() {
+    server.apply(service("web"));
+    awaitOwner(FIRST, "n1", "n2");
+
+    term.tell(new Conflict(FIRST, "n1", "eth0", new MacAddress(2), false));
+
+    steadily().untilAsserted(() -> assertThat(server.ingress("web")).containsExactly(FIRST));
+    assertThat(status().quarantined()).isEmpty();
+  }
+
+  @Test
   void otherHostOnTheWire_serviceGetsAnotherAddressAndIsTold() {
     server.apply(service("web"));
     awaitOwner(FIRST, "n1", "n2");
