@@ -151,8 +151,8 @@ public final class RealCluster implements Rig, AutoCloseable {
   }
 
   /**
-   * Sets up anew a node that has no power and no control plane, with another address and nothing on
-   * its disk.
+   * Reinstalls a powered-off node that has no control plane, with another address and an empty
+   * disk.
    */
   public void readdress(Node node, HostAddresses addresses) {
     node.host().readdress(addresses);
