@@ -49,6 +49,7 @@ final class SpreadTerm {
   private final Consumer<Map<ServiceKey, ServiceCondition>> conditions;
   private final ActorRef<TablePublisher.Command<Done, SpreadAddress>> publisher;
   private List<SpreadAddress> table = List.of();
+  private boolean published;
   private @Nullable SpreadPlanner planner;
   private @Nullable SpreadInput input;
 
@@ -107,6 +108,10 @@ final class SpreadTerm {
   private Behavior<Command> onReplicated(Replicated replicated) {
     if (planner == null) {
       table = replicated.table();
+    } else if (!published && !replicated.table().equals(table)) {
+      // The earlier table has come late. Once this term has written, the publisher overwrites it.
+      table = replicated.table();
+      return start();
     }
     return Behaviors.same();
   }
@@ -126,6 +131,7 @@ final class SpreadTerm {
       SpreadPlanner.Result result = planner.plan(input, System.nanoTime());
       if (!result.table().equals(table)) {
         table = result.table();
+        published = true;
         publisher.tell(new TablePublisher.Publish<>(new Table<>(Done.getInstance(), table)));
       }
       conditions.accept(result.conditions());

@@ -28,7 +28,12 @@ public final class LocalTraffic {
   /** A health check of a node's kube-proxy, at the Service's {@code healthCheckNodePort}. */
   public record ProxyCheck(ServiceKey service, String node, String host, int port) {}
 
-  private final Map<ServiceKey, Set<String>> verifiedNodes = new HashMap<>();
+  /** The nodes whose kube-proxy knows a ready pod. */
+  private final Map<ServiceKey, Set<String>> readyNodes = new HashMap<>();
+
+  /** Those, and the nodes whose kube-proxy still uses a terminating pod. */
+  private final Map<ServiceKey, Set<String>> servingNodes = new HashMap<>();
+
   private final Map<ProxyCheck, Long> pendingChecks = new HashMap<>();
   private boolean initialized;
 
@@ -42,15 +47,14 @@ public final class LocalTraffic {
     List<ProxyCheck> checks = new ArrayList<>();
     for (Service service : now.services().values()) {
       if (service.localTrafficOnly() && service.healthCheckNodePort() != 0) {
-        Set<String> nodes = now.endpointsOf(service.key()).readyNodes();
+
         local.add(service.key());
-        Set<String> known = verifiedNodes.computeIfAbsent(service.key(), key -> new HashSet<>());
-        if (!initialized) {
-          known.addAll(nodes);
-        }
-        for (String node : nodes) {
+        Endpoints endpoints = now.endpointsOf(service.key());
+        Set<String> ready = verified(readyNodes, service.key(), endpoints.readyNodes());
+        verified(servingNodes, service.key(), endpoints.servingNodes());
+        for (String node : endpoints.readyNodes()) {
           SpeakerReport speaker = speakers.get(node);
-          if (speaker != null && !known.contains(node)) {
+          if (speaker != null && !ready.contains(node)) {
             checks.add(
                 new ProxyCheck(
                     service.key(), node, speaker.lane().host(), service.healthCheckNodePort()));
@@ -59,12 +63,19 @@ public final class LocalTraffic {
       }
     }
     initialized = true;
-    verifiedNodes.keySet().retainAll(local);
-    // A node stays verified while it has any serving pod, for example during a rollout.
-    verifiedNodes.forEach(
-        (service, nodes) -> nodes.retainAll(now.endpointsOf(service).servingNodes()));
+    readyNodes.keySet().retainAll(local);
+    servingNodes.keySet().retainAll(local);
     pendingChecks.keySet().retainAll(checks);
     return checks.stream().filter(each -> pendingChecks.putIfAbsent(each, nanos) == null).toList();
+  }
+
+  /** Forgets the verified nodes that are not among the current ones, and returns the others. */
+  private Set<String> verified(
+      Map<ServiceKey, Set<String>> known, ServiceKey service, Set<String> current) {
+    Set<String> nodes =
+        known.computeIfAbsent(service, key -> new HashSet<>(initialized ? Set.of() : current));
+    nodes.retainAll(current);
+    return nodes;
   }
 
   /** Handles the result of a check; returns false if the check has to be repeated. */
@@ -90,7 +101,8 @@ public final class LocalTraffic {
 
   private void markVerified(ProxyCheck check) {
     pendingChecks.remove(check);
-    verifiedNodes.computeIfAbsent(check.service(), key -> new HashSet<>()).add(check.node());
+    readyNodes.computeIfAbsent(check.service(), key -> new HashSet<>()).add(check.node());
+    servingNodes.computeIfAbsent(check.service(), key -> new HashSet<>()).add(check.node());
   }
 
   /** Removes the endpoints on nodes that are not verified yet, unless no others would remain. */
@@ -100,20 +112,22 @@ public final class LocalTraffic {
     }
     Map<ServiceKey, Endpoints> endpoints = new HashMap<>(now.endpoints());
     for (ProxyCheck check : pendingChecks.keySet()) {
-      endpoints.computeIfPresent(check.service(), (service, all) -> without(check.node(), all));
+      endpoints.computeIfPresent(check.service(), (service, all) -> without(check, all));
     }
     endpoints.replaceAll(
         (service, left) -> left.servingNodes().isEmpty() ? now.endpointsOf(service) : left);
     return now.withEndpoints(endpoints);
   }
 
-  private static Endpoints without(String node, Endpoints all) {
+  private Endpoints without(ProxyCheck check, Endpoints all) {
     SortedSet<String> serving = new TreeSet<>(all.servingNodes());
     SortedSet<String> ready = new TreeSet<>(all.readyNodes());
-    serving.remove(node);
-    ready.remove(node);
+    if (!servingNodes.getOrDefault(check.service(), Set.of()).contains(check.node())) {
+      serving.remove(check.node());
+    }
+    ready.remove(check.node());
     Map<String, Integer> counts = new HashMap<>(all.podCounts());
-    counts.put(node, 0);
+    counts.put(check.node(), 0);
     return new Endpoints(all.anyServing(), serving, ready, counts);
   }
 }

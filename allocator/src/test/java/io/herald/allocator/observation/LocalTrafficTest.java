@@ -108,11 +108,19 @@ class LocalTrafficTest {
     assertThat(withoutUnverified(first).servingNodes()).containsExactly("b");
   }
 
+  /** The old pod may end at any moment, while kube-proxy still sends to it. */
   @Test
-  void nextPodOnTheSameNode_needsNoAnswer() {
-    see(cluster(List.of("a"), List.of("a")));
-    see(cluster(List.of("a"), List.of()));
-    assertThat(see(cluster(List.of("a"), List.of("a")))).isEmpty();
+  void nextPodOnTheSameNode_keepsServingButIsReadyOnlyAfterTheAnswer() {
+    see(cluster(List.of("a", "b"), List.of("a", "b")));
+    see(cluster(List.of("a", "b"), List.of("b")));
+    var replaced = cluster(List.of("a", "b"), List.of("a", "b"));
+
+    var checks = see(replaced);
+
+    assertThat(withoutUnverified(replaced).servingNodes()).containsExactly("a", "b");
+    assertThat(withoutUnverified(replaced).readyNodes()).containsExactly("b");
+    assertThat(traffic.answered(checks.get(0), true, SECOND)).isTrue();
+    assertThat(withoutUnverified(replaced).readyNodes()).containsExactly("a", "b");
   }
 
   @Test
