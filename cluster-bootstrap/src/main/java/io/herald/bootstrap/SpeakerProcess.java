@@ -9,9 +9,9 @@ import akka.actor.setup.ActorSystemSetup;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.Adapter;
 import akka.cluster.Cluster;
-import akka.management.cluster.bootstrap.ClusterBootstrap;
 import akka.remote.artery.tcp.SSLEngineProviderSetup;
 import io.herald.bootstrap.forming.AkkaConfig;
+import io.herald.bootstrap.forming.JoinQueue;
 import io.herald.bootstrap.forming.JoinWatch;
 import io.herald.bootstrap.forming.KnownSpeakers;
 import io.herald.bootstrap.http.Health;
@@ -245,7 +245,7 @@ public final class SpeakerProcess implements SpeakerControl {
     MetricsPort.open(system, context);
     ManagementPort.open(system, context);
     if (seeds.isEmpty()) {
-      ClusterBootstrap.get(system).start();
+      JoinQueue.enter(system.classicSystem(), context);
     } else {
       JoinWatch.start(system.classicSystem(), context.settings(), seeds);
       Cluster.get(system).joinSeedNodes(new ArrayList<>(seeds));

@@ -22,7 +22,7 @@ public final class ConnectionLimiter {
    * The extra grace periods for a TLS handshake in progress. Many concurrent handshakes on an
    * overloaded node can take longer than one, and closing them would only make them start over.
    */
-  private static final int MAX_EXTENSIONS = 3;
+  private static final int MAX_EXTENSIONS = 11;
 
   private final int max;
   private final Consumer<Runnable> scheduler;

@@ -14,8 +14,15 @@ import java.util.function.Function;
  * until the next round, so a busy speaker cannot miss one. Not thread-safe.
  */
 final class Heartbeats {
+  /**
+   * A node that accepts the connection has a speaker that is about to join. Each connection costs
+   * that speaker CPU time, so it is left out of this many rounds.
+   */
+  private static final int SKIPPED_ROUNDS = 12;
+
   private final Function<IpAddress, PendingProbe> prober;
   private final Map<String, PendingProbe> pending = new HashMap<>();
+  private final Map<String, Integer> roundsToSkip = new HashMap<>();
 
   Heartbeats(Function<IpAddress, PendingProbe> prober) {
     this.prober = prober;
@@ -28,12 +35,26 @@ final class Heartbeats {
   }
 
   void start(Map<String, IpAddress> nodes) {
-    nodes.forEach((name, address) -> pending.put(name, prober.apply(address)));
+    nodes.forEach(
+        (name, address) -> {
+          if (!roundsToSkip.containsKey(name)) {
+            pending.put(name, prober.apply(address));
+          }
+        });
+    roundsToSkip.replaceAll((name, rounds) -> rounds - 1);
+    roundsToSkip.values().removeIf(rounds -> rounds == 0);
   }
 
   /** Ends the round, and reports for each node whether it responded. */
   void finish(BiConsumer<String, Boolean> results) {
-    pending.forEach((name, probe) -> results.accept(name, probe.result() != TcpProbe.Result.NONE));
+    pending.forEach(
+        (name, probe) -> {
+          TcpProbe.Result result = probe.result();
+          if (result == TcpProbe.Result.ACCEPTED) {
+            roundsToSkip.put(name, SKIPPED_ROUNDS);
+          }
+          results.accept(name, result != TcpProbe.Result.NONE);
+        });
     close();
   }
 

@@ -117,7 +117,7 @@ final class SpeakerlessNodes {
     return dropped;
   }
 
-  /** Returns the nodes to probe in this round. Each needs a result before the next round. */
+  /** Returns the nodes to probe in this round. Results are due before the next round. */
   Map<String, IpAddress> due(long now) {
     Map<String, IpAddress> due = new HashMap<>();
     Map<String, Tracked> first = new HashMap<>();

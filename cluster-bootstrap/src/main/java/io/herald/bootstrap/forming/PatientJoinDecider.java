@@ -37,8 +37,8 @@ import scala.jdk.javaapi.FutureConverters;
 public final class PatientJoinDecider implements JoinDecider {
   private static final Logger LOG = LoggerFactory.getLogger(PatientJoinDecider.class);
 
-  /** Cluster Bootstrap needs only one seed to respond, so a few are enough. */
-  private static final int MAX_SEEDS = 5;
+  /** Only one seed has to respond, and each costs TLS handshakes. */
+  private static final int MAX_SEEDS = 3;
 
   /** Limits the rate of port checks, each of which connects to every silent speaker. */
   private static final Duration PORT_CHECK_PAUSE = Duration.ofSeconds(2);

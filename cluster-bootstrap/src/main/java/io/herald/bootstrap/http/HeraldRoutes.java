@@ -18,6 +18,7 @@ import akka.management.javadsl.ManagementRouteProviderSettings;
 import com.google.gson.JsonObject;
 import io.herald.bootstrap.SpeakerContext;
 import io.herald.bootstrap.SpeakerSetup;
+import io.herald.bootstrap.forming.JoinQueue;
 import io.herald.bootstrap.keys.SpeakerKeys;
 import io.herald.bootstrap.merge.ClusterView;
 import io.herald.bootstrap.merge.SummaryClient;
@@ -107,7 +108,10 @@ public final class HeraldRoutes extends AllDirectives implements ManagementRoute
                   .map(HttpHeader::value)
                   .filter(SummaryClient::isNonce);
           if (nonce.isEmpty()) {
-            return json(body);
+            return cluster.isQueued()
+                ? respondWithHeader(
+                    RawHeader.create(JoinQueue.QUEUED_HEADER, "true"), () -> json(body))
+                : json(body);
           }
           request
               .getAttribute(AttributeKeys.remoteAddress)

@@ -6,8 +6,8 @@ import ch.qos.logback.core.spi.FilterReply;
 import java.util.List;
 
 /**
- * Drops the warnings that Akka repeats every few seconds until a speaker has joined a cluster.
- * Herald itself logs once what the speaker is waiting for.
+ * Drops the lines that Akka repeats every few seconds until a speaker has joined a cluster. Herald
+ * itself logs once what the speaker is waiting for.
  */
 final class BootstrapLogFilter extends Filter<ILoggingEvent> {
   private static final List<String> REPEATED =
@@ -15,7 +15,9 @@ final class BootstrapLogFilter extends Filter<ILoggingEvent> {
           "No coordinator found to register",
           "Trying to register to coordinator",
           "Couldn't join seed node",
-          "Resolve attempt failed");
+          "Resolve attempt failed",
+          "Received InitJoin",
+          "Sending InitJoinAck");
 
   @Override
   public FilterReply decide(ILoggingEvent event) {

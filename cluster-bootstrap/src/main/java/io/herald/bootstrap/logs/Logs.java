@@ -14,15 +14,25 @@ public final class Logs {
   /** Minimum levels for libraries that log routine steps of no interest to an operator. */
   private static final Map<String, Level> LIBRARIES =
       Map.of(
-          "akka", Level.WARN,
+          "akka",
+          Level.WARN,
           // Connections close when a peer stops, which the cluster already logs.
-          "akka.stream.Materializer", Level.ERROR,
-          "akka.cluster.Cluster", Level.INFO,
+          "akka.stream.Materializer",
+          Level.ERROR,
+          "akka.cluster.Cluster",
+          Level.INFO,
+          // It warns about every heartbeat that takes two thirds of the acceptable pause.
+          "akka.remote.PhiAccrualFailureDetector",
+          Level.ERROR,
           // It logs an error for each speaker that is down; Herald already names those.
-          "akka.management.cluster.bootstrap.internal.HttpContactPointBootstrap", Level.OFF,
-          "io.kubernetes.client", Level.WARN,
-          "okhttp3", Level.WARN,
-          "org.pcap4j", Level.WARN);
+          "akka.management.cluster.bootstrap.internal.HttpContactPointBootstrap",
+          Level.OFF,
+          "io.kubernetes.client",
+          Level.WARN,
+          "okhttp3",
+          Level.WARN,
+          "org.pcap4j",
+          Level.WARN);
 
   private Logs() {}
 

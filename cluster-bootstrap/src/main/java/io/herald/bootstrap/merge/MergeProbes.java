@@ -109,7 +109,8 @@ public final class MergeProbes {
     }
     boolean rejoinNow =
         rejoins >= (verdict == Verdict.REJOIN ? ROUNDS_TO_REJOIN : ROUNDS_TO_REJOIN_LATER);
-    if (verdict == Verdict.SAME || rejoinNow) {
+    // A speaker without a cluster looks for one itself.
+    if (verdict == Verdict.SAME || rejoinNow || foreign.identity().isEmpty()) {
       forget(host);
     } else {
       histories.put(host, new History(verdict, foreign.identity(), rejoins, 0));

@@ -39,7 +39,7 @@ class ConnectionLimiterTest {
     assertThat(ended).containsExactly("silent");
 
     later.get(0).run();
-    for (int extension = 0; extension < 3; extension++) {
+    for (int extension = 0; extension < 11; extension++) {
       assertThat(ended).containsExactly("silent");
       later.get(later.size() - 1).run();
     }

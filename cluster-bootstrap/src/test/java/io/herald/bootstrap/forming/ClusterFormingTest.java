@@ -5,11 +5,14 @@ import static org.awaitility.Awaitility.await;
 
 import io.herald.bootstrap.Loopback;
 import io.herald.bootstrap.SpeakerThread;
+import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.InputStreamReader;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -70,6 +73,26 @@ class ClusterFormingTest {
 
     await().atMost(LONG).until(() -> again.up().size() == 2 && one.up().size() == 2);
     assertThat(one.up()).isEqualTo(again.up());
+  }
+
+  @Test
+  void start_fifthOfFive_waitsForTheFirstAndThenJoinsIt() throws IOException {
+    SpeakerThread five;
+    try (var mute = listen(1, 1000)) {
+      five = start(5, 1, 2, 3, 4, 5);
+      // Cluster Bootstrap would ask for the seed nodes instead.
+      mute.setSoTimeout((int) LONG.toMillis());
+      try (var asked = mute.accept();
+          var request =
+              new BufferedReader(
+                  new InputStreamReader(asked.getInputStream(), StandardCharsets.UTF_8))) {
+        assertThat(request.readLine()).startsWith("GET /herald/cluster ");
+      }
+    }
+
+    var one = start(1, 1, 2, 3, 4, 5);
+
+    await().atMost(LONG).until(() -> one.up().size() == 2 && five.up().size() == 2);
   }
 
   /** It may only be slow, and about to form the cluster; but it is not waited for for ever. */

@@ -64,6 +64,16 @@ class MergeProbesTest {
     assertThat(probes.nextRound(own)).isEmpty();
   }
 
+  @Test
+  void answered_speakerWithoutACluster_isNotAskedAgain() {
+    var own = membership("a1", "a1");
+    view.foreign("b");
+
+    probes.answered(own, "b", ClusterSummary.NONE);
+
+    assertThat(probes.nextRound(own)).isEmpty();
+  }
+
   @ParameterizedTest
   @CsvSource({"b1 d1 e1, 2", "b1 a0 c0, 4"})
   void answered_strongerCluster_rejoinsAfterSoManyAnswersInARow(String members, int answers) {

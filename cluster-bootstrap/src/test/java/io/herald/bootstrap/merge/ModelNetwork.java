@@ -39,7 +39,7 @@ final class ModelNetwork {
     random = new Random(seed);
     // Neighbouring seeds give the same first number.
     random.nextLong();
-    hosts = IntStream.range(0, 2 + random.nextInt(8)).mapToObj(i -> "node" + i).toList();
+    hosts = IntStream.range(0, 2 + random.nextInt(9)).mapToObj(i -> "node" + i).toList();
     api = random.nextBoolean();
   }
 

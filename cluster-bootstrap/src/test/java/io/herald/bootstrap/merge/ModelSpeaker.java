@@ -5,6 +5,7 @@ import io.herald.bootstrap.downing.DowningRule;
 import io.herald.bootstrap.downing.DowningRule.Allocator;
 import io.herald.bootstrap.downing.DowningRule.Stage;
 import io.herald.bootstrap.forming.FormingRule;
+import io.herald.bootstrap.forming.QueueRule;
 import io.herald.bootstrap.merge.Gossip.Status;
 import io.herald.bootstrap.merge.MergeRule.Verdict;
 import java.time.Duration;
@@ -16,8 +17,8 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * One actor system in a {@link ModelNetwork}: the real rules for forming, downing and merging, with
- * the default settings, on a model of Akka's membership. Times are in seconds.
+ * One actor system in a {@link ModelNetwork}: the real rules for queueing, forming, downing and
+ * merging, with the default settings, on a model of Akka's membership. Times are in seconds.
  */
 final class ModelSpeaker {
   private static final DowningRule.Timeouts TIMEOUTS =
@@ -38,6 +39,7 @@ final class ModelSpeaker {
 
   private final ModelNetwork network;
   private final FormingRule<String> forming = new FormingRule<>(seconds(2), seconds(8));
+  private final QueueRule queue;
   private final MergeProbes probes;
   private final DowningRule<Lane> downing;
   private final Set<String> answered = new HashSet<>();
@@ -48,6 +50,7 @@ final class ModelSpeaker {
 
   private Set<Lane> seen = new HashSet<>();
   private List<String> seeds;
+  private boolean queued = true;
   private int since;
   private int endsAt = Integer.MAX_VALUE;
 
@@ -57,6 +60,7 @@ final class ModelSpeaker {
     this.lane = lane;
     this.view = view;
     this.seeds = seeds;
+    this.queue = new QueueRule(seconds(8), seconds(network.now));
     this.probes = new MergeProbes(view);
     this.downing = new DowningRule<>(TIMEOUTS, seconds(2), seconds(network.now));
     this.since = network.now;
@@ -92,6 +96,11 @@ final class ModelSpeaker {
       down();
       merge();
       gossip();
+    } else if (isQueued()) {
+      queued =
+          QueueRule.predecessor(network.hosts(), host)
+              .filter(other -> !queue.mayProceed(stateOf(other), seconds(network.now)))
+              .isPresent();
     } else if (seeds.isEmpty()) {
       form();
     } else {
@@ -116,6 +125,24 @@ final class ModelSpeaker {
       gossip = next;
       seen = new HashSet<>(Set.of(lane));
     }
+  }
+
+  private boolean isQueued() {
+    return queued && seeds.isEmpty();
+  }
+
+  private QueueRule.State stateOf(String other) {
+    if (network.connect(host, other).isEmpty()) {
+      return QueueRule.State.ABSENT;
+    }
+    return network
+        .call(host, other)
+        .map(
+            speaker ->
+                speaker.view.own().identity().isPresent()
+                    ? QueueRule.State.MEMBER
+                    : speaker.isQueued() ? QueueRule.State.QUEUED : QueueRule.State.JOINING)
+        .orElse(QueueRule.State.SILENT);
   }
 
   private void form() {

@@ -1,0 +1,142 @@
+package io.herald.bootstrap.forming;
+
+import akka.actor.ActorSystem;
+import akka.actor.CoordinatedShutdown;
+import akka.discovery.Discovery;
+import akka.discovery.Lookup;
+import akka.discovery.ServiceDiscovery.Resolved;
+import akka.management.cluster.bootstrap.ClusterBootstrap;
+import io.herald.actors.net.Hosts;
+import io.herald.actors.watchdog.Threads;
+import io.herald.bootstrap.SpeakerContext;
+import io.herald.bootstrap.forming.QueueRule.State;
+import io.herald.bootstrap.merge.SummaryFormat;
+import java.io.IOException;
+import java.net.Proxy;
+import java.net.URI;
+import java.net.URLConnection;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.locks.LockSupport;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Starts Cluster Bootstrap when {@link QueueRule} allows it. It waits on a thread of its own. */
+public final class JoinQueue {
+
+  /** The header with which a speaker in the queue answers at {@code /herald/cluster}. */
+  public static final String QUEUED_HEADER = "Herald-Queued";
+
+  private static final Logger LOG = LoggerFactory.getLogger(JoinQueue.class);
+  private static final Duration INTERVAL = Duration.ofMillis(500);
+
+  /** A predecessor that is queued itself needs at least this long to become a member. */
+  private static final Duration QUEUED_INTERVAL = Duration.ofSeconds(3);
+
+  private static final Duration LOOKUP_TIMEOUT = Duration.ofSeconds(3);
+  private static final int CONNECT_TIMEOUT_MILLIS = 1000;
+  private static final int READ_TIMEOUT_MILLIS = 10_000;
+  private static final int MAX_RESPONSE_BYTES = 1 << 20;
+
+  private record Speaker(String host, int port) {}
+
+  private final ActorSystem system;
+  private final SpeakerContext speaker;
+  private final WaitLog waitLog = new WaitLog(LOG, System::nanoTime);
+
+  private JoinQueue(ActorSystem system, SpeakerContext speaker) {
+    this.system = system;
+    this.speaker = speaker;
+  }
+
+  /** Returns at once. The wait ends early if the actor system terminates. */
+  public static void enter(ActorSystem system, SpeakerContext speaker) {
+    Threads.start("herald-forming", new JoinQueue(system, speaker)::run);
+  }
+
+  private void run() {
+    speaker.cluster().setQueued(true);
+    try {
+      predecessor().ifPresent(this::await);
+    } finally {
+      speaker.cluster().setQueued(false);
+      if (isRunning()) {
+        ClusterBootstrap.get(system).start();
+      }
+    }
+  }
+
+  private Optional<Speaker> predecessor() {
+    var network = speaker.settings().network();
+    var self = new Speaker(Hosts.bare(network.host()), network.managementPort());
+    while (isRunning()) {
+      try {
+        Resolved resolved =
+            Discovery.get(system)
+                .discovery()
+                .lookup(Lookup.create(AkkaConfig.SYSTEM).withProtocol("tcp"), LOOKUP_TIMEOUT)
+                .toCompletableFuture()
+                .join();
+        List<Speaker> listed =
+            resolved.getAddresses().stream()
+                .map(
+                    target ->
+                        new Speaker(
+                            Hosts.bare(target.host()),
+                            (Integer) target.getPort().orElse(self.port())))
+                .sorted(Comparator.comparing(Speaker::host).thenComparing(Speaker::port))
+                .toList();
+        return QueueRule.predecessor(listed, self);
+      } catch (CompletionException e) {
+        LOG.debug("discovery has failed, and is tried again", e);
+        LockSupport.parkNanos(INTERVAL.toNanos());
+      }
+    }
+    return Optional.empty();
+  }
+
+  private void await(Speaker predecessor) {
+    var rule = new QueueRule(speaker.settings().cluster().missingNodeGrace(), now());
+    State state = ask(predecessor);
+    while (isRunning() && !rule.mayProceed(state, now())) {
+      waitLog.waitsFor(predecessor.host() + " to join the cluster first");
+      LockSupport.parkNanos((state == State.QUEUED ? QUEUED_INTERVAL : INTERVAL).toNanos());
+      state = ask(predecessor);
+    }
+  }
+
+  /** The answer is not authenticated, because it can only delay this speaker. */
+  private static State ask(Speaker other) {
+    var url = "http://" + Hosts.inUrl(other.host()) + ":" + other.port() + "/herald/cluster";
+    URLConnection connection;
+    try {
+      connection = URI.create(url).toURL().openConnection(Proxy.NO_PROXY);
+      connection.setConnectTimeout(CONNECT_TIMEOUT_MILLIS);
+      connection.setReadTimeout(READ_TIMEOUT_MILLIS);
+      connection.connect();
+    } catch (IOException e) {
+      return State.ABSENT;
+    }
+    try (var in = connection.getInputStream()) {
+      var body = new String(in.readNBytes(MAX_RESPONSE_BYTES), StandardCharsets.UTF_8);
+      if (SummaryFormat.read(body).identity().isPresent()) {
+        return State.MEMBER;
+      }
+      return connection.getHeaderField(QUEUED_HEADER) == null ? State.JOINING : State.QUEUED;
+    } catch (IOException | IllegalArgumentException e) {
+      return State.SILENT;
+    }
+  }
+
+  private boolean isRunning() {
+    return CoordinatedShutdown.get(system).getShutdownReason().isEmpty();
+  }
+
+  private static Duration now() {
+    return Duration.ofNanos(System.nanoTime());
+  }
+}

@@ -1,0 +1,43 @@
+package io.herald.bootstrap.forming;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class QueueRuleTest {
+
+  @ParameterizedTest(name = "position {0} waits for {1}")
+  @CsvSource({"0,", "3,", "4, 0", "23, 19", "29, 24", "99, 80", "100,"})
+  void predecessor(int position, @Nullable Integer expected) {
+    var listed = IntStream.range(0, 100).boxed().toList();
+
+    assertThat(QueueRule.predecessor(listed, position)).isEqualTo(Optional.ofNullable(expected));
+  }
+
+  @ParameterizedTest(name = "{0} until {1} s, then {2}: proceeds at {3} s")
+  @CsvSource({
+    "MEMBER, 0, MEMBER, 0",
+    "ABSENT, 0, ABSENT, 8",
+    "ABSENT, 7, SILENT, 24",
+    "JOINING, 0, JOINING, 75",
+    "JOINING, 30, MEMBER, 31",
+    "QUEUED, 500, ABSENT, 508",
+    "QUEUED, 500, SILENT, 524",
+    "QUEUED, 500, JOINING, 575"
+  })
+  void mayProceed(QueueRule.State first, int until, QueueRule.State then, int expected) {
+    var rule = new QueueRule(Duration.ofSeconds(8), Duration.ZERO);
+
+    var proceeds =
+        IntStream.range(0, 1000)
+            .filter(now -> rule.mayProceed(now <= until ? first : then, Duration.ofSeconds(now)))
+            .findFirst();
+
+    assertThat(proceeds).hasValue(expected);
+  }
+}
