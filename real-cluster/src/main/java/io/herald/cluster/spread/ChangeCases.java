@@ -203,7 +203,11 @@ record ChangeCases(Workload workload, Results results, Node announcer, Node othe
         "at most 5",
         target ->
             target.spread() ? Value.of(seconds[0] <= 5, "%.1f", seconds[0]) : Value.NOT_APPLICABLE);
-    addLosses(what, outcomes, announcer);
+    // Packets that arrive before the rules are back can break a connection, so there is no goal.
+    results.add(
+        what + ": broken, of those to other nodes' pods",
+        Results.NO_GOAL,
+        target -> broken(outcomes, target, greeting -> !greeting.node().equals(announcer.name())));
   }
 
   void powerOff(String what, Node node) {
@@ -223,7 +227,8 @@ record ChangeCases(Workload workload, Results results, Node announcer, Node othe
       Threads.sleep(OUTAGE_WATCH);
       var seen = requests.stop();
 
-      results.add(
+      // With policy Cluster, kube-proxy sends to the dead node's pods until its next sync.
+      results.addWithLocalGoal(
           what + ": new connections fail for, s",
           "at most 1",
           target -> NewConnections.outage(seen.get(target), fault));

@@ -14,7 +14,7 @@ import java.util.stream.Collectors;
  * @param errors why cases could not be measured
  */
 record Results(List<Row> rows, List<String> errors) {
-  private static final String NO_GOAL = "–";
+  static final String NO_GOAL = "–";
 
   /** A measurement of one target. Only those of spread targets must meet the goal. */
   record Value(String text, boolean meetsGoal) {
