@@ -15,13 +15,13 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code herald rebalance}: spreads the addresses evenly over the nodes. */
+/** {@code herald rebalance}: distributes the addresses evenly over the nodes. */
 @Command(
     name = "rebalance",
     description = {
-      "Moves addresses, one at a time, until they are spread evenly over the eligible nodes.",
+      "Moves addresses, one at a time, until they are distributed evenly over the eligible nodes.",
       "",
-      "Herald never moves addresses just to spread them evenly, since each move cuts connections."
+      "Herald never moves addresses just to distribute them, since each move cuts connections."
           + " So a node that was down has no addresses when it returns."
     },
     exitCodeList = {

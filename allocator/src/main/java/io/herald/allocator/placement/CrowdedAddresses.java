@@ -58,7 +58,7 @@ public final class CrowdedAddresses {
 
   private static Event warning(Service service, String node, List<IpAddress> owned, String source) {
     String message =
-        ("node \"%s\" announces %s, so these addresses fail together; to spread them once another"
+        ("node \"%s\" announces %s, so these addresses fail together; to separate them once another"
                 + " node can announce them, lower %s and raise it again")
             .formatted(node, owned, Annotations.ADDRESSES);
     return new Event(
