@@ -21,7 +21,6 @@ import io.herald.actors.protocol.DeadNodeCommand.TakeBack;
 import io.herald.actors.protocol.DeadNodeCommand.Withdrawn;
 import io.herald.actors.replication.NodeListReplica;
 import io.herald.actors.snapshot.NodeFailure;
-import io.herald.actors.snapshot.ObjectRef;
 import io.herald.actors.snapshot.ServiceKey;
 import io.herald.actors.watchdog.Threads;
 import io.herald.bootstrap.ProcessParts;
@@ -36,7 +35,6 @@ import io.herald.kubernetes.endpoints.DeadEndpoints.Outcome;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -96,7 +94,7 @@ public final class DeadNodes {
   record NodesListed(NodeList list) implements DeadNodeCommand {}
 
   /** The continuation of an asynchronous call, which runs on the actor's thread. */
-  private record Step(Runnable task) implements DeadNodeCommand {}
+  record Step(Runnable task) implements DeadNodeCommand {}
 
   private final ActorContext<DeadNodeCommand> context;
   private final TimerScheduler<DeadNodeCommand> timers;
@@ -110,8 +108,7 @@ public final class DeadNodes {
   private final WithdrawnPods withdrawnPods;
   private final Map<String, SilentNode> silentNodes = new HashMap<>();
 
-  /** The nodes whose pods are being marked ready again. A new vote on such a node waits. */
-  private final Set<String> releasingNodes = new HashSet<>();
+  private final PodRecovery recovery;
 
   private NodeView nodes = NodeView.EMPTY;
   private NodeList list = NodeList.NONE;
@@ -135,6 +132,7 @@ public final class DeadNodes {
     this.heartbeats = heartbeats;
     this.kubernetes = kubernetes;
     this.withdrawnPods = withdrawnPods;
+    recovery = new PodRecovery(context, kubernetes, this::scheduleTakeBack);
     NodeFeed.of(context.getSystem())
         .subscribe(context.messageAdapter(NodeView.class, NodesChanged::new));
     var receptionist = context.getSystem().receptionist();
@@ -213,7 +211,7 @@ public final class DeadNodes {
         .onMessage(Examine.class, handler(this::onExamine))
         .onMessage(Examined.class, handler(this::onExamined))
         .onMessage(Withdrawn.class, handler(this::onWithdrawn))
-        .onMessage(TakeBack.class, handler(marks -> takeBack()))
+        .onMessage(TakeBack.class, handler(marks -> recovery.takeBack(self)))
         .onSignal(PostStop.class, handler(stop -> heartbeats.close()))
         .build();
   }
@@ -394,7 +392,7 @@ public final class DeadNodes {
         otherSpeakers.tellAll(new Examined(node.name, self, true));
       }
       if (node.stage != Stage.WITHDRAWING) {
-        release(node);
+        recovery.release(node);
       }
     }
   }
@@ -403,7 +401,7 @@ public final class DeadNodes {
 
   private void probe(SilentNode node) {
     Optional<SpeakerReport> report = report(node.name);
-    if (releasingNodes.contains(node.name)) {
+    if (recovery.isInProgress(node.name)) {
       probeIn(RELEASE_POLL, node);
     } else if (report.isPresent() && System.nanoTime() - node.missedAt < MAX_PROBING.toNanos()) {
       node.stage = Stage.PROBING;
@@ -614,7 +612,7 @@ public final class DeadNodes {
       otherSpeakers.tellAll(result);
     } else {
       // Its speaker returned while the pods were being marked.
-      release(node);
+      recovery.release(node);
     }
   }
 
@@ -628,60 +626,17 @@ public final class DeadNodes {
     }
   }
 
-  // ---- Marking pods ready again
-
-  /** After a reboot only the node's kubelet knows whether its pods are ready. */
-  private void release(SilentNode node) {
-    if (node.written) {
-      PodWithdrawal api = kubernetes.orElseThrow();
-      List<ObjectRef> pods = List.copyOf(node.withdrawn);
-      releasingNodes.add(node.name);
-      then(
-          node.sameBoot
-              .get()
-              .exceptionally(failure -> false)
-              .thenCompose(same -> api.release(node.name, same ? pods : List.of())),
-          (ready, failure) -> {
-            releasingNodes.remove(node.name);
-            logTakeBack(node.name, ready, failure);
-            if (failure != null || ready < node.withdrawn.size()) {
-              scheduleTakeBack(node);
-            }
-          });
-    }
-  }
-
   /** The node's kubelet normally marks its pods ready again, but it may not be running. */
-  private void scheduleTakeBack(SilentNode node) {
+  private void scheduleTakeBack(String node) {
     context.scheduleOnce(
         KUBELET_SYNC,
         context.getSelf(),
         new Step(
             () ->
-                report(node.name)
-                    .filter(report -> !silentNodes.containsKey(node.name))
+                report(node)
+                    .filter(report -> !silentNodes.containsKey(node))
                     .ifPresent(
                         report ->
                             otherSpeakers.tell(Set.of(report.lane().host()), TakeBack.MARKS))));
-  }
-
-  private void takeBack() {
-    kubernetes.ifPresent(
-        api -> then(api.takeBack(self), (pods, failure) -> logTakeBack(self, pods, failure)));
-  }
-
-  private static void logTakeBack(
-      String node, @Nullable Integer pods, @Nullable Throwable failure) {
-    if (pods == null) {
-      LOG.atWarn()
-          .addKeyValue("node", node)
-          .setCause(failure)
-          .log("a node's pods may still be declared not ready");
-    } else if (pods > 0) {
-      LOG.atInfo()
-          .addKeyValue("node", node)
-          .addKeyValue("pods", pods)
-          .log("declared a node's pods ready again");
-    }
   }
 }
