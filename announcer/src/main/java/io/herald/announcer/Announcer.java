@@ -9,8 +9,8 @@ import io.herald.actors.plan.Assignment;
 import io.herald.actors.plan.Claim;
 import io.herald.actors.plan.Lane;
 import io.herald.actors.protocol.AnnouncerCommand;
-import io.herald.actors.protocol.AnnouncerCommand.Hand;
-import io.herald.actors.protocol.AnnouncerCommand.HandOk;
+import io.herald.actors.protocol.AnnouncerCommand.HandOverDone;
+import io.herald.actors.protocol.AnnouncerCommand.HandOverRequest;
 import io.herald.announcer.lane.LaneEntityId;
 import io.herald.announcer.takeover.AnnouncedAddress;
 import io.herald.announcer.takeover.ClaimOrder;
@@ -108,9 +108,9 @@ public final class Announcer {
   private Behavior<AnnouncerCommand> receive() {
     return Behaviors.receive(AnnouncerCommand.class)
         .onMessage(Announce.class, this::onAnnounce)
-        .onMessage(Hand.class, this::onHand)
+        .onMessage(HandOverRequest.class, this::onHandOverRequest)
         .onMessage(HandOver.class, this::onHandOver)
-        .onMessage(HandOk.class, this::onHandOk)
+        .onMessage(HandOverDone.class, this::onHandOverDone)
         .onMessage(StopAnswering.class, this::onStopAnswering)
         .onMessage(StandBy.class, this::onStandBy)
         .onMessage(Stop.class, stop -> Behaviors.stopped())
@@ -171,7 +171,7 @@ public final class Announcer {
    * Takes an address from another speaker if this node can announce it. A speaker that gets no
    * confirmation goes on answering, and asks again.
    */
-  private Behavior<AnnouncerCommand> onHand(Hand hand) {
+  private Behavior<AnnouncerCommand> onHandOverRequest(HandOverRequest hand) {
     Assignment handed = hand.assignment();
     Optional<Claim> existing =
         announcedAddress()
@@ -179,7 +179,7 @@ public final class Announcer {
             .map(AnnouncedAddress::claim);
     if (existing.isPresent() || speaker.accepts(handed)) {
       Claim claim = existing.orElseGet(() -> announce(handed, handed.epoch(), true, "handed over"));
-      hand.replyTo().tell(new HandOk(claim));
+      hand.replyTo().tell(new HandOverDone(claim));
     }
     return whileAnswering();
   }
@@ -196,13 +196,15 @@ public final class Announcer {
       speaker.wire().stopAnnouncing(address);
       speaker
           .send()
-          .accept(new LaneEntityId(command.to(), address), new Hand(command.assignment(), self));
+          .accept(
+              new LaneEntityId(command.to(), address),
+              new HandOverRequest(command.assignment(), self));
     }
     return whileAnswering();
   }
 
   /** Withdraws the address, unless this node has resumed announcing or has the higher claim. */
-  private Behavior<AnnouncerCommand> onHandOk(HandOk handOk) {
+  private Behavior<AnnouncerCommand> onHandOverDone(HandOverDone handOk) {
     announcedAddress()
         .filter(AnnouncedAddress::announcementsStopped)
         .map(AnnouncedAddress::claim)

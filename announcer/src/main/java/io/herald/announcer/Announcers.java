@@ -22,7 +22,7 @@ import io.herald.actors.plan.Lane;
 import io.herald.actors.plan.Plan;
 import io.herald.actors.plan.SpeakerReport;
 import io.herald.actors.protocol.AllocatorCommand;
-import io.herald.actors.protocol.AnnouncerCommand.Hand;
+import io.herald.actors.protocol.AnnouncerCommand.HandOverRequest;
 import io.herald.actors.snapshot.NodeFailure;
 import io.herald.announcer.lane.LaneEntityId;
 import io.herald.announcer.liveness.Forwarding;
@@ -136,7 +136,7 @@ public final class Announcers {
   public record RivalSeen(IpAddress address, MacAddress mac) implements Command {}
 
   /** Another speaker hands an address over to this node. */
-  record HandReceived(Hand hand) implements Command {}
+  record HandOverRequested(HandOverRequest hand) implements Command {}
 
   /** The set of speakers that the cluster reaches has changed. */
   record SpeakersListed(Receptionist.Listing listing) implements Command {}
@@ -280,7 +280,7 @@ public final class Announcers {
         .onMessage(ClaimChanged.class, this::onClaimChanged)
         .onMessage(ClaimsHeard.class, this::onClaimsHeard)
         .onMessage(RivalSeen.class, this::onRivalSeen)
-        .onMessage(HandReceived.class, this::onHandReceived)
+        .onMessage(HandOverRequested.class, this::onHandOverRequested)
         .onMessage(Silenced.class, this::onSilenced)
         .onMessage(SpeakersListed.class, this::onSpeakersListed)
         .onMessage(Drain.class, this::onDrain)
@@ -464,8 +464,8 @@ public final class Announcers {
     return Behaviors.same();
   }
 
-  private Behavior<Command> onHandReceived(HandReceived received) {
-    Hand hand = received.hand();
+  private Behavior<Command> onHandOverRequested(HandOverRequested received) {
+    HandOverRequest hand = received.hand();
     IpAddress address = hand.assignment().address();
     String sender = OtherSpeakers.hostPort(hand.replyTo()).orElse("");
     if (knowledge.isOutdatedHandOver(address, sender)) {

@@ -53,7 +53,8 @@ final class OtherSpeakers {
         Receptionist.register(
             ANNOUNCERS,
             context
-                .messageAdapter(AnnouncerCommand.Hand.class, Announcers.HandReceived::new)
+                .messageAdapter(
+                    AnnouncerCommand.HandOverRequest.class, Announcers.HandOverRequested::new)
                 .unsafeUpcast()));
     receptionist.tell(
         Receptionist.register(

@@ -77,7 +77,7 @@ class AnnouncerListenerTest {
   void listener_handedOver_isNoTakeover() {
     ActorRef<AnnouncerCommand> announcer = announcer();
     announcer.tell(
-        new AnnouncerCommand.Hand(
+        new AnnouncerCommand.HandOverRequest(
             assignment(5), KIT.createTestProbe(AnnouncerCommand.class).ref()));
     await().until(() -> !wire.announced().isEmpty());
 

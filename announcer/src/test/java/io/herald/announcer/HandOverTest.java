@@ -13,8 +13,8 @@ import io.herald.actors.plan.Lane;
 import io.herald.actors.plan.LinkSelection;
 import io.herald.actors.protocol.AllocatorCommand;
 import io.herald.actors.protocol.AnnouncerCommand;
-import io.herald.actors.protocol.AnnouncerCommand.Hand;
-import io.herald.actors.protocol.AnnouncerCommand.HandOk;
+import io.herald.actors.protocol.AnnouncerCommand.HandOverDone;
+import io.herald.actors.protocol.AnnouncerCommand.HandOverRequest;
 import io.herald.actors.snapshot.ServiceKey;
 import io.herald.announcer.lane.LaneEntityId;
 import io.herald.announcer.takeover.AnnouncedAddress;
@@ -78,9 +78,9 @@ class HandOverTest {
   void askedOneConfirms_addressIsWithdrawn() {
     ActorRef<AnnouncerCommand> announcer = announcing();
     announcer.tell(handOver(ONE));
-    Hand hand = (Hand) sent.receiveMessage().message();
+    HandOverRequest hand = (HandOverRequest) sent.receiveMessage().message();
 
-    hand.replyTo().tell(new HandOk(new Claim(VIP, "b", 5, true)));
+    hand.replyTo().tell(new HandOverDone(new Claim(VIP, "b", 5, true)));
 
     KIT.createTestProbe().expectTerminated(announcer);
     assertThat(wire.answered()).isEmpty();
@@ -92,7 +92,7 @@ class HandOverTest {
     wire.announce(new AnnouncedAddress(new Claim(VIP, "a", 4, false), assignment(4), 0));
     wire.stopAnnouncing(VIP);
     ActorRef<AnnouncerCommand> announcer = announcer();
-    announcer.tell(new HandOk(new Claim(VIP, "b", 5, true)));
+    announcer.tell(new HandOverDone(new Claim(VIP, "b", 5, true)));
 
     KIT.createTestProbe().expectTerminated(announcer);
     assertThat(wire.answered()).isEmpty();
@@ -103,11 +103,11 @@ class HandOverTest {
   void addressIsHandedOverHere_andAnEarlierClaimIsToEnd_goesOnAnswering() {
     ActorRef<AnnouncerCommand> announcer = announcing();
     TestProbe<AnnouncerCommand> other = KIT.createTestProbe(AnnouncerCommand.class);
-    announcer.tell(new Hand(assignment(5), other.ref()));
+    announcer.tell(new HandOverRequest(assignment(5), other.ref()));
     announcer.tell(new Announcer.StopAnswering(4, "another answers"));
-    announcer.tell(new Hand(assignment(5), other.ref()));
+    announcer.tell(new HandOverRequest(assignment(5), other.ref()));
 
-    HandOk confirmed = new HandOk(new Claim(VIP, "a", 5, true));
+    HandOverDone confirmed = new HandOverDone(new Claim(VIP, "a", 5, true));
     assertThat(other.receiveSeveralMessages(2)).containsExactly(confirmed, confirmed);
     assertThat(wire.answered()).contains(VIP);
   }

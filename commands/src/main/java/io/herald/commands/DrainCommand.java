@@ -244,11 +244,11 @@ final class DrainCommand extends OperatorCommand {
             others.add(name);
           }
         });
-    Map<IpAddress, Set<String>> fittest = without.fittest();
+    Map<IpAddress, Set<String>> bestRanked = without.bestRanked();
     Map<IpAddress, Set<String>> targets = new HashMap<>();
     for (IpAddress address : without.ownedBy(node)) {
       if (!isPinned(without, address)) {
-        Set<String> able = new HashSet<>(fittest.getOrDefault(address, Set.of()));
+        Set<String> able = new HashSet<>(bestRanked.getOrDefault(address, Set.of()));
         able.retainAll(others);
         targets.put(address, able);
       }

@@ -47,7 +47,7 @@ final class RebalanceCommand extends OperatorCommand {
   @Override
   int run(HeraldClient client, Progress progress) throws IOException {
     Speakers speakers = client.speakers().requireAnswer();
-    List<Move> moves = Rebalancer.moves(speakers.plan(), client.decisions(speakers).fittest());
+    List<Move> moves = Rebalancer.moves(speakers.plan(), client.decisions(speakers).bestRanked());
     List<Map<String, Object>> rows = new ArrayList<>();
     boolean complete = !dryRun;
     Mover mover = new Mover(client, progress, seconds);

@@ -12,11 +12,11 @@ public interface AnnouncerCommand {
    * announcer if the plan has not reached that node yet. The old announcer keeps answering until it
    * has the reply.
    *
-   * @param replyTo receives {@link HandOk} once the new owner announces the address
+   * @param replyTo receives {@link HandOverDone} once the new owner announces the address
    */
-  record Hand(Assignment assignment, ActorRef<AnnouncerCommand> replyTo)
+  record HandOverRequest(Assignment assignment, ActorRef<AnnouncerCommand> replyTo)
       implements AnnouncerCommand {}
 
   /** Confirms that the new owner announces the address, so the old one may stop. */
-  record HandOk(Claim claim) implements AnnouncerCommand {}
+  record HandOverDone(Claim claim) implements AnnouncerCommand {}
 }

@@ -54,8 +54,8 @@ public final class HeraldSerializer extends SerializerWithStringManifest {
           // first release still contain them, and one unreadable value fails its whole message.
           new Kind<>("P1", Plan.class, ReplicatedBytes.PLAN),
           new Kind<>("S1", SpeakerReport.class, ReplicatedBytes.SPEAKER),
-          new Kind<>("H1", AnnouncerCommand.Hand.class, hand()),
-          new Kind<>("K1", AnnouncerCommand.HandOk.class, handOk()),
+          new Kind<>("H1", AnnouncerCommand.HandOverRequest.class, hand()),
+          new Kind<>("K1", AnnouncerCommand.HandOverDone.class, handOk()),
           new Kind<>("A1", AllocatorCommand.Announced.class, announced()),
           new Kind<>("X1", AllocatorCommand.Conflict.class, conflict()),
           new Kind<>("C1", TakeoverCommand.Claims.class, claims()),
@@ -119,7 +119,7 @@ public final class HeraldSerializer extends SerializerWithStringManifest {
     return new Codec<>(unused -> NOTHING, unused -> message);
   }
 
-  private Codec<AnnouncerCommand.Hand> hand() {
+  private Codec<AnnouncerCommand.HandOverRequest> hand() {
     return Codec.of(
         hand ->
             Hand.newBuilder()
@@ -128,16 +128,16 @@ public final class HeraldSerializer extends SerializerWithStringManifest {
                 .build(),
         Hand.parser(),
         hand ->
-            new AnnouncerCommand.Hand(
+            new AnnouncerCommand.HandOverRequest(
                 ProtoMapping.fromProto(hand.getAssignment()),
                 resolver().resolveActorRef(hand.getReplyTo())));
   }
 
-  private static Codec<AnnouncerCommand.HandOk> handOk() {
+  private static Codec<AnnouncerCommand.HandOverDone> handOk() {
     return Codec.of(
         handOk -> HandOk.newBuilder().setClaim(ProtoMapping.toProto(handOk.claim())).build(),
         HandOk.parser(),
-        handOk -> new AnnouncerCommand.HandOk(ProtoMapping.fromProto(handOk.getClaim())));
+        handOk -> new AnnouncerCommand.HandOverDone(ProtoMapping.fromProto(handOk.getClaim())));
   }
 
   private static Codec<AllocatorCommand.Announced> announced() {

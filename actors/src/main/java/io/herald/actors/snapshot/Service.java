@@ -70,55 +70,6 @@ public record Service(
     externalIps = List.copyOf(externalIps);
   }
 
-  /** A Service that is not probed. */
-  public Service(
-      ServiceKey key,
-      String uid,
-      String resourceVersion,
-      Instant created,
-      Map<String, String> labels,
-      Map<String, String> annotations,
-      boolean loadBalancer,
-      Optional<String> loadBalancerClass,
-      Optional<String> loadBalancerIp,
-      boolean localTrafficOnly,
-      int healthCheckNodePort,
-      IpFamilyPolicy ipFamilyPolicy,
-      List<IpFamily> ipFamilies,
-      List<IpAddress> clusterIps,
-      List<ServicePort> ports,
-      Map<String, String> selector,
-      List<IpAddress> ingress,
-      boolean foreignIngress,
-      Map<String, ServiceCondition> conditions,
-      boolean prefersSameNode,
-      List<IpAddress> externalIps) {
-    this(
-        key,
-        uid,
-        resourceVersion,
-        created,
-        labels,
-        annotations,
-        loadBalancer,
-        loadBalancerClass,
-        loadBalancerIp,
-        localTrafficOnly,
-        healthCheckNodePort,
-        ipFamilyPolicy,
-        ipFamilies,
-        clusterIps,
-        ports,
-        selector,
-        ingress,
-        foreignIngress,
-        conditions,
-        prefersSameNode,
-        externalIps,
-        0,
-        false);
-  }
-
   /** Whether its status says that its connections are spread over the nodes. */
   public boolean isSpread() {
     ServiceCondition spread = conditions.get(ServiceCondition.SPREAD);

@@ -29,8 +29,8 @@ import io.herald.actors.plan.SpeakerReport;
 import io.herald.actors.protocol.AllocatorCommand.Announced;
 import io.herald.actors.protocol.AllocatorCommand.Conflict;
 import io.herald.actors.protocol.AnnouncerCommand;
-import io.herald.actors.protocol.AnnouncerCommand.Hand;
-import io.herald.actors.protocol.AnnouncerCommand.HandOk;
+import io.herald.actors.protocol.AnnouncerCommand.HandOverDone;
+import io.herald.actors.protocol.AnnouncerCommand.HandOverRequest;
 import io.herald.actors.protocol.DeadNodeCommand;
 import io.herald.actors.protocol.PlanPublished;
 import io.herald.actors.protocol.TakeoverCommand.Claims;
@@ -102,8 +102,8 @@ class HeraldSerializerTest {
                     true,
                     List.of(Cidr.parse("192.168.1.12/24"), Cidr.parse("fe80::1/64")))),
             true),
-        new Hand(ASSIGNMENT, PROBE.ref()),
-        new HandOk(CLAIM),
+        new HandOverRequest(ASSIGNMENT, PROBE.ref()),
+        new HandOverDone(CLAIM),
         new Announced(List.of(CLAIM)),
         new Conflict(V4, "k8s-node", "eth0", MacAddress.parse("02:00:00:00:00:99"), true),
         new Claims(List.of(CLAIM, new Claim(V6, "k8s-master", 1, false))));
@@ -169,9 +169,9 @@ class HeraldSerializerTest {
 
     Object read = serializer().fromBinary(bytes, manifest);
 
-    if (message instanceof Hand hand) {
-      assertThat(((Hand) read).assignment()).isEqualTo(hand.assignment());
-      assertThat(((Hand) read).replyTo().path())
+    if (message instanceof HandOverRequest hand) {
+      assertThat(((HandOverRequest) read).assignment()).isEqualTo(hand.assignment());
+      assertThat(((HandOverRequest) read).replyTo().path())
           .hasToString("akka://" + KIT.system().name() + "/user/announcer");
     } else {
       assertThat(read).isEqualTo(message);
@@ -189,7 +189,7 @@ class HeraldSerializerTest {
     if (message instanceof Plan) {
       // How small gzip makes it differs from one Java to the next.
       assertThat(unzipped(now)).isEqualTo(unzipped(HexFormat.of().parseHex(hex)));
-    } else if (!(message instanceof Hand)) {
+    } else if (!(message instanceof HandOverRequest)) {
       assertThat(HexFormat.of().formatHex(now)).isEqualTo(hex);
     }
   }

@@ -205,10 +205,10 @@ class ReleasedMessagesTest {
   @ValueSource(strings = {"60071ebb", "97b6f8d2"})
   void handOverAndClaims(String release) throws IOException {
     // The address to reply to is of another actor system, so it is written differently here.
-    var hand = (AnnouncerCommand.Hand) SERIALIZER.fromBinary(bytes(release, "H1"), "H1");
+    var hand = (AnnouncerCommand.HandOverRequest) SERIALIZER.fromBinary(bytes(release, "H1"), "H1");
     assertAssignment(release, hand.assignment());
 
-    Claim claim = message(release, "K1", AnnouncerCommand.HandOk.class).claim();
+    Claim claim = message(release, "K1", AnnouncerCommand.HandOverDone.class).claim();
     assertThat(claim.address()).isEqualTo(ADDRESS);
     assertThat(claim.node()).isEqualTo("n1");
     assertThat(claim.epoch()).isEqualTo(7);

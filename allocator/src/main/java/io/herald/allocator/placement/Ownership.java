@@ -70,7 +70,7 @@ final class Ownership {
     return owned;
   }
 
-  Map<IpAddress, Set<String>> nearer() {
+  Map<IpAddress, Set<String>> nodesWithLocalPods() {
     return podLocality.nodesWithLocalPods();
   }
 

@@ -59,7 +59,7 @@ public final class Placement {
   }
 
   /** The nodes of the highest rank for each address. */
-  public static SortedMap<IpAddress, Set<String>> fittest(
+  public static SortedMap<IpAddress, Set<String>> bestRanked(
       PlacementInput input, PlacementSettings settings) {
     SortedMap<IpAddress, Set<String>> nodes = new TreeMap<>();
     input
@@ -114,7 +114,7 @@ public final class Placement {
               });
     }
     return new PlacementResult(
-        plan, explanations, addresses, services, ownership.nearer(), warnings);
+        plan, explanations, addresses, services, ownership.nodesWithLocalPods(), warnings);
   }
 
   private static SortedMap<IpAddress, Unannounced> unannounced(List<Placed> all) {

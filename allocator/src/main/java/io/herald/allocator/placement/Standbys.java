@@ -12,13 +12,13 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * Orders the standbys of every address. The first standbys of one owner's addresses are spread
+ * Orders the standbys of every address. The first standbys of one owner's addresses are distributed
  * evenly over a group of nodes, which share its load if it dies. Up to {@value #FEW_NODES} other
  * nodes are all in the group. With more, the group is the {@value #GROUP} that follow the owner on
  * a hash ring, since a standby watches the nodes that it stands by for, and these should be few. A
- * first standby changes only if that makes the spread more even, so planning again from a plan
- * gives the same plan. Addresses that follow pods are spread separately, so that the other standbys
- * stay when a pod moves. Not thread-safe.
+ * first standby changes only if that makes the distribution more even, so planning again from a
+ * plan gives the same plan. Addresses that follow pods are distributed separately, so that the
+ * other standbys stay when a pod moves. Not thread-safe.
  */
 final class Standbys {
 
@@ -39,10 +39,10 @@ final class Standbys {
   /** The inputs that determine the members of a group. */
   private record Group(String owner, Contenders contenders) {}
 
-  /** Addresses whose first standbys are spread together. */
-  private record Spread(String owner, boolean followsPods) {
-    static final Comparator<Spread> ORDER =
-        Comparator.comparing(Spread::followsPods).thenComparing(Spread::owner);
+  /** Addresses whose first standbys are distributed together. */
+  private record Batch(String owner, boolean followsPods) {
+    static final Comparator<Batch> ORDER =
+        Comparator.comparing(Batch::followsPods).thenComparing(Batch::owner);
   }
 
   /** An address and its possible standbys. */
@@ -70,20 +70,20 @@ final class Standbys {
 
   Standbys(List<Placed> all, Tally ownedCounts) {
     this.ownedCounts = ownedCounts;
-    Map<Spread, List<Row>> spreads = new TreeMap<>(Spread.ORDER);
+    Map<Batch, List<Row>> batches = new TreeMap<>(Batch.ORDER);
     for (Placed placed : all) {
       row(placed)
           .ifPresent(
               row -> {
                 String owner = placed.owner().orElseThrow().node();
-                spreads
+                batches
                     .computeIfAbsent(
-                        new Spread(owner, placed.verdict().followsPods()),
+                        new Batch(owner, placed.verdict().followsPods()),
                         unused -> new ArrayList<>())
                     .add(row);
               });
     }
-    spreads.values().forEach(this::spread);
+    batches.values().forEach(this::distribute);
   }
 
   /** The standbys of {@code address}, in the order in which they take over. */
@@ -139,7 +139,7 @@ final class Standbys {
     return StableHash.of(node, "");
   }
 
-  private void spread(List<Row> rows) {
+  private void distribute(List<Row> rows) {
     Tally counts = new Tally();
     for (Row row : rows) {
       row.first = former(row);

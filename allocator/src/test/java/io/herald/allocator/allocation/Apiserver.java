@@ -154,7 +154,9 @@ final class Apiserver {
         false,
         service.conditions(),
         service.prefersSameNode(),
-        service.externalIps());
+        service.externalIps(),
+        0,
+        false);
   }
 
   /** One pass, and its writes done. Returns how many. */

@@ -11,10 +11,10 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Repeats the report of an interface's groups after it has come up. The kernel reports only once,
- * when the carrier appears, and the switch may not forward yet. Without repeats no solicitation is
- * delivered until the next query: 10 s behind a Linux bridge. {@link GroupMembership} joins the
- * groups.
+ * Repeats the MLD report of an interface's multicast groups after it has come up. The kernel
+ * reports only once, when the carrier appears, and the switch may not forward yet. A snooping
+ * switch would then deliver no neighbor solicitation until its next query, which takes 10 s on a
+ * Linux bridge. {@link GroupMembership} joins the groups.
  *
  * <p>Not thread-safe; the caller supplies the time.
  */

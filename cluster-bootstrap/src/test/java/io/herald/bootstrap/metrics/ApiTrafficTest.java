@@ -166,7 +166,9 @@ class ApiTrafficTest {
             false,
             Map.of(),
             false,
-            List.of());
+            List.of(),
+            0,
+            false);
     return new StatusUpdate(service, List.of(), Optional.empty());
   }
 

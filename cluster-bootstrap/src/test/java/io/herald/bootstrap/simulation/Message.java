@@ -18,8 +18,8 @@ sealed interface Message {
   record Claims(List<Claim> claims, boolean beside) implements Message {}
 
   /** Answer for it, with the epoch that stands there, and say so. */
-  record Hand(Assignment assignment) implements Message {}
+  record HandOverRequest(Assignment assignment) implements Message {}
 
   /** I answer. */
-  record HandOk(Claim claim) implements Message {}
+  record HandOverDone(Claim claim) implements Message {}
 }

@@ -111,6 +111,8 @@ final class Services {
         false,
         Map.of(),
         false,
-        List.of());
+        List.of(),
+        0,
+        false);
   }
 }

@@ -262,10 +262,10 @@ final class Speaker {
       adopt(gossip.plan());
     } else if (message instanceof Message.Claims claims) {
       claims.claims().forEach(claim -> onClaim(from, claim, claims.beside()));
-    } else if (message instanceof Message.Hand hand) {
-      onHand(from, hand.assignment());
-    } else if (message instanceof Message.HandOk handOk) {
-      onHandOk(handOk.claim());
+    } else if (message instanceof Message.HandOverRequest hand) {
+      onHandOverRequest(from, hand.assignment());
+    } else if (message instanceof Message.HandOverDone handOk) {
+      onHandOverDone(handOk.claim());
     }
   }
 
@@ -514,11 +514,11 @@ final class Speaker {
       handedAt.put(address, world.now);
       Assignment planned = planned(address);
       Assignment handed = new Assignment(address, planned.services(), planned.candidates(), epoch);
-      world.tell(machine, world.machine(to), new Message.Hand(handed));
+      world.tell(machine, world.machine(to), new Message.HandOverRequest(handed));
     }
   }
 
-  private void onHand(Machine from, Assignment handed) {
+  private void onHandOverRequest(Machine from, Assignment handed) {
     IpAddress address = handed.address();
     if (own(address).filter(mine -> mine.epoch() >= handed.epoch()).isEmpty()) {
       if (leaving
@@ -527,10 +527,10 @@ final class Speaker {
       }
       claim(handed, handed.epoch(), true);
     }
-    world.tell(machine, from, new Message.HandOk(own(address).orElseThrow()));
+    world.tell(machine, from, new Message.HandOverDone(own(address).orElseThrow()));
   }
 
-  private void onHandOk(Claim claim) {
+  private void onHandOverDone(Claim claim) {
     Optional<Claim> mine = own(claim.address());
     boolean stands = mine.filter(one -> ClaimOrder.outranks(one, claim)).isPresent();
     if (mine.isPresent() && !stands && world.bug != Bug.CLINGS) {

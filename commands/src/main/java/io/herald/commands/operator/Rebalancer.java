@@ -32,12 +32,12 @@ public final class Rebalancer {
   /**
    * Returns the moves that even out the load.
    *
-   * @param fittest the best-ranked nodes for each address
+   * @param bestRanked the best-ranked nodes for each address
    */
-  public static List<Move> moves(Plan plan, SortedMap<IpAddress, Set<String>> fittest) {
-    List<Group> groups = new ArrayList<>(groups(plan.assignments().values(), fittest));
+  public static List<Move> moves(Plan plan, SortedMap<IpAddress, Set<String>> bestRanked) {
+    List<Group> groups = new ArrayList<>(groups(plan.assignments().values(), bestRanked));
     SortedMap<String, Integer> load = new TreeMap<>();
-    fittest.values().forEach(nodes -> nodes.forEach(node -> load.putIfAbsent(node, 0)));
+    bestRanked.values().forEach(nodes -> nodes.forEach(node -> load.putIfAbsent(node, 0)));
     plan.assignments().values().stream()
         .flatMap(assignment -> assignment.owner().stream())
         .forEach(owner -> load.merge(owner.node(), 1, Integer::sum));
@@ -102,7 +102,7 @@ public final class Rebalancer {
 
   /** Groups addresses that move together. A group with several owners is left out. */
   private static List<Group> groups(
-      Collection<Assignment> assignments, Map<IpAddress, Set<String>> fittest) {
+      Collection<Assignment> assignments, Map<IpAddress, Set<String>> bestRanked) {
     List<Assignment> left = new ArrayList<>(assignments);
     left.sort(Comparator.comparing(Assignment::address));
     List<Group> groups = new ArrayList<>();
@@ -116,11 +116,11 @@ public final class Rebalancer {
       Set<IpAddress> addresses = new TreeSet<>();
       Set<String> owners = new TreeSet<>();
       Set<String> nodes = new TreeSet<>();
-      linked.forEach(one -> nodes.addAll(fittest.getOrDefault(one.address(), Set.of())));
+      linked.forEach(one -> nodes.addAll(bestRanked.getOrDefault(one.address(), Set.of())));
       for (Assignment one : linked) {
         addresses.add(one.address());
         owners.add(one.owner().map(Candidate::node).orElse(""));
-        nodes.retainAll(fittest.getOrDefault(one.address(), Set.of()));
+        nodes.retainAll(bestRanked.getOrDefault(one.address(), Set.of()));
       }
       if (owners.size() == 1 && !owners.contains("")) {
         groups.add(new Group(addresses, services, owners.iterator().next(), nodes));

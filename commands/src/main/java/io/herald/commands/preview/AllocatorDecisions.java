@@ -206,8 +206,8 @@ public final class AllocatorDecisions {
   }
 
   /** Returns the best-ranked nodes for each address. */
-  public SortedMap<IpAddress, Set<String>> fittest() {
-    return Placement.fittest(input, placementSettings);
+  public SortedMap<IpAddress, Set<String>> bestRanked() {
+    return Placement.bestRanked(input, placementSettings);
   }
 
   /** Returns the node that owns an address at layer 2. */

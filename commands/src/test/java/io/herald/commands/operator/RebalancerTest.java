@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 class RebalancerTest {
 
   private final List<Assignment> assignments = new ArrayList<>();
-  private final TreeMap<IpAddress, Set<String>> fittest = new TreeMap<>();
+  private final TreeMap<IpAddress, Set<String>> bestRanked = new TreeMap<>();
 
   private RebalancerTest has(String address, String owner, String service, String... nodes) {
     IpAddress at = IpAddress.parse(address);
@@ -29,12 +29,12 @@ class RebalancerTest {
             new TreeSet<>(Set.of(new ServiceKey("default", service))),
             List.of(new Candidate(owner, LinkSelection.ALL)),
             1));
-    fittest.put(at, Set.of(nodes));
+    bestRanked.put(at, Set.of(nodes));
     return this;
   }
 
   private List<String> moves() {
-    return Rebalancer.moves(Plan.of(new PlanVersion(1, 1), assignments, List.of()), fittest)
+    return Rebalancer.moves(Plan.of(new PlanVersion(1, 1), assignments, List.of()), bestRanked)
         .stream()
         .map(move -> move.addresses() + " " + move.from() + " " + move.to())
         .toList();

@@ -45,7 +45,9 @@ class StatusPatchTest {
         foreign,
         Map.of(),
         false,
-        List.of());
+        List.of(),
+        0,
+        false);
   }
 
   private static StatusUpdate update(
@@ -145,7 +147,9 @@ class StatusPatchTest {
         false,
         byType,
         false,
-        List.of());
+        List.of(),
+        0,
+        false);
   }
 
   @Test

@@ -235,7 +235,9 @@ class StatusWriterTest {
             false,
             Map.of(),
             false,
-            List.of());
+            List.of(),
+            0,
+            false);
     return new StatusUpdate(service, List.of(IpAddress.parse("10.0.0.1")), Optional.of("p"));
   }
 

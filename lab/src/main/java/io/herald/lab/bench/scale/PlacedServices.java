@@ -104,6 +104,8 @@ final class PlacedServices {
         false,
         Map.of(),
         false,
-        List.of());
+        List.of(),
+        0,
+        false);
   }
 }
