@@ -26,7 +26,7 @@ public final class Nft {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
   private static final int MAX_MESSAGE = 300;
   private static final Pattern TABLE =
-      Pattern.compile("(?m)^table (\\w+ " + Schema.TABLE_PREFIX + "\\d+)$");
+      Pattern.compile("(?m)^table (\\w+ " + Schema.TABLE_PREFIX + "\\d+) \\{$");
   private static final Pattern MAC = Pattern.compile("(?:\\p{XDigit}{2}:){5}\\p{XDigit}{2}");
   private static final Pattern COUNTER =
       Pattern.compile("([\\p{XDigit}.:]+) counter packets (\\d+) bytes (\\d+)");
@@ -50,8 +50,10 @@ public final class Nft {
 
   /** Herald's tables, each as its family and its name. */
   Set<String> tables() throws IOException, InterruptedException {
+    // "list tables" would read every element of every set, and exceed the container's memory limit.
+    // This command prints the header of each table too, and reads no elements.
     return TABLE
-        .matcher(run("", "list", "tables"))
+        .matcher(run("", "list", "flowtables"))
         .results()
         .map(match -> match.group(1))
         .collect(Collectors.toSet());
