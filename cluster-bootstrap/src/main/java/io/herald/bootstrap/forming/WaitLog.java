@@ -5,7 +5,7 @@ import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 
 /** Logs what a speaker waits for when that changes, except in the first seconds. Thread-safe. */
-final class WaitLog {
+public final class WaitLog {
   /** The delay before the first line, and the minimum interval between lines. */
   private static final Duration PAUSE = Duration.ofSeconds(5);
 
@@ -14,13 +14,13 @@ final class WaitLog {
   private long loggedAt;
   private String lastLogged = "";
 
-  WaitLog(Logger log, LongSupplier nanoTime) {
+  public WaitLog(Logger log, LongSupplier nanoTime) {
     this.log = log;
     this.nanoTime = nanoTime;
     this.loggedAt = nanoTime.getAsLong();
   }
 
-  synchronized void waitsFor(String reason) {
+  public synchronized void waitsFor(String reason) {
     long now = nanoTime.getAsLong();
     if (now - loggedAt >= PAUSE.toNanos() && !reason.equals(lastLogged)) {
       loggedAt = now;

@@ -1,4 +1,4 @@
-package io.herald.bootstrap.forming;
+package io.herald.bootstrap.merge;
 
 import akka.actor.ActorSystem;
 import akka.actor.CoordinatedShutdown;
@@ -9,8 +9,10 @@ import akka.management.cluster.bootstrap.ClusterBootstrap;
 import io.herald.actors.net.Hosts;
 import io.herald.actors.watchdog.Threads;
 import io.herald.bootstrap.SpeakerContext;
+import io.herald.bootstrap.forming.AkkaConfig;
+import io.herald.bootstrap.forming.QueueRule;
 import io.herald.bootstrap.forming.QueueRule.State;
-import io.herald.bootstrap.merge.SummaryFormat;
+import io.herald.bootstrap.forming.WaitLog;
 import java.io.IOException;
 import java.net.Proxy;
 import java.net.URI;
