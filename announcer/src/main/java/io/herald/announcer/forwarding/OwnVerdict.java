@@ -45,6 +45,9 @@ public final class OwnVerdict {
   private final Set<Subject> failed = new HashSet<>();
   private final Map<Subject, Clients> clients = new HashMap<>();
 
+  /** When a subject last passed although no probe reached it. */
+  private final Map<Subject, Long> passedWithoutProbes = new HashMap<>();
+
   /**
    * Reads the findings in the speakers' reports.
    *
@@ -65,6 +68,7 @@ public final class OwnVerdict {
     // It takes all probers to fail a node, and all of them to let it pass again.
     failed.retainAll(findings.keySet());
     clients.keySet().retainAll(findings.keySet());
+    passedWithoutProbes.keySet().retainAll(findings.keySet());
     suspected.clear();
     findings.forEach(
         (subject, byProber) -> {
@@ -120,9 +124,15 @@ public final class OwnVerdict {
           subject, new Clients(now, now), (before, next) -> new Clients(before.first(), now));
     }
     boolean cleared = clients.containsKey(subject) && clients.get(subject).clearAt(now);
+    // Probes that arrive again show that the firewall is gone. The findings take a moment to
+    // follow.
+    Long passed = passedWithoutProbes.get(subject);
+    cleared |= proberAccepted && passed != null && now - passed < MIN_REPRIEVE.toNanos();
     if (!cleared && (clientTried || !worksLocally)) {
       suspected.remove(subject);
       failed.add(subject);
+    } else if (!proberAccepted) {
+      passedWithoutProbes.put(subject, now);
     }
   }
 

@@ -171,6 +171,34 @@ class ForwardingCheckTest {
   }
 
   @Test
+  void firewallIsLiftedAsAClientConnects_theNodeNeverFails() {
+    SimulatedLan lan = new SimulatedLan(3);
+    var healthy = lan.network;
+    lan.network = dropsThrough("n1");
+    lan.worksLocally = true;
+    lan.run(10);
+
+    lan.network = healthy;
+    lan.handshakes.put("n1", Set.of(CLIENT, PROBER));
+    lan.run(10);
+
+    assertThat(lan.everFailed).isEmpty();
+  }
+
+  @Test
+  void firewallIsLifted_butThePortCannotSend_theNodeFails() {
+    SimulatedLan lan = new SimulatedLan(3);
+    lan.network = dropsThrough("n1");
+    lan.worksLocally = true;
+    lan.run(10);
+
+    lan.handshakes.put("n1", Set.of(CLIENT, PROBER));
+    lan.run(5);
+
+    assertThat(lan.failures()).containsOnlyKeys("n1");
+  }
+
+  @Test
   void portReceivesButCannotSend_theNodeFails_althoughItAnswersClients() {
     SimulatedLan lan = new SimulatedLan(3);
 
