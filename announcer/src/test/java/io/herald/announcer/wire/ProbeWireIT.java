@@ -86,6 +86,9 @@ class ProbeWireIT {
 
   private static void forward(Namespace node, Namespace pod) {
     node.exec("sysctl", "-qw", "net.ipv4.ip_forward=1", "net.ipv6.conf.all.forwarding=1");
+    // Neighbor solicitations for forwarded packets need a link-local address that has passed DAD.
+    node.exec("sysctl", "-qw", "net.ipv6.conf.default.accept_dad=0");
+    pod.exec("sysctl", "-qw", "net.ipv6.conf.default.accept_dad=0");
     node.ip("link add veth0 type veth peer name eth0 netns " + pod.name());
     node.ip("addr add 10.42.0.1/24 dev veth0");
     node.ip("addr add fd42::1/64 dev veth0 nodad");

@@ -54,7 +54,9 @@ class StuckGroupTest {
   void lastFullMemberDies_workingClusterInReach_newcomerJoinsIt() {
     var working = start(NEVER_REMOVES, 3, 3);
     var newcomer = strand(NEVER_REMOVES);
-    await().atMost(LONG).until(() -> working.up().size() == 1);
+    // A speaker that reports no cluster is only queried again after discovery has listed it.
+    var summary = working.process().context().cluster();
+    await().atMost(LONG).until(() -> summary.own().identity().isPresent());
     var before = working.system().orElseThrow();
 
     newcomer.process().context().cluster().foreign(Loopback.host(3));
