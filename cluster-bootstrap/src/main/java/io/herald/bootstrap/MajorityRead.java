@@ -4,11 +4,14 @@ import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.pattern.Patterns;
+import io.herald.actors.replication.ReplicatedTable;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
+import java.util.function.Function;
 
 /**
  * Reads replicated data from a majority of the members, retrying until they respond. Gossip also
@@ -17,27 +20,37 @@ import java.util.function.Supplier;
 final class MajorityRead {
   private static final Duration RETRY_DELAY = Duration.ofMillis(200);
 
+  private static final Duration MAX_TIMEOUT = Duration.ofSeconds(16);
+
   private MajorityRead() {}
 
   /**
    * Creates the actor, which stops after a successful read. Start it once this node is a member.
    *
+   * @param read gets the timeout. It doubles with each attempt, or slow members would never make it
    * @param done called on the actor's thread when this node's replica has the data
    */
-  static <T> Behavior<Optional<T>> create(Supplier<CompletionStage<T>> read, Consumer<T> done) {
+  static <T> Behavior<Optional<T>> create(
+      Function<Duration, CompletionStage<T>> read, Consumer<T> done) {
     return Behaviors.setup(
         context -> {
-          pipe(context, read.get());
-          return Behaviors.receiveMessage(
-              answer -> {
-                if (answer.isEmpty()) {
-                  var system = context.getSystem().classicSystem();
-                  pipe(context, Patterns.after(RETRY_DELAY, system, read::get));
-                  return Behaviors.same();
-                }
-                done.accept(answer.get());
-                return Behaviors.stopped();
-              });
+          pipe(context, read.apply(ReplicatedTable.TIMEOUT));
+          return waiting(read, done, ReplicatedTable.TIMEOUT);
+        });
+  }
+
+  private static <T> Behavior<Optional<T>> waiting(
+      Function<Duration, CompletionStage<T>> read, Consumer<T> done, Duration timeout) {
+    return Behaviors.receive(
+        (context, answer) -> {
+          if (answer.isPresent()) {
+            done.accept(answer.get());
+            return Behaviors.stopped();
+          }
+          Duration longer = Collections.min(List.of(timeout.multipliedBy(2), MAX_TIMEOUT));
+          var system = context.getSystem().classicSystem();
+          pipe(context, Patterns.after(RETRY_DELAY, system, () -> read.apply(longer)));
+          return waiting(read, done, longer);
         });
   }
 

@@ -241,15 +241,16 @@ public final class SpeakerGuardian {
     ActorSystem<?> system = context.getSystem();
     context.spawn(
         MajorityRead.create(
-            () -> readFirstPlan(system), plan -> self.tell(new PlanRead(plan.version()))),
+            timeout -> readFirstPlan(system, timeout),
+            plan -> self.tell(new PlanRead(plan.version()))),
         "first-plan");
     return Behaviors.same();
   }
 
   /** Reads the plan and the reports of its nodes, which are needed to monitor them. */
-  private static CompletionStage<Plan> readFirstPlan(ActorSystem<?> system) {
+  private static CompletionStage<Plan> readFirstPlan(ActorSystem<?> system, Duration timeout) {
     return new PlanReader(system)
-        .readMajority()
+        .readMajority(timeout)
         .thenCompose(
             plan -> ReplicatedReports.SPEAKERS.fetch(system, plan.nodes()).thenApply(done -> plan));
   }
@@ -262,10 +263,10 @@ public final class SpeakerGuardian {
         MajorityRead.create(this::readSecret, secret -> readiness.secretIsKnown()), "first-secret");
   }
 
-  private CompletionStage<LWWRegister<String>> readSecret() {
+  private CompletionStage<LWWRegister<String>> readSecret(Duration timeout) {
     ActorSystem<?> system = context.getSystem();
     return ReplicatedTable.read(
-            system, MeshSecret.KEY, LiveMembers.of(system).readMajority(ReplicatedTable.TIMEOUT))
+            system, MeshSecret.KEY, LiveMembers.of(system).readMajority(timeout))
         .thenApply(Optional::orElseThrow);
   }
 

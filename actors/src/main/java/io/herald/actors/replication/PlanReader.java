@@ -8,6 +8,7 @@ import io.herald.actors.plan.PartedPlan;
 import io.herald.actors.plan.Plan;
 import io.herald.actors.plan.PlanAssembly;
 import io.herald.actors.plan.PlanVersion;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -33,11 +34,11 @@ public final class PlanReader {
   public CompletionStage<Plan> read(int attempt) {
     return attempt == 0
         ? read(LiveMembers.of(system).read(ReplicatedTable.TIMEOUT))
-        : attempt == 1 ? readMajority() : read(LOCAL);
+        : attempt == 1 ? readMajority(ReplicatedTable.TIMEOUT) : read(LOCAL);
   }
 
-  public CompletionStage<Plan> readMajority() {
-    return read(LiveMembers.of(system).readMajority(ReplicatedTable.TIMEOUT));
+  public CompletionStage<Plan> readMajority(Duration timeout) {
+    return read(LiveMembers.of(system).readMajority(timeout));
   }
 
   /**

@@ -15,6 +15,8 @@ import akka.cluster.ddata.typed.javadsl.Replicator;
 import io.herald.actors.plan.PlanVersion;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -159,7 +161,7 @@ public record ReplicatedTable(String prefix) {
     return AskPattern.<Replicator.Command, Replicator.GetResponse<T>>ask(
             DistributedData.get(system).replicator(),
             replyTo -> new Replicator.Get<>(key, consistency, replyTo),
-            TIMEOUT.multipliedBy(2),
+            Collections.max(List.of(consistency.timeout(), TIMEOUT)).plus(TIMEOUT),
             system.scheduler())
         .thenApply(
             response -> {
