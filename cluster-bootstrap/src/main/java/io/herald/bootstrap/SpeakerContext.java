@@ -5,6 +5,7 @@ import io.herald.actors.snapshot.ObjectRef;
 import io.herald.actors.watchdog.Threads;
 import io.herald.bootstrap.allocation.AllocatorWiring;
 import io.herald.bootstrap.forming.KnownSpeakers;
+import io.herald.bootstrap.forming.QueuePlace;
 import io.herald.bootstrap.http.StateRegistry;
 import io.herald.bootstrap.keys.SpeakerKeys;
 import io.herald.bootstrap.merge.ClusterView;
@@ -19,6 +20,7 @@ import io.prometheus.metrics.model.registry.PrometheusRegistry;
  * @param metrics the registry that is served at {@code /metrics}
  * @param state the registry that is served at {@code /state}, {@code /ready} and {@code /alive}
  * @param cluster the cluster that this speaker currently belongs to
+ * @param queue its place among the speakers that start together
  * @param knownSpeakers the last known addresses of speakers
  * @param keys the keys that authenticate speakers
  * @param control makes the process join another cluster or stop
@@ -28,6 +30,7 @@ public record SpeakerContext(
     PrometheusRegistry metrics,
     StateRegistry state,
     ClusterView cluster,
+    QueuePlace queue,
     KnownSpeakers knownSpeakers,
     SpeakerKeys keys,
     SpeakerControl control) {

@@ -11,8 +11,10 @@ import akka.actor.typed.javadsl.Adapter;
 import akka.cluster.Cluster;
 import akka.remote.artery.tcp.SSLEngineProviderSetup;
 import io.herald.bootstrap.forming.AkkaConfig;
+import io.herald.bootstrap.forming.JoinQueue;
 import io.herald.bootstrap.forming.JoinWatch;
 import io.herald.bootstrap.forming.KnownSpeakers;
+import io.herald.bootstrap.forming.QueuePlace;
 import io.herald.bootstrap.http.Health;
 import io.herald.bootstrap.http.ManagementPort;
 import io.herald.bootstrap.http.MetricsPort;
@@ -20,7 +22,6 @@ import io.herald.bootstrap.http.StateRegistry;
 import io.herald.bootstrap.keys.SpeakerKeys;
 import io.herald.bootstrap.keys.SpeakerTls;
 import io.herald.bootstrap.merge.ClusterView;
-import io.herald.bootstrap.merge.JoinQueue;
 import io.herald.bootstrap.merge.SummaryFormat;
 import io.herald.bootstrap.settings.Settings;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
@@ -92,6 +93,7 @@ public final class SpeakerProcess implements SpeakerControl {
             new PrometheusRegistry(),
             new StateRegistry(),
             new ClusterView(),
+            new QueuePlace(System::nanoTime),
             new KnownSpeakers(),
             new SpeakerKeys(settings),
             this);

@@ -18,13 +18,14 @@ import akka.management.javadsl.ManagementRouteProviderSettings;
 import com.google.gson.JsonObject;
 import io.herald.bootstrap.SpeakerContext;
 import io.herald.bootstrap.SpeakerSetup;
+import io.herald.bootstrap.forming.QueuePlace;
 import io.herald.bootstrap.keys.SpeakerKeys;
 import io.herald.bootstrap.merge.ClusterView;
-import io.herald.bootstrap.merge.JoinQueue;
 import io.herald.bootstrap.merge.SummaryClient;
 import io.herald.bootstrap.merge.SummaryFormat;
 import io.herald.bootstrap.metrics.Exposition;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
+import java.util.Collections;
 import java.util.Optional;
 import java.util.Set;
 
@@ -38,7 +39,11 @@ public final class HeraldRoutes extends AllDirectives implements ManagementRoute
   private static final ContentType METRICS =
       MediaTypes.TEXT_PLAIN.toContentType(HttpCharsets.UTF_8);
 
+  /** The readiness conditions that joining fulfils. */
+  private static final Set<String> STANDBY_CONDITIONS = Set.of("lane", "plan");
+
   private final StateRegistry state;
+  private final QueuePlace queue;
   private final PrometheusRegistry metrics;
   private final ClusterView cluster;
   private final SpeakerKeys keys;
@@ -52,6 +57,7 @@ public final class HeraldRoutes extends AllDirectives implements ManagementRoute
     this.state = speaker.state();
     this.metrics = speaker.metrics();
     this.cluster = speaker.cluster();
+    this.queue = speaker.queue();
     this.keys = speaker.keys();
     this.access = new Access(speaker.keys());
   }
@@ -108,10 +114,11 @@ public final class HeraldRoutes extends AllDirectives implements ManagementRoute
                   .map(HttpHeader::value)
                   .filter(SummaryClient::isNonce);
           if (nonce.isEmpty()) {
-            return cluster.isQueued()
-                ? respondWithHeader(
-                    RawHeader.create(JoinQueue.QUEUED_HEADER, "true"), () -> json(body))
-                : json(body);
+            boolean standby =
+                cluster.own().identity().isPresent()
+                    && Collections.disjoint(state.notReady().keySet(), STANDBY_CONDITIONS);
+            return respondWithHeader(
+                RawHeader.create(QueuePlace.HEADER, queue.state(standby).name()), () -> json(body));
           }
           request
               .getAttribute(AttributeKeys.remoteAddress)

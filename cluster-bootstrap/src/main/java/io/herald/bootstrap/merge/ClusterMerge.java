@@ -17,6 +17,7 @@ import io.herald.actors.replication.Members;
 import io.herald.bootstrap.SpeakerContext;
 import io.herald.bootstrap.SpeakerProcess;
 import io.herald.bootstrap.forming.AkkaConfig;
+import io.herald.bootstrap.forming.ScalingFailureDetector;
 import io.herald.bootstrap.merge.MergeRule.Verdict;
 import java.time.Duration;
 import java.util.List;
@@ -92,6 +93,8 @@ public final class ClusterMerge {
       return Behaviors.same();
     }
     lastState = state;
+    ScalingFailureDetector.setClusterSize(
+        context.getSystem().classicSystem(), state.members().size());
     probes.update(membership());
     Members.byAge(state).stream().filter(this::isTooOld).forEach(this::refuse);
     return Behaviors.same();

@@ -16,21 +16,12 @@ public final class ClusterView {
   private volatile Consumer<Optional<UUID>> identityListener = identity -> {};
   private volatile Set<Address> allocators = Set.of();
   private volatile Set<Lane> lanes = Set.of();
-  private volatile boolean queued;
+
   private final Set<String> foreignHosts = ConcurrentHashMap.newKeySet();
 
   /** Returns the current cluster, or {@link ClusterSummary#NONE} if there is none. */
   public ClusterSummary own() {
     return own;
-  }
-
-  /** Whether this speaker waits for another one to join before it looks for a cluster. */
-  public boolean isQueued() {
-    return queued;
-  }
-
-  public void setQueued(boolean queued) {
-    this.queued = queued;
   }
 
   /** Records a speaker of another cluster, whose management port will be queried. */

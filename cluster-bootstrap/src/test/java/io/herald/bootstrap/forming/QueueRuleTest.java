@@ -16,19 +16,40 @@ class QueueRuleTest {
   void predecessor(int position, @Nullable Integer expected) {
     var listed = IntStream.range(0, 100).boxed().toList();
 
-    assertThat(QueueRule.predecessor(listed, position)).isEqualTo(Optional.ofNullable(expected));
+    assertThat(QueueRule.predecessor(listed, position, false))
+        .isEqualTo(Optional.ofNullable(expected));
+  }
+
+  @ParameterizedTest(name = "position {0} waits for {1}")
+  @CsvSource({"3,", "4, 3", "99, 98"})
+  void predecessor_ofAStarvedSpeaker(int position, @Nullable Integer expected) {
+    var listed = IntStream.range(0, 100).boxed().toList();
+
+    assertThat(QueueRule.predecessor(listed, position, true))
+        .isEqualTo(Optional.ofNullable(expected));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "2000000000 900000000 410, false",
+    "2000000000 26000000000 410, true",
+    "0 0 0, false",
+    "'', false"
+  })
+  void isStarved(String schedstat, boolean expected) {
+    assertThat(QueueRule.isStarved(schedstat)).isEqualTo(expected);
   }
 
   @ParameterizedTest(name = "{0} until {1} s, then {2}: proceeds at {3} s")
   @CsvSource({
-    "MEMBER, 0, MEMBER, 0",
+    "SETTLED, 0, SETTLED, 0",
     "ABSENT, 0, ABSENT, 8",
     "ABSENT, 7, SILENT, 24",
-    "JOINING, 0, JOINING, 75",
-    "JOINING, 30, MEMBER, 31",
+    "JOINING, 0, JOINING, 120",
+    "JOINING, 30, SETTLED, 31",
     "QUEUED, 500, ABSENT, 508",
     "QUEUED, 500, SILENT, 524",
-    "QUEUED, 500, JOINING, 575"
+    "QUEUED, 500, JOINING, 620"
   })
   void mayProceed(QueueRule.State first, int until, QueueRule.State then, int expected) {
     var rule = new QueueRule(Duration.ofSeconds(8), Duration.ZERO);

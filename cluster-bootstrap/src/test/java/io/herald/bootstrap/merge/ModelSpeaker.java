@@ -98,7 +98,7 @@ final class ModelSpeaker {
       gossip();
     } else if (isQueued()) {
       queued =
-          QueueRule.predecessor(network.hosts(), host)
+          QueueRule.predecessor(network.hosts(), host, host.hashCode() % 2 == 0)
               .filter(other -> !queue.mayProceed(stateOf(other), seconds(network.now)))
               .isPresent();
     } else if (seeds.isEmpty()) {
@@ -140,7 +140,7 @@ final class ModelSpeaker {
         .map(
             speaker ->
                 speaker.view.own().identity().isPresent()
-                    ? QueueRule.State.MEMBER
+                    ? QueueRule.State.SETTLED
                     : speaker.isQueued() ? QueueRule.State.QUEUED : QueueRule.State.JOINING)
         .orElse(QueueRule.State.SILENT);
   }

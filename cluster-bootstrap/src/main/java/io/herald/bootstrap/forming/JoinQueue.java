@@ -1,4 +1,4 @@
-package io.herald.bootstrap.merge;
+package io.herald.bootstrap.forming;
 
 import akka.actor.ActorSystem;
 import akka.actor.CoordinatedShutdown;
@@ -9,15 +9,13 @@ import akka.management.cluster.bootstrap.ClusterBootstrap;
 import io.herald.actors.net.Hosts;
 import io.herald.actors.watchdog.Threads;
 import io.herald.bootstrap.SpeakerContext;
-import io.herald.bootstrap.forming.AkkaConfig;
-import io.herald.bootstrap.forming.QueueRule;
 import io.herald.bootstrap.forming.QueueRule.State;
-import io.herald.bootstrap.forming.WaitLog;
 import java.io.IOException;
 import java.net.Proxy;
 import java.net.URI;
 import java.net.URLConnection;
-import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -30,24 +28,21 @@ import org.slf4j.LoggerFactory;
 /** Starts Cluster Bootstrap when {@link QueueRule} allows it. It waits on a thread of its own. */
 public final class JoinQueue {
 
-  /** The header with which a speaker in the queue answers at {@code /herald/cluster}. */
-  public static final String QUEUED_HEADER = "Herald-Queued";
-
   private static final Logger LOG = LoggerFactory.getLogger(JoinQueue.class);
   private static final Duration INTERVAL = Duration.ofMillis(500);
 
-  /** A predecessor that is queued itself needs at least this long to become a member. */
+  /** A predecessor that is queued itself needs at least this long to settle. */
   private static final Duration QUEUED_INTERVAL = Duration.ofSeconds(3);
 
   private static final Duration LOOKUP_TIMEOUT = Duration.ofSeconds(3);
   private static final int CONNECT_TIMEOUT_MILLIS = 1000;
   private static final int READ_TIMEOUT_MILLIS = 10_000;
-  private static final int MAX_RESPONSE_BYTES = 1 << 20;
 
   private record Speaker(String host, int port) {}
 
   private final ActorSystem system;
   private final SpeakerContext speaker;
+  private final boolean starved = isStarved();
   private final WaitLog waitLog = new WaitLog(LOG, System::nanoTime);
 
   private JoinQueue(ActorSystem system, SpeakerContext speaker) {
@@ -55,17 +50,29 @@ public final class JoinQueue {
     this.speaker = speaker;
   }
 
-  /** Returns at once. The wait ends early if the actor system terminates. */
+  /**
+   * Call this on the thread that started the actor system. It returns at once, and the wait ends
+   * early if the system terminates.
+   */
   public static void enter(ActorSystem system, SpeakerContext speaker) {
     Threads.start("herald-forming", new JoinQueue(system, speaker)::run);
   }
 
+  private static boolean isStarved() {
+    try {
+      return QueueRule.isStarved(Files.readString(Path.of("/proc/thread-self/schedstat")));
+    } catch (IOException e) {
+      LOG.debug("the kernel has no scheduler statistics", e);
+      return false;
+    }
+  }
+
   private void run() {
-    speaker.cluster().setQueued(true);
+    speaker.queue().enter();
     try {
       predecessor().ifPresent(this::await);
     } finally {
-      speaker.cluster().setQueued(false);
+      speaker.queue().leave();
       if (isRunning()) {
         ClusterBootstrap.get(system).start();
       }
@@ -92,7 +99,7 @@ public final class JoinQueue {
                             (Integer) target.getPort().orElse(self.port())))
                 .sorted(Comparator.comparing(Speaker::host).thenComparing(Speaker::port))
                 .toList();
-        return QueueRule.predecessor(listed, self);
+        return QueueRule.predecessor(listed, self, starved);
       } catch (CompletionException e) {
         LOG.debug("discovery has failed, and is tried again", e);
         LockSupport.parkNanos(INTERVAL.toNanos());
@@ -123,12 +130,11 @@ public final class JoinQueue {
     } catch (IOException e) {
       return State.ABSENT;
     }
-    try (var in = connection.getInputStream()) {
-      var body = new String(in.readNBytes(MAX_RESPONSE_BYTES), StandardCharsets.UTF_8);
-      if (SummaryFormat.read(body).identity().isPresent()) {
-        return State.MEMBER;
-      }
-      return connection.getHeaderField(QUEUED_HEADER) == null ? State.JOINING : State.QUEUED;
+    try {
+      connection.getInputStream().close();
+      // Older releases have no queue, and send no header.
+      String state = connection.getHeaderField(QueuePlace.HEADER);
+      return state == null ? State.SETTLED : State.valueOf(state);
     } catch (IOException | IllegalArgumentException e) {
       return State.SILENT;
     }

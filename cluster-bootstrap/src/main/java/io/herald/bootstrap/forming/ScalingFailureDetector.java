@@ -1,0 +1,78 @@
+package io.herald.bootstrap.forming;
+
+import akka.actor.ActorSystem;
+import akka.event.EventStream;
+import akka.remote.FailureDetector;
+import akka.remote.PhiAccrualFailureDetector;
+import com.typesafe.config.Config;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.Map;
+import java.util.WeakHashMap;
+import java.util.function.IntSupplier;
+import java.util.function.LongSupplier;
+
+/**
+ * Akka's accrual failure detector, with a minimum timeout that grows with the cluster. Every false
+ * alarm restarts gossip among all members, so in a large cluster a few slow ones would overload the
+ * others. Takeovers do not wait for this detector. Named in {@code herald-akka.conf}; thread-safe.
+ */
+public final class ScalingFailureDetector implements FailureDetector {
+  /** Clusters up to this size use only the configured timeout. */
+  private static final int SMALL_CLUSTER = 12;
+
+  private static final Duration TIMEOUT_PER_MEMBER = Duration.ofMillis(500);
+  private static final Duration MAX_TIMEOUT = Duration.ofSeconds(15);
+
+  /** Akka passes a detector only the event stream of its actor system. */
+  private static final Map<EventStream, Integer> SIZES =
+      Collections.synchronizedMap(new WeakHashMap<>());
+
+  private final FailureDetector accrual;
+  private final IntSupplier members;
+  private final LongSupplier nanoTime;
+  private volatile long lastHeartbeat;
+
+  /** Akka calls this constructor for each member that it monitors. */
+  public ScalingFailureDetector(Config config, EventStream system) {
+    this(
+        new PhiAccrualFailureDetector(config, system),
+        () -> SIZES.getOrDefault(system, 0),
+        System::nanoTime);
+  }
+
+  ScalingFailureDetector(FailureDetector accrual, IntSupplier members, LongSupplier nanoTime) {
+    this.accrual = accrual;
+    this.members = members;
+    this.nanoTime = nanoTime;
+    lastHeartbeat = nanoTime.getAsLong();
+  }
+
+  /** Tells the detectors of an actor system how many members its cluster has. */
+  public static void setClusterSize(ActorSystem system, int members) {
+    SIZES.put(system.eventStream(), members);
+  }
+
+  @Override
+  public boolean isAvailable() {
+    return accrual.isAvailable() || nanoTime.getAsLong() - lastHeartbeat < minTimeoutNanos();
+  }
+
+  private long minTimeoutNanos() {
+    int size = members.getAsInt();
+    return size <= SMALL_CLUSTER
+        ? 0
+        : Math.min(size * TIMEOUT_PER_MEMBER.toNanos(), MAX_TIMEOUT.toNanos());
+  }
+
+  @Override
+  public boolean isMonitoring() {
+    return accrual.isMonitoring();
+  }
+
+  @Override
+  public void heartbeat() {
+    lastHeartbeat = nanoTime.getAsLong();
+    accrual.heartbeat();
+  }
+}
