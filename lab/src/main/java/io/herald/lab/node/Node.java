@@ -213,7 +213,12 @@ public final class Node {
             "ipv4/conf/eth0/rp_filter", "1");
     var own = AddressPlan.podNetwork(number);
     var commands = new ArrayList<String>();
-    commands.add("link add " + POD_BRIDGE + " type bridge");
+    // Network plug-ins fix the bridge's MAC address too. Otherwise it would follow its ports, and
+    // pods
+    // would lose their IPv6 gateway whenever another pod starts or ends.
+    commands.add(
+        "link add %s address 02:00:00:c0:%02x:%02x type bridge"
+            .formatted(POD_BRIDGE, number >> 8, number & 0xff));
     commands.add("link set " + POD_BRIDGE + " up");
     commands.add("addr add " + own.ipv4().replace(".0/", ".1/") + " dev " + POD_BRIDGE);
     commands.add("addr add " + own.ipv6().replace("::/", "::1/") + " dev " + POD_BRIDGE + " nodad");

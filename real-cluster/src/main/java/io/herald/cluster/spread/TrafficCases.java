@@ -27,8 +27,8 @@ record TrafficCases(Workload workload, FarClients far, Results results) {
   /** A small window keeps the queues of the limited links short, so that they drop no hello. */
   private static final int RECEIVE_BUFFER = 32 * 1024;
 
-  private static final Duration WARM_UP = Duration.ofMillis(500);
-  private static final Duration DOWNLOAD = Duration.ofSeconds(2);
+  private static final Duration WARM_UP = Duration.ofSeconds(1);
+  private static final Duration DOWNLOAD = Duration.ofSeconds(4);
   private static final int CONNECTIONS = 3000;
   private static final int CLIENTS = 12;
   private static final int LARGE_BYTES = 2 << 20;
