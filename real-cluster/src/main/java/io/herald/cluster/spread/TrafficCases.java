@@ -24,8 +24,10 @@ record TrafficCases(Workload workload, FarClients far, Results results) {
   private static final String LINK_RATE = "100mbit";
   private static final int DOWNLOADS = 24;
 
-  /** A small window keeps the queues of the limited links short, so that they drop no hello. */
-  private static final int RECEIVE_BUFFER = 32 * 1024;
+  /** Twenty milliseconds at that rate, so that heartbeats do not wait long behind downloads. */
+  private static final String QUEUE_LIMIT = "256kb";
+
+  private static final int READ_BYTES = 64 * 1024;
 
   private static final Duration WARM_UP = Duration.ofSeconds(1);
   private static final Duration DOWNLOAD = Duration.ofSeconds(4);
@@ -35,7 +37,7 @@ record TrafficCases(Workload workload, FarClients far, Results results) {
   private static final int QUERY_BYTES = 4000;
 
   void rate() {
-    onEachLink("add", "tbf rate " + LINK_RATE + " burst 64kb limit 4mb");
+    onEachLink("add", "tbf rate " + LINK_RATE + " burst 64kb limit " + QUEUE_LIMIT);
     var rates = new HashMap<Target, Double>();
     try {
       Target.ON_LAN.forEach(target -> rates.put(target, megabitsPerSecond(target)));
@@ -73,8 +75,8 @@ record TrafficCases(Workload workload, FarClients far, Results results) {
   private static long bytesSince(long start, Target target) throws IOException {
     try (var socket =
         Sockets.connect(Sockets.ANY, target.port(Target.DOWNLOAD_PORT), Sockets.TIMEOUT_MILLIS)) {
-      socket.setReceiveBufferSize(RECEIVE_BUFFER);
-      var buffer = new byte[RECEIVE_BUFFER];
+
+      var buffer = new byte[READ_BYTES];
       long bytes = 0;
       while (true) {
         int length = socket.getInputStream().read(buffer);

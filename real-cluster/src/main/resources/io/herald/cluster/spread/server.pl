@@ -24,12 +24,13 @@ sub greeting {
 
 sub accept_on {
     my ($listener) = @_;
-    my $socket = $listener->accept or return;
+    my $socket = $listener->accept or return 0;
     my $port = $listener->sockport;
     $socket->blocking(0);
     $connections{fileno $socket} = {socket => $socket, port => $port, bytes => 0};
     vec($port == 19 ? $writers : $readers, fileno $socket, 1) = 1;
     syswrite $socket, greeting($socket) . "\n" if $port == 7;
+    return 1;
 }
 
 # Returns whether the connection stays open.
@@ -65,7 +66,7 @@ while (1) {
         if ($fd == fileno $udp) {
             $udp->send(greeting($udp) . ' ' . length $_) if $udp->recv($_, 65536);
         } elsif ($listeners{$fd}) {
-            accept_on($listeners{$fd});
+            1 while accept_on($listeners{$fd});
         } elsif (!serve($connections{$fd})) {
             vec($readers, $fd, 1) = vec($writers, $fd, 1) = 0;
             delete $connections{$fd};
