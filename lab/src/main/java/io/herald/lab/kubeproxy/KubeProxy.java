@@ -5,11 +5,12 @@ import io.herald.lab.network.LabException;
 import io.herald.lab.network.Patience;
 import io.herald.lab.node.Node;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -23,29 +24,24 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Programs every node of a lab. One thread does the work. A single change is on the nodes at once;
- * those of a burst are joined, as by the real kube-proxy, which programs a node once a second at
- * most. Each node gets the differences alone, with one {@code nft -f}. So one more Service costs
- * the same among ten as among thousands. Thread-safe.
+ * Programs every node of a lab. A single change is on the nodes at once; those of a burst are
+ * joined, as by the real kube-proxy, which programs a node once a second at most. Each node gets
+ * the differences alone, with one {@code nft -f}. So one more Service costs the same among ten as
+ * among thousands. Thread-safe.
  */
 public final class KubeProxy implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(KubeProxy.class);
 
   private final List<Node> nodes;
   private final AtomicReference<List<ServicePort>> wanted = new AtomicReference<>(List.of());
-  private final Map<String, NftTable> loaded = new HashMap<>();
+  private final Map<String, NftTable> loaded = new ConcurrentHashMap<>();
   private final Set<Node> suspended = new HashSet<>();
   private Set<String> udpEndpoints = Set.of();
   private final CpuThrottle pace = new CpuThrottle(System.nanoTime());
   private final AtomicBoolean due = new AtomicBoolean();
   private volatile long restUntil = System.nanoTime();
   private final ScheduledExecutorService worker =
-      Executors.newSingleThreadScheduledExecutor(
-          task -> {
-            var thread = new Thread(task, "lab-kube-proxy");
-            thread.setDaemon(true);
-            return thread;
-          });
+      Executors.newSingleThreadScheduledExecutor(KubeProxy::daemon);
 
   /**
    * @param nodes the nodes to program; each is programmed anew when it boots
@@ -106,9 +102,7 @@ public final class KubeProxy implements AutoCloseable {
     long begun = System.nanoTime();
     var services = wanted.get();
     try {
-      nodes.stream()
-          .filter(node -> !suspended.contains(node))
-          .forEach(node -> program(node, services));
+      programAll(services);
       forgetConnections(services);
     } catch (LabException e) {
       // Interrupted in the middle: the lab is being taken down.
@@ -120,6 +114,25 @@ public final class KubeProxy implements AutoCloseable {
       pace.recordPass(begun, ended - begun, ended);
       restUntil = ended + pace.requiredPause(ended).toNanos();
     }
+  }
+
+  /** Real nodes program themselves, so none waits for the others. */
+  private void programAll(List<ServicePort> services) {
+    var programmed =
+        nodes.stream()
+            .filter(node -> !suspended.contains(node))
+            .map(
+                node ->
+                    CompletableFuture.runAsync(
+                        () -> program(node, services), task -> daemon(task).start()))
+            .toArray(CompletableFuture<?>[]::new);
+    await(CompletableFuture.allOf(programmed));
+  }
+
+  private static Thread daemon(Runnable task) {
+    var thread = new Thread(task, "lab-kube-proxy");
+    thread.setDaemon(true);
+    return thread;
   }
 
   private void program(Node node, List<ServicePort> services) {
