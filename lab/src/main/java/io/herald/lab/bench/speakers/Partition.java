@@ -1,11 +1,16 @@
 package io.herald.lab.bench.speakers;
 
+import io.herald.lab.Lab;
 import io.herald.lab.bench.MarkdownTable;
 import io.herald.lab.network.Host;
 import io.herald.lab.node.Node;
+import io.herald.lab.probe.Client;
+import io.herald.lab.probe.ProbeSpec;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * The nodes are cut into two halves, of which the first keeps the API server.
@@ -24,6 +29,9 @@ record Partition(
     long exited,
     long machineBusyPercent) {
 
+  /** Every speaker reads every request, so frequent ones would slow down what is measured. */
+  private static final double ARP_INTERVAL_MILLIS = 400;
+
   static Partition measure(SpeakerLab speakers, Duration length) {
     var lab = speakers.lab();
     List<Host> hosts = lab.nodes().stream().map(Node::host).toList();
@@ -35,18 +43,42 @@ record Partition(
     lab.lan().heal();
     long healed = System.nanoTime();
     var machine = MachineTime.now();
-    lab.awaitAnnouncers(speakers.addresses(), SpeakerLab.TIMEOUT);
-    long answered = System.nanoTime();
+    var answered = CompletableFuture.supplyAsync(() -> awaitOneAnswerer(speakers));
     boolean oneCluster = speakers.awaitOneCluster();
+    long merged = System.nanoTime();
     return new Partition(
         speakers.size(),
         length.toSeconds(),
-        SpeakerLab.seconds(healed, answered),
+        SpeakerLab.seconds(healed, answered.join()),
         oneCluster,
-        SpeakerLab.seconds(healed, System.nanoTime()),
+        SpeakerLab.seconds(healed, merged),
         speakers.logged("rejoining") - rejoined,
         speakers.exited(),
         MachineTime.now().busyPercentSince(machine));
+  }
+
+  /** Returns the end of the first second in which exactly one node answered for each address. */
+  private static long awaitOneAnswerer(SpeakerLab speakers) {
+    var client = speakers.lab().client();
+    var probes =
+        speakers.addresses().stream()
+            .map(address -> client.start(ProbeSpec.neighbor(address).every(ARP_INTERVAL_MILLIS)))
+            .toList();
+    try {
+      return Lab.poll(
+          "one node that answers for each address",
+          SpeakerLab.TIMEOUT,
+          () -> {
+            long since = System.nanoTime();
+            SpeakerLab.sleep(Duration.ofSeconds(1));
+            boolean one =
+                speakers.addresses().stream()
+                    .allMatch(address -> client.answers(address, since).answerers() == 1);
+            return one ? Optional.of(System.nanoTime()) : Optional.empty();
+          });
+    } finally {
+      probes.forEach(Client.RunningProbe::stop);
+    }
   }
 
   static String table(List<Partition> runs) {

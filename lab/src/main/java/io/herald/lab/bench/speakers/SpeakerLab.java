@@ -145,7 +145,7 @@ final class SpeakerLab implements AutoCloseable {
   boolean awaitOneCluster() {
     long start = System.nanoTime();
     while (exited() == 0 && System.nanoTime() - start < TIMEOUT.toNanos()) {
-      if (lab.nodes().stream().allMatch(this::isReady) && agreeOnMembers()) {
+      if (agreeOnMembers() && lab.nodes().stream().allMatch(this::isReady)) {
         return true;
       }
       sleep(POLL_INTERVAL);
