@@ -23,6 +23,7 @@ import io.herald.actors.replication.NodeListReplica;
 import io.herald.actors.snapshot.NodeFailure;
 import io.herald.actors.snapshot.ServiceKey;
 import io.herald.actors.watchdog.Threads;
+import io.herald.announcer.neighbor.NeighborChecks.Result;
 import io.herald.bootstrap.ProcessParts;
 import io.herald.bootstrap.SpeakerContext;
 import io.herald.bootstrap.allocation.AllocatorWiring;
@@ -446,13 +447,19 @@ public final class DeadNodes {
     Voters voters = voters();
     Set<String> witnesses = voters.witnesses(report.lane().host());
     node.ask(voters.seats(), witnesses.size(), System.nanoTime());
+    if (!node.canReachMajority()) {
+      // In a partition, every speaker would ask every witness about every node on the other side.
+      decide(node, Verdict.UNSURE);
+      return;
+    }
     if (node.isLikelyDead()) {
       node.pods = kubernetes.map(api -> api.open(node.name));
     }
     otherSpeakers.tell(witnesses, new Examine(node.name, node.kubeletFailed, context.getSelf()));
     then(
-        node.kubeletFailed ? CompletableFuture.completedFuture(false) : prober.of(report),
-        (alive, e) -> onExamined(new Examined(node.name, self, e != null || alive)));
+        node.kubeletFailed ? CompletableFuture.completedFuture(Result.SILENT) : prober.of(report),
+        (result, e) ->
+            vote(node.name, e == null ? result : Result.ANSWERED).ifPresent(this::onExamined));
     if (Verdict.decidesAlone(node.seats, node.asked)) {
       then(
           prober.otherHostResponds(report),
@@ -481,19 +488,29 @@ public final class DeadNodes {
     report(examine.node())
         .ifPresent(
             report ->
-                isAlive(report, examine.kubelet())
+                examine(report, examine.kubelet())
                     .thenAccept(
-                        alive ->
-                            examine.replyTo().tell(new Examined(examine.node(), self, alive))));
+                        result -> vote(examine.node(), result).ifPresent(examine.replyTo()::tell)));
   }
 
-  private CompletionStage<Boolean> isAlive(SpeakerReport report, boolean kubelet) {
+  private CompletionStage<Result> examine(SpeakerReport report, boolean kubelet) {
     if (!kubelet) {
       return prober.of(report);
     }
     boolean heard =
         nodes.watched().contains(report.node()) && nodes.entry(report.node()).hello().isHeard();
-    return heard ? CompletableFuture.completedFuture(true) : prober.kubeletResponds(report);
+    return heard
+        ? CompletableFuture.completedFuture(Result.ANSWERED)
+        : prober
+            .kubeletResponds(report)
+            .thenApply(alive -> alive ? Result.ANSWERED : Result.SILENT);
+  }
+
+  /** A speaker abstains if its ARP rate limit left no room for a probe, as when a rack fails. */
+  private Optional<Examined> vote(String node, Result result) {
+    return result == Result.NOT_PROBED
+        ? Optional.empty()
+        : Optional.of(new Examined(node, self, result == Result.ANSWERED));
   }
 
   private void onExamined(Examined examined) {

@@ -112,11 +112,10 @@ class NodeProber {
                     : probeLan(node, QUICK_TIMEOUT).thenApply(Result.ANSWERED::equals));
   }
 
-  /** Returns whether the node responds to any probe within a quarter of a second. */
-  CompletionStage<Boolean> of(SpeakerReport node) {
+  /** Probes the node by all means, for a quarter of a second. */
+  CompletionStage<Result> of(SpeakerReport node) {
     CompletionStage<Boolean> byTcp = connect(node, TIMEOUT);
-    // If no probe could be sent, there is no proof that the node is silent.
-    CompletionStage<Boolean> byLan =
+    CompletionStage<Result> byLan =
         byTcp
             .toCompletableFuture()
             .copy()
@@ -124,10 +123,10 @@ class NodeProber {
             .thenCompose(
                 alive ->
                     alive
-                        ? CompletableFuture.completedStage(true)
-                        : probeLan(node, TIMEOUT.minus(QUICK_TIMEOUT))
-                            .thenApply(result -> result != Result.SILENT));
-    return any(List.of(byTcp, byLan));
+                        ? CompletableFuture.completedStage(Result.ANSWERED)
+                        : probeLan(node, TIMEOUT.minus(QUICK_TIMEOUT)));
+    return any(List.of(byTcp, byLan.thenApply(Result.ANSWERED::equals)))
+        .thenCompose(alive -> alive ? CompletableFuture.completedStage(Result.ANSWERED) : byLan);
   }
 
   /** Returns whether the node's kubelet responds to a TLS handshake. */

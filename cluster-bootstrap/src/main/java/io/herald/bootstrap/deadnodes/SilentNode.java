@@ -114,8 +114,12 @@ final class SilentNode {
    * outcome are repeated, and must not put load on the API server.
    */
   boolean isLikelyDead() {
-    return lastVerdict.orElse(Verdict.DEAD) == Verdict.DEAD
-        && Verdict.of(seats, asked, asked + 1, true) == Verdict.DEAD;
+    return lastVerdict.orElse(Verdict.DEAD) == Verdict.DEAD;
+  }
+
+  /** Returns whether the speakers that are asked would be enough to declare the node dead. */
+  boolean canReachMajority() {
+    return Verdict.of(seats, asked, asked + 1, true) == Verdict.DEAD;
   }
 
   /** Returns the delay after an undecided vote, or nothing once Kubernetes has noticed anyway. */

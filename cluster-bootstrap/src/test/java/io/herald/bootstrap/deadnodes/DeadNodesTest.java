@@ -27,6 +27,7 @@ import io.herald.actors.snapshot.NodeFailure;
 import io.herald.actors.snapshot.ObjectRef;
 import io.herald.announcer.hello.PendingProbe;
 import io.herald.announcer.hello.TcpProbe;
+import io.herald.announcer.neighbor.NeighborChecks.Result;
 import io.herald.bootstrap.metrics.WithdrawnPods;
 import io.herald.bootstrap.state.ClusterState;
 import io.herald.kubernetes.endpoints.DeadEndpoints.Outcome;
@@ -68,7 +69,9 @@ class DeadNodesTest {
   private final Set<IpAddress> poweredOff = ConcurrentHashMap.newKeySet();
   private final Set<IpAddress> answered = ConcurrentHashMap.newKeySet();
   private volatile boolean kubeletAnswers;
+  private final Set<String> probed = ConcurrentHashMap.newKeySet();
   private volatile boolean alive;
+  private volatile Result unanswered = Result.SILENT;
   private volatile boolean othersHeard = true;
 
   /** Says what was asked of it. */
@@ -125,8 +128,9 @@ class DeadNodesTest {
     }
 
     @Override
-    CompletionStage<Boolean> of(SpeakerReport node) {
-      return CompletableFuture.completedFuture(alive);
+    CompletionStage<Result> of(SpeakerReport node) {
+      probed.add(node.node());
+      return CompletableFuture.completedFuture(alive ? Result.ANSWERED : unanswered);
     }
 
     @Override
@@ -310,6 +314,31 @@ class DeadNodesTest {
     hello(HelloStatus.SILENT);
     expectNothingWritten(SHORT);
     vote(deadNodes, "dead", "third");
+  }
+
+  @Test
+  void witnessThatCouldNotProbe_abstains() {
+    unanswered = Result.NOT_PROBED;
+    TestProbe<DeadNodeCommand> asker = kit.createTestProbe();
+    start("self", "dead", "asker").tell(new Examine("dead", false, asker.ref()));
+    await().atMost(Duration.ofSeconds(10)).until(() -> probed.contains("dead"));
+    asker.expectNoMessage(SHORT);
+  }
+
+  @Test
+  void initiatorThatCouldNotProbe_leavesTheVerdictToAMajorityOfWitnesses() {
+    unanswered = Result.NOT_PROBED;
+    ActorRef<DeadNodeCommand> deadNodes = start("self", "dead", "c", "d", "e");
+    silent("dead");
+    vote(deadNodes, "dead", "c", "d", "e");
+  }
+
+  @Test
+  void halfOfTheNodesAreSilent_noVoteIsHeld() {
+    start("self", "dead", "c", "d");
+    silent("dead", "c");
+    expectNothingWritten(SHORT);
+    assertThat(probed).isEmpty();
   }
 
   @Test

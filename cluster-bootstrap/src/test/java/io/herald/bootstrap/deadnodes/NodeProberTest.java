@@ -74,33 +74,37 @@ class NodeProberTest {
         new InetSocketAddress("192.0.2.1", 7946), new FakeNetwork(), () -> NODES, executor);
   }
 
-  private static boolean result(CompletionStage<Boolean> probe) {
+  private static <T> T result(CompletionStage<T> probe) {
     return probe.toCompletableFuture().orTimeout(30, TimeUnit.SECONDS).join();
   }
 
   @ParameterizedTest
   @CsvSource({
-    "ACCEPTED, SILENT, tcp, true, true",
-    "REFUSED, SILENT, tcp, true, true",
-    "NONE, ANSWERED, tcp arp, true, true",
-    "NONE, SILENT, tcp arp, false, false",
-    "NONE, NOT_PROBED, tcp arp, false, true",
+    "ACCEPTED, SILENT, tcp, true, ANSWERED",
+    "REFUSED, SILENT, tcp, true, ANSWERED",
+    "NONE, ANSWERED, tcp arp, true, ANSWERED",
+    "NONE, SILENT, tcp arp, false, SILENT",
+    "NONE, NOT_PROBED, tcp arp, false, NOT_PROBED",
   })
   void probesAndResults(
-      TcpProbe.Result byTcp, Result byArp, String probes, boolean respondsQuickly, boolean alive) {
+      TcpProbe.Result byTcp,
+      Result byArp,
+      String probes,
+      boolean respondsQuickly,
+      Result expected) {
     tcp = byTcp;
     arp = byArp;
 
     assertThat(result(signs(Runnable::run).respondsQuickly(NODE))).isEqualTo(respondsQuickly);
     assertThat(sent).containsExactly(probes.split(" "));
     sent.clear();
-    assertThat(result(signs(Runnable::run).of(NODE))).isEqualTo(alive);
+    assertThat(result(signs(Runnable::run).of(NODE))).isEqualTo(expected);
     assertThat(sent).containsExactly(probes.split(" "));
   }
 
   @Test
   void tcpProbeHangs_arpDoesNotWaitForIt() {
-    assertThat(result(signs(neverRun -> {}).of(NODE))).isTrue();
+    assertThat(result(signs(neverRun -> {}).of(NODE))).isEqualTo(Result.ANSWERED);
     assertThat(sent).containsExactly("arp");
   }
 
@@ -108,20 +112,20 @@ class NodeProberTest {
   void noSocketCanBeOpened_nodeCountsAsAlive() {
     hasSockets = false;
     arp = Result.SILENT;
-    assertThat(result(signs(Runnable::run).of(NODE))).isTrue();
+    assertThat(result(signs(Runnable::run).of(NODE))).isEqualTo(Result.ANSWERED);
   }
 
   @Test
   void onlyArpAnswers_isNotRepeatedUntilTcpHasAnswered() {
     NodeProber signs = signs(Runnable::run);
-    assertThat(result(signs.of(NODE))).isTrue();
-    assertThat(result(signs.of(NODE))).isTrue();
+    assertThat(result(signs.of(NODE))).isEqualTo(Result.ANSWERED);
+    assertThat(result(signs.of(NODE))).isEqualTo(Result.ANSWERED);
     assertThat(sent).containsExactly("tcp", "arp", "tcp");
 
     tcp = TcpProbe.Result.REFUSED;
-    assertThat(result(signs.of(NODE))).isTrue();
+    assertThat(result(signs.of(NODE))).isEqualTo(Result.ANSWERED);
     tcp = TcpProbe.Result.NONE;
     arp = Result.SILENT;
-    assertThat(result(signs.of(NODE))).isFalse();
+    assertThat(result(signs.of(NODE))).isEqualTo(Result.SILENT);
   }
 }
