@@ -40,9 +40,9 @@ public final class LiveMembers implements Extension {
     return ID.apply(system);
   }
 
-  /** Whether a member's process is gone: its host is silent, or runs a new process. */
-  public boolean isDead(Member member) {
-    return nodes.current().lostHosts().contains(Members.host(member));
+  /** Returns the hosts whose speaker process is gone: they are silent, or run a new process. */
+  public Set<String> lostHosts() {
+    return nodes.current().lostHosts();
   }
 
   /** Returns the consistency for writing to all reachable members. */

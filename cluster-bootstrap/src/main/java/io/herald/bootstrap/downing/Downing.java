@@ -104,15 +104,16 @@ final class Downing {
     // Akka's public state does not say which node marked a member unreachable. Akka Management
     // reads the same view.
     var reachability = cluster.readView().reachability();
+    var lostHosts = liveMembers.lostHosts();
     for (Member member : Members.byAge(state)) {
       var address = member.uniqueAddress();
       views.add(
           new DowningRule.MemberView<>(
               address,
               address.equals(cluster.selfUniqueAddress()),
-              !state.getUnreachable().contains(member),
-              liveMembers.isDead(member),
-              state.getSeenBy().contains(member.address()),
+              !state.unreachable().contains(member),
+              lostHosts.contains(Members.host(member)),
+              state.seenBy().contains(member.address()),
               stage(member, announcing),
               CollectionConverters.asJava(reachability.allUnreachableFrom(address))));
     }

@@ -4,6 +4,7 @@ import akka.actor.AbstractActor;
 import akka.cluster.ddata.DurableStore;
 import akka.cluster.ddata.DurableStore.DurableDataEnvelope;
 import akka.cluster.ddata.GSet;
+import akka.cluster.ddata.ReplicatedData;
 import akka.serialization.SerializationExtension;
 import akka.serialization.SerializerWithStringManifest;
 import com.typesafe.config.Config;
@@ -60,6 +61,10 @@ public final class FileDurableStore extends AbstractActor {
   private final Path folder;
   private final SerializerWithStringManifest serializer;
   private final String manifest;
+
+  /** After a partition, the replicator stores every value again for each queued gossip message. */
+  private final Map<String, ReplicatedData> saved = new HashMap<>();
+
   private boolean warned;
 
   /** Akka calls it through reflection, with {@code akka.cluster.distributed-data.durable}. */
@@ -139,11 +144,16 @@ public final class FileDurableStore extends AbstractActor {
       DurableStore.StoreReply reply = store.reply().get();
       reply.replyTo().tell(reply.successMsg(), getSelf());
     }
+    if (store.data().data().equals(saved.get(store.key()))) {
+      return;
+    }
+    saved.remove(store.key());
     try {
       if (isForgotten(store.key(), store.data())) {
         Files.deleteIfExists(folder.resolve(store.key()));
       } else {
         write(store.key(), serializer.toBinary(store.data()));
+        saved.put(store.key(), store.data().data());
       }
       warned = false;
     } catch (IOException | RuntimeException e) {

@@ -100,6 +100,37 @@ class FileDurableStoreTest {
     }
   }
 
+  @Test
+  void unchangedValue_isNotWrittenAgain() throws Exception {
+    try (var speaker = start("list")) {
+      awaitReady(speaker);
+      var system = system(speaker);
+      var data = DistributedData.get(system);
+      var self = data.selfUniqueAddress();
+      var reports = ReplicatedReports.SPEAKERS;
+      var report = new SpeakerReport("a", new Lane("127.0.0.9:1#1"), List.of(), false, 1);
+      var local = Replicator.writeLocal();
+      var first = folder.resolve(ReplicatedReports.SPEAKER_PREFIX + "a");
+      data.replicator().tell(reports.update(self, "a", report, local, system.ignoreRef()));
+      await().atMost(LONG).until(() -> Files.exists(first));
+      Files.delete(first);
+
+      data.replicator()
+          .tell(
+              new Replicator.Update<>(
+                  reports.table().key("a"),
+                  LWWRegister.create(self, new byte[0]),
+                  local,
+                  system.ignoreRef(),
+                  same -> same));
+      data.replicator().tell(reports.update(self, "b", report, local, system.ignoreRef()));
+
+      var second = folder.resolve(ReplicatedReports.SPEAKER_PREFIX + "b");
+      await().atMost(LONG).until(() -> Files.exists(second));
+      assertThat(first).doesNotExist();
+    }
+  }
+
   private SpeakerThread start(String discovery) {
     return new SpeakerThread(
         network.settings(
