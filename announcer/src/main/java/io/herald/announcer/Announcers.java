@@ -447,14 +447,18 @@ public final class Announcers {
   }
 
   private Behavior<Command> onClaimsHeard(ClaimsHeard heard) {
+    boolean repeated = heard.claims().stream().allMatch(knowledge::isRepeated);
     heard.claims().forEach(claim -> claims.onClaim(claim, heard.viaHello()));
     heard.claims().stream()
         .map(Claim::node)
         .filter(node -> !node.equals(speaker.node()))
         .distinct()
         .forEach(nodes::confirmed);
-    updateNodes();
-    standIn();
+    // Around a partition, every speaker repeats its claims to all others twice a second.
+    if (!repeated) {
+      updateNodes();
+      standIn();
+    }
     return Behaviors.same();
   }
 

@@ -226,6 +226,11 @@ public final class Knowledge {
     }
   }
 
+  /** Whether the claim only repeats the last one that was recorded for its address. */
+  public boolean isRepeated(Claim claim) {
+    return rival(claim.address()).filter(claim::equals).isPresent();
+  }
+
   private Claim markedClaim(AnnouncedAddress own) {
     boolean doubtful = own.isTakeover() && isolation.isInDoubt(own.since(), nanoTime.getAsLong());
     return own.claim().markedInDoubt(doubtful);

@@ -252,6 +252,18 @@ class KnowledgeTest {
   }
 
   @Test
+  void claim_isRepeatedOnlyWhileTheSameOneIsKnown() {
+    Claim claim = new Claim(VIP, "c", 9, true);
+    assertThat(knowledge.isRepeated(claim)).isFalse();
+    knowledge.recordClaim(claim);
+    assertThat(knowledge.isRepeated(claim)).isTrue();
+    assertThat(knowledge.isRepeated(new Claim(VIP, "c", 10, true))).isFalse();
+
+    pass(Duration.ofSeconds(3));
+    assertThat(knowledge.isRepeated(claim)).isFalse();
+  }
+
+  @Test
   void rivalsClaim_notRepeated_isGone() {
     knowledge.recordClaim(new Claim(VIP, "c", 9, true));
     started(OWN);
