@@ -176,7 +176,7 @@ public final class DowningRule<M> {
     var unreachableTimedOut =
         presentForAtLeast(unreachableSince, unreachable, timeouts.unreachable(), now);
     var silentTimedOut = presentForAtLeast(silentSince, silent, timeouts.silent(), now);
-    var reporters = lostReporters(members);
+    var reporters = lostReporters(members, overloaded);
     var reportTimedOut = presentForAtLeast(reportingSince, reporters, timeouts.unreachable(), now);
     var reportIsStale = presentForAtLeast(reportingSince, reporters, STALE_REPORT_TIMEOUT, now);
     if (!isDecider(members, allocator, now)) {
@@ -192,14 +192,18 @@ public final class DowningRule<M> {
     return unreachable;
   }
 
-  /** Returns the lost members that have marked a live member unreachable. */
-  private static <M> Set<M> lostReporters(List<MemberView<M>> members) {
+  /**
+   * Returns the lost members that have marked a live member unreachable. While members keep coming
+   * back, as after a partition, one that is not silent will retract its report itself.
+   */
+  private static <M> Set<M> lostReporters(List<MemberView<M>> members, boolean overloaded) {
     var liveIds =
         members.stream()
             .filter(MemberView::isLiveMember)
             .map(MemberView::id)
             .collect(Collectors.toSet());
     return members.stream()
+        .filter(m -> m.silent() || !overloaded)
         .filter(m -> m.isLost() && !Collections.disjoint(liveIds, m.markedUnreachable()))
         .map(MemberView::id)
         .collect(Collectors.toSet());

@@ -296,6 +296,26 @@ class DowningRuleTest {
     assertThat(seen).isEqualTo(removed);
   }
 
+  /** A large cluster may need longer than the timeout to retract all reports after a partition. */
+  @ParameterizedTest(name = "silent {0}: removed at {1}")
+  @CsvSource({"true, 6", "false, 12"})
+  void look_membersAreComingBack_reporterThatIsHeardGetsMoreTime(boolean silent, int removed) {
+    var accused = new MemberView<>(50, false, false, false, true, Stage.UP, Set.<Integer>of());
+    var reporter = new MemberView<>(51, false, false, silent, false, Stage.UP, Set.of(50));
+    int second = 0;
+    Set<Integer> named = Set.of();
+    while (named.isEmpty() && second < 60) {
+      second++;
+      var others = members(9, 0, range(0, second < 2 ? 6 : 9));
+      named =
+          rule.membersToRemove(
+              with(reporter, with(accused, others)), Allocator.HERE, ofSeconds(second));
+    }
+
+    assertThat(named).containsExactly(51);
+    assertThat(second).isEqualTo(removed);
+  }
+
   /** From the first second on; {@link #rule} knows afterwards what it saw. */
   private Set<Integer> lookEverySecond(
       int seconds, Allocator allocator, List<MemberView<Integer>> members) {
