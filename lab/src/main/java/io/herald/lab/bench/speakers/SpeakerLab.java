@@ -22,7 +22,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Predicate;
 
 /**
  * A lab with a speaker and a web server on each node. The speakers find each other through the API
@@ -145,7 +147,7 @@ final class SpeakerLab implements AutoCloseable {
   boolean awaitOneCluster() {
     long start = System.nanoTime();
     while (exited() == 0 && System.nanoTime() - start < TIMEOUT.toNanos()) {
-      if (agreeOnMembers() && lab.nodes().stream().allMatch(this::isReady)) {
+      if (agreeOnMembers() && holdsOnAll(this::isReady)) {
         return true;
       }
       sleep(POLL_INTERVAL);
@@ -159,8 +161,19 @@ final class SpeakerLab implements AutoCloseable {
 
   private boolean agreeOnMembers() {
     var members = expect.members(lab.nodes().get(0));
-    return members.size() == size()
-        && lab.nodes().stream().skip(1).map(expect::members).allMatch(members::equals);
+    return members.size() == size() && holdsOnAll(node -> expect.members(node).equals(members));
+  }
+
+  /** Asks all nodes at once, because on a busy machine each response takes up to a second. */
+  private boolean holdsOnAll(Predicate<Node> condition) {
+    var answers =
+        lab.nodes().stream()
+            .map(
+                node ->
+                    CompletableFuture.supplyAsync(
+                        () -> condition.test(node), task -> new Thread(task).start()))
+            .toList();
+    return !answers.stream().map(CompletableFuture::join).toList().contains(false);
   }
 
   /** How many speakers do not run. */

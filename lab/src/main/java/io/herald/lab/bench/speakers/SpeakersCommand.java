@@ -130,7 +130,8 @@ public final class SpeakersCommand implements Callable<Integer> {
     if (!rollout && !partition && !only.contains("rest") && !only.contains("power")) {
       return;
     }
-    try (var speakers = SpeakerLab.open("speakers-" + size, size)) {
+    try (var groups = new CpuLimit(1);
+        var speakers = SpeakerLab.open("speakers-" + size, size)) {
       speakers.startGradually();
       speakers.growServices(size);
       speakers.awaitServing();
@@ -148,6 +149,9 @@ public final class SpeakersCommand implements Callable<Integer> {
         add(rollouts, Rollout.measure(speakers, maxUnavailable));
       }
       if (partition) {
+        // The kernel otherwise divides the CPU by thread, and a garbage collection takes seconds.
+        var lab = speakers.lab();
+        lab.nodes().forEach(node -> groups.apply(lab.speaker(node).pid()));
         add(partitions, Partition.measure(speakers, Duration.ofSeconds(cutSeconds)));
       }
     }
