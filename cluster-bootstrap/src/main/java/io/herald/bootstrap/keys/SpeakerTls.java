@@ -43,6 +43,7 @@ public final class SpeakerTls implements SSLEngineProvider {
 
   private final SpeakerKeys keys;
   private final Handshakes handshakes;
+  private final Outages outages;
   private volatile @Nullable Material material;
 
   private record Material(
@@ -51,6 +52,7 @@ public final class SpeakerTls implements SSLEngineProvider {
   public SpeakerTls(ActorSystem system, SpeakerKeys keys) {
     this.keys = keys;
     this.handshakes = new Handshakes(system);
+    this.outages = Outages.of(system);
   }
 
   @Override
@@ -77,10 +79,19 @@ public final class SpeakerTls implements SSLEngineProvider {
 
   @Override
   public SSLEngine createClientSSLEngine(String host, int port) {
-    SSLEngine tls = material().context().createSSLEngine(Hosts.bare(host), port);
+    String peer = Hosts.bare(host);
+    long openedAt = System.nanoTime();
+    SSLEngine tls = material().context().createSSLEngine(peer, port);
     tls.setUseClientMode(true);
     tls.setEnabledProtocols(PROTOCOLS);
-    return new WatchedEngine(tls, new Rules(), Optional.empty());
+    Rules rules =
+        new Rules() {
+          @Override
+          public boolean isStale() {
+            return outages.isStale(peer, openedAt);
+          }
+        };
+    return new WatchedEngine(tls, rules, Optional.empty());
   }
 
   @Override

@@ -22,6 +22,11 @@ final class WatchedEngine extends SSLEngine {
     /** Throws if the peer's certificate is no longer accepted. */
     default void check(SSLSession session) throws SSLException {}
 
+    /** Whether the connection has to be reset instead of sending more data. */
+    default boolean isStale() {
+      return false;
+    }
+
     /** Called when the handshake fails, for example because a certificate was rejected. */
     default void failed(SSLException reason) {}
   }
@@ -50,6 +55,10 @@ final class WatchedEngine extends SSLEngine {
   @Override
   public SSLEngineResult wrap(ByteBuffer[] in, int offset, int length, ByteBuffer out)
       throws SSLException {
+    if (established && rules.isStale()) {
+      // After an SSLException, Akka would close gracefully and leave the queued data to the kernel.
+      throw new IllegalStateException("the peer has been unreachable for too long");
+    }
     return track(() -> tls.wrap(in, offset, length, out));
   }
 

@@ -18,6 +18,7 @@ import io.herald.bootstrap.SpeakerContext;
 import io.herald.bootstrap.SpeakerProcess;
 import io.herald.bootstrap.forming.AkkaConfig;
 import io.herald.bootstrap.forming.ScalingFailureDetector;
+import io.herald.bootstrap.keys.Outages;
 import io.herald.bootstrap.merge.MergeRule.Verdict;
 import java.time.Duration;
 import java.util.List;
@@ -89,6 +90,10 @@ public final class ClusterMerge {
 
   private Behavior<Command> onUpdateView() {
     var state = cluster.state();
+    Outages.of(context.getSystem())
+        .update(
+            state.getUnreachable().stream().map(Members::host).collect(Collectors.toSet()),
+            System.nanoTime());
     if (state == lastState) {
       return Behaviors.same();
     }

@@ -15,11 +15,14 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -87,6 +90,40 @@ class EncryptionTest {
     await().during(QUIET).atMost(LONG).until(() -> one.up().size() == 2);
     assertThat(sayHello()).as("what is answered to Akka's plain protocol").isEqualTo(-1);
     await().atMost(LONG).until(() -> said("refused a connection between speakers"));
+  }
+
+  @Test
+  void longOutage_olderConnectionsAreReplaced_andOthersCanStillJoin() throws Exception {
+    var one = start(1, Keys.FIRST);
+    var two = start(2, Keys.FIRST);
+    await().atMost(LONG).until(() -> one.up().size() == 2 && two.up().size() == 2);
+    Set<String> before = connections();
+    assertThat(before).isNotEmpty();
+
+    var outages = Outages.of(one.system().orElseThrow());
+    synchronized (outages) {
+      outages.update(Set.of(Loopback.host(2)), System.nanoTime());
+      outages.update(Set.of(Loopback.host(2)), System.nanoTime() + LONG.toNanos());
+    }
+
+    await().atMost(LONG).until(() -> !connections().containsAll(before));
+    start(3, Keys.FIRST);
+    await().atMost(LONG).until(() -> one.up().size() == 3 && two.up().size() == 3);
+  }
+
+  /** The local ends of the established connections to any speaker's mesh port. */
+  private Set<String> connections() throws IOException {
+    String port = ":%04X".formatted(network.meshPort());
+    Set<String> established = new HashSet<>();
+    for (String table : List.of("/proc/net/tcp", "/proc/net/tcp6")) {
+      for (String line : Files.readAllLines(Path.of(table))) {
+        String[] fields = line.strip().split("\\s+", -1);
+        if (fields[2].endsWith(port) && fields[3].equals("01")) {
+          established.add(fields[1]);
+        }
+      }
+    }
+    return established;
   }
 
   private boolean said(String line) {
