@@ -172,6 +172,10 @@ public final class Announcers {
   private final NodeFeed feed;
   private final StandInTargets standInTargets;
   private final PodShutdown podShutdown;
+
+  /** Whether a rival's announcement has been recorded since the stand-in targets were updated. */
+  private boolean rivalSeen;
+
   private long membersChangedAt;
   private Map<String, SpeakerReport> reports = Map.of();
   private boolean ready;
@@ -365,6 +369,7 @@ public final class Announcers {
    * down, and new clients of nodes that retire.
    */
   private void standIn() {
+    rivalSeen = false;
     if (speaker.wire().canStandIn()) {
       standInTargets.update(knowledge.plan(), reports, knowledge::isWithItsOwner);
     }
@@ -455,7 +460,7 @@ public final class Announcers {
         .distinct()
         .forEach(nodes::confirmed);
     // Around a partition, every speaker repeats its claims to all others twice a second.
-    if (!repeated) {
+    if (!repeated || rivalSeen) {
       updateNodes();
       standIn();
     }
@@ -465,6 +470,7 @@ public final class Announcers {
   private Behavior<Command> onRivalSeen(RivalSeen seen) {
     // The stand-in targets are updated on the next tick, as thousands of these can arrive at once.
     claims.onRivalSeen(seen.address(), seen.mac());
+    rivalSeen = true;
     return Behaviors.same();
   }
 
