@@ -80,6 +80,8 @@ class NodeFailuresIT {
     var address = serve(cluster, policy, family);
     var owner = lab.awaitAnnouncer(address, TIMEOUT);
     Node successor;
+    // Without its rules, the owner would keep serving by routing to the last test's announcer.
+    owner.host().namespace().ip("neigh replace " + address + " dev eth0 nud failed");
     var undo = fault.inject(lab, owner);
     try {
       successor = awaitSuccessor(cluster, address, owner);
