@@ -1,4 +1,5 @@
-# The cluster-wide part of the read-only role; see viewer-role.yaml.
+# The cluster-wide part of the read-only role; see viewer-role.yaml. It omits pods and workloads, whose arguments and
+# variables may hold the passwords of other teams.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
@@ -10,14 +11,10 @@ rules:
     resources: [services]
     verbs: [get, list]
   - apiGroups: [""]
-    resources: [nodes, namespaces, pods, events]
+    resources: [nodes, namespaces, events]
     verbs: [list]
   - apiGroups: [discovery.k8s.io]
     resources: [endpointslices]
-    verbs: [list]
-  # doctor looks for other load balancers.
-  - apiGroups: [apps]
-    resources: [daemonsets, deployments]
     verbs: [list]
   # doctor checks that manifests/dead-endpoints is applied.
   - apiGroups: [rbac.authorization.k8s.io]

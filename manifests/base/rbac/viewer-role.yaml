@@ -8,7 +8,10 @@ metadata:
   labels:
     app.kubernetes.io/name: herald
 rules:
-  # The commands reach the speakers through the API server.
+  # The commands find the speakers, and reach them through the API server.
+  - apiGroups: [""]
+    resources: [pods]
+    verbs: [list]
   - apiGroups: [""]
     resources: [pods/proxy]
     verbs: [get]
@@ -25,7 +28,18 @@ rules:
     resources: [configmaps]
     resourceNames: [config, herald-settings]
     verbs: [get, list]
-  # doctor checks the settings against the speakers' Role.
+  # If the speakers cannot be reached, the commands show the Lease and the status objects instead.
+  - apiGroups: [coordination.k8s.io]
+    resources: [leases]
+    resourceNames: [herald-allocator]
+    verbs: [get]
+  - apiGroups: [metallb.io]
+    resources: [servicebgpstatuses]
+    verbs: [list]
+  # doctor checks the settings against the speakers' DaemonSet and Role.
+  - apiGroups: [apps]
+    resources: [daemonsets]
+    verbs: [list]
   - apiGroups: [rbac.authorization.k8s.io]
     resources: [roles]
     verbs: [list]

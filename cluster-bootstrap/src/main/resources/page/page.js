@@ -4,6 +4,8 @@
 
 const POLL_INTERVAL_MILLIS = 2000;
 const MAX_ROWS = 300;
+const CHECK_NODE =
+  'check whether that node has lost power or its network, hangs, or has Kubernetes stopped';
 
 /** All takeovers seen since the page opened. The allocator keeps only each address's last. */
 const takeovers = new Map();
@@ -51,28 +53,63 @@ function count(number, one, many) {
   return `${number} ${number === 1 ? one : many}`;
 }
 
-/** Returns the cluster's members, sorted by node name. */
+/** Returns the cluster's members and the nodes that are down, sorted by name. */
 function nodes() {
   const named = new Map(list(cluster.speakers).map(report => [
     report.lane.replace(/:\d+#.*$/, '').replace(/^\[|\]$/g, ''), report.node]));
-  return list(cluster.members)
-    .map(member => {
-      const state = member.state || {};
-      return {
-        name: (state.speaker && state.speaker.node) || named.get(member.host) || member.host,
-        silence: member.silence || '',
-        version: (state.speaker && state.speaker.version) || '',
-        announced: list(state.announced).map(one => one.address),
-        routes: list(state.bgp && state.bgp.routes).map(one => one.prefix),
-        wire: list(state.wire),
-        shares: list(state.spread && state.spread.addresses),
-        spreadProblem: (state.spread && state.spread.problem) || '',
-        failedNodes: list(state.failedNodes),
-        standsInFor: list(state.standsInFor),
-        allocator: state.allocator && state.allocator.holding ? state.allocator : null,
-      };
-    })
-    .sort((a, b) => a.name.localeCompare(b.name, 'en', {numeric: true}));
+  const all = list(cluster.members).map(member =>
+    describeNode(named.get(member.host) || member.host, member.state || {}, member.silence || ''));
+  // A node that is down soon stops being a member.
+  downNodes(all).forEach((evidence, name) => {
+    if (!all.some(node => node.name === name)) {
+      all.push(describeNode(name, {}, evidence));
+    }
+    all.filter(node => node.name === name && node.silence).forEach(node => node.down = evidence);
+  });
+  for (const node of all.filter(one => one.silence)) {
+    const away = all.some(other => other.standsInFor.includes(node.name));
+    node.status = node.down ? 'down' : away ? 'silent' : 'unknown';
+  }
+  return all.sort((a, b) => a.name.localeCompare(b.name, 'en', {numeric: true}));
+}
+
+/** The values of `status` are those of `herald status`. */
+function describeNode(name, state, silence) {
+  return {
+    name: (state.speaker && state.speaker.node) || name,
+    silence,
+    down: '',
+    status: state.ready === false ? 'not ready' : 'ready',
+    version: (state.speaker && state.speaker.version) || '',
+    announced: list(state.announced).map(one => one.address),
+    routes: list(state.bgp && state.bgp.routes).map(one => one.prefix),
+    wire: list(state.wire),
+    shares: list(state.spread && state.spread.addresses),
+    spreadProblem: (state.spread && state.spread.problem) || '',
+    downNodes: list(state.downNodes),
+    failedNodes: list(state.failedNodes),
+    standsInFor: list(state.standsInFor),
+    allocator: state.allocator && state.allocator.holding ? state.allocator : null,
+  };
+}
+
+/** Returns the most detailed evidence for each node that a speaker considers down. */
+function downNodes(all) {
+  return new Map([
+    ...all.flatMap(node => node.downNodes).map(name => [name, 'no speaker hears it']),
+    ...[...failures(all).values()].filter(one => one.check === 'kubelet')
+      .map(one => [one.node, one.message]),
+    ...list(cluster.deadNodes).map(one => [one.node, one.message]),
+  ]);
+}
+
+function hasStatus(all, name, status) {
+  return all.some(node => node.name === name && node.status === status);
+}
+
+/** A speaker that cannot be asked may be the allocator. */
+function anyUnknown(all) {
+  return all.some(node => node.status === 'unknown');
 }
 
 /** Collects failed node checks from all speakers, because a failing node may not respond. */
@@ -81,19 +118,25 @@ function failures(all) {
 }
 
 function speakerCell(node, failure) {
-  const speaker = node.silence ? 'silent' : 'answers';
-  return failure ? element('span', `${speaker}; the node fails the ${failure.check} check`, 'bad')
-    : element('span', speaker, node.silence ? 'bad' : 'good');
+  return failure && !node.down
+    ? element('span', `${node.status}; the node fails the ${failure.check} check`, 'bad')
+    : element('span', node.status, node.status === 'ready' ? 'good' : 'bad');
 }
 
 function problems(all, allocator) {
   const found = [];
-  failures(all).forEach(one => found.push([one.node, `${one.message}; ${one.fix}`]));
-  if (!allocator) {
+  const isUp = one => !hasStatus(all, one.node, 'down');
+  [...failures(all).values()].filter(isUp)
+    .forEach(one => found.push([one.node, `${one.message}; ${one.fix}`]));
+  if (!allocator && !anyUnknown(all)) {
     found.push(['cluster', 'no speaker allocates: new Services get no address']);
   }
   for (const node of all) {
-    if (node.silence) {
+    if (node.down) {
+      found.push([node.name, `the node is down; ${node.down}; ${CHECK_NODE}`]);
+    } else if (node.status === 'unknown') {
+      found.push([node.name, `the state of its speaker is unknown: ${node.silence}`]);
+    } else if (node.silence) {
       found.push([node.name, `its speaker is silent: ${node.silence}`]);
     }
     node.wire.forEach(one => found.push([node.name, `${one.message}; ${one.fix}`]));
@@ -101,7 +144,7 @@ function problems(all, allocator) {
       found.push([node.name, `it cannot spread addresses: ${node.spreadProblem}`]);
     }
   }
-  list(cluster.deadNodes).forEach(one => found.push([one.node, one.message]));
+  list(cluster.deadNodes).filter(isUp).forEach(one => found.push([one.node, one.message]));
   if (allocator) {
     list(allocator.problems).forEach(one => found.push([
       one.object, [one.field, one.message].filter(text => text).join(': ') + `; ${one.fix}`]));
@@ -146,7 +189,10 @@ function addresses(all) {
   for (const row of rows.values()) {
     const owner = row.candidates[0];
     const standIns = all.filter(node => node.standsInFor.includes(owner)).map(node => node.name);
-    if (row.by.length === 0 && standIns.length > 0) {
+    if (row.by.length === 0 && hasStatus(all, owner, 'unknown')) {
+      row.by.push(`unknown (planned: ${owner})`);
+      row.candidates.shift();
+    } else if (row.by.length === 0 && standIns.length > 0 && !hasStatus(all, owner, 'down')) {
       row.by.push(`${owner} (standing in: ${standIns.join(', ')})`);
       row.candidates.shift();
     }
@@ -156,11 +202,13 @@ function addresses(all) {
 
 function showAddresses() {
   const query = document.getElementById('find').value.trim().toLowerCase();
-  const rows = addresses(nodes()).map(one => [
+  const all = nodes();
+  const rows = addresses(all).map(one => [
     one.address,
     one.services.join(', '),
     one.by.length ? one.by.join(', ') : element('span', 'nobody', 'bad'),
-    one.candidates.filter(node => !one.by.includes(node)).join(', '),
+    one.candidates.filter(node => !one.by.includes(node))
+      .map(node => hasStatus(all, node, 'down') ? `${node} (down)` : node).join(', '),
   ]);
   fill('addresses', rows.filter(row => !query
     || row.some(cell => (cell.textContent || cell).toString().toLowerCase().includes(query))));
@@ -213,7 +261,8 @@ function show() {
   const number = list(cluster.plan && cluster.plan.assignments).length;
   document.getElementById('summary').textContent =
     `${count(all.length, 'node', 'nodes')}, ${count(number, 'address', 'addresses')}; `
-    + (allocatorNode ? `${allocatorNode.name} allocates` : 'nobody allocates');
+    + (allocatorNode ? `${allocatorNode.name} allocates`
+      : anyUnknown(all) ? 'the allocator is unknown' : 'nobody allocates');
 
   const problemRows = problems(all, allocator);
   document.getElementById('problems').hidden = problemRows.length === 0;
@@ -224,7 +273,7 @@ function show() {
   fill('nodes', all.map(node => [
     node.name,
     speakerCell(node, failed.get(node.name)),
-    String(node.announced.length + node.routes.length),
+    node.status === 'unknown' ? 'unknown' : String(node.announced.length + node.routes.length),
     node.version,
   ]));
   showAddresses();

@@ -479,7 +479,10 @@ final class AllocatorTerm {
     } else if (held) {
       decide(
           observedNodes.addTo(
-              localTraffic.withoutUnverified(snapshot), speakerState.links(), view.failures()),
+              localTraffic.withoutUnverified(snapshot),
+              speakerState.links(),
+              view.failures(),
+              speakers.values()),
           planner);
     } else {
       // The Lease is either renewed late, or its loss is reported soon.
@@ -507,6 +510,7 @@ final class AllocatorTerm {
 
   private void decide(ClusterSnapshot now, Planner plans) {
     quarantine.update(now, speakers.values());
+    nodes.reportKubeProxies(now.nodes().values());
     Decisions.Outcome next =
         decisions.decide(
             now,

@@ -197,7 +197,8 @@ final class Decisions {
         plans.plan(),
         reportedClaims.ahead(plans.plan()),
         inUse,
-        plans.stablePodNodes(nanos));
+        plans.stablePodNodes(nanos),
+        plans.unservedAddresses(speakers, nanos));
   }
 
   /**

@@ -80,7 +80,7 @@ public final class SpeakerGuardian {
 
   private record LinksChanged(List<Link> links) implements Command {}
 
-  private record Checked(NodeChecks.Findings findings) implements Command {}
+  private record Checked(NodeChecks.Outcome outcome) implements Command {}
 
   private record NodesChanged(NodeView nodes) implements Command {}
 
@@ -105,7 +105,7 @@ public final class SpeakerGuardian {
   private final StandbyReadiness readiness;
   private final DebouncedLinks steadyLinks = new DebouncedLinks();
   private List<Link> links = List.of();
-  private NodeChecks.Findings findings = NodeChecks.Findings.NONE;
+  private NodeChecks.Outcome checkOutcome = NodeChecks.Outcome.NONE;
   private boolean laneReady;
   private boolean leaving;
   private final AtomicBoolean knowsPlan = new AtomicBoolean();
@@ -147,6 +147,7 @@ public final class SpeakerGuardian {
                         NodeChecks.create(
                             speaker.settings().node().name(),
                             wire.probeWire(),
+                            KubeProxyHealth.onNode(parts.hello().local().getAddress())::isHealthy,
                             announcers,
                             found -> self.tell(new Checked(found))),
                         "node-checks"))
@@ -311,7 +312,7 @@ public final class SpeakerGuardian {
   }
 
   private Behavior<Command> onChecked(Checked checked) {
-    findings = checked.findings();
+    checkOutcome = checked.outcome();
     return report();
   }
 
@@ -346,7 +347,7 @@ public final class SpeakerGuardian {
                       reported,
                       leaving,
                       parts.hello().process())
-                  .withChecks(findings.failure(), findings.failedPaths())
+                  .withChecks(checkOutcome.failure(), checkOutcome.report())
                   .withDataPath(parts.dataPath().map(DataPath::status))));
     }
     return Behaviors.same();

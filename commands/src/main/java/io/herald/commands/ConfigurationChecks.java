@@ -8,7 +8,7 @@ import io.herald.commands.preview.AllocatorDecisions;
 import io.herald.commands.preview.Preview;
 import io.herald.commands.preview.PreviewSettings;
 import io.herald.kubernetes.configuration.ConfigurationReader;
-import io.herald.kubernetes.configuration.HostBits;
+import io.herald.kubernetes.configuration.MistypedRanges;
 import io.herald.kubernetes.configuration.ResourceSource;
 import io.herald.kubernetes.documents.ClusterReading;
 import io.herald.kubernetes.documents.Document;
@@ -53,11 +53,13 @@ final class ConfigurationChecks {
     problems.replaceAll(problem -> withFileHint(problem, documents));
     problems.addAll(likelyMistakes(documents.seenBy(namespace, configMap)));
     problems.addAll(LabelChecks.of(snapshot));
+    problems.addAll(SpreadChecks.ofValues(snapshot));
     if (snapshot.configuration().isPresent()) {
       AllocatorDecisions decisions = new Preview(settings, moment.announcers()).decisions(snapshot);
       for (ServiceKey service : new TreeSet<>(snapshot.services().keySet())) {
         problems.addAll(ofService(service, decisions));
       }
+      problems.addAll(SpreadChecks.ofSharing(decisions));
     }
     problems.sort(Comparator.comparing(problem -> !problem.isError()));
     return problems;
@@ -112,10 +114,10 @@ final class ConfigurationChecks {
   private static List<ConfigurationProblem> likelyMistakes(Documents seen) {
     List<ResourceSource> pools = seen.resources("IPAddressPool");
     List<ConfigurationProblem> problems = new ArrayList<>(PeerChecks.of(seen));
-    pools.forEach(pool -> problems.addAll(HostBits.of(pool)));
+    pools.forEach(pool -> problems.addAll(MistypedRanges.of(pool)));
     for (Document document : seen.configuration().all()) {
       if (pools.isEmpty() && document.kind().equals("ConfigMap")) {
-        problems.addAll(HostBits.of(Documents.configMap(document)));
+        problems.addAll(MistypedRanges.of(Documents.configMap(document)));
         problems.addAll(PeerChecks.of(Documents.configMap(document)));
       }
     }

@@ -1,9 +1,11 @@
 package io.herald.commands;
 
+import io.herald.commands.operator.Attendance;
 import io.herald.commands.operator.DeadEndpointsCheck;
 import io.herald.commands.operator.DoctorChecks;
 import io.herald.commands.operator.Finding;
 import io.herald.commands.operator.HeraldClient;
+import io.herald.commands.operator.ReportedChecks;
 import io.herald.commands.operator.SettingsCheck;
 import io.herald.commands.operator.Speakers;
 import io.herald.commands.operator.SpreadStatus;
@@ -39,26 +41,23 @@ import picocli.CommandLine.Mixin;
     })
 final class DoctorCommand extends OperatorCommand {
 
+  private static final String DAEMON_SETS = "/apis/apps/v1/daemonsets";
+
   /** The API paths in which to search for other load balancers. */
   private static final List<String> WORKLOADS =
-      List.of(
-          "/apis/apps/v1/daemonsets",
-          "/apis/apps/v1/deployments",
-          "/api/v1/namespaces/kube-system/pods");
+      List.of(DAEMON_SETS, "/apis/apps/v1/deployments", "/api/v1/namespaces/kube-system/pods");
 
   @Mixin private Output output = new Output();
 
   @Override
   int run(HeraldClient client, Progress progress) throws IOException {
-    Speakers speakers = client.speakers();
+    Speakers speakers = client.speakersAndNodes();
+    Attendance attendance = speakers.attendance();
     Set<String> nodes =
         list(client, progress, "/api/v1/nodes").stream()
             .map(node -> node.at("metadata").text("name"))
             .collect(Collectors.toSet());
-    List<Tree> workloads = new ArrayList<>();
-    for (String path : WORKLOADS) {
-      workloads.addAll(list(client, progress, path));
-    }
+    List<Tree> workloads = workloads(client, progress);
     List<Finding> findings = new ArrayList<>(settings(client, progress, workloads));
     findings.addAll(
         DoctorChecks.findings(
@@ -72,16 +71,56 @@ final class DoctorCommand extends OperatorCommand {
         .ifPresent(findings::add);
     findings.addAll(SpreadStatus.findings(list(client, progress, "/api/v1/services"), speakers));
     findings.sort(Comparator.comparing(finding -> !finding.error()));
+    ReportedChecks checks = new ReportedChecks(speakers);
+    Recorded recorded = Recorded.read(client, progress, attendance);
     if (findings.isEmpty() && output.isTable()) {
       printLine("No problems found with " + count(speakers.all().size(), "speaker") + ".");
     }
     if (output.isTable()) {
       // A table of whole sentences would be wider than any terminal.
       findings.forEach(this::printFinding);
+      recorded.print(out());
+      checks.note().ifPresent(this::printLine);
     } else {
-      output.print(out(), "problems", findings.stream().map(DoctorCommand::row).toList());
+      output.print(
+          out(),
+          recorded.addTo(
+              Output.row(
+                  "problems",
+                  findings.stream().map(DoctorCommand::row).toList(),
+                  "forwardingUnknown",
+                  checks.unknown())));
     }
-    return findings.stream().anyMatch(Finding::error) ? PROBLEMS : SUCCESS;
+    if (findings.stream().anyMatch(Finding::error)) {
+      return PROBLEMS;
+    }
+    return attendance.unknown().isEmpty() ? SUCCESS : UNKNOWN;
+  }
+
+  /** Lists the workloads that the user may see. A viewer sees only Herald's own DaemonSets. */
+  private static List<Tree> workloads(HeraldClient client, Progress progress) throws IOException {
+    List<Tree> workloads = new ArrayList<>();
+    List<String> forbidden = new ArrayList<>();
+    for (String path : WORKLOADS) {
+      try {
+        workloads.addAll(client.cluster().list(path));
+      } catch (AccessException e) {
+        if (!e.isForbidden()) {
+          throw e;
+        }
+        forbidden.add(path);
+      }
+    }
+    if (!forbidden.isEmpty()) {
+      progress.note(
+          "not checked: whether another load balancer runs; that needs the permission to list"
+              + " DaemonSets and Deployments in all namespaces, and pods in kube-system");
+    }
+    if (forbidden.contains(DAEMON_SETS)) {
+      String own = "/apis/apps/v1/namespaces/" + client.namespace() + "/daemonsets";
+      workloads.addAll(list(client, progress, own));
+    }
+    return workloads;
   }
 
   /** Checks the settings that the speakers' DaemonSet takes from a ConfigMap. */

@@ -1,7 +1,6 @@
 package io.herald.commands;
 
 import io.herald.actors.net.IpAddress;
-import io.herald.actors.plan.Assignment;
 import io.herald.actors.plan.Candidate;
 import io.herald.actors.snapshot.Service;
 import io.herald.actors.snapshot.ServiceKey;
@@ -67,7 +66,7 @@ final class ExplainCommand extends OperatorCommand {
   int run(HeraldClient client, Progress progress) throws IOException {
     ServiceKey key = key();
     client.prefetch();
-    Speakers speakers = client.speakers();
+    Speakers speakers = client.speakersAndNodes();
     AllocatorDecisions cluster = client.decisions(speakers);
     Service written = cluster.facts().snapshot().services().get(key);
     if (written == null) {
@@ -95,33 +94,44 @@ final class ExplainCommand extends OperatorCommand {
             : List.of();
     List<Map<String, Object>> shares =
         SpreadStatus.shares(found, speakers).stream().map(ExplainCommand::share).toList();
+    Recorded recorded =
+        diagnosis.isUnknown()
+            ? Recorded.read(client, progress, one -> one.service().equals(key.toString()))
+            : Recorded.NONE;
     if (output.isTable()) {
       printLine(diagnosis.line());
       SpreadStatus.fallback(object).ifPresent(cause -> printLine("It is not spread: " + cause));
-      List.of(pools, addresses, shares, nodes).forEach(rows -> Output.section(out(), rows));
+      if (!speakers.attendance().isAllUnknown()) {
+        List.of(pools, addresses, shares, nodes).forEach(rows -> Output.section(out(), rows));
+      }
+      recorded.print(out());
       externalIps.ifPresent(this::printLine);
     } else {
       output.print(
           out(),
-          Output.row(
-              "service",
-              key.toString(),
-              "cause",
-              diagnosis.cause(),
-              "message",
-              diagnosis.message(),
-              "fix",
-              diagnosis.fix(),
-              "addresses",
-              addresses,
-              "nodes",
-              nodes,
-              "pools",
-              pools,
-              "shares",
-              shares,
-              "notSpread",
-              SpreadStatus.fallback(object).orElse("")));
+          recorded.addTo(
+              Output.row(
+                  "service",
+                  key.toString(),
+                  "cause",
+                  diagnosis.cause(),
+                  "message",
+                  diagnosis.message(),
+                  "fix",
+                  diagnosis.fix(),
+                  "addresses",
+                  addresses,
+                  "nodes",
+                  nodes,
+                  "pools",
+                  pools,
+                  "shares",
+                  shares,
+                  "notSpread",
+                  SpreadStatus.fallback(object).orElse(""))));
+    }
+    if (diagnosis.isUnknown()) {
+      return UNKNOWN;
     }
     return diagnosis.isAnnounced() ? SUCCESS : PROBLEMS;
   }
@@ -141,23 +151,35 @@ final class ExplainCommand extends OperatorCommand {
         where.isEmpty() ? ApiConnection.defaultNamespace(kubeconfig()) : where, name.group(2));
   }
 
-  private static Map<String, Object> address(
+  private Map<String, Object> address(
       IpAddress address, Service service, HeraldClient client, Speakers speakers)
       throws IOException {
-    Optional<Assignment> assignment = speakers.plan().assignment(address);
+    List<String> candidates =
+        speakers.plan().assignment(address).stream()
+            .flatMap(one -> one.candidates().stream())
+            .map(Candidate::node)
+            .toList();
+    List<String> down =
+        candidates.stream().filter(speakers.attendance().down()::containsKey).toList();
+    // Scripts get plain names, and the field "down".
+    List<String> names =
+        candidates.stream()
+            .map(node -> output.isTable() && down.contains(node) ? node + " (down)" : node)
+            .toList();
     AddressHistory history = AddressHistory.of(address.toString(), service.key(), client, speakers);
-    return Output.row(
-        "address", address.toString(),
-        "pool", Annotations.allocatedFrom(service).orElse(""),
-        "node", assignment.flatMap(Assignment::owner).map(Candidate::node).orElse(""),
-        "standbys",
-            assignment.stream()
-                .flatMap(one -> one.standbys().stream())
-                .map(Candidate::node)
-                .toList(),
-        "since", history.since(),
-        "movedFrom", history.from(),
-        "because", history.reason());
+    Map<String, Object> row =
+        Output.row(
+            "address", address.toString(),
+            "pool", Annotations.allocatedFrom(service).orElse(""),
+            "node", names.isEmpty() ? "" : names.get(0),
+            "standbys", names.stream().skip(1).toList(),
+            "since", history.since(),
+            "movedFrom", history.from(),
+            "because", history.reason());
+    if (!output.isTable()) {
+      row.put("down", down);
+    }
+    return row;
   }
 
   private static Map<String, Object> share(SpreadStatus.Share one) {

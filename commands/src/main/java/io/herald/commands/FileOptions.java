@@ -1,5 +1,6 @@
 package io.herald.commands;
 
+import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import io.herald.kubernetes.configuration.Spelling;
 import io.herald.kubernetes.documents.Document;
@@ -13,6 +14,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
@@ -81,11 +83,28 @@ final class FileOptions {
       return !first.has("kind");
     }
     boolean hasConfiguration =
-        (first.get(IN_VALUES) instanceof JsonObject values && !values.isEmpty())
-            || first.keySet().stream()
-                .anyMatch(
-                    key -> CONFIG_KEYS.stream().anyMatch(known -> Spelling.isNearly(key, known)));
+        inValues(first).filter(values -> !values.isEmpty()).isPresent() || isConfiguration(first);
     return Documents.isBareConfiguration(found) && !hasConfiguration;
+  }
+
+  private static boolean isConfiguration(JsonObject object) {
+    return object.keySet().stream()
+        .anyMatch(key -> CONFIG_KEYS.stream().anyMatch(known -> Spelling.isNearly(key, known)));
+  }
+
+  /**
+   * Finds the configuration in Helm values. A parent chart has MetalLB's values under a key of its
+   * choice, next to those of other charts, so there the content must look like MetalLB's.
+   */
+  private static Optional<JsonObject> inValues(JsonObject values) {
+    if (values.get(IN_VALUES) instanceof JsonObject configuration) {
+      return Optional.of(configuration);
+    }
+    return values.asMap().values().stream()
+        .filter(JsonElement::isJsonObject)
+        .flatMap(child -> inValues(child.getAsJsonObject()).stream())
+        .filter(FileOptions::isConfiguration)
+        .findFirst();
   }
 
   private static List<Document> objects(
@@ -97,9 +116,10 @@ final class FileOptions {
         "%s has no apiVersion and kind, so it was read as the content of MetalLB's ConfigMap \"%s\""
             .formatted(name, configMap));
     // JSON is valid YAML.
-    return found.get(0).content().get(IN_VALUES) instanceof JsonObject values
-        ? List.of(Document.ofConfigMap(name, configMap, values.toString()).withoutLines())
-        : List.of(Document.ofConfigMap(name, configMap, text));
+    return List.of(
+        inValues(found.get(0).content())
+            .map(values -> Document.ofConfigMap(name, configMap, values.toString()).withoutLines())
+            .orElseGet(() -> Document.ofConfigMap(name, configMap, text)));
   }
 
   private static byte[] content(Path file) throws IOException {

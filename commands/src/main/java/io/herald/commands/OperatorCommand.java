@@ -14,7 +14,7 @@ abstract class OperatorCommand extends Subcommand {
 
   static final String OK = "0:done, and nothing is wrong";
   static final String NO_ANSWER =
-      "2:invalid arguments, a missing permission, or no answer from the cluster";
+      "2:invalid arguments, a missing permission, or the cluster or its speakers cannot be reached";
 
   @Mixin private KubeconfigOptions cluster = new KubeconfigOptions();
 

@@ -35,7 +35,7 @@ import picocli.CommandLine.Option;
     exitCodeList = {
       "0:nothing would change",
       "1:something would change",
-      "2:the new configuration is invalid, the arguments are invalid, a file is unreadable, or the cluster does not answer",
+      "2:the new configuration is invalid or empty, the arguments are invalid, a file is unreadable, or the cluster does not answer",
       Subcommand.INTERNAL_ERROR
     })
 final class PlanCommand extends Subcommand {
@@ -68,12 +68,14 @@ final class PlanCommand extends Subcommand {
 
   @Override
   int run() throws IOException {
-    Documents given = FileOptions.documents(files, System.in, cluster.configMap(), this::printNote);
+    Documents given =
+        prune
+            ? FileOptions.documents(files, System.in, cluster.configMap(), this::printNote)
+            : FileOptions.given(files, System.in, cluster.configMap(), this::printNote);
     if (given.all().isEmpty()) {
       printNote(
-          "there are no objects in "
-              + String.join(", ", files)
-              + (prune ? ", so --prune deletes the whole configuration" : ""));
+          "there are no objects in %s, so --prune deletes the whole configuration"
+              .formatted(String.join(", ", files)));
     }
     if (!given.otherKinds().isEmpty()) {
       printNote(
@@ -88,7 +90,9 @@ final class PlanCommand extends Subcommand {
         clusterFiles.isEmpty()
             ? LiveCluster.read(cluster.kubeconfig(), namespace, cluster.configMap()).documents()
             : saved;
-    return compare(namespace, now.placedIn(namespace), given.placedIn(namespace));
+    int status = compare(namespace, now.placedIn(namespace), given.placedIn(namespace));
+    // A pipeline must not pass because its template step has produced nothing.
+    return given.all().isEmpty() ? INVALID_INPUT : status;
   }
 
   private int compare(String namespace, Documents now, Documents given) throws IOException {

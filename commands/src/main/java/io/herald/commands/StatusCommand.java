@@ -1,8 +1,10 @@
 package io.herald.commands;
 
+import io.herald.commands.operator.Attendance;
 import io.herald.commands.operator.DepartingNodes;
 import io.herald.commands.operator.FailedNode;
 import io.herald.commands.operator.HeraldClient;
+import io.herald.commands.operator.ReportedChecks;
 import io.herald.commands.operator.SpeakerView;
 import io.herald.commands.operator.Speakers;
 import io.herald.kubernetes.access.Tree;
@@ -34,54 +36,93 @@ final class StatusCommand extends OperatorCommand {
 
   @Override
   int run(HeraldClient client, Progress progress) throws IOException {
-    Speakers speakers = client.speakers();
-    Map<String, FailedNode> failed = speakers.failedNodes();
+    Speakers speakers = client.speakersAndNodes();
+    Attendance attendance = speakers.attendance();
+    List<Map<String, Object>> found = problems(speakers, attendance);
+    List<Map<String, Object>> problems = new ArrayList<>(found);
+    attendance
+        .unknownFindings()
+        .forEach(one -> problems.add(problem(one.about(), one.reason() + "; " + one.fix())));
     List<Map<String, Object>> nodes =
-        speakers.all().stream().map(view -> node(view, failed.containsKey(view.node()))).toList();
+        speakers.all().stream()
+            .map(view -> node(view, speakers, attendance.status(view), problems))
+            .toList();
     List<Map<String, Object>> pools =
         speakers.allocation().objects("pools").stream().map(StatusCommand::pool).toList();
     List<Map<String, Object>> retiring =
         DepartingNodes.retiring(speakers).stream().map(StatusCommand::retiring).toList();
-    List<Map<String, Object>> problems = problems(speakers);
-    String allocator = speakers.allocator().map(SpeakerView::node).orElse("");
-    int addresses = speakers.plan().assignments().size();
-    if (!output.isTable()) {
-      output.print(
-          out(),
-          Output.row(
-              "namespace", client.namespace(),
-              "allocator", allocator,
-              "addresses", addresses,
-              "nodes", nodes,
-              "pools", pools,
-              "retiring", retiring,
-              "failedNodes", failed.values().stream().map(StatusCommand::failedNode).toList(),
-              "problems", problems));
-    } else {
-      printLine(
-          "%s in namespace %s, %s; %s"
-              .formatted(
-                  count(speakers.all().size(), "speaker"),
-                  client.namespace(),
-                  count(addresses, "address"),
-                  allocator.isEmpty() ? "no speaker allocates" : allocator + " allocates"));
+    ReportedChecks checks = new ReportedChecks(speakers);
+    Recorded recorded = Recorded.read(client, progress, attendance);
+    if (output.isTable()) {
+      printLine(summary(client.namespace(), speakers, attendance));
       List.of(nodes, pools, retiring, problems).forEach(rows -> Output.section(out(), rows));
+      recorded.print(out());
+      checks.note().ifPresent(note -> out().printf("%n%s%n", note));
+    } else {
+      Map<String, Object> document =
+          Output.row(
+              "namespace",
+              client.namespace(),
+              "allocator",
+              speakers.allocator().map(SpeakerView::node).orElse(""),
+              "addresses",
+              speakers.plan().assignments().size(),
+              "nodes",
+              nodes,
+              "pools",
+              pools,
+              "retiring",
+              retiring,
+              "failedNodes",
+              speakers.failedNodes().values().stream().map(StatusCommand::failedNode).toList(),
+              "forwardingUnknown",
+              checks.unknown(),
+              "problems",
+              problems);
+      if (attendance.isAllUnknown()) {
+        document.remove("addresses");
+      }
+      output.print(out(), recorded.addTo(document));
     }
-    return problems.isEmpty() ? SUCCESS : PROBLEMS;
+    if (!found.isEmpty()) {
+      return PROBLEMS;
+    }
+    return attendance.unknown().isEmpty() ? SUCCESS : UNKNOWN;
   }
 
-  private static Map<String, Object> node(SpeakerView view, boolean failsCheck) {
-    return Output.row(
-        "node",
-        view.node(),
-        "speaker",
-        view.answers() ? view.pod().ready() ? "ready" : "not ready" : "silent",
-        "version",
-        view.version(),
-        "addresses",
-        view.announced().size() + view.routes().size(),
-        "problems",
-        view.state().objects("wire").size() + (view.answers() ? 0 : 1) + (failsCheck ? 1 : 0));
+  private static String summary(String namespace, Speakers speakers, Attendance attendance) {
+    String pods = count(speakers.all().size(), "speaker") + " in namespace " + namespace;
+    if (attendance.isAllUnknown()) {
+      return pods + "; none can be reached, so the addresses and the allocator are unknown";
+    }
+    String allocator =
+        speakers
+            .allocator()
+            .map(view -> view.node() + " allocates")
+            .orElse(
+                attendance.lacksAllocator() ? "no speaker allocates" : "the allocator is unknown");
+    return "%s, %s; %s"
+        .formatted(pods, count(speakers.plan().assignments().size(), "address"), allocator);
+  }
+
+  private Map<String, Object> node(
+      SpeakerView view,
+      Speakers speakers,
+      Attendance.Status status,
+      List<Map<String, Object>> problems) {
+    Map<String, Object> row =
+        Output.row(
+            "node", view.node(),
+            "speaker", status.label(),
+            "version", speakers.version(view),
+            "addresses", view.announced().size() + view.routes().size(),
+            "problems",
+                problems.stream().filter(one -> view.node().equals(one.get("about"))).count());
+    if (status == Attendance.Status.UNKNOWN) {
+      // Scripts expect a number or nothing.
+      row.compute("addresses", (name, number) -> output.isTable() ? status.label() : null);
+    }
+    return row;
   }
 
   private static Map<String, Object> failedNode(FailedNode one) {
@@ -109,25 +150,37 @@ final class StatusCommand extends OperatorCommand {
         "ipv6Free", pool.number("availableIPv6"));
   }
 
-  private static List<Map<String, Object>> problems(Speakers speakers) {
+  private static List<Map<String, Object>> problems(Speakers speakers, Attendance attendance) {
     List<Map<String, Object>> problems = new ArrayList<>();
     if (speakers.all().isEmpty()) {
       problems.add(problem("cluster", "no speaker is running: install Herald"));
-    } else if (speakers.allocator().isEmpty()) {
+    } else if (attendance.lacksAllocator()) {
       problems.add(problem("cluster", "no speaker allocates: new Services get no address"));
     }
-    speakers.failedNodes().forEach((node, failed) -> problems.add(problem(node, failed.line())));
+    Map<String, String> down = attendance.down();
+    down.forEach((node, text) -> problems.add(problem(node, text + "; " + Attendance.CHECK_NODE)));
+    speakers.failedNodes().values().stream()
+        .filter(failed -> !down.containsKey(failed.node()))
+        .forEach(failed -> problems.add(problem(failed.node(), failed.line())));
+    new ReportedChecks(speakers)
+        .kubeProxies()
+        .forEach(one -> problems.add(problem(one.about(), one.reason() + "; " + one.fix())));
+    Map<String, String> away = DepartingNodes.describeStandIns(speakers);
     for (SpeakerView view : speakers.all()) {
-      if (!view.answers()) {
-        problems.add(problem(view.node(), "its speaker does not answer: " + view.error()));
+      if (attendance.status(view) == Attendance.Status.SILENT) {
+        away.merge(
+            view.node(),
+            "its speaker does not answer: " + view.error(),
+            (standIns, silence) -> standIns + " (" + view.error() + ")");
       }
       for (Tree one : view.state().objects("wire")) {
         problems.add(problem(view.node(), one.text("message") + "; " + one.text("fix")));
       }
     }
-    DepartingNodes.describeStandIns(speakers)
-        .forEach((node, text) -> problems.add(problem(node, text)));
-    speakers.deadNodes().forEach((node, text) -> problems.add(problem(node, text)));
+    away.forEach((node, text) -> problems.add(problem(node, text)));
+    speakers.deadNodes().entrySet().stream()
+        .filter(dead -> !down.containsKey(dead.getKey()))
+        .forEach(dead -> problems.add(problem(dead.getKey(), dead.getValue())));
     Tree allocator = speakers.allocation();
     for (Tree one : allocator.objects("problems")) {
       String field = one.text("field").isEmpty() ? "" : one.text("field") + ": ";

@@ -26,6 +26,9 @@ abstract class Subcommand implements Callable<Integer> {
   /** The exit status for bad arguments or files, or an unreachable cluster. */
   static final int INVALID_INPUT = 2;
 
+  /** The exit status if no problem was found, but speakers could not be asked. */
+  static final int UNKNOWN = INVALID_INPUT;
+
   static final String INTERNAL_ERROR = "70:internal error";
 
   @Spec private CommandSpec spec;

@@ -54,8 +54,16 @@ class CheckCommandTest {
             .map(match -> match.group(1))
             .toList();
     assertThat(examples).hasSizeGreaterThan(2);
+    // The routed example relies on a peer from the page on BGP.
+    String peer =
+        """
+        apiVersion: metallb.io/v1beta2
+        kind: BGPPeer
+        metadata: {name: router, namespace: herald-system}
+        spec: {myASN: 64500, peerASN: 64501, peerAddress: 192.168.1.1}
+        """;
     for (String example : examples) {
-      assertThat(check(example)).as(commands.out() + example).isZero();
+      assertThat(check(example, peer)).as(commands.out() + example).isZero();
     }
     assertThat(commands.out().lines()).allMatch(line -> line.startsWith("No problems found"));
   }
@@ -143,24 +151,6 @@ class CheckCommandTest {
   }
 
   // ---- Services without cluster addresses
-
-  @ParameterizedTest
-  @CsvSource({
-    "., config.yaml",
-    "custom-resources, ../nginx-service.yaml",
-    "without-node-ports, ../config.yaml",
-    "ipv6, config.yaml",
-    "dual-stack, pool.yaml"
-  })
-  void samples_ofTheArticle_haveNoProblem(String folder, String besides) {
-    Path sample = ARTICLE.resolve(folder);
-
-    int status =
-        commands.herald("check", "-f", sample.toString(), "-f", sample.resolve(besides).toString());
-
-    assertThat(status).as(commands.out() + commands.err()).isZero();
-    assertThat(commands.out()).startsWith("No problems found in");
-  }
 
   @ParameterizedTest
   @CsvSource(

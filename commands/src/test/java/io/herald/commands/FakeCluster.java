@@ -79,7 +79,7 @@ final class FakeCluster implements AutoCloseable {
             .formatted(node, node, container, spec));
   }
 
-  /** Denies a resource, such as {@code secrets} or {@code pods/proxy}. */
+  /** Denies a resource, such as {@code secrets} or {@code pods/proxy}, or one path. */
   synchronized void forbid(String resource) {
     forbidden.add(resource);
   }
@@ -101,7 +101,9 @@ final class FakeCluster implements AutoCloseable {
             .getPath()
             .replaceFirst("^/(api|apis/[^/]+)/[^/]+/(namespaces/[^/]+/)?", "");
     String resource = name.contains("/proxy/") ? "pods/proxy" : name.replaceFirst("/.*", "");
-    if (forbidden.contains(resource) || forbidden.contains(name)) {
+    if (forbidden.contains(resource)
+        || forbidden.contains(name)
+        || forbidden.contains(exchange.getRequestURI().getPath())) {
       return new Answer(403, "{\"message\": \"User cannot get resource " + resource + "\"}");
     }
     if (resource.equals("pods/proxy")) {

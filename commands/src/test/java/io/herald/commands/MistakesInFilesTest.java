@@ -92,7 +92,7 @@ class MistakesInFilesTest {
         kind: Service
         metadata:
           name: w
-          annotations: {kube-vip.io/loadbalancerIPs: 10.0.0.9, purelb.io/service-group: a, a: b}
+          annotations: {kube-vip.io/vipHost: n1, purelb.io/service-group: a, a: b}
         spec: {type: LoadBalancer, ports: [{port: 80, targetPort: http}]}
         """;
     assertThat(commands.herald("check", "-f", commands.file("objects.yaml", POOLS, service)))

@@ -82,14 +82,19 @@ class NodeChecksTest {
   }
 
   private void says(String node, String... sections) {
+    checked(node, "", "", sections);
+  }
+
+  private void checked(String node, String forwarding, String kubeProxy, String... sections) {
     states.put(
         node,
         """
-        {"speakers": [{"node": "n%1$s", "lane": "192.168.1.%1$s:7946#1", "interfaces": [
+        {"speakers": [{"node": "n%1$s", "lane": "192.168.1.%1$s:7946#1",
+          "forwarding": "%3$s", "kubeProxy": "%4$s", "interfaces": [
           {"name": "eth0", "mac": "02:00:00:00:00:0%1$s", "carrier": true, "arp": true,
            "subnets": ["192.168.1.%1$s/24"]}]}], %2$s}
         """
-            .formatted(node.substring(1), String.join(",", sections)));
+            .formatted(node.substring(1), String.join(",", sections), forwarding, kubeProxy));
   }
 
   private int herald(String... arguments) throws IOException {
@@ -99,6 +104,32 @@ class NodeChecksTest {
     int status = commands.herald(all.toArray(String[]::new));
     out = (commands.out() + commands.err()).replaceAll(" +", " ");
     return status;
+  }
+
+  @Test
+  void forwardingCheckIsUnknown_statusAndDoctorSaySo_withoutAnAlarm() throws IOException {
+    checked("n1", "unknown", "down", PLAN.formatted("n2"));
+    checked("n2", "works", "down", ALLOCATES, ANNOUNCES, PLAN.formatted("n2"));
+
+    for (String command : List.of("status", "doctor")) {
+      assertThat(herald(command)).as(out).isZero();
+      assertThat(out)
+          .contains("the forwarding check is unknown for n1,")
+          .doesNotContain("not healthy");
+      herald(command, "--output=json");
+      assertThat(out.replaceAll("\\s", "")).contains("\"forwardingUnknown\":[\"n1\"]");
+    }
+  }
+
+  @Test
+  void kubeProxyIsDownOnOneNode_statusAndDoctorNameIt() throws IOException {
+    checked("n1", "works", "down", PLAN.formatted("n2"));
+    checked("n2", "works", "healthy", ALLOCATES, ANNOUNCES, PLAN.formatted("n2"));
+
+    assertThat(herald("status")).as(out).isEqualTo(1);
+    assertThat(out).contains("n1 its kube-proxy is not healthy");
+    assertThat(herald("doctor")).as(out).isZero();
+    assertThat(out).contains("n1: its kube-proxy is not healthy");
   }
 
   @Test

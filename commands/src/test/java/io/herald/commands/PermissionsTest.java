@@ -132,6 +132,37 @@ class PermissionsTest {
   }
 
   @Test
+  void workloadsOfOtherNamespacesForbidden_doctorSkipsOnlyOtherLoadBalancers() throws IOException {
+    publish(token);
+    cluster.put(
+        "daemonsets/speaker",
+        """
+        metadata: {name: speaker, namespace: herald-system}
+        spec: {template: {spec: {containers: [{name: speaker, envFrom: [{configMapRef: {name: ours}}]}]}}}
+        """);
+    cluster.put("configmaps/ours", "{metadata: {name: ours}, data: {HERALD_MISSPELT: a}}");
+    cluster.forbid("deployments");
+    cluster.forbid("/apis/apps/v1/daemonsets");
+    cluster.forbid("/api/v1/pods");
+    cluster.forbid("/api/v1/namespaces/kube-system/pods");
+    cluster.forbid("/api/v1/namespaces/metallb-system/pods");
+
+    herald("doctor");
+
+    assertThat(commands.out()).as(commands.err()).contains("HERALD_MISSPELT");
+    assertThat(commands.err())
+        .containsOnlyOnce("not checked")
+        .contains("whether another load balancer runs");
+  }
+
+  @Test
+  void podsForbidden_namesTheRoleAndTheOption() throws IOException {
+    cluster.forbid("pods");
+    assertThat(herald("status")).isEqualTo(2);
+    assertThat(commands.err()).contains("list pods", "herald-viewer", "--herald-namespace");
+  }
+
+  @Test
   void proxyForbidden_namesThatPermission() throws IOException {
     cluster.forbid("pods/proxy");
     assertThat(herald("status")).isEqualTo(2);

@@ -214,15 +214,16 @@ class PlanCommandTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"", "{apiVersion: v1, kind: List, items: []}"})
-  void emptyFile_changesNothing_andWithPruneDeletesEverything(String text) throws Exception {
+  void emptyFile_isInvalid_butWithPruneTheDeletionIsShown(String text) throws Exception {
     String empty = commands.file("empty.yaml", text);
     String pool = POOL.formatted("a", "192.168.1.0/24");
     String now = commands.file("now.yaml", CLUSTER, pool, ADVERTISEMENT.formatted("{}"));
 
-    assertThat(commands.herald("plan", "-f", empty, "--cluster", now)).isZero();
-    assertThat(commands.err()).contains("there are no objects in " + empty);
+    assertThat(commands.herald("plan", "-f", empty, "--cluster", now)).isEqualTo(2);
+    assertThat(commands.err()).contains(empty + ": there are no objects in it");
+    assertThat(commands.out()).isEmpty();
 
-    assertThat(commands.herald("plan", "-f", empty, "--cluster", now, "--prune")).isEqualTo(1);
+    assertThat(commands.herald("plan", "-f", empty, "--cluster", now, "--prune")).isEqualTo(2);
     assertThat(commands.out()).containsPattern("default/web +192.168.1.210 +- ");
   }
 }

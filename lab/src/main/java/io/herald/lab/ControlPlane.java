@@ -69,6 +69,8 @@ public final class ControlPlane implements AutoCloseable {
   /** Lets the LAN reach it on a host. */
   synchronized void connect(Host where) {
     host = where;
+    api.reachPodsThrough(task -> where.namespace().call(task));
+    ApiServerService.create(api, where.clusterAddresses().ipv4(), PORT);
     listen();
   }
 

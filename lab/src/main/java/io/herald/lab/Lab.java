@@ -119,6 +119,7 @@ public final class Lab implements Rig, AutoCloseable {
             Optional.ofNullable(routers),
             options.speakerEnvironment());
     if (options.speakers()) {
+      Speakers.publishKeys(controlPlane.api(), await(keys));
       new DaemonSetPods().create(controlPlane.api(), nodes);
       speakers.values().forEach(Daemon::start);
     }

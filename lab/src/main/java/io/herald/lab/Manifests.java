@@ -16,7 +16,13 @@ import org.yaml.snakeyaml.constructor.SafeConstructor;
 final class Manifests {
   /** What Herald's own objects need to exist; the DaemonSet is the lab itself. */
   private static final List<String> BASE =
-      List.of("manifests/base/namespace.yaml", "manifests/base/crds", "manifests/base/rbac");
+      List.of(
+          "manifests/base/namespace.yaml",
+          "manifests/base/crds",
+          "manifests/base/rbac",
+          "manifests/dead-endpoints/policy/policy.yaml",
+          "manifests/dead-endpoints/right/cluster-role.yaml",
+          "manifests/dead-endpoints/right/cluster-role-binding.yaml");
 
   private Manifests() {}
 

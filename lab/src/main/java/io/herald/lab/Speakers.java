@@ -1,6 +1,8 @@
 package io.herald.lab;
 
 import io.herald.bootstrap.keys.KeytoolGenerator;
+import io.herald.lab.apiserver.ApiServer;
+import io.herald.lab.apiserver.Json;
 import io.herald.lab.network.Daemon;
 import io.herald.lab.network.Host;
 import io.herald.lab.node.Node;
@@ -11,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -114,6 +117,23 @@ final class Speakers {
     } catch (IOException e) {
       throw new UncheckedIOException("cannot make a key for the speakers", e);
     }
+  }
+
+  /** Stores the key in the Secret that the DaemonSet names, where the commands look for it. */
+  static void publishKeys(ApiServer api, Path folder) {
+    var secret = Json.object().put("apiVersion", "v1").put("kind", "Secret");
+    secret.putObject("metadata").put("name", "herald-speakers").put("namespace", NAMESPACE);
+    var data = secret.putObject("data");
+    try (var files = Files.list(folder)) {
+      for (var file : files.filter(Files::isRegularFile).toList()) {
+        data.put(
+            file.getFileName().toString(),
+            Base64.getEncoder().encodeToString(Files.readAllBytes(file)));
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException("cannot read the speakers' key", e);
+    }
+    api.apply(secret);
   }
 
   private static Map<String, String> environment(Host host, String contacts) {

@@ -49,7 +49,6 @@ public final class RealCluster implements Rig, AutoCloseable {
   private final LabDirectory directory;
   private final Lan lan;
   private final List<Node> nodes;
-  private final RealisticNetwork realisticNetwork;
   private final List<Machine> machines = new ArrayList<>();
   private final List<Path> images = new CopyOnWriteArrayList<>();
   private final Credentials credentials = new Credentials();
@@ -78,7 +77,7 @@ public final class RealCluster implements Rig, AutoCloseable {
     }
 
     nodes = nodes(options.nodes(), logs);
-    realisticNetwork = RealisticNetwork.install(nodes, plan.floating());
+    RealisticNetwork.install(nodes, plan.floating());
     images.add(programs.resolve("box.tar"));
     images.add(programs.resolve("nginx.tar"));
     images.addAll(options.images());
@@ -236,11 +235,6 @@ public final class RealCluster implements Rig, AutoCloseable {
         .filter(node -> node.name().equals(name))
         .findFirst()
         .orElseThrow(() -> new LabException("no node " + name + "; there are " + nodes));
-  }
-
-  /** The devices and addresses that the nodes have beside their own. */
-  public RealisticNetwork realisticNetwork() {
-    return realisticNetwork;
   }
 
   /** What runs on a node. */

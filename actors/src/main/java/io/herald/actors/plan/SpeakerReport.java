@@ -15,7 +15,7 @@ import java.util.Optional;
  * @param unreachable whether the cluster does not reach the speaker; the allocator sets this itself
  * @param failure the check that this node fails, as its own speaker concludes from the findings of
  *     others
- * @param failedPaths this speaker's findings about other nodes
+ * @param checks the other results of the forwarding check
  * @param dataPath empty unless the speaker is set up to spread addresses
  */
 public record SpeakerReport(
@@ -26,12 +26,21 @@ public record SpeakerReport(
     long process,
     boolean unreachable,
     Optional<NodeFailure> failure,
-    List<FailedPath> failedPaths,
+    CheckReport checks,
     Optional<DataPathStatus> dataPath) {
 
   /** Creates a speaker's own report while all checks pass. */
   public SpeakerReport(String node, Lane lane, List<Link> links, boolean leaving, long process) {
-    this(node, lane, links, leaving, process, false, Optional.empty(), List.of(), Optional.empty());
+    this(
+        node,
+        lane,
+        links,
+        leaving,
+        process,
+        false,
+        Optional.empty(),
+        CheckReport.NONE,
+        Optional.empty());
   }
 
   /** The report of a speaker whose process is not known. */
@@ -41,22 +50,20 @@ public record SpeakerReport(
 
   public SpeakerReport {
     links = List.copyOf(links);
-    failedPaths = List.copyOf(failedPaths);
   }
 
   public SpeakerReport thatIsUnreachable() {
-    return new SpeakerReport(
-        node, lane, links, leaving, process, true, failure, failedPaths, dataPath);
+    return new SpeakerReport(node, lane, links, leaving, process, true, failure, checks, dataPath);
   }
 
   /** Returns a copy with the results of the forwarding check. */
-  public SpeakerReport withChecks(Optional<NodeFailure> own, List<FailedPath> others) {
+  public SpeakerReport withChecks(Optional<NodeFailure> own, CheckReport others) {
     return new SpeakerReport(
         node, lane, links, leaving, process, unreachable, own, others, dataPath);
   }
 
   public SpeakerReport withDataPath(Optional<DataPathStatus> status) {
     return new SpeakerReport(
-        node, lane, links, leaving, process, unreachable, failure, failedPaths, status);
+        node, lane, links, leaving, process, unreachable, failure, checks, status);
   }
 }

@@ -1,14 +1,22 @@
 package io.herald.actors.serialization;
 
+import io.herald.actors.net.IpAddress;
 import io.herald.actors.net.IpFamily;
-import io.herald.actors.plan.FailedPath;
+import io.herald.actors.plan.CheckReport;
+import io.herald.actors.plan.CheckReport.KubeProxy;
+import io.herald.actors.plan.CheckReport.Result;
 import io.herald.actors.plan.ProbeTarget;
+import io.herald.actors.plan.SilentPath;
 import io.herald.actors.serialization.proto.Check;
 import io.herald.actors.serialization.proto.Family;
+import io.herald.actors.serialization.proto.ServedElsewhere;
 import io.herald.actors.snapshot.NodeFailure;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
@@ -20,6 +28,13 @@ final class CheckMapping {
   private static final Map<IpFamily, Family> FAMILIES =
       Map.of(IpFamily.IPV4, Family.FAMILY_IPV4, IpFamily.IPV6, Family.FAMILY_IPV6);
 
+  /** In the order of their numbers in the message. */
+  private static final List<Result> RESULTS =
+      List.of(Result.NOT_RUN, Result.PENDING, Result.UNKNOWN, Result.WORKS, Result.BROKEN);
+
+  private static final List<KubeProxy> KUBE_PROXY_STATES =
+      List.of(KubeProxy.UNKNOWN, KubeProxy.HEALTHY, KubeProxy.DOWN);
+
   private CheckMapping() {}
 
   static io.herald.actors.serialization.proto.ProbeTarget toProto(ProbeTarget target) {
@@ -27,6 +42,7 @@ final class CheckMapping {
         .setAddress(ProtoMapping.toProto(target.address()))
         .setPort(target.port())
         .addAllNodes(target.nodes())
+        .setApiServer(target.apiServer())
         .build();
   }
 
@@ -34,7 +50,8 @@ final class CheckMapping {
     return new ProbeTarget(
         ProtoMapping.fromProto(target.getAddress()),
         target.getPort(),
-        Set.copyOf(target.getNodesList()));
+        Set.copyOf(target.getNodesList()),
+        target.getApiServer());
   }
 
   static io.herald.actors.serialization.proto.NodeFailure toProto(NodeFailure failure) {
@@ -50,27 +67,69 @@ final class CheckMapping {
   }
 
   static Optional<NodeFailure> fromProto(io.herald.actors.serialization.proto.NodeFailure failure) {
-    Set<IpFamily> families =
-        failure.getFamiliesList().stream()
-            .flatMap(family -> fromProto(family).stream())
-            .collect(Collectors.toSet());
+    Set<IpFamily> families = families(failure.getFamiliesList());
     return families.isEmpty()
         ? Optional.empty()
         : fromProto(failure.getCheck()).map(check -> new NodeFailure(check, families));
   }
 
-  static io.herald.actors.serialization.proto.FailedPath toProto(FailedPath path) {
-    return io.herald.actors.serialization.proto.FailedPath.newBuilder()
+  static io.herald.actors.serialization.proto.CheckReport toProto(CheckReport report) {
+    var message =
+        io.herald.actors.serialization.proto.CheckReport.newBuilder()
+            .setResultValue(RESULTS.indexOf(report.result()))
+            .setKubeProxyValue(KUBE_PROXY_STATES.indexOf(report.kubeProxy()))
+            .addAllSilentPaths(report.silentPaths().stream().map(CheckMapping::toProto).toList());
+    new TreeMap<>(report.servedElsewhere())
+        .forEach(
+            (address, node) ->
+                message.addServedElsewhere(
+                    ServedElsewhere.newBuilder()
+                        .setAddress(ProtoMapping.toProto(address))
+                        .setNode(node)));
+    return message.build();
+  }
+
+  static CheckReport fromProto(io.herald.actors.serialization.proto.CheckReport report) {
+    Map<IpAddress, String> servedElsewhere = new HashMap<>();
+    for (ServedElsewhere each : report.getServedElsewhereList()) {
+      servedElsewhere.put(ProtoMapping.fromProto(each.getAddress()), each.getNode());
+    }
+    return new CheckReport(
+        numbered(RESULTS, report.getResultValue(), Result.UNKNOWN),
+        numbered(KUBE_PROXY_STATES, report.getKubeProxyValue(), KubeProxy.UNKNOWN),
+        servedElsewhere,
+        report.getSilentPathsList().stream().map(CheckMapping::fromProto).toList());
+  }
+
+  private static <T> T numbered(List<T> values, int number, T unknown) {
+    return number >= 0 && number < values.size() ? values.get(number) : unknown;
+  }
+
+  private static io.herald.actors.serialization.proto.SilentPath toProto(SilentPath path) {
+    return io.herald.actors.serialization.proto.SilentPath.newBuilder()
         .setNode(path.node())
         .setLink(path.link())
-        .setFamily(FAMILIES.get(path.family()))
-        .setCompared(path.compared())
+        .setAddress(ProtoMapping.toProto(path.address()))
+        .setRegression(path.regression())
+        .setReference(path.reference().orElse(""))
+        .addAllServedFamilies(path.servedFamilies().stream().sorted().map(FAMILIES::get).toList())
         .build();
   }
 
-  static Optional<FailedPath> fromProto(io.herald.actors.serialization.proto.FailedPath path) {
-    return fromProto(path.getFamily())
-        .map(family -> new FailedPath(path.getNode(), path.getLink(), family, path.getCompared()));
+  private static SilentPath fromProto(io.herald.actors.serialization.proto.SilentPath path) {
+    return new SilentPath(
+        path.getNode(),
+        path.getLink(),
+        ProtoMapping.fromProto(path.getAddress()),
+        path.getRegression(),
+        Optional.of(path.getReference()).filter(node -> !node.isEmpty()),
+        families(path.getServedFamiliesList()));
+  }
+
+  private static Set<IpFamily> families(List<Family> families) {
+    return families.stream()
+        .flatMap(family -> fromProto(family).stream())
+        .collect(Collectors.toSet());
   }
 
   private static Optional<NodeFailure.Check> fromProto(Check check) {

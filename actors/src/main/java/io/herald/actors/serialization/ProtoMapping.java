@@ -8,6 +8,7 @@ import io.herald.actors.net.Link;
 import io.herald.actors.net.MacAddress;
 import io.herald.actors.plan.Assignment;
 import io.herald.actors.plan.Candidate;
+import io.herald.actors.plan.CheckReport;
 import io.herald.actors.plan.Claim;
 import io.herald.actors.plan.Lane;
 import io.herald.actors.plan.LinkSelection;
@@ -147,8 +148,10 @@ final class ProtoMapping {
             .setLane(report.lane().id())
             .setLeaving(report.leaving())
             .setProcess(report.process())
-            .addAllLinks(report.links().stream().map(ProtoMapping::toProto).toList())
-            .addAllFailedPaths(report.failedPaths().stream().map(CheckMapping::toProto).toList());
+            .addAllLinks(report.links().stream().map(ProtoMapping::toProto).toList());
+    if (!report.checks().equals(CheckReport.NONE)) {
+      builder.setChecks(CheckMapping.toProto(report.checks()));
+    }
     report.failure().map(CheckMapping::toProto).ifPresent(builder::setFailure);
     report.dataPath().map(SpreadMapping::toProto).ifPresent(builder::setDataPath);
     return builder.build();
@@ -167,9 +170,7 @@ final class ProtoMapping {
                 : Optional.empty())
         .withChecks(
             CheckMapping.fromProto(report.getFailure()),
-            report.getFailedPathsList().stream()
-                .flatMap(path -> CheckMapping.fromProto(path).stream())
-                .toList());
+            CheckMapping.fromProto(report.getChecks()));
   }
 
   private static io.herald.actors.serialization.proto.Link toProto(Link link) {

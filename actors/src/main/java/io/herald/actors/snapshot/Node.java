@@ -17,6 +17,7 @@ import java.util.Set;
  *     stopped reporting
  * @param failure the check that it fails; from the speakers, not from the API
  * @param links the interfaces that its speaker last reported, even if that speaker is gone
+ * @param frozenRules present while its kube-proxy is down: the addresses that it has rules for
  */
 public record Node(
     String name,
@@ -26,7 +27,8 @@ public record Node(
     Set<IpAddress> addresses,
     boolean readyUnknown,
     Optional<NodeFailure> failure,
-    List<Link> links) {
+    List<Link> links,
+    Optional<Set<IpAddress>> frozenRules) {
 
   public static final String EXCLUDE_LABEL =
       "node.kubernetes.io/exclude-from-external-load-balancers";
@@ -47,21 +49,43 @@ public record Node(
       boolean networkUnavailable,
       boolean leaving,
       Set<IpAddress> addresses) {
-    this(name, labels, networkUnavailable, leaving, addresses, false, Optional.empty(), List.of());
+    this(
+        name,
+        labels,
+        networkUnavailable,
+        leaving,
+        addresses,
+        false,
+        Optional.empty(),
+        List.of(),
+        Optional.empty());
   }
 
   public Node withReadyUnknown(boolean unknown) {
-    return new Node(name, labels, networkUnavailable, leaving, addresses, unknown, failure, links);
+    return new Node(
+        name, labels, networkUnavailable, leaving, addresses, unknown, failure, links, frozenRules);
   }
 
   public Node withNetworkAvailable() {
-    return new Node(name, labels, false, leaving, addresses, readyUnknown, failure, links);
+    return new Node(
+        name, labels, false, leaving, addresses, readyUnknown, failure, links, frozenRules);
   }
 
   /** Returns a copy with the data from the speakers. */
-  public Node observed(Optional<NodeFailure> newFailure, List<Link> newLinks) {
+  public Node observed(
+      Optional<NodeFailure> newFailure,
+      List<Link> newLinks,
+      Optional<Set<IpAddress>> newFrozenRules) {
     return new Node(
-        name, labels, networkUnavailable, leaving, addresses, readyUnknown, newFailure, newLinks);
+        name,
+        labels,
+        networkUnavailable,
+        leaving,
+        addresses,
+        readyUnknown,
+        newFailure,
+        newLinks,
+        newFrozenRules);
   }
 
   public boolean isExcluded() {

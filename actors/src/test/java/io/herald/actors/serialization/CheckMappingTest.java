@@ -3,15 +3,17 @@ package io.herald.actors.serialization;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.herald.actors.net.IpAddress;
+import io.herald.actors.plan.CheckReport;
 import io.herald.actors.plan.PartedPlan;
 import io.herald.actors.plan.Plan;
 import io.herald.actors.plan.PlanAssembly;
 import io.herald.actors.plan.PlanVersion;
 import io.herald.actors.plan.ProbeTarget;
 import io.herald.actors.plan.SpeakerReport;
-import io.herald.actors.serialization.proto.FailedPath;
 import io.herald.actors.serialization.proto.NodeFailure;
+import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -22,25 +24,59 @@ class CheckMappingTest {
 
   @ParameterizedTest
   @CsvSource({
-    "1, 1, FORWARDING [IPv4], 1",
-    "2, 2, KUBELET [IPv6], 1",
-    "9, 1, none, 1",
-    "1, 9, none, 0",
-    "0, 0, none, 0"
+    "1, 1, FORWARDING [IPv4]",
+    "2, 2, KUBELET [IPv6]",
+    "9, 1, none",
+    "1, 9, none",
+    "0, 0, none"
   })
-  void unknownCheckOrFamily_isSkipped(int check, int family, String failure, int paths) {
+  void unknownCheckOrFamily_isSkipped(int check, int family, String failure) {
     var message =
         io.herald.actors.serialization.proto.SpeakerReport.newBuilder()
             .setNode("a")
             .setLane("192.0.2.1:7946#1");
     message.setFailure(NodeFailure.newBuilder().setCheckValue(check).addFamiliesValue(family));
-    message.addFailedPaths(FailedPath.newBuilder().setNode("b").setFamilyValue(family));
 
     SpeakerReport report = ProtoMapping.fromProto(message.build());
 
     assertThat(report.failure().map(read -> read.check() + " " + read.families()).orElse("none"))
         .isEqualTo(failure);
-    assertThat(report.failedPaths()).hasSize(paths);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "0, NOT_RUN, UNKNOWN",
+    "1, PENDING, HEALTHY",
+    "2, UNKNOWN, DOWN",
+    "3, WORKS, UNKNOWN",
+    "4, BROKEN, UNKNOWN",
+    "5, UNKNOWN, UNKNOWN"
+  })
+  void results_keepTheirNumbers_andLaterOnesAreUnknown(
+      int number, CheckReport.Result result, CheckReport.KubeProxy kubeProxy) {
+    CheckReport report =
+        CheckMapping.fromProto(
+            io.herald.actors.serialization.proto.CheckReport.newBuilder()
+                .setResultValue(number)
+                .setKubeProxyValue(number)
+                .build());
+
+    assertThat(report).isEqualTo(new CheckReport(result, kubeProxy, Map.of(), List.of()));
+  }
+
+  @Test
+  void reportOfTheLastRelease_isRead_andItsSpeakerCountsAsNoProber() throws Exception {
+    // Node "a" with the finding that "b" fails on eth0, in field 7.
+    byte[] released =
+        HexFormat.of()
+            .parseHex("0a0161" + "1205613a312331" + "3a0d0a0162120465746830180120" + "01");
+
+    SpeakerReport report =
+        ProtoMapping.fromProto(
+            io.herald.actors.serialization.proto.SpeakerReport.parseFrom(released));
+
+    assertThat(report.node()).isEqualTo("a");
+    assertThat(report.checks()).isEqualTo(CheckReport.NONE);
   }
 
   @Test

@@ -18,13 +18,14 @@ import io.herald.actors.net.Link;
 import io.herald.actors.net.MacAddress;
 import io.herald.actors.plan.Assignment;
 import io.herald.actors.plan.Candidate;
+import io.herald.actors.plan.CheckReport;
 import io.herald.actors.plan.Claim;
-import io.herald.actors.plan.FailedPath;
 import io.herald.actors.plan.Lane;
 import io.herald.actors.plan.LinkSelection;
 import io.herald.actors.plan.Plan;
 import io.herald.actors.plan.PlanVersion;
 import io.herald.actors.plan.ProbeTarget;
+import io.herald.actors.plan.SilentPath;
 import io.herald.actors.plan.SpeakerReport;
 import io.herald.actors.protocol.AllocatorCommand.Announced;
 import io.herald.actors.protocol.AllocatorCommand.Conflict;
@@ -45,6 +46,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -113,11 +115,21 @@ class HeraldSerializerTest {
   static List<Object> laterFields() {
     return List.of(
         Plan.EMPTY.withProbeTargets(
-            List.of(new ProbeTarget(V4, 80, Set.of()), new ProbeTarget(V6, 443, Set.of("a", "b")))),
+            List.of(
+                ProbeTarget.ofApiServer(V4, 443),
+                new ProbeTarget(V4, 80, Set.of()),
+                new ProbeTarget(V6, 443, Set.of("a", "b")))),
         new SpeakerReport("a", new Lane("192.168.1.12:7946#42"), List.of(), false)
             .withChecks(
                 Optional.of(NodeFailure.of(NodeFailure.Check.FORWARDING)),
-                List.of(new FailedPath("b", "eth0", IpFamily.IPV6, true))),
+                new CheckReport(
+                    CheckReport.Result.BROKEN,
+                    CheckReport.KubeProxy.DOWN,
+                    Map.of(V4, "c"),
+                    List.of(
+                        new SilentPath(
+                            "b", "eth0", V4, true, Optional.of("c"), Set.of(IpFamily.IPV6)),
+                        new SilentPath("c", "eth0", V6, false, Optional.empty(), Set.of())))),
         new SpeakerReport("k8s-node", new Lane("192.168.1.12:7946#42"), List.of(), false, -5),
         new Claims(List.of(CLAIM.markedInDoubt(true))),
         new Announced(List.of(CLAIM, new Claim(V6, "k8s-node", 2, false))),

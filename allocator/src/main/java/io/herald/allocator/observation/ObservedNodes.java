@@ -1,13 +1,17 @@
 package io.herald.allocator.observation;
 
+import io.herald.actors.net.IpAddress;
 import io.herald.actors.net.Link;
+import io.herald.actors.plan.SpeakerReport;
 import io.herald.actors.snapshot.ClusterSnapshot;
 import io.herald.actors.snapshot.Node;
 import io.herald.actors.snapshot.NodeFailure;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.LongSupplier;
 
 /** Adds what the speakers know about each node to the snapshot. Not thread-safe. */
@@ -17,6 +21,7 @@ public final class ObservedNodes {
   private final Map<String, List<Link>> links = new HashMap<>();
 
   private final NetworkGrace grace = new NetworkGrace();
+  private final KubeProxyOutages kubeProxies = new KubeProxyOutages();
   private final LongSupplier nanoTime;
 
   public ObservedNodes() {
@@ -28,18 +33,21 @@ public final class ObservedNodes {
   }
 
   /**
-   * The snapshot with each Node's failed check and last known interfaces, and without a brief
-   * {@code NetworkUnavailable}.
+   * The snapshot with each Node's failed check, frozen rules and last known interfaces, and without
+   * a brief {@code NetworkUnavailable}.
    *
    * @param reported the interfaces in the speakers' reports, by node
+   * @param speakers the reports of the live speakers
    */
   public ClusterSnapshot addTo(
       ClusterSnapshot snapshot,
       Map<String, List<Link>> reported,
-      Map<String, NodeFailure> failures) {
+      Map<String, NodeFailure> failures,
+      Collection<SpeakerReport> speakers) {
     links.putAll(reported);
     links.keySet().retainAll(snapshot.nodes().keySet());
     grace.retain(snapshot.nodes().keySet());
+    Map<String, Set<IpAddress>> frozen = kubeProxies.update(snapshot, speakers);
     long now = nanoTime.getAsLong();
     Map<String, Node> nodes = new HashMap<>(snapshot.nodes());
     nodes.replaceAll(
@@ -47,7 +55,9 @@ public final class ObservedNodes {
             grace
                 .apply(node, now)
                 .observed(
-                    Optional.ofNullable(failures.get(name)), links.getOrDefault(name, List.of())));
+                    Optional.ofNullable(failures.get(name)),
+                    links.getOrDefault(name, List.of()),
+                    Optional.ofNullable(frozen.get(name))));
     return snapshot.withNodes(nodes);
   }
 }

@@ -10,6 +10,7 @@ import io.herald.actors.plan.LinkSelection;
  *     io.herald.actors.plan.Fitness})
  * @param failsCheck whether it fails a check; then every other contender does as well
  * @param notReady see {@link NodeHealth#isNotReady}
+ * @param frozenRules whether its kube-proxy is down and the address would be new to it
  * @param servableServices how many of the Services that share the address it can serve
  * @param terminatingServices for how many of those Services it has only terminating pods
  * @param servicesWithoutLocalPod how many of them prefer a local pod but have no ready one here
@@ -22,6 +23,7 @@ record Contender(
     boolean failsCheck,
     boolean notReady,
     Availability availability,
+    boolean frozenRules,
     int servableServices,
     int terminatingServices,
     int servicesWithoutLocalPod,
@@ -66,6 +68,7 @@ record Contender(
     return hasBetterAlternative == other.hasBetterAlternative
         && notReady == other.notReady
         && availability == other.availability
+        && frozenRules == other.frozenRules
         && terminatingServices == other.terminatingServices;
   }
 
@@ -77,6 +80,7 @@ record Contender(
         failsCheck,
         notReady,
         availability,
+        frozenRules,
         servableServices,
         terminatingServices,
         servicesWithoutLocalPod,

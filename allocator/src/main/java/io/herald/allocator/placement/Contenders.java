@@ -18,6 +18,7 @@ final class Contenders {
           .thenComparing(contender -> contender.availability().isLeaving())
           .thenComparing(Contender::notReady)
           .thenComparing(Contender::availability)
+          .thenComparing(Contender::frozenRules)
           .thenComparingInt(Contender::terminatingServices)
           .thenComparingInt(Contender::servicesWithoutLocalPod)
           .thenComparing(Contender::score, Comparator.reverseOrder());

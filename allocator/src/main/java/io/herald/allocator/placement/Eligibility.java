@@ -54,6 +54,7 @@ final class Eligibility {
             speakers,
             health,
             new AddressHolders(snapshot.nodes(), input.speakers()),
+            input.previous(),
             settings.honourExcludeStrictly());
     for (L2Advertisement advertisement : configuration.l2Advertisements()) {
       advertisements.add(new SelectedNodes(advertisement, liveNodes.speakers()));

@@ -4,8 +4,10 @@ import io.herald.actors.net.Cidr;
 import io.herald.actors.net.IpAddress;
 import io.herald.actors.net.IpFamily;
 import io.herald.actors.net.Link;
+import io.herald.actors.plan.Assignment;
 import io.herald.actors.plan.Fitness;
 import io.herald.actors.plan.LinkSelection;
+import io.herald.actors.plan.Plan;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -21,18 +23,23 @@ import java.util.stream.Collectors;
 
 /**
  * The nodes with a live speaker, and which of them meet the requirements of an address. Apart from
- * the requirements, only the address's family, subnets and holders matter, so the result is cached
- * for all addresses that agree in these. Not thread-safe.
+ * the requirements, only the address's family, subnets and holders and the nodes with frozen rules
+ * matter, so the result is cached for all addresses that agree in these. Not thread-safe.
  */
 final class LiveNodes {
 
   private record CacheKey(
-      List<Requirements> requirements, IpFamily family, List<Cidr> subnets, Set<String> holders) {}
+      List<Requirements> requirements,
+      IpFamily family,
+      List<Cidr> subnets,
+      Set<String> holders,
+      Set<String> frozen) {}
 
   private final SortedMap<String, Speaker> speakers;
   private final boolean honourExcludeStrictly;
   private final NodeHealth health;
   private final AddressHolders holders;
+  private final Plan previous;
   private final Set<Cidr> subnets;
   private final Map<CacheKey, Contenders> cache = new HashMap<>();
 
@@ -40,8 +47,10 @@ final class LiveNodes {
       SortedMap<String, Speaker> speakers,
       NodeHealth health,
       AddressHolders holders,
+      Plan previous,
       boolean honourExcludeStrictly) {
     this.holders = holders;
+    this.previous = previous;
     this.health = health;
     this.speakers = speakers;
     this.honourExcludeStrictly = honourExcludeStrictly;
@@ -61,8 +70,17 @@ final class LiveNodes {
   Contenders contenders(IpAddress address, List<Requirements> requirements) {
     List<Cidr> around = subnets.stream().filter(subnet -> subnet.contains(address)).toList();
     return cache.computeIfAbsent(
-        new CacheKey(requirements, address.family(), around, holders.of(address)),
+        new CacheKey(
+            requirements, address.family(), around, holders.of(address), frozenFor(address)),
         unused -> new Contenders(elect(address, requirements, (node, refusal) -> {})));
+  }
+
+  /** The nodes whose kube-proxy is down, except for the address's owner, which keeps it. */
+  private Set<String> frozenFor(IpAddress address) {
+    Optional<Assignment> before = previous.assignment(address);
+    return health.withFrozenRules().stream()
+        .filter(node -> before.filter(planned -> planned.isOwnedBy(node)).isEmpty())
+        .collect(Collectors.toSet());
   }
 
   /** Returns the reason for each node that cannot announce {@code address}. */
@@ -146,6 +164,7 @@ final class LiveNodes {
         health.fails(speaker.node(), address.family()),
         health.isNotReady(speaker.node()),
         speaker.availability(),
+        frozenFor(address).contains(speaker.node()),
         served(speaker, requirements),
         (int) requirements.stream().filter(each -> each.areEndingOn(speaker.node())).count(),
         (int) requirements.stream().filter(each -> each.lackAPodOn(speaker.node())).count(),

@@ -127,6 +127,7 @@ public record OwnersWithoutSpeaker(PlacementResult result, Plan observedPlan) {
         input.previous(),
         input.claims(),
         input.inUse(),
-        input.stablePodNodes());
+        input.stablePodNodes(),
+        input.unserved());
   }
 }

@@ -28,6 +28,7 @@ final class Ownership {
   private final Set<String> speakers;
   private final Set<String> unreachable;
   private final Map<IpAddress, List<Claim>> claims = new HashMap<>();
+  private final Map<IpAddress, String> unserved;
   private final NodeHealth health;
   private final PodLocality podLocality;
   private final Tally owned = new Tally();
@@ -36,6 +37,7 @@ final class Ownership {
   Ownership(PlacementInput input) {
     previous = input.previous();
     inUse = input.inUse();
+    unserved = input.unserved();
     health = new NodeHealth(input.snapshot().nodes());
     speakers = input.speakers().stream().map(SpeakerReport::node).collect(Collectors.toSet());
     unreachable =
@@ -92,7 +94,7 @@ final class Ownership {
         return claimant.map(node -> new Choice(node, claimed(node.node(), before, verdict)));
       }
     }
-    Optional<Choice> preferred = preferred(verdict, before);
+    Optional<Choice> preferred = preferred(verdict, before).or(() -> serving(verdict, before));
     if (preferred.isPresent()) {
       return preferred;
     }
@@ -139,6 +141,25 @@ final class Ownership {
                     isOwner(node.node(), before)
                         ? "stays on " + node.node()
                         : Annotations.PREFERRED_NODE + " names " + node.node()));
+  }
+
+  /**
+   * Chooses the node through which a Service answers, if it does not through the owner. A shared
+   * address stays for the sake of its other Services, and a spread one does not depend on its
+   * owner.
+   */
+  private Optional<Choice> serving(Verdict verdict, Optional<Assignment> before) {
+    String former = before.flatMap(Assignment::owner).map(Candidate::node).orElse("");
+    return Optional.ofNullable(unserved.get(verdict.address()))
+        .filter(node -> verdict.demands().size() == 1 && !verdict.isSpread())
+        .filter(node -> !unreachable.contains(node))
+        .flatMap(verdict.contenders()::best)
+        .map(
+            node ->
+                new Choice(
+                    node,
+                    "%s took over from %s, through which the Service does not answer"
+                        .formatted(node.node(), former)));
   }
 
   private static boolean isOwner(String node, Optional<Assignment> before) {

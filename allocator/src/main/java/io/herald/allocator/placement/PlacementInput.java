@@ -20,6 +20,8 @@ import java.util.Set;
  *     by a Herald whose plan was lost
  * @param stablePodNodes for each address, the nodes that have had the pods that its owner lacks for
  *     long enough; see {@link PlacementResult#nodesWithLocalPods}
+ * @param unserved addresses whose Service does not answer through their owner, each with a node
+ *     through which it does
  */
 public record PlacementInput(
     ClusterSnapshot snapshot,
@@ -28,15 +30,16 @@ public record PlacementInput(
     Plan previous,
     Set<Claim> claims,
     Set<IpAddress> inUse,
-    Map<IpAddress, Set<String>> stablePodNodes) {
+    Map<IpAddress, Set<String>> stablePodNodes,
+    Map<IpAddress, String> unserved) {
 
-  /** Creates an input without previously announced addresses and without stable pods. */
+  /** Creates an input without previously announced addresses, stable pods or unserved addresses. */
   public PlacementInput(
       ClusterSnapshot snapshot,
       Map<ServiceKey, List<IpAddress>> addressesByService,
       List<SpeakerReport> speakers,
       Plan previous,
       Set<Claim> claims) {
-    this(snapshot, addressesByService, speakers, previous, claims, Set.of(), Map.of());
+    this(snapshot, addressesByService, speakers, previous, claims, Set.of(), Map.of(), Map.of());
   }
 }

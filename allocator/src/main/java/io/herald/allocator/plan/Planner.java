@@ -19,6 +19,7 @@ import io.herald.allocator.placement.Unannounced;
 import io.herald.allocator.placement.UnreachableOwners;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -41,6 +42,7 @@ public final class Planner {
   private final Consumer<Event> publishEvent;
   private final Moves moves = new Moves();
   private final SteadyPods steadyPods = new SteadyPods();
+  private final UnservedAddresses unserved = new UnservedAddresses();
   private Plan plan;
   private Plan observedPlan;
   private Set<Event> publishedWarnings = Set.of();
@@ -80,6 +82,11 @@ public final class Planner {
 
   public Map<IpAddress, Set<String>> stablePodNodes(long nanos) {
     return steadyPods.stablePodNodes(nanos);
+  }
+
+  /** The addresses that should move, each with a node through which its Service answers. */
+  public Map<IpAddress, String> unservedAddresses(Collection<SpeakerReport> speakers, long nanos) {
+    return unserved.update(speakers, plan, nanos);
   }
 
   /** Whether the cluster never had a plan. */

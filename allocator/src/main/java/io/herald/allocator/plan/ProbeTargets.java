@@ -11,6 +11,7 @@ import io.herald.actors.snapshot.Service;
 import io.herald.actors.snapshot.ServiceKey;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -22,12 +23,13 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Picks the Service ports for the forwarding check. The oldest Services are taken, so that new ones
- * do not change the choice. Pure, and linear in the number of Services and their nodes.
+ * Picks the Service ports for the forwarding check: that of the API server, and a few of the
+ * tenants'. The oldest Services are taken, so that new ones do not change the choice. Pure, and
+ * linear in the number of Services and their nodes.
  */
 final class ProbeTargets {
 
-  static final int CLUSTER_PER_FAMILY = 3;
+  static final int CLUSTER_PER_FAMILY = 4;
   static final int LOCAL_PER_NODE = 2;
   static final int MAX_NODES = 32;
   static final int MAX_TARGETS = 64;
@@ -64,10 +66,15 @@ final class ProbeTargets {
             slot.node().ifPresent(nodes::add);
           }
         });
-    return chosen.entrySet().stream()
-        .limit(MAX_TARGETS)
-        .map(entry -> target(snapshot, entry.getKey(), entry.getValue()))
-        .toList();
+    Stream<ProbeTarget> tenants =
+        chosen.entrySet().stream().map(entry -> target(snapshot, entry.getKey(), entry.getValue()));
+    return Stream.concat(apiServer(snapshot).stream(), tenants).limit(MAX_TARGETS).toList();
+  }
+
+  private static Optional<ProbeTarget> apiServer(ClusterSnapshot snapshot) {
+    return Optional.ofNullable(snapshot.services().get(ServiceKey.API_SERVER))
+        .filter(service -> service.probePort() != 0 && !service.clusterIps().isEmpty())
+        .map(service -> ProbeTarget.ofApiServer(service.clusterIps().get(0), service.probePort()));
   }
 
   private static void offer(
@@ -89,9 +96,21 @@ final class ProbeTargets {
       // Further addresses of a Service in the same family compare equal, and are not added.
       oldest.add(new Option(service, address));
       if (oldest.size() > (local ? LOCAL_PER_NODE : CLUSTER_PER_FAMILY)) {
-        oldest.pollLast();
+        oldest.remove(mostDispensable(oldest));
       }
     }
+  }
+
+  /** The newest of a namespace that has several, so that no tenant crowds out the others. */
+  private static Option mostDispensable(TreeSet<Option> options) {
+    Set<String> namespaces = new HashSet<>();
+    Option dispensable = options.last();
+    for (Option option : options) {
+      if (!namespaces.add(option.service().key().namespace())) {
+        dispensable = option;
+      }
+    }
+    return dispensable;
   }
 
   /** If there are too many nodes, those for which the Service was chosen come first. */

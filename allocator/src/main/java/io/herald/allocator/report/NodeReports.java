@@ -4,6 +4,7 @@ import io.herald.actors.api.Event;
 import io.herald.actors.nodes.NodeStatus;
 import io.herald.actors.nodes.NodeView;
 import io.herald.actors.plan.SpeakerReport;
+import io.herald.actors.snapshot.Node;
 import io.herald.actors.snapshot.NodeFailure;
 import io.herald.actors.snapshot.ObjectRef;
 import java.util.Collection;
@@ -28,8 +29,13 @@ public final class NodeReports {
           + " or correct herald.network.excluded-interfaces (the log of its speaker says what was"
           + " left out and why)";
 
+  private static final String KUBE_PROXY_DOWN =
+      "kube-proxy is not healthy on port 10256 of this node, although it is on other nodes; the node"
+          + " keeps its addresses but gets no new ones until kube-proxy is back";
+
   private final Consumer<Event> publish;
   private Set<String> reported = Set.of();
+  private Set<String> withoutKubeProxy = Set.of();
   private final Map<String, NodeFailure> failures = new TreeMap<>();
 
   public NodeReports(Consumer<Event> publish) {
@@ -82,6 +88,20 @@ public final class NodeReports {
             node + " no longer fails the " + check + " check, and may announce addresses again");
       }
     }
+  }
+
+  /** Reports the nodes whose kube-proxy has gone down. */
+  public void reportKubeProxies(Collection<Node> nodes) {
+    Set<String> down =
+        nodes.stream()
+            .filter(node -> node.frozenRules().isPresent())
+            .map(Node::name)
+            .collect(Collectors.toSet());
+    down.stream()
+        .filter(node -> !withoutKubeProxy.contains(node))
+        .sorted()
+        .forEach(node -> report(node, Event.Type.WARNING, "KubeProxyDown", KUBE_PROXY_DOWN));
+    withoutKubeProxy = down;
   }
 
   private static String advice(NodeFailure failure) {

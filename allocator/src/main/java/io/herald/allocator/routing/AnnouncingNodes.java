@@ -49,7 +49,11 @@ final class AnnouncingNodes {
 
   /** A cache key. Advertisements are compared by name, which is faster. */
   private record CacheKey(
-      List<String> advertisements, IpFamily family, Set<String> holders, Optional<Pods> local) {}
+      List<String> advertisements,
+      IpFamily family,
+      Set<String> holders,
+      Optional<Pods> local,
+      Set<String> withoutRules) {}
 
   /** The nodes with pods of a Service whose traffic stays on the node. */
   private record Pods(SortedSet<String> serving, SortedSet<String> ready) {}
@@ -104,11 +108,12 @@ final class AnnouncingNodes {
     Optional<Pods> local = endpoints.map(all -> new Pods(all.servingNodes(), all.readyNodes()));
     Candidates all =
         candidates.computeIfAbsent(
-            new CacheKey(names, family, holding, Optional.empty()),
+            new CacheKey(names, family, holding, Optional.empty(), Set.of()),
             unused -> candidates(matching, family, holding));
+    Set<String> withoutRules = health.withoutRulesFor(address);
     return results.computeIfAbsent(
-        new CacheKey(names, family, holding, local),
-        unused -> choose(matching, family, all, local));
+        new CacheKey(names, family, holding, local, withoutRules),
+        unused -> choose(matching, family, all, local, withoutRules));
   }
 
   private Candidates candidates(
@@ -136,10 +141,15 @@ final class AnnouncingNodes {
 
   /** Chooses the nodes. For speed it visits only those with pods, unless it needs a reason. */
   private Result choose(
-      List<BgpAdvertisement> matching, IpFamily family, Candidates all, Optional<Pods> local) {
+      List<BgpAdvertisement> matching,
+      IpFamily family,
+      Candidates all,
+      Optional<Pods> local,
+      Set<String> withoutRules) {
     SortedMap<String, List<BgpAdvertisement>> eligible =
         local.map(pods -> servingOnly(all.eligible(), pods)).orElse(all.eligible());
-    SortedSet<String> announcing = preferred(healthiest(eligible.keySet(), family), local);
+    SortedSet<String> announcing =
+        preferred(healthiest(eligible.keySet(), family, withoutRules), local);
     List<Offer> offers = offers(matching, family, eligible, announcing);
     return new Result(
         offers,
@@ -213,10 +223,12 @@ final class AnnouncingNodes {
         : Optional.empty();
   }
 
-  /** Removes the nodes that fail a check or are not Ready, unless no other node can announce. */
-  private Set<String> healthiest(Set<String> eligible, IpFamily family) {
+  /**
+   * Removes the nodes that fail a check, lack rules or are not Ready, unless no other can announce.
+   */
+  private Set<String> healthiest(Set<String> eligible, IpFamily family, Set<String> withoutRules) {
     Set<String> passing = without(eligible, node -> health.fails(node, family));
-    return without(passing, health::isNotReady);
+    return without(without(passing, withoutRules::contains), health::isNotReady);
   }
 
   private Set<String> without(Set<String> names, Predicate<String> unhealthy) {

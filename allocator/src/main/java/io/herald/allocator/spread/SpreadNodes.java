@@ -91,6 +91,7 @@ final class SpreadNodes {
         || node.networkUnavailable()
         || (node.isExcluded() && !ignoreExcludeLabel)
         || health.isNotReady(name)
+        || node.frozenRules().isPresent()
         || speakers.get(name).leaving();
   }
 

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.herald.actors.snapshot.Node;
 import io.herald.allocator.observation.ObservedNodes;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
@@ -20,7 +21,8 @@ class BriefNetworkUnavailableTest {
   private String ownerAfter(Duration time) {
     now += time.toNanos();
     Map<String, Node> raw = Map.copyOf(site.nodes);
-    site.nodes.putAll(observed.addTo(site.input().snapshot(), Map.of(), Map.of()).nodes());
+    site.nodes.putAll(
+        observed.addTo(site.input().snapshot(), Map.of(), Map.of(), List.of()).nodes());
     site.place().nodes.putAll(raw);
     return site.owner(VIP);
   }

@@ -51,6 +51,7 @@ final class Site {
   final Set<Claim> claims = new HashSet<>();
   final Set<IpAddress> inUse = new HashSet<>();
   final Map<IpAddress, Set<String>> steady = new HashMap<>();
+  final Map<IpAddress, String> unserved = new HashMap<>();
   List<AddressPool> pools = List.of();
   List<L2Advertisement> advertisements = List.of(advertisement("all"));
   Plan plan = Plan.EMPTY;
@@ -241,7 +242,7 @@ final class Site {
             List.of(),
             PendingConfiguration.NONE);
     return new PlacementInput(
-        snapshot, held, new ArrayList<>(speakers.values()), plan, claims, inUse, steady);
+        snapshot, held, new ArrayList<>(speakers.values()), plan, claims, inUse, steady, unserved);
   }
 
   /** Makes the next plan and remembers it. */

@@ -7,6 +7,8 @@ import io.herald.actors.net.IpFamily;
 import io.herald.actors.net.Link;
 import io.herald.actors.plan.Assignment;
 import io.herald.actors.plan.Candidate;
+import io.herald.actors.plan.CheckReport;
+import io.herald.actors.plan.CheckReport.KubeProxy;
 import io.herald.actors.plan.LinkSelection;
 import io.herald.actors.plan.Plan;
 import io.herald.actors.plan.PlanVersion;
@@ -20,6 +22,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
@@ -157,6 +160,54 @@ class UnhealthyNodesTest {
             (service, why) -> assertThat(why).startsWith("NoNodeInSubnet").endsWith("a, b"));
   }
 
+  /** "+" is a healthy kube-proxy, "-" one that is down, and "?" that of an older speaker. */
+  @ParameterizedTest
+  @CsvSource({
+    "-++, abc, b",
+    "+-+, acb, c",
+    "--+, acb, c",
+    "-?+, abc, b",
+    "---, abc, b",
+    "?-?, abc, b"
+  })
+  void nodeWithoutKubeProxy_keepsItsAddresses_andIsTheLastChoiceForOthers(
+      String proxies, String candidates, String ownerOfNew) {
+    given("abc", null, null, "live", null);
+    for (int i = 0; i < proxies.length(); i++) {
+      KubeProxy state =
+          List.of(KubeProxy.HEALTHY, KubeProxy.DOWN, KubeProxy.UNKNOWN)
+              .get("+-?".indexOf(proxies.charAt(i)));
+      CheckReport checks = new CheckReport(CheckReport.Result.WORKS, state, Map.of(), List.of());
+      site.speakers.computeIfPresent(
+          names("abc")[i], (node, report) -> report.withChecks(Optional.empty(), checks));
+    }
+    place();
+    assertThat(site.candidates(VIP)).containsExactly(names(candidates));
+
+    site.servingOn("new", "a")
+        .service(
+            ServiceBuilder.service("new").annotation("herald.io/preferred-node", "b"),
+            "192.168.1.211");
+    place();
+    assertThat(site.owner("192.168.1.211")).isEqualTo(ownerOfNew);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"abc, false, c", "ab, false, a", "abc, true, a"})
+  void unservedAddress_movesToTheServingNode_unlessThatIsNotEligibleOrItIsShared(
+      String pods, boolean shared, String owner) {
+    given(pods, null, null, "live", null);
+    if (shared) {
+      site.servingOn("other", names(pods)).service(ServiceBuilder.service("other").local(), VIP);
+    }
+    site.unserved.put(IpAddress.parse(VIP), "c");
+    place();
+    site.unserved.clear();
+    place();
+
+    assertThat(site.owner(VIP)).isEqualTo(owner);
+  }
+
   private void given(
       String pods,
       @Nullable String fails,
@@ -194,7 +245,8 @@ class UnhealthyNodesTest {
   private void place() {
     Map<String, List<Link>> links = new HashMap<>();
     site.speakers.forEach((node, report) -> links.put(node, report.links()));
-    site.nodes.putAll(observed.addTo(site.input().snapshot(), links, failures).nodes());
+    site.nodes.putAll(
+        observed.addTo(site.input().snapshot(), links, failures, site.speakers.values()).nodes());
     Planner planner =
         new Planner(
             1,

@@ -41,8 +41,10 @@ class ProbeTargetsTest {
       delimiter = '|',
       textBlock =
           """
-          three with policy Cluster | cluster:a cluster:a cluster:b cluster:b     | 1 2 3
-          for each family           | cluster:a cluster:a cluster:a ipv6:a        | 1 2 3 4
+          four with policy Cluster  | cluster:a cluster:a cluster:b cluster:b cluster:b | 1 2 3 4
+          each namespace comes first | cluster:a cluster:a cluster:a cluster:a other:a | 1 2 3 5
+          the API server is first   | cluster:a api:                              | 2 1
+          for each family           | cluster:a cluster:a cluster:a cluster:a ipv6:a | 1 2 3 4 5
           two Local for each node   | local:a local:ab local:a local:abc local:b  | 1a 2ab 4abc
           Cluster comes first       | local:a cluster:a                           | 2 1a
           announced over BGP alone  | bgp:a                                       | 1
@@ -62,6 +64,16 @@ class ProbeTargetsTest {
   }
 
   @Test
+  void onlyTheApiServersService_canFailANode() {
+    add("cluster", List.of("a"));
+    add("api", List.of());
+
+    assertThat(pick())
+        .filteredOn(ProbeTarget::apiServer)
+        .containsExactly(ProbeTarget.ofApiServer(IpAddress.parse("10.96.0.1"), 2));
+  }
+
+  @Test
   void largeCluster_isCapped() {
     List<String> nodes = IntStream.range(0, 100).mapToObj(i -> "n" + i).toList();
     add("local", nodes);
@@ -77,8 +89,14 @@ class ProbeTargetsTest {
 
   private void add(String kind, List<String> ready) {
     int number = services.size() + 1;
+    if (kind.equals("api")) {
+      services.put(
+          ServiceKey.API_SERVER,
+          ServiceBuilder.service("kubernetes").clusterIps("10.96.0.1").probePort(number).build());
+      return;
+    }
     ServiceBuilder builder =
-        ServiceBuilder.service("s" + (999 - number))
+        ServiceBuilder.service((kind.equals("other") ? "other/s" : "s") + (999 - number))
             .created(number)
             .probePort(kind.equals("udp") ? 0 : number);
     Service service = (kind.equals("local") ? builder.local() : builder).build();

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.herald.actors.api.Event;
 import io.herald.actors.config.BgpPeer;
+import io.herald.actors.net.IpAddress;
 import io.herald.actors.pace.CpuThrottle;
 import io.herald.actors.snapshot.Node;
 import io.herald.actors.snapshot.NodeFailure;
@@ -305,7 +306,15 @@ class RoutingDecisionTest {
               .filter(unused -> fails.contains(name));
       site.node(
           new Node(
-              name, Map.of(), false, false, Set.of(), unknown.contains(name), failure, List.of()));
+              name,
+              Map.of(),
+              false,
+              false,
+              Set.of(),
+              unknown.contains(name),
+              failure,
+              List.of(),
+              Optional.empty()));
     }
 
     RoutingResult result = site.decide();
@@ -315,5 +324,21 @@ class RoutingDecisionTest {
     assertThat(result.unannounced().values())
         .map(Unannounced::cause)
         .isEqualTo(served ? List.of() : List.of(Cause.NODE_CHECK_FAILED));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"a, true, abc", "a, false, bc", "abc, false, abc"})
+  void nodeWithoutKubeProxy_keepsItsRoutes_andGetsNewOnesOnlyAsTheLast(
+      String down, boolean older, String announcing) {
+    RoutedSite site = racks().node("c", Map.of()).advertise(ad("x"));
+    Set<IpAddress> rules = older ? Set.of(site.decide().addresses().get(0).address()) : Set.of();
+    for (String name : down.split("")) {
+      site.node(
+          new Node(name, Map.of(), false, false, Set.of())
+              .observed(Optional.empty(), List.of(), Optional.of(rules)));
+    }
+
+    assertThat(site.decide().addresses().get(0).offers().get(0).nodes())
+        .containsExactly(announcing.split(""));
   }
 }

@@ -288,7 +288,10 @@ class SpreadPlannerTest {
         "b",
         nodes
             .get("b")
-            .observed(Optional.of(NodeFailure.of(NodeFailure.Check.FORWARDING)), List.of()));
+            .observed(
+                Optional.of(NodeFailure.of(NodeFailure.Check.FORWARDING)),
+                List.of(),
+                Optional.empty()));
     pass(1);
 
     assertThat(percentages()).containsExactly(50L, 0L, 50L);

@@ -6,17 +6,17 @@ import io.herald.actors.net.Link;
 import io.herald.actors.net.MacAddress;
 import io.herald.actors.nodes.NodeStatus;
 import io.herald.actors.nodes.NodeView;
-import io.herald.actors.plan.Assignment;
+import io.herald.actors.plan.CheckReport;
 import io.herald.actors.plan.Plan;
 import io.herald.actors.plan.ProbeTarget;
+import io.herald.actors.plan.SilentPath;
 import io.herald.actors.plan.SpeakerReport;
-import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -34,101 +34,165 @@ public record Topology(
     return node.equals(self) || nodes.status(node) == NodeStatus.UP;
   }
 
-  /** The next speakers by name that share a subnet with this interface of a node. */
+  boolean hasLostSpeaker(String node) {
+    return nodes.entry(node).hello().isMissed();
+  }
+
+  boolean announces(String node, IpAddress address) {
+    return plan.assignment(address).filter(planned -> planned.isOwnedBy(node)).isPresent();
+  }
+
+  Optional<ProbeTarget> apiServer() {
+    return plan.probeTargets().stream().filter(ProbeTarget::apiServer).findFirst();
+  }
+
+  /** The last result that a node's speaker has reported for it. */
+  CheckReport.Result result(String node) {
+    SpeakerReport report = reports.get(node);
+    return report == null ? CheckReport.Result.NOT_RUN : report.checks().result();
+  }
+
+  /** The current findings of a speaker. Those of a speaker that is down are outdated. */
+  Stream<SilentPath> findingsOf(String speaker) {
+    return Stream.ofNullable(reports.get(speaker))
+        .filter(report -> isUp(speaker))
+        .flatMap(report -> report.checks().silentPaths().stream());
+  }
+
+  /** The current findings of all speakers. */
+  Stream<SilentPath> findings() {
+    return reports.keySet().stream().flatMap(this::findingsOf);
+  }
+
+  /** The next speakers by name that run the check and share a subnet with this interface. */
   List<String> probers(String node, Link link, IpFamily family) {
-    return Stream.of(reports.tailMap(node), reports.headMap(node))
-        .flatMap(part -> part.values().stream())
-        .filter(other -> !other.node().equals(node) && isUp(other.node()))
+    return after(node)
+        .filter(other -> isUp(other.node()))
+        .filter(other -> other.checks().result() != CheckReport.Result.NOT_RUN)
         .filter(other -> ProbePath.between(other, node, link, family).isPresent())
         .limit(PROBERS)
         .map(SpeakerReport::node)
         .toList();
   }
 
+  private Stream<SpeakerReport> after(String node) {
+    return Stream.of(reports.tailMap(node), reports.headMap(node))
+        .flatMap(part -> part.values().stream())
+        .filter(other -> !other.node().equals(node));
+  }
+
+  /** Everything that this speaker probes. */
+  List<ProbeRoute> routes() {
+    Stream<ProbeRoute> regular =
+        after(self)
+            .filter(this::probesAnyLink)
+            .flatMap(other -> plan.probeTargets().stream().flatMap(each -> routes(other, each)))
+            .filter(route -> probes(route.node(), route.path().link(), route.path().family()));
+    return Stream.concat(regular, apiServer().stream().flatMap(this::extraReference))
+        .distinct()
+        .toList();
+  }
+
+  private boolean probesAnyLink(SpeakerReport other) {
+    return other.links().stream()
+        .anyMatch(
+            link ->
+                Stream.of(IpFamily.values()).anyMatch(f -> probes(other.node(), link.name(), f)));
+  }
+
   /**
-   * Whether this speaker probes a path. While a node's speaker is down, every speaker that may have
-   * to take over or stand in probes the node itself.
+   * While a node's speaker is down, every speaker that may have to take over or stand in probes the
+   * node itself.
    */
-  boolean isProbed(ProbePath path) {
-    NodeView.Entry entry = nodes.entry(path.node());
+  private boolean probes(String node, String link, IpFamily family) {
+    NodeView.Entry entry = nodes.entry(node);
     if (entry.hello().isMissed()) {
-      return entry.kernelAnswered() && nodes.watched().contains(path.node());
+      return entry.kernelAnswered() && nodes.watched().contains(node);
     }
     return entry.status().isHeard()
-        && reports.get(path.node()).links().stream()
-            .filter(link -> link.name().equals(path.link()))
-            .anyMatch(link -> probers(path.node(), link, path.family()).contains(self));
+        && link(node, link).filter(own -> probers(node, own, family).contains(self)).isPresent();
   }
 
-  /** Every path from this node, with the targets that the other node should forward on it. */
-  Map<ProbePath, List<ProbeTarget>> paths() {
-    Map<ProbePath, List<ProbeTarget>> paths = new LinkedHashMap<>();
-    SpeakerReport own = reports.get(self);
-    for (SpeakerReport other : reports.values()) {
-      for (ProbeTarget target : plan.probeTargets()) {
-        if (own != null && !other.node().equals(self) && target.isForwardedBy(other.node())) {
-          path(own, other, target.address())
-              .ifPresent(
-                  path -> paths.computeIfAbsent(path, unused -> new ArrayList<>()).add(target));
-        }
-      }
+  /**
+   * If all nodes that this speaker probes are silent, it needs another one to compare them with.
+   */
+  private Stream<ProbeRoute> extraReference(ProbeTarget apiServer) {
+    List<SilentPath> own =
+        findingsOf(self).filter(path -> path.address().equals(apiServer.address())).toList();
+    if (own.size() < PROBERS || own.stream().noneMatch(SilentPath::regression)) {
+      return Stream.empty();
     }
-    return paths;
+    Set<String> silent =
+        findings()
+            .filter(path -> path.address().equals(apiServer.address()))
+            .map(SilentPath::node)
+            .collect(Collectors.toSet());
+    return after(self)
+        .filter(other -> isUp(other.node()) && !silent.contains(other.node()))
+        .map(other -> routes(other, apiServer).toList())
+        .filter(routes -> !routes.isEmpty())
+        .limit(1)
+        .flatMap(List::stream);
   }
 
-  /** Uses the interface that has the address in its subnet, or else the first shared one. */
-  private static Optional<ProbePath> path(
-      SpeakerReport own, SpeakerReport other, IpAddress address) {
-    boolean onLink = other.links().stream().anyMatch(link -> link.isOnLink(address));
-    return other.links().stream()
-        .filter(link -> link.carrier() && (!onLink || link.isOnLink(address)))
-        .sorted(Comparator.comparingInt(Link::index))
-        .flatMap(link -> ProbePath.between(own, other.node(), link, address.family()).stream())
+  private Stream<ProbeRoute> routes(SpeakerReport other, ProbeTarget target) {
+    SpeakerReport own = reports.get(self);
+    IpFamily family = target.address().family();
+    return own == null || !target.isForwardedBy(other.node())
+        ? Stream.empty()
+        : links(other, target).stream()
+            .flatMap(link -> ProbePath.between(own, other.node(), link, family).stream())
+            .map(path -> ProbeRoute.of(path, target));
+  }
+
+  /**
+   * The interfaces through which a node is probed for a target. The API server's Service stands for
+   * all pools, so it is probed wherever their traffic arrives.
+   */
+  List<Link> links(SpeakerReport node, ProbeTarget target) {
+    Stream<IpAddress> addresses =
+        target.apiServer()
+            ? plan.pools().stream().map(range -> range.first())
+            : Stream.of(target.address());
+    return addresses
+        .map(address -> node.links().stream().filter(link -> link.isOnLink(address)).toList())
+        .distinct()
+        .map(onLink -> onLink.isEmpty() ? node.links() : onLink)
+        .flatMap(links -> firstShared(node.node(), links, target.address().family()).stream())
+        .distinct()
+        .toList();
+  }
+
+  private Optional<Link> firstShared(String node, List<Link> links, IpFamily family) {
+    return links.stream()
+        .filter(Link::carrier)
+        .filter(
+            link ->
+                after(node)
+                    .anyMatch(other -> ProbePath.between(other, node, link, family).isPresent()))
+        .min(Comparator.comparingInt(Link::index));
+  }
+
+  Optional<Link> link(String node, String name) {
+    return Stream.ofNullable(reports.get(node))
+        .flatMap(report -> report.links().stream())
+        .filter(link -> link.name().equals(name))
         .findFirst();
   }
 
-  /**
-   * Whether a reply from this MAC address proves that {@code node} forwarded the probe. A node
-   * without rules routes the probe on to the node that announces the address, which then replies.
-   * Any other sender is a backend with direct server return.
-   */
-  boolean isForwardedBy(String node, IpAddress address, MacAddress from) {
-    if (hasMac(node, from)) {
-      return true;
-    }
-    return !nodes.fails(node, address)
-        && plan.assignment(address)
-            .flatMap(Assignment::owner)
-            .filter(owner -> !hasMac(owner.node(), from))
-            .isPresent();
-  }
-
-  private boolean hasMac(String node, MacAddress mac) {
+  boolean hasMac(String node, MacAddress mac) {
     SpeakerReport report = reports.get(node);
     return report != null && report.links().stream().flatMap(Link::macs).anyMatch(mac::equals);
   }
 
-  /** The node that has this address on one of its interfaces. */
-  Optional<String> nodeAt(IpAddress address) {
-    return reports.values().stream()
-        .filter(
-            report ->
-                report.links().stream()
-                    .flatMap(link -> link.subnets().stream())
-                    .anyMatch(subnet -> subnet.address().equals(address)))
-        .map(SpeakerReport::node)
-        .findFirst();
-  }
-
-  /** A target that this node announces. Only its own rules can take a connection there. */
-  public Optional<ProbeTarget> ownTarget(IpFamily family) {
-    return plan.probeTargets().stream()
-        .filter(target -> target.address().family() == family)
-        .filter(
-            target ->
-                plan.assignment(target.address())
-                    .filter(planned -> planned.isOwnedBy(self))
-                    .isPresent())
-        .findFirst();
+  /**
+   * Whether a reply from this MAC address counts as an answer through the route's node. A node
+   * without rules routes the probe on to another node, which then replies. The announcing node
+   * cannot do that, so there another sender is a backend with direct server return.
+   */
+  boolean isAnswer(ProbeRoute route, MacAddress from) {
+    return hasMac(route.node(), from)
+        || announces(route.node(), route.address())
+        || reports.keySet().stream().noneMatch(node -> hasMac(node, from));
   }
 }

@@ -5,7 +5,7 @@ public enum Forwarding {
   /** There is nothing to probe, or the probes get no answer through any node. */
   UNKNOWN,
   PASSING,
-  /** Several recent probes got no answer. One broken pod has the same effect. */
+  /** Probes of the API server's Service are lost, and the tenants' Services do not clear it. */
   DEGRADED,
   /** No probe gets an answer, although the same probes do through another node. */
   FAILING

@@ -15,6 +15,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
+import java.util.stream.Collectors;
 import org.pcap4j.core.PcapNativeException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -99,6 +100,7 @@ final class LinkPorts implements AutoCloseable {
     openPorts = Map.copyOf(next);
     removed.forEach(this::closePort);
     ready.forEach(moved -> next.values().forEach(port -> port.forgetSegmentOf(moved)));
+    problems.retainInterfaces(scan.links().stream().map(Link::name).collect(Collectors.toSet()));
     problems.noUsableInterface(next.isEmpty(), scan.unusable());
     problems.unreadable(scan.unreadable());
     events.changed(next.values().stream().map(LinkResponder::link).toList(), ready, removed);
@@ -149,7 +151,6 @@ final class LinkPorts implements AutoCloseable {
     if (membership != null) {
       membership.close();
     }
-    problems.interfaceOpened(port.name());
     LOG.atInfo().addKeyValue("link", port.name()).log("interface closed");
   }
 
@@ -213,6 +214,7 @@ final class LinkPorts implements AutoCloseable {
       IpAddress group = NeighborDiscovery.solicitedNodeGroup(address);
       if (!decrement(groups, group)) {
         memberships.values().forEach(membership -> membership.leave(group));
+        problems.groupLeft(group);
       }
     }
   }
@@ -227,7 +229,7 @@ final class LinkPorts implements AutoCloseable {
     if (membership != null) {
       try {
         membership.join(group);
-        problems.groupsJoined(port.name());
+        problems.groupJoined(port.name(), group);
       } catch (IOException e) {
         problems.groupRefused(port.name(), group, String.valueOf(e.getMessage()));
       }

@@ -2,9 +2,6 @@ package io.herald.announcer.wire;
 
 import io.herald.actors.net.IpAddress;
 import io.herald.actors.net.MacAddress;
-import java.time.Duration;
-import java.util.Set;
-import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
 /** Sends and receives the TCP segments of the forwarding check. Thread-safe. */
@@ -20,18 +17,13 @@ public interface ProbeWire {
   record Syn(int id, String link, IpAddress source, MacAddress via, IpAddress address, int port) {}
 
   /**
-   * A SYN-ACK for a probe, or a reset that a node has forwarded from a pod.
+   * A SYN-ACK or a reset for a probe.
    *
    * @param from the source MAC address of its frame
+   * @param accepted whether it is a SYN-ACK
+   * @param forwarded whether it has passed a router, and so does not come from its sender's kernel
    */
-  record Reply(int id, MacAddress from) {}
-
-  /**
-   * One segment of a TCP handshake that passed an interface of this node.
-   *
-   * @param accepted whether it is the server's SYN-ACK, and not the client's SYN
-   */
-  record Handshake(IpAddress server, IpAddress client, boolean accepted) {}
+  record Reply(int id, MacAddress from, boolean accepted, boolean forwarded) {}
 
   /**
    * Replaces the listener. It is called on a capture thread and must not block. A retransmitted
@@ -49,7 +41,4 @@ public interface ProbeWire {
 
   /** Resets a probe that got no reply, so that no connection tracking entry remains. */
   void cancel(Syn probe);
-
-  /** Captures the SYNs and SYN-ACKs on an interface for this long. It never fails or blocks. */
-  CompletionStage<Set<Handshake>> sampleHandshakes(String link, Duration duration);
 }

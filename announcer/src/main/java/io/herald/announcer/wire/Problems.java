@@ -2,10 +2,13 @@ package io.herald.announcer.wire;
 
 import io.herald.actors.net.IpAddress;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -15,9 +18,19 @@ final class Problems {
 
   private static final Logger LOG = LoggerFactory.getLogger(Problems.class);
 
+  /** The problems whose subject is a usable interface. */
+  private static final Set<WireProblem.Kind> OF_INTERFACE =
+      Set.of(
+          WireProblem.Kind.INTERFACE_FAILED,
+          WireProblem.Kind.GROUP_NOT_JOINED,
+          WireProblem.Kind.STAND_IN_DROPPED);
+
   private record Key(WireProblem.Kind kind, String subject) {}
 
   private final Map<Key, WireProblem> current = new LinkedHashMap<>();
+
+  /** The reason for each group that cannot be joined, by interface. */
+  private final Map<String, SortedMap<IpAddress, String>> refusedGroups = new HashMap<>();
 
   synchronized List<WireProblem> current() {
     return new ArrayList<>(current.values());
@@ -32,10 +45,16 @@ final class Problems {
             "add it to herald.network.excluded-interfaces if it is not needed"));
   }
 
-  /** Clears the problems of an interface that was opened or removed. */
   void interfaceOpened(String name) {
     remove(WireProblem.Kind.INTERFACE_FAILED, name);
-    remove(WireProblem.Kind.GROUP_NOT_JOINED, name);
+  }
+
+  /** Clears the problems of all other interfaces, which are gone or no longer usable. */
+  synchronized void retainInterfaces(Set<String> names) {
+    refusedGroups.keySet().retainAll(names);
+    current
+        .keySet()
+        .removeIf(key -> OF_INTERFACE.contains(key.kind()) && !names.contains(key.subject()));
   }
 
   void noUsableInterface(boolean none, SortedMap<String, String> unusable) {
@@ -78,17 +97,37 @@ final class Problems {
                         + " many")));
   }
 
-  void groupRefused(String name, IpAddress group, String reason) {
+  synchronized void groupRefused(String name, IpAddress group, String reason) {
+    refusedGroups.computeIfAbsent(name, unused -> new TreeMap<>()).put(group, reason);
+    reportGroups(name);
+  }
+
+  synchronized void groupJoined(String name, IpAddress group) {
+    SortedMap<IpAddress, String> refused = refusedGroups.get(name);
+    if (refused != null && refused.remove(group) != null) {
+      reportGroups(name);
+    }
+  }
+
+  /** No address needs the group any more. */
+  synchronized void groupLeft(IpAddress group) {
+    refusedGroups.keySet().forEach(name -> groupJoined(name, group));
+  }
+
+  /** One group stands for all that an interface refuses. */
+  private void reportGroups(String name) {
+    SortedMap<IpAddress, String> refused = refusedGroups.getOrDefault(name, new TreeMap<>());
+    if (refused.isEmpty()) {
+      remove(WireProblem.Kind.GROUP_NOT_JOINED, name);
+      return;
+    }
+    IpAddress group = refused.firstKey();
     put(
         new WireProblem(
             WireProblem.Kind.GROUP_NOT_JOINED,
             name,
-            "group " + group + " cannot be joined on " + name + ": " + reason,
+            "group " + group + " cannot be joined on " + name + ": " + refused.get(group),
             "enable IPv6 there, or raise net.core.optmem_max"));
-  }
-
-  void groupsJoined(String name) {
-    remove(WireProblem.Kind.GROUP_NOT_JOINED, name);
   }
 
   void noLinkEvents() {

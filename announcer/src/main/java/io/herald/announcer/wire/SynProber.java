@@ -13,9 +13,6 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -78,13 +75,6 @@ final class SynProber implements ProbeWire {
         .ifPresent(reset -> port(probe.link()).ifPresent(port -> port.send(reset.encode())));
   }
 
-  @Override
-  public CompletionStage<Set<Handshake>> sampleHandshakes(String link, Duration duration) {
-    return port(link).isPresent()
-        ? HandshakeSampler.start(link, duration)
-        : CompletableFuture.completedStage(Set.of());
-  }
-
   /**
    * Handles a captured frame.
    *
@@ -104,8 +94,9 @@ final class SynProber implements ProbeWire {
           new Endpoint(port.mac(), reply.destination().address(), reply.destination().port());
       port.send(TcpSegment.reset(self, reply.source(), reply.acknowledgment()).encode());
     }
-    if (reply.is(SYN | ACK) || (reply.is(RST | ACK) && wasForwarded(reply))) {
-      listener.accept(new Reply(id, reply.source().mac()));
+    if (reply.is(SYN | ACK) || reply.is(RST | ACK)) {
+      listener.accept(
+          new Reply(id, reply.source().mac(), reply.is(SYN | ACK), wasForwarded(reply)));
     }
     return true;
   }
@@ -120,9 +111,9 @@ final class SynProber implements ProbeWire {
     return one.port() == other.port() && one.address().equals(other.address());
   }
 
-  /** A reset made by the node's own kernel still has its initial TTL. */
-  private static boolean wasForwarded(TcpSegment reset) {
-    return reset.hopLimit() != 64 && reset.hopLimit() != 255;
+  /** A segment made by the node's own kernel still has its initial TTL. */
+  private static boolean wasForwarded(TcpSegment reply) {
+    return reply.hopLimit() != 64 && reply.hopLimit() != 255;
   }
 
   private Optional<? extends Port> port(String link) {

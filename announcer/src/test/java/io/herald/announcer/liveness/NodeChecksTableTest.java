@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.herald.actors.nodes.HelloStatus;
 import io.herald.actors.nodes.NodeStatus;
+import io.herald.actors.plan.CheckReport;
 import io.herald.actors.plan.Lane;
 import io.herald.actors.plan.SpeakerReport;
 import io.herald.actors.snapshot.NodeFailure;
@@ -156,7 +157,8 @@ class NodeChecksTableTest {
         "a",
         reports
             .get("a")
-            .withChecks(Optional.of(NodeFailure.of(NodeFailure.Check.FORWARDING)), List.of()));
+            .withChecks(
+                Optional.of(NodeFailure.of(NodeFailure.Check.FORWARDING)), CheckReport.NONE));
     assertThat(failure()).isEqualTo("forwarding");
   }
 

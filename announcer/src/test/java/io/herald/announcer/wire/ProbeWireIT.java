@@ -6,7 +6,6 @@ import static org.awaitility.Awaitility.await;
 import io.herald.actors.testing.NeedsRoot;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 /** Node A probes node B, which forwards a Service's addresses to a pod, with real frames. */
@@ -33,7 +32,7 @@ class ProbeWireIT {
       """;
 
   @Test
-  void nodeForwardsToAPod_probesAreAnsweredWithoutAConnection_andClientsAreSampled() {
+  void nodeForwardsToAPod_probesAreAnsweredWithoutAConnection() {
     try (Lan lan = new Lan();
         Namespace pod = Namespace.create("pod");
         Agent server = Agent.start(pod, ListenerAgent.class, "80");
@@ -56,31 +55,18 @@ class ProbeWireIT {
               () ->
                   assertThat(prober.events())
                       .filteredOn(event -> event.startsWith("reply"))
-                      .containsOnly(reply(3), reply(4), reply(5), reply(6)));
+                      .containsOnly(
+                          reply(1, false),
+                          reply(2, false),
+                          reply(3, true),
+                          reply(4, true),
+                          reply(5, true),
+                          reply(6, true)));
       await().atMost(TIMEOUT).until(() -> pod.exec("ss", "-Htn", "state", "syn-recv").isEmpty());
       assertThat(server.events()).isEmpty();
       assertThat(counter(lan.a, "TcpExtTCPMinTTLDrop")).as("dropped replies").isGreaterThan(1);
       assertThat(counter(lan.a, "TcpOutRsts")).as("resets by the prober's kernel").isZero();
       assertThat(lan.a.neighbour(V4) + lan.a.neighbour(V6)).as("ARP and NDP").isEmpty();
-
-      Agent nodeB = lan.nodeB();
-      nodeB.ask("announce " + V4);
-      nodeB.ask("announce " + V6);
-      CompletableFuture<String> sample =
-          CompletableFuture.supplyAsync(() -> nodeB.ask("sample 2000"));
-      await()
-          .atMost(TIMEOUT)
-          .until(
-              () -> {
-                connect(lan.client, V4);
-                connect(lan.client, V6);
-                return sample.isDone();
-              });
-      assertThat(sample.join())
-          .contains("server=" + V4 + ", client=192.168.1.3, accepted=true")
-          .contains("server=" + V6 + ", client=2001:db8::3, accepted=true")
-          .contains("client=192.168.1.3, accepted=false");
-      assertThat(server.events()).contains("accepted");
     }
   }
 
@@ -106,12 +92,8 @@ class ProbeWireIT {
     assertThat(prober.ask(command)).isEqualTo("true");
   }
 
-  private static String reply(int id) {
-    return "reply " + id + " " + Lan.MAC_B;
-  }
-
-  private static void connect(Namespace client, String address) {
-    client.exec("timeout", "5", "bash", "-c", ": < /dev/tcp/" + address + "/80");
+  private static String reply(int id, boolean forwarded) {
+    return "reply " + id + " " + Lan.MAC_B + " " + forwarded;
   }
 
   private static long counter(Namespace namespace, String name) {

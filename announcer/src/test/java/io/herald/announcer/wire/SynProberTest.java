@@ -12,7 +12,6 @@ import io.herald.announcer.frame.TcpSegment;
 import io.herald.announcer.frame.TcpSegment.Endpoint;
 import io.herald.announcer.wire.ProbeWire.Reply;
 import io.herald.announcer.wire.ProbeWire.Syn;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalInt;
@@ -57,17 +56,17 @@ class SynProberTest {
     prober.onFrame(eth1, new TcpSegment(other, SELF, 1000, 8, SYN | ACK, 64).encode());
 
     assertThat(eth1.raw).containsExactly(TcpSegment.reset(SELF, other, 8).encode());
-    assertThat(replies).containsExactly(new Reply(7, other.mac()));
+    assertThat(replies).containsExactly(new Reply(7, other.mac(), true, false));
   }
 
   @Test
-  void reset_isReportedOnlyIfForwarded() {
+  void reset_countsAsForwardedUnlessItHasAnInitialTtl() {
     receive(SERVER, 7, RST | ACK, 64);
     receive(SERVER, 7, RST | ACK, 255);
-    assertThat(replies).isEmpty();
-
     receive(SERVER, 7, RST | ACK, 63);
-    assertThat(replies).containsExactly(new Reply(7, NODE));
+
+    assertThat(replies).map(Reply::forwarded).containsExactly(false, false, true);
+    assertThat(replies).noneMatch(Reply::accepted);
     assertThat(eth0.raw).isEmpty();
   }
 
@@ -92,7 +91,7 @@ class SynProberTest {
     receive(SERVER, 7, SYN | ACK, 63);
     receive(SERVER, 100, SYN | ACK, 63);
 
-    assertThat(replies).containsExactly(new Reply(100, NODE));
+    assertThat(replies).containsExactly(new Reply(100, NODE, true, true));
   }
 
   @Test
@@ -112,12 +111,6 @@ class SynProberTest {
     eth0.carrier(true);
     sourcePort = OptionalInt.empty();
     assertThat(prober.send(probe(3, "eth0"))).isFalse();
-  }
-
-  @Test
-  void sample_ofAnUnknownInterface_isEmpty() {
-    assertThat(prober.sampleHandshakes("eth9", Duration.ofSeconds(1)).toCompletableFuture().join())
-        .isEmpty();
   }
 
   @Test

@@ -104,13 +104,6 @@ public final class WireAgent implements WireListener {
       case "syn" -> {
         return String.valueOf(syn(wire.probeWire(), words));
       }
-      case "sample" -> {
-        return wire.probeWire()
-            .sampleHandshakes("eth0", Duration.ofMillis(Long.parseLong(words[1])))
-            .toCompletableFuture()
-            .join()
-            .toString();
-      }
       case "stats" -> {
         return String.valueOf(wire.stats().get(address(words)));
       }
@@ -129,7 +122,8 @@ public final class WireAgent implements WireListener {
   }
 
   private static boolean syn(ProbeWire wire, String[] words) {
-    wire.onReply(reply -> say("event reply " + reply.id() + " " + reply.from()));
+    wire.onReply(
+        reply -> say("event reply " + reply.id() + " " + reply.from() + " " + reply.forwarded()));
     return wire.send(
         new ProbeWire.Syn(
             Integer.parseInt(words[1]),

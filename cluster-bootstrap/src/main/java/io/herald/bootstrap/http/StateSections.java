@@ -43,12 +43,16 @@ import java.util.stream.Stream;
 /**
  * Registers the sections of {@code /state}. They include {@code announced} (this node's addresses),
  * {@code speakers} (all nodes' interfaces), {@code peers} (their liveness), {@code standsInFor}
- * (the nodes whose speaker is down and that this one answers for), {@code failedNodes} (the nodes
- * that fail a health check) and {@code wire} (what prevents this node from announcing). {@code
- * connections}, the number of connections to the announced and the spread addresses, is served only
- * on request.
+ * (the nodes whose speaker is down and that this one answers for), {@code downNodes} (the nodes
+ * that have not answered since their heartbeats stopped), {@code failedNodes} (the nodes that fail
+ * a health check) and {@code wire} (what prevents this node from announcing). {@code connections},
+ * the number of connections to the announced and the spread addresses, is served only on request.
  */
 public final class StateSections {
+  /** The advice for a node that is down. */
+  public static final String CHECK_NODE =
+      "check whether that node has lost power or its network, hangs, or has Kubernetes stopped";
+
   private StateSections() {}
 
   /** Registers the main sections. {@code peers} must return promptly. */
@@ -65,6 +69,8 @@ public final class StateSections {
         () -> array(speakerState.cluster().speakers().values(), StateSections::speaker));
     state.section("peers", () -> peers(peers.get(), speakerState));
     state.section("standsInFor", () -> standsInFor(speakerState.cluster().nodes()));
+    state.section("downNodes", () -> downNodes(speakerState.cluster().nodes()));
+    state.section("ready", () -> new JsonPrimitive(state.notReady().isEmpty()));
     state.section("failedNodes", () -> failedNodes(speakerState.cluster().nodes()));
     state.section("allocator", () -> AllocatorFormat.write(speakerState.allocator()));
     state.section(
@@ -79,6 +85,15 @@ public final class StateSections {
 
   private static JsonElement standsInFor(NodeView nodes) {
     return array(new TreeSet<>(nodes.names(NodeView.Entry::standIn)), node -> node);
+  }
+
+  /**
+   * A node whose kernel has answered counts as down for a takeover, but may only lack a speaker.
+   */
+  private static JsonElement downNodes(NodeView nodes) {
+    Set<String> down = new TreeSet<>(nodes.down());
+    down.retainAll(nodes.names(entry -> entry.hello().isMissed() && !entry.kernelAnswered()));
+    return array(down, node -> node);
   }
 
   private static JsonElement failedNodes(NodeView nodes) {
@@ -98,11 +113,8 @@ public final class StateSections {
 
   private static String fix(NodeFailure.Check check) {
     return switch (check) {
-      case FORWARDING ->
-          "check kube-proxy's rules, the FORWARD policy and the LAN port of that node";
-      case KUBELET ->
-          "check whether Kubernetes is stopped on that node, the node hangs, or its cluster"
-              + " network is cut";
+      case FORWARDING -> "check kube-proxy's rules, the firewall and the LAN port of that node";
+      case KUBELET -> CHECK_NODE;
     };
   }
 
@@ -201,6 +213,8 @@ public final class StateSections {
         field("node", report.node()),
         field("lane", report.lane()),
         field("leaving", report.leaving()),
+        field("forwarding", report.checks().result().label()),
+        field("kubeProxy", report.checks().kubeProxy().label()),
         field("interfaces", array(report.links(), StateSections::link)));
   }
 

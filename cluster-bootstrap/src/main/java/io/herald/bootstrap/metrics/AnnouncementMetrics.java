@@ -1,6 +1,8 @@
 package io.herald.bootstrap.metrics;
 
 import io.herald.actors.net.MacAddress;
+import io.herald.actors.plan.CheckReport;
+import io.herald.actors.plan.SpeakerReport;
 import io.herald.actors.routing.RoutedAddress;
 import io.herald.actors.snapshot.ServiceKey;
 import io.herald.announcer.takeover.AnnouncedAddress;
@@ -67,5 +69,11 @@ public final class AnnouncementMetrics {
         failed -> 1,
         Map.Entry::getKey,
         failed -> failed.getValue().check().label());
+    registrar.value(
+        Catalogue.NODE_CHECK_UNKNOWN,
+        () -> {
+          SpeakerReport own = speakerState.cluster().speakers().get(node);
+          return own != null && own.checks().result() == CheckReport.Result.UNKNOWN ? 1 : 0;
+        });
   }
 }

@@ -259,6 +259,10 @@ public final class Catalogue {
           "1 for each node that this speaker sees failing a check: forwarding or kubelet",
           "failed_node",
           "check");
+  public static final Metric NODE_CHECK_UNKNOWN =
+      HELLO.gauge(
+          "herald_node_check_unknown",
+          "1 while the forwarding check cannot tell whether this speaker's node forwards traffic");
   public static final Metric HELLO_SENT =
       HELLO.counter("herald_hello_sent_total", "Heartbeats sent");
   public static final Metric HELLO_SEND_ERRORS =

@@ -33,6 +33,8 @@ final class Overview {
           "wire",
           "bgp",
           "spread",
+          "ready",
+          "downNodes",
           "failedNodes",
           "standsInFor");
 

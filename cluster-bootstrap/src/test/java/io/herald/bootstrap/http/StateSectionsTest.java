@@ -41,6 +41,8 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class StateSectionsTest {
   private static final IpAddress VIP = IpAddress.parse("192.0.2.10");
@@ -168,7 +170,7 @@ class StateSectionsTest {
             "\"message\":\"it fails the forwarding check for IPv6: ",
             "\"fix\":\"check kube-proxy",
             "{\"node\":\"n2\",\"check\":\"kubelet\",\"families\":[\"IPv4\",\"IPv6\"],",
-            "Kubernetes is stopped");
+            "has lost power");
   }
 
   @Test
@@ -180,6 +182,23 @@ class StateSectionsTest {
         .nodes(new NodeView(Map.of("n1", away, "n2", NodeView.Entry.UNKNOWN), Set.of(), Map.of()));
 
     assertThat(section("standsInFor")).isEqualTo("[\"n1\"]");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    // status, heartbeat, its kernel has answered: down
+    "NODE_DOWN,    SILENT,     false, true",
+    "NODE_DOWN,    NO_PROCESS, true,  false",
+    "NODE_DOWN,    UNKNOWN,    false, false",
+    "SPEAKER_DOWN, NO_PROCESS, true,  false",
+    "UP,           HEARD,      false, false",
+  })
+  void downNodes_omitsNodesThatMayOnlyLackASpeaker(
+      NodeStatus status, HelloStatus hello, boolean kernelAnswered, boolean down) {
+    var entry = new NodeView.Entry(status, 0, hello, false, kernelAnswered, "");
+    speakerState.cluster().nodes(new NodeView(Map.of("n1", entry), Set.of(), Map.of()));
+
+    assertThat(section("downNodes")).isEqualTo(down ? "[\"n1\"]" : "[]");
   }
 
   private static PeerView peer(String host, PeerStatus status) {

@@ -73,6 +73,10 @@ class PageTest {
             .formatted(HOSTILE));
     say(second, "failedNodes", "[]");
     say(second, "standsInFor", "[]");
+    say(second, "downNodes", "[]");
+    say(first, "deadNodes", "[]");
+    say(first, "ready", "true");
+    say(second, "ready", "true");
     say(first, "announced", "[{\"address\": \"192.168.1.210\"}]");
     say(second, "announced", "[{\"address\": \"192.168.1.211\"}]");
     say(
@@ -97,7 +101,7 @@ class PageTest {
   @Test
   void cluster_isShown_withWhatIsWrong() {
     assertThat(browser.text("#summary")).isEqualTo("2 nodes, 3 addresses; node-2 allocates");
-    assertThat(browser.text("#nodes tbody")).contains("node-1 answers 1", "node-2 answers 1");
+    assertThat(browser.text("#nodes tbody")).contains("node-1 ready 1", "node-2 ready 1");
     assertThat(browser.text("#addresses tbody").lines())
         .containsExactly(
             "192.168.1.210 default/web node-1 node-2",
@@ -127,10 +131,53 @@ class PageTest {
     assertThat(browser.text("#problems tbody"))
         .contains(
             "node-1 it fails the forwarding check; check kube-proxy's rules",
-            "node-3 it fails the kubelet check; check whether Kubernetes is stopped");
+            "node-3 the node is down; it fails the kubelet check");
     assertThat(browser.text("#nodes tbody"))
-        .contains("node-1 answers; the node fails the forwarding check", "node-2 answers 1");
+        .contains("node-1 ready; the node fails the forwarding check", "node-2 ready 1");
     browser.picture(PICTURES.resolve("failed-check.png"));
+  }
+
+  @Test
+  void deadNode_isCalledDownOnce_andMarkedAsAStandby() {
+    say(
+        first,
+        "plan",
+        """
+        {"assignments": [{"address": "192.168.1.210", "services": ["default/web"],
+          "candidates": [{"node": "node-1"}, {"node": "node-3"}, {"node": "node-2"}]}]}
+        """);
+    say(first, "deadNodes", "[{\"node\": \"node-3\", \"message\": \"1 pod was withdrawn\"}]");
+    say(second, "downNodes", "[\"node-3\"]");
+    say(second, "failedNodes", "[{\"node\": \"node-3\", \"check\": \"kubelet\"}]");
+
+    await().atMost(LONG).until(() -> browser.text("#problems tbody").contains("withdrawn"));
+    assertThat(browser.text("#problems tbody"))
+        .containsOnlyOnce("node-3")
+        .contains("node-3 the node is down", "power");
+    assertThat(browser.text("#nodes tbody")).contains("node-3 down 0");
+    assertThat(browser.text("#addresses tbody")).contains("node-1 node-3 (down), node-2");
+  }
+
+  @Test
+  void speakerThatCannotBeAsked_isUnknown_andNoOutage() {
+    state(second)
+        .section(
+            "announced",
+            () -> {
+              throw new IllegalStateException("makes the request fail");
+            });
+
+    await().atMost(LONG).until(() -> browser.text("#problems tbody").contains("it answers 500"));
+    assertThat(browser.text("#summary")).endsWith("the allocator is unknown");
+    assertThat(browser.text("#problems tbody")).doesNotContain("no speaker allocates");
+    assertThat(browser.text("#nodes tbody")).contains("node-2 unknown unknown");
+    assertThat(browser.text("#addresses tbody")).contains("unknown (planned: node-2) node-1");
+  }
+
+  @Test
+  void speakerThatIsNotReady_isCalledAsInStatus() {
+    say(second, "ready", "false");
+    await().atMost(LONG).until(() -> browser.text("#nodes tbody").contains("node-2 not ready"));
   }
 
   @Test

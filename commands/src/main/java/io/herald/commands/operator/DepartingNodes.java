@@ -50,6 +50,8 @@ public final class DepartingNodes {
         .standIns()
         .forEach(
             (node, others) -> descriptions.put(node, describeStandIns(speakers, node, others)));
+    // A speaker stops standing in only when it probes the node, which it may have no reason to do.
+    descriptions.keySet().removeAll(speakers.attendance().down().keySet());
     return descriptions;
   }
 

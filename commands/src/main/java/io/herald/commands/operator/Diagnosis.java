@@ -32,6 +32,13 @@ public record Diagnosis(String cause, String message, String fix) {
 
   public static final String ANNOUNCED = "Announced";
 
+  private static final String UNKNOWN = "Unknown";
+
+  /** Returns whether the answer depends on a speaker that cannot be reached. */
+  public boolean isUnknown() {
+    return cause.equals(UNKNOWN);
+  }
+
   public boolean isAnnounced() {
     return cause.equals(ANNOUNCED);
   }
@@ -42,6 +49,13 @@ public record Diagnosis(String cause, String message, String fix) {
   }
 
   public static Diagnosis of(Service service, AllocatorDecisions cluster, Speakers speakers) {
+    Attendance attendance = speakers.attendance();
+    // Without any answer, not even the class that Herald serves is known.
+    if (attendance.isAllUnknown()
+        && (service.loadBalancer() || cluster.announcesForeign(service.key()))) {
+      return unknown(
+          cluster.asAnnounced(service), "no speaker can be reached", attendance.unknown().get(0));
+    }
     Diagnosis diagnosis = ofKnown(service, cluster, speakers);
     return diagnosis.isAnnounced() || !cluster.isOurs(service)
         ? cluster
@@ -82,7 +96,8 @@ public record Diagnosis(String cause, String message, String fix) {
     }
     return service.ingress().isEmpty()
         ? unassigned(service, name + summary, cluster, speakers)
-        : unannounced(service, name + summary, cluster, speakers);
+        : unknownOwner(service, speakers)
+            .orElseGet(() -> unannounced(service, name + summary, cluster, speakers));
   }
 
   /** Returns a hint if the Service has spec.externalIPs that Herald does not announce. */
@@ -115,6 +130,42 @@ public record Diagnosis(String cause, String message, String fix) {
             + ": \"true\"");
   }
 
+  private static Diagnosis unknown(Service service, String why, SpeakerView example) {
+    String subject =
+        service.ingress().isEmpty()
+            ? service.key() + " has no address, and the reason is unknown"
+            : "whether %s is announced at %s is unknown"
+                .formatted(service.key(), addresses(service));
+    return new Diagnosis(
+        UNKNOWN,
+        "%s: %s (%s: %s)".formatted(subject, why, example.node(), example.error()),
+        Attendance.openPort(example));
+  }
+
+  /** Returns a result if the allocator may be among the speakers that cannot be reached. */
+  private static Optional<Diagnosis> unknownAllocator(Service service, Speakers speakers) {
+    return speakers.attendance().unknown().stream()
+        .findFirst()
+        .filter(view -> speakers.allocator().isEmpty())
+        .map(view -> unknown(service, "the allocator cannot be reached", view));
+  }
+
+  /** Returns a result if no answer covers an address, and its owner cannot be reached. */
+  private static Optional<Diagnosis> unknownOwner(Service service, Speakers speakers) {
+    return service.ingress().stream()
+        .filter(address -> !speakers.announcers().containsKey(address.toString()))
+        .flatMap(address -> owner(speakers.plan(), address).stream())
+        .filter(node -> !speakers.failedNodes().containsKey(node))
+        .filter(speakers.attendance()::isUnknown)
+        .flatMap(node -> speakers.on(node).stream())
+        .findFirst()
+        .map(view -> unknown(service, "the speaker of its node cannot be reached", view));
+  }
+
+  private static String addresses(Service service) {
+    return service.ingress().stream().map(IpAddress::toString).collect(Collectors.joining(", "));
+  }
+
   private static Diagnosis noSpeaker(String about, Speakers speakers) {
     if (speakers.all().isEmpty()) {
       return new Diagnosis(
@@ -133,7 +184,7 @@ public record Diagnosis(String cause, String message, String fix) {
 
   private static Diagnosis unassigned(
       Service service, String about, AllocatorDecisions cluster, Speakers speakers) {
-    if (speakers.allocator().isEmpty()) {
+    if (speakers.attendance().lacksAllocator()) {
       return new Diagnosis(
           "NoAllocator",
           about + "no speaker holds the Lease herald-allocator, so no addresses are allocated",
@@ -158,6 +209,10 @@ public record Diagnosis(String cause, String message, String fix) {
     if (reason.isPresent()) {
       return new Diagnosis(
           name(reason.get().cause()), about + reason.get().reason(), reason.get().fix());
+    }
+    Optional<Diagnosis> unknown = unknownAllocator(service, speakers);
+    if (unknown.isPresent()) {
+      return unknown.get();
     }
     Optional<String> reported = speakers.unassigned(service.key());
     if (reported.isPresent()) {
@@ -221,6 +276,13 @@ public record Diagnosis(String cause, String message, String fix) {
             .ifPresentOrElse(awayOwners::add, () -> unanswered.add(address.toString()));
       }
     }
+    // The reports of the nodes that cannot be reached come from the allocator.
+    Optional<Diagnosis> unknown = unknownAllocator(service, speakers);
+    if (unknown.isPresent()
+        && !unanswered.isEmpty()
+        && (why.isPresent() || !cluster.isRouted(service.key()))) {
+      return unknown.get();
+    }
     // An owner whose speaker is down may have no report, and then only appears ineligible.
     if (why.isPresent() && (awayOwners.isEmpty() || !unanswered.isEmpty())) {
       return unannounced(service, about, cluster, why.get());
@@ -240,7 +302,7 @@ public record Diagnosis(String cause, String message, String fix) {
         ANNOUNCED,
         service.key()
             + " is announced at "
-            + service.ingress().stream().map(IpAddress::toString).collect(Collectors.joining(", "))
+            + addresses(service)
             + awayOwners.stream()
                 .map(node -> "; " + node + ": " + away.get(node))
                 .collect(Collectors.joining()),

@@ -1,7 +1,9 @@
 package io.herald.commands.operator;
 
+import io.herald.actors.net.IpAddress;
 import io.herald.actors.net.Link;
 import io.herald.actors.net.MacAddress;
+import io.herald.actors.plan.Assignment;
 import io.herald.actors.plan.SpeakerReport;
 import io.herald.kubernetes.access.Tree;
 import java.util.ArrayList;
@@ -26,6 +28,7 @@ public final class DoctorChecks {
 
   private final Evidence evidence;
   private final Speakers speakers;
+  private final Attendance attendance;
   private final List<Finding> findings = new ArrayList<>();
 
   /**
@@ -46,6 +49,7 @@ public final class DoctorChecks {
   private DoctorChecks(Evidence evidence) {
     this.evidence = evidence;
     speakers = evidence.speakers();
+    attendance = speakers.attendance();
   }
 
   /** Runs all checks. */
@@ -75,7 +79,11 @@ public final class DoctorChecks {
   }
 
   private void nodeChecks() {
-    speakers.failedNodes().forEach((node, failed) -> error(node, failed.message(), failed.fix()));
+    attendance.down().forEach((node, message) -> error(node, message, Attendance.CHECK_NODE));
+    speakers.failedNodes().values().stream()
+        .filter(failed -> !attendance.down().containsKey(failed.node()))
+        .forEach(failed -> error(failed.node(), failed.message(), failed.fix()));
+    findings.addAll(new ReportedChecks(speakers).kubeProxies());
   }
 
   private void pods() {
@@ -86,22 +94,20 @@ public final class DoctorChecks {
           "install Herald, or look at its DaemonSet \"speaker\"");
     }
     for (SpeakerView view : speakers.all()) {
-      if (!view.pod().notRunningReason().isEmpty()) {
+      if (attendance.status(view) == Attendance.Status.SILENT) {
+        boolean runs = view.pod().notRunningReason().isEmpty();
         error(
             view.node(),
-            "its speaker is not running: " + view.error(),
+            (runs ? "its speaker does not answer: " : "its speaker is not running: ")
+                + view.error(),
             "kubectl -n %s describe pod %s, and its logs"
                 .formatted(view.pod().namespace(), view.pod().name()));
-      } else if (!view.answers()) {
-        error(
-            view.node(),
-            "its speaker does not answer: " + view.error(),
-            "check that the node is up, and let the API server reach its port TCP "
-                + view.pod().port());
       }
     }
+    findings.addAll(attendance.unknownFindings());
     Set<String> without = new TreeSet<>(evidence.nodes());
     speakers.all().forEach(view -> without.remove(view.node()));
+    without.removeAll(attendance.down().keySet());
     if (!speakers.all().isEmpty() && !without.isEmpty()) {
       boolean one = without.size() == 1;
       warning(
@@ -115,7 +121,7 @@ public final class DoctorChecks {
   }
 
   private void allocators() {
-    if (!speakers.answering().isEmpty() && speakers.allocator().isEmpty()) {
+    if (!speakers.answering().isEmpty() && attendance.lacksAllocator()) {
       error(
           "cluster",
           "no speaker allocates: new Services get no address",
@@ -173,6 +179,11 @@ public final class DoctorChecks {
                 missed.computeIfAbsent(who, unused -> new TreeSet<>()).add(node);
               }
             });
+    // These nodes have been reported with the cause.
+    missed.keySet().removeAll(attendance.down().keySet());
+    speakers.all().stream()
+        .filter(view -> attendance.status(view) == Attendance.Status.SILENT)
+        .forEach(view -> missed.remove(view.node()));
     missed.forEach(
         (node, witnesses) ->
             error(
@@ -204,7 +215,8 @@ public final class DoctorChecks {
   /** Returns the node of a member such as {@code akka://herald@192.168.0.11:7946}. */
   private String nodeAt(String member) {
     String host = member.replaceAll(".*@|:\\d+$", "").replaceAll("[\\[\\]]", "");
-    return speakers.reports().stream()
+    return speakers
+        .allReports()
         .filter(report -> report.lane().host().equals(host))
         .map(SpeakerReport::node)
         .findFirst()
@@ -214,7 +226,7 @@ public final class DoctorChecks {
   private void versions() {
     Map<String, Set<String>> versions = new TreeMap<>();
     for (SpeakerView view : speakers.all()) {
-      versions.computeIfAbsent(view.version(), unused -> new TreeSet<>()).add(view.node());
+      versions.computeIfAbsent(speakers.version(view), unused -> new TreeSet<>()).add(view.node());
     }
     if (versions.size() > 1) {
       warning(
@@ -223,7 +235,8 @@ public final class DoctorChecks {
               + versions.entrySet().stream()
                   .map(entry -> entry.getKey() + " on " + String.join(", ", entry.getValue()))
                   .collect(Collectors.joining("; ")),
-          "kubectl rollout status daemonset/speaker shows whether an update is stuck");
+          "kubectl -n %s rollout status daemonset/speaker shows whether an update is stuck"
+              .formatted(speakers.all().get(0).pod().namespace()));
     }
   }
 
@@ -322,22 +335,40 @@ public final class DoctorChecks {
 
   private void conflict(String node, String address, String mac) {
     Optional<String> speaker =
-        speakers.reports().stream()
+        speakers
+            .allReports()
             .filter(other -> !other.node().equals(node))
-            .filter(other -> other.links().stream().anyMatch(l -> l.mac().toString().equals(mac)))
+            .filter(
+                other ->
+                    other.links().stream()
+                        .flatMap(Link::macs)
+                        .anyMatch(one -> one.toString().equals(mac)))
             .map(SpeakerReport::node)
             .findFirst();
-    if (speaker.isPresent()) {
-      error(
-          node,
-          "%s answered for %s as well, a moment ago".formatted(speaker.get(), address),
-          "if it happens again, the speakers do not hear each other: open port 7946, TCP and UDP,"
-              + " between the two nodes");
-    } else {
+    if (speaker.isEmpty()) {
       error(
           node,
           "another host, with MAC %s, answers for %s as well".formatted(mac, address),
-          "find it, and give it another address or take this one out of the pool");
+          "find it, and give it another address or take this one out of the pool. This error ends"
+              + " 150 s after the host's last answer");
+    } else if (isRival(speaker.get(), address)) {
+      error(
+          node,
+          "%s answers for %s as well".formatted(speaker.get(), address),
+          "if that lasts, the speakers do not hear each other: open port 7946, TCP and UDP,"
+              + " between the two nodes");
     }
+  }
+
+  /**
+   * The metric remembers the short overlap of every move, so only the other speaker's present state
+   * counts. Two nodes answer on purpose while a drain waits.
+   */
+  private boolean isRival(String node, String address) {
+    return speakers.announcers().getOrDefault(address, Set.of()).contains(node)
+        && IpAddress.tryParse(address)
+            .flatMap(speakers.plan()::assignment)
+            .filter(Assignment::retiring)
+            .isEmpty();
   }
 }

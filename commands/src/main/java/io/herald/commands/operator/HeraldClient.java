@@ -44,7 +44,7 @@ public final class HeraldClient implements AutoCloseable {
   private static final Pattern DIAL =
       Pattern.compile("dial tcp (\\S+): (?:connect: )?([^\"]+?)\"?$");
 
-  private static final String TIMED_OUT = "no answer, although other speakers answered";
+  private static final String TIMED_OUT = "no answer in time";
 
   private final Kubeconfig kubeconfig;
   private final ClusterAccess cluster;
@@ -56,6 +56,12 @@ public final class HeraldClient implements AutoCloseable {
 
   /** The speakers' pods, if the search for the namespace has just listed them. */
   private List<SpeakerPod> discoveredPods;
+
+  /**
+   * The pod that last served the page. It is asked first, so that a dead node delays one request
+   * only.
+   */
+  private volatile String pagePod = "";
 
   private HeraldClient(Kubeconfig kubeconfig, ClusterAccess cluster, Optional<String> given)
       throws IOException {
@@ -80,19 +86,39 @@ public final class HeraldClient implements AutoCloseable {
     }
   }
 
-  private List<SpeakerPod> podsInAllNamespaces() throws AccessException {
+  private List<SpeakerPod> podsInAllNamespaces() throws IOException {
     try {
       return pods("/api/v1/pods");
     } catch (AccessException e) {
       if (!e.isForbidden()) {
         throw e;
       }
-      List<SpeakerPod> pods = new ArrayList<>();
-      for (String candidateNamespace : DEFAULT_NAMESPACES) {
-        pods.addAll(pods("/api/v1/namespaces/" + candidateNamespace + "/pods"));
-      }
-      return pods;
+      return podsInDefaultNamespaces();
     }
+  }
+
+  /** A viewer may list pods only in the namespace where Herald runs. */
+  private List<SpeakerPod> podsInDefaultNamespaces() throws IOException {
+    List<SpeakerPod> pods = new ArrayList<>();
+    List<AccessException> refusals = new ArrayList<>();
+    for (String candidate : DEFAULT_NAMESPACES) {
+      try {
+        pods.addAll(pods("/api/v1/namespaces/" + candidate + "/pods"));
+      } catch (AccessException e) {
+        if (!e.isForbidden()) {
+          throw e;
+        }
+        refusals.add(e);
+      }
+    }
+    if (refusals.size() == DEFAULT_NAMESPACES.size()) {
+      throw new IOException(
+          ("you lack the permission to list pods in namespace %s; ask for the Role herald-viewer,"
+                  + " or name Herald's namespace with --herald-namespace")
+              .formatted(String.join(" or ", DEFAULT_NAMESPACES)),
+          refusals.get(0));
+    }
+    return pods;
   }
 
   /** Returns the namespace with the most speakers. */
@@ -160,6 +186,27 @@ public final class HeraldClient implements AutoCloseable {
       throw new IOException(client.explainForbidden(namespace, refusal.get()));
     }
     return speakers;
+  }
+
+  /** Works like {@link #speakers}, and also reads the Nodes if one of them may be down. */
+  public Speakers speakersAndNodes() throws IOException {
+    Speakers speakers = speakers();
+    if (speakers.answering().size() == speakers.all().size()
+        && speakers.attendance().down().isEmpty()) {
+      return speakers;
+    }
+    try {
+      return speakers.withNodes(cluster.list("/api/v1/nodes"));
+    } catch (AccessException e) {
+      if (!e.isForbidden()) {
+        throw e;
+      }
+      return speakers;
+    }
+  }
+
+  public ApiRecords records() {
+    return ApiRecords.read(cluster, namespace, client.leaseName(namespace));
   }
 
   /** Works like {@link #speakers}, but treats a forbidden request as no response. */
@@ -238,17 +285,23 @@ public final class HeraldClient implements AutoCloseable {
   /** Returns a file of the status page from the first speaker that responds. */
   public String page(String path) throws IOException {
     List<SpeakerPod> pods = new ArrayList<>(pods());
-    pods.sort(Comparator.comparing(SpeakerPod::ready).reversed());
+    String last = pagePod;
+    pods.sort(
+        Comparator.comparing((SpeakerPod pod) -> pod.name().equals(last))
+            .thenComparing(SpeakerPod::ready)
+            .reversed());
     IOException failure = new IOException("no speaker runs in namespace " + namespace);
     for (SpeakerPod pod : pods) {
       try {
-        return client.page(pod, path);
+        String page = client.page(pod, path);
+        pagePod = pod.name();
+        return page;
       } catch (AccessException e) {
         failure =
             new IOException(
                 SpeakerClient.isForbidden(e.reason())
                     ? client.explainForbidden(namespace, e.reason())
-                    : "no speaker answers: " + describeError(e.reason()),
+                    : "no speaker can be reached: " + describeError(e.reason()),
                 e);
       }
     }

@@ -15,7 +15,7 @@ import java.util.TreeMap;
 /**
  * States whether a node may announce a Service. Pure.
  *
- * @param may "yes", "no" or "if no other can"
+ * @param may "yes", "no", "if no other can" or "unknown"
  * @param reason empty if the answer is "yes"
  */
 public record NodeEligibility(String node, String may, String reason) {
@@ -44,15 +44,17 @@ public record NodeEligibility(String node, String may, String reason) {
         .nodes()
         .keySet()
         .forEach(node -> problems.put(node, "it has no speaker"));
-    speakers
-        .all()
-        .forEach(
-            view -> problems.put(view.node(), view.answers() ? "" : "its speaker does not answer"));
+    Attendance attendance = speakers.attendance();
+    for (SpeakerView view : speakers.all()) {
+      boolean mayWork = view.answers() || attendance.isUnknown(view.node());
+      problems.put(view.node(), mayWork ? "" : "its speaker does not answer");
+    }
     problems.putAll(DepartingNodes.describeStandIns(speakers));
     problems.putAll(speakers.deadNodes());
     speakers.failedNodes().values().stream()
         .filter(failed -> service.ingress().stream().anyMatch(failed::affects))
         .forEach(failed -> problems.put(failed.node(), failed.line()));
+    problems.putAll(attendance.down());
     Optional<String> ofService =
         cluster
             .unannounced(service.key())
@@ -66,6 +68,9 @@ public record NodeEligibility(String node, String may, String reason) {
               String node = entry.getKey();
               if (!entry.getValue().isEmpty()) {
                 return new NodeEligibility(node, "no", entry.getValue());
+              }
+              if (attendance.isUnknown(node)) {
+                return new NodeEligibility(node, "unknown", "its speaker cannot be reached");
               }
               if (ofService.isPresent()) {
                 return new NodeEligibility(node, "no", ofService.get());

@@ -44,6 +44,14 @@ final class SpeakerClient {
     podOfNamespace.putIfAbsent(pod.at("metadata").text("namespace"), pod);
   }
 
+  /** Returns the name of the allocator's Lease. */
+  String leaseName(String namespace) {
+    String name =
+        new SpeakerContainer(cluster, podOfNamespace.getOrDefault(namespace, Tree.EMPTY))
+            .variable("HERALD_ALLOCATOR_LEASE_NAME");
+    return name.isEmpty() ? "herald-allocator" : name;
+  }
+
   Tree state(SpeakerPod pod) throws AccessException {
     return Tree.parse(get(pod, "/state"));
   }

@@ -24,9 +24,18 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
-/** The responses of all speakers, sorted by node. An older release may omit some fields. */
-public record Speakers(List<SpeakerView> all) {
+/**
+ * The responses of all speakers, sorted by node. An older release may omit some fields.
+ *
+ * @param nodeReadiness the status of each Node's Ready condition; empty if the Nodes were not read
+ */
+public record Speakers(List<SpeakerView> all, Map<String, String> nodeReadiness) {
+
+  public Speakers(List<SpeakerView> all) {
+    this(all, Map.of());
+  }
 
   public Speakers {
     all =
@@ -34,6 +43,42 @@ public record Speakers(List<SpeakerView> all) {
             .sorted(
                 Comparator.comparing(SpeakerView::node).thenComparing(view -> view.pod().name()))
             .toList();
+  }
+
+  /** Adds what the API server knows about these Node objects. */
+  Speakers withNodes(List<Tree> nodes) {
+    Map<String, String> readiness = new TreeMap<>();
+    for (Tree node : nodes) {
+      readiness.put(
+          node.at("metadata").text("name"),
+          node.at("status").objects("conditions").stream()
+              .filter(condition -> condition.text("type").equals("Ready"))
+              .map(condition -> condition.text("status"))
+              .findFirst()
+              .orElse(""));
+    }
+    return new Speakers(all, readiness);
+  }
+
+  /** Returns false for a deleted Node, which the speakers may still remember. */
+  boolean exists(String node) {
+    return nodeReadiness.isEmpty() || nodeReadiness.containsKey(node) || on(node).isPresent();
+  }
+
+  /** Returns which speakers are missing, and why. */
+  public Attendance attendance() {
+    return new Attendance(this);
+  }
+
+  /** Returns a speaker's version. One that does not answer has that of others with its image. */
+  public String version(SpeakerView view) {
+    return view.answers()
+        ? view.version()
+        : answering().stream()
+            .filter(other -> other.pod().image().equals(view.pod().image()))
+            .findFirst()
+            .orElse(view)
+            .version();
   }
 
   public List<SpeakerView> answering() {
@@ -76,6 +121,7 @@ public record Speakers(List<SpeakerView> all) {
           .objects("deadNodes")
           .forEach(one -> dead.put(one.text("node"), one.text("message")));
     }
+    dead.keySet().removeIf(node -> !exists(node));
     return dead;
   }
 
@@ -87,6 +133,7 @@ public record Speakers(List<SpeakerView> all) {
           .map(FailedNode::of)
           .forEach(one -> failed.putIfAbsent(one.node(), one));
     }
+    failed.keySet().removeIf(node -> !exists(node));
     return failed;
   }
 
@@ -196,8 +243,16 @@ public record Speakers(List<SpeakerView> all) {
         .forEach(
             (node, failed) ->
                 reports.computeIfPresent(
-                    node, (unused, report) -> report.withChecks(failed.failure(), List.of())));
+                    node,
+                    (unused, report) -> report.withChecks(failed.failure(), report.checks())));
     return List.copyOf(reports.values());
+  }
+
+  /** Returns every speaker's copy of every report, including those of speakers that are gone. */
+  Stream<SpeakerReport> allReports() {
+    return answering().stream()
+        .flatMap(view -> view.state().objects("speakers").stream())
+        .flatMap(report -> report(report).stream());
   }
 
   private static Optional<SpeakerReport> report(Tree report) {
@@ -219,7 +274,8 @@ public record Speakers(List<SpeakerView> all) {
               link.texts("memberMacs").stream().map(Speakers::mac).toList()));
     }
     return Optional.of(
-        new SpeakerReport(report.text("node"), new Lane(lane), links, report.flag("leaving")));
+        new SpeakerReport(report.text("node"), new Lane(lane), links, report.flag("leaving"))
+            .withChecks(Optional.empty(), ReportedChecks.read(report)));
   }
 
   private static List<Cidr> subnets(Tree link, String name) {

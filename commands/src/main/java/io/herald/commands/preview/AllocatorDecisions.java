@@ -267,6 +267,6 @@ public final class AllocatorDecisions {
       links.put(report.node(), report.links());
       report.failure().ifPresent(failure -> failures.put(report.node(), failure));
     }
-    return new ObservedNodes().addTo(facts.snapshot(), links, failures);
+    return new ObservedNodes().addTo(facts.snapshot(), links, failures, facts.speakers());
   }
 }

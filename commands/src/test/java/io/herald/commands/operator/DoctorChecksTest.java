@@ -62,7 +62,8 @@ class DoctorChecksTest {
                   {"name": "eth0", "mac": "02:00:00:00:00:01"}]}]}
                 """),
             "");
-    SpeakerPod old = new SpeakerPod("h", "p", "n2", 8558, true, "", "registry:5000/herald:0.9");
+    SpeakerPod old =
+        new SpeakerPod(Scene.NAMESPACE, "p", "n2", 8558, true, "", "registry:5000/herald:0.9");
     Tree unreachable =
         Tree.parse("{\"unreachable\": [{\"node\": \"akka://herald@192.168.1.2:7946\"}]}");
     return List.of(
@@ -109,7 +110,7 @@ class DoctorChecksTest {
         Arguments.of(
             evidence(N1, new SpeakerView(old, N2.state(), "")),
             "several versions: 0.9 on n2; 1.0 on n1",
-            "rollout"),
+            "kubectl -n herald-system rollout"),
         Arguments.of(
             heard(0, 500), "eth0 has received no ARP or NDP, unlike that of n2", "promiscuous"),
         Arguments.of(beside("quay.io/metallb/speaker:v0.14", ""), "MetalLB runs as well", "remove"),
@@ -190,28 +191,36 @@ class DoctorChecksTest {
     assertThat(DoctorChecks.findings(beside("kube-vip", ""))).as("for the control plane").isEmpty();
   }
 
-  @Test
-  void anotherNodeWithTheAddress_isNamed() {
-    SpeakerView twin =
-        new SpeakerView(
-            Scene.pod("n2", ""),
-            Tree.parse(
-                """
-                {"speakers": [{"node": "n2", "lane": "192.168.1.2:7946#1", "interfaces": [
-                  {"name": "eth0", "mac": "02:00:00:00:00:77"}]}]}
-                """),
-            "");
-    String text = "herald_address_conflict{ip=\"192.168.1.210\",mac=\"02:00:00:00:00:77\"} 1.0";
+  /** The metric keeps a claim for 150 s, however briefly the two nodes overlapped. */
+  @ParameterizedTest
+  @CsvSource({
+    // n2 still announces, the plan has a drain that waits: reported
+    "true,  false, true",
+    "false, false, false",
+    "true,  true,  false",
+  })
+  void anotherNodeWithTheAddress_isNamedWhileItAnnounces(
+      boolean announces, boolean retiring, boolean reported) {
+    String announced = "\"announced\": [{\"address\": \"192.168.1.210\"}]";
+    String plan =
+        """
+        "plan": {"version": {"term": 1}, "assignments": [{"address": "192.168.1.210", "epoch": 1,
+          "services": ["default/web"], "retiring": %s, "candidates": [{"node": "n1"}, {"node": "n2"}]}]}
+        """
+            .formatted(retiring);
+    Speakers speakers =
+        new Speakers(
+            List.of(
+                Scene.view("n1", String.join(",", ALLOCATES, announced, plan)),
+                Scene.view("n2", announces ? announced : "")));
+    String text = "herald_address_conflict{ip=\"192.168.1.210\",mac=\"02:00:00:00:00:02\"} 1.0";
+
     assertThat(
             DoctorChecks.findings(
                 new DoctorChecks.Evidence(
-                    new Speakers(List.of(N1, twin)),
-                    Set.of(),
-                    Map.of("n1", new Metrics(text)),
-                    Map.of(),
-                    List.of())))
+                    speakers, Set.of(), Map.of("n1", new Metrics(text)), Map.of(), List.of())))
         .extracting(Finding::reason)
-        .contains("n2 answered for 192.168.1.210 as well, a moment ago");
+        .isEqualTo(reported ? List.of("n2 answers for 192.168.1.210 as well") : List.of());
   }
 
   @Test

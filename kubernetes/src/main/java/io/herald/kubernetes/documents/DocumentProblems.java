@@ -227,7 +227,19 @@ public final class DocumentProblems {
   private void checkKind(Document document) {
     ObjectRef object = document.ref();
     List<String> versions = CustomResourceReader.versions(object.kind());
-    if (versions.isEmpty()) {
+    if (object.kind().equals("AddressPool")) {
+      boolean isBgp = Json.text(Json.child(document.content(), "spec"), "protocol").equals("bgp");
+      add(
+          document,
+          "kind",
+          "AddressPool is MetalLB's former kind of pool, which Herald does not read",
+          "write an IPAddressPool of %s, and replace %s that names the pool"
+              .formatted(
+                  preferredVersion("IPAddressPool"),
+                  isBgp
+                      ? "spec.protocol and spec.bgpAdvertisements with a BGPAdvertisement"
+                      : "spec.protocol with an L2Advertisement"));
+    } else if (versions.isEmpty()) {
       add(
           document,
           "kind",

@@ -7,6 +7,7 @@ import io.herald.actors.json.Json;
 import io.herald.actors.net.Cidr;
 import io.herald.actors.net.IpAddress;
 import io.herald.kubernetes.configuration.Spelling;
+import io.herald.kubernetes.watch.ServiceAnnotations;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -31,20 +32,6 @@ final class ServiceProblems {
   private static final List<String> FOR_LOAD_BALANCERS =
       List.of("allocateLoadBalancerNodePorts", "loadBalancerClass", "loadBalancerSourceRanges");
 
-  private static final Set<String> ANNOTATIONS =
-      Set.of(
-          "herald.io/addresses",
-          "herald.io/announce-foreign",
-          "herald.io/preferred-node",
-          "metallb.io/address-pool",
-          "metallb.io/allow-shared-ip",
-          "metallb.io/ip-allocated-from-pool",
-          "metallb.io/loadBalancerIPs",
-          "metallb.universe.tf/address-pool",
-          "metallb.universe.tf/allow-shared-ip",
-          "metallb.universe.tf/ip-allocated-from-pool",
-          "metallb.universe.tf/loadBalancerIPs");
-
   private final Document service;
   private final List<ConfigurationProblem> problems = new ArrayList<>();
 
@@ -56,6 +43,7 @@ final class ServiceProblems {
     ServiceProblems found = new ServiceProblems(service);
     found.checkEnums();
     found.checkAnnotations();
+    found.problems.addAll(ForeignAnnotations.of(service));
     found.checkLabels();
     if (service.asWritten()) {
       found.checkSpec(Json.child(service.content(), "spec"));
@@ -117,7 +105,7 @@ final class ServiceProblems {
   private void checkAnnotations() {
     Map<String, String> annotations = Json.map(service.metadata(), "annotations");
     for (String name : new TreeSet<>(annotations.keySet())) {
-      if (!ANNOTATIONS.contains(name)) {
+      if (!ServiceAnnotations.ALL.contains(name)) {
         meant(name)
             .ifPresent(
                 meant ->
@@ -132,17 +120,17 @@ final class ServiceProblems {
   /** Returns the Herald or MetalLB annotation that {@code name} probably misspells. */
   private static Optional<String> meant(String name) {
     if (name.matches("(herald\\.io|metallb\\.io|metallb\\.universe\\.tf)/.*")) {
-      return Optional.of(Spelling.nearest(name, ANNOTATIONS));
+      return Optional.of(Spelling.nearest(name, ServiceAnnotations.ALL));
     }
     String withPrefix = name.contains("/") ? name : "metallb.io/" + name;
-    return ANNOTATIONS.stream()
+    return ServiceAnnotations.ALL.stream()
         .filter(known -> Spelling.isNearly(withPrefix, known))
         .min(String::compareTo);
   }
 
   private void checkLabels() {
     Json.map(service.metadata(), "labels").keySet().stream()
-        .filter(ANNOTATIONS::contains)
+        .filter(ServiceAnnotations.ALL::contains)
         .sorted()
         .forEach(
             name ->

@@ -3,6 +3,9 @@ package io.herald.kubernetes.watch;
 import static io.herald.kubernetes.watch.ObjectReader.addresses;
 import static io.herald.kubernetes.watch.ObjectReader.metadata;
 import static io.herald.kubernetes.watch.ObjectReader.nonEmpty;
+import static io.herald.kubernetes.watch.ServiceAnnotations.ALLOCATED_FROM;
+import static io.herald.kubernetes.watch.ServiceAnnotations.ALLOW_SHARED_IP;
+import static io.herald.kubernetes.watch.ServiceAnnotations.ANNOUNCE_FOREIGN;
 
 import com.google.gson.JsonObject;
 import io.herald.actors.json.Json;
@@ -12,6 +15,7 @@ import io.herald.actors.snapshot.IpFamilyPolicy;
 import io.herald.actors.snapshot.Labels;
 import io.herald.actors.snapshot.Service;
 import io.herald.actors.snapshot.ServiceCondition;
+import io.herald.actors.snapshot.ServiceKey;
 import io.herald.actors.snapshot.ServicePort;
 import io.herald.kubernetes.client.Selection;
 import java.time.DateTimeException;
@@ -28,14 +32,6 @@ import java.util.stream.Stream;
  */
 final class ServiceReader {
 
-  /** The allocator sets this annotation, which remains when the Service changes its type. */
-  private static final String ALLOCATED_FROM = "ip-allocated-from-pool";
-
-  private static final String ALLOW_SHARED_IP = "allow-shared-ip";
-
-  /** Requests announcements for addresses that Herald did not allocate, on any type of Service. */
-  private static final String ANNOUNCE_FOREIGN = "herald.io/announce-foreign";
-
   private static final String SOURCE_RANGES =
       "service.beta.kubernetes.io/load-balancer-source-ranges";
 
@@ -45,21 +41,12 @@ final class ServiceReader {
   /** This is longer than any of Herald's messages. */
   private static final int MAX_MESSAGE_LENGTH = 1024;
 
-  /** The annotations that Herald reads. MetalLB's have two prefixes. */
-  private static final List<String> ANNOTATIONS =
-      Stream.concat(
-              Stream.of(
-                  "herald.io/preferred-node",
-                  "herald.io/addresses",
-                  "herald.io/spread",
-                  ANNOUNCE_FOREIGN),
-              Stream.of("address-pool", "loadBalancerIPs", ALLOW_SHARED_IP, ALLOCATED_FROM)
-                  .flatMap(name -> Stream.of("metallb.io/" + name, "metallb.universe.tf/" + name)))
-          .toList();
-
   static final Selection SELECTION =
       ObjectReader.LABELS
-          .and(ANNOTATIONS.stream().map("metadata annotations "::concat).toArray(String[]::new))
+          .and(
+              ServiceAnnotations.ALL.stream()
+                  .map("metadata annotations "::concat)
+                  .toArray(String[]::new))
           .and(
               "metadata creationTimestamp",
               "spec type",
@@ -99,8 +86,9 @@ final class ServiceReader {
     boolean shares =
         annotations.keySet().stream().anyMatch(name -> name.endsWith("/" + ALLOW_SHARED_IP));
     boolean local = "Local".equals(Json.text(spec, "externalTrafficPolicy"));
+    ServiceKey key = ObjectReader.key(object);
     return new Service(
-        ObjectReader.key(object),
+        key,
         Json.text(metadata, "uid"),
         Json.text(metadata, "resourceVersion"),
         time(Json.text(metadata, "creationTimestamp")),
@@ -122,7 +110,7 @@ final class ServiceReader {
         conditions(status),
         relevant && "PreferSameNode".equals(Json.text(spec, "trafficDistribution")),
         announcesForeign ? externalIps(spec) : List.of(),
-        relevant ? probePort(metadata, spec) : 0,
+        relevant || key.equals(ServiceKey.API_SERVER) ? probePort(metadata, spec) : 0,
         hasAffinity(spec));
   }
 
@@ -167,7 +155,7 @@ final class ServiceReader {
   private static Map<String, String> annotations(JsonObject metadata, boolean relevant) {
     JsonObject all = Json.child(metadata, "annotations");
     Map<String, String> ours = new HashMap<>();
-    for (String name : ANNOTATIONS) {
+    for (String name : ServiceAnnotations.ALL) {
       if (all.has(name) && (relevant || name.endsWith("/" + ALLOCATED_FROM))) {
         ours.put(name, Truncation.shorten(Json.text(all, name)));
       }

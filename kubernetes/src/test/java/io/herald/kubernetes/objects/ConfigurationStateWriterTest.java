@@ -90,6 +90,12 @@ class ConfigurationStateWriterTest {
     return object.get(field).getAsString();
   }
 
+  private long controllerWrites() {
+    return server.requests.stream()
+        .filter(r -> !r.method().equals("GET") && r.path().contains("/controller"))
+        .count();
+  }
+
   private long writes() {
     return server.requests.stream().filter(r -> !r.method().equals("GET")).count();
   }
@@ -206,11 +212,11 @@ class ConfigurationStateWriterTest {
       await().until(() -> text(condition("controller", 2), "message").equals("n2"));
       assertThat(text(condition("controller", 0), "status")).isEqualTo("False");
       assertThat(result("controller")).isEqualTo("Invalid");
-      long before = writes();
+      long before = controllerWrites();
       long lists = server.count("GET", "configurationstates");
       next.begin();
       await().until(() -> server.count("GET", "configurationstates") > lists);
-      assertThat(writes()).isEqualTo(before);
+      assertThat(controllerWrites()).isEqualTo(before);
     }
   }
 

@@ -267,4 +267,13 @@ class ServiceReaderTest {
 
     assertThat(service(json.formatted(annotations, spec)).probePort()).isEqualTo(port);
   }
+
+  @ParameterizedTest
+  @CsvSource({"default, kubernetes, 443", "default, web, 0", "tenant, kubernetes, 0"})
+  void clusterIpService_hasAProbePortOnlyIfItIsTheApiServers(
+      String namespace, String name, int port) {
+    String json = "{'metadata':{'namespace':'%s','name':'%s'},'spec':{'ports':[{'port':443}]}}";
+
+    assertThat(service(json.formatted(namespace, name)).probePort()).isEqualTo(port);
+  }
 }

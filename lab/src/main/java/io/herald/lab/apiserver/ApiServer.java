@@ -14,6 +14,7 @@ import io.herald.lab.apiserver.net.HttpFrontend;
 import io.herald.lab.apiserver.net.Relay;
 import io.herald.lab.apiserver.resources.Resources;
 import io.herald.lab.apiserver.rest.CallRecord;
+import io.herald.lab.apiserver.rest.PodProxy;
 import io.herald.lab.apiserver.rest.Router;
 import io.herald.lab.apiserver.store.Change;
 import io.herald.lab.apiserver.store.ObjectStore;
@@ -43,6 +44,7 @@ public final class ApiServer implements AutoCloseable {
 
   private final ApiServerOptions options;
   private final Resources resources;
+  private final PodProxy podProxy;
   private final CallRecord calls;
   private final Faults faults;
   private final Certificates certificates;
@@ -53,6 +55,7 @@ public final class ApiServer implements AutoCloseable {
   private ApiServer(
       ApiServerOptions options,
       Resources resources,
+      PodProxy podProxy,
       CallRecord calls,
       Faults faults,
       Certificates certificates,
@@ -61,6 +64,7 @@ public final class ApiServer implements AutoCloseable {
       String url) {
     this.options = options;
     this.resources = resources;
+    this.podProxy = podProxy;
     this.calls = calls;
     this.faults = faults;
     this.certificates = certificates;
@@ -86,7 +90,8 @@ public final class ApiServer implements AutoCloseable {
     Faults faults = new Faults(store, gate);
     CallRecord calls = new CallRecord();
     Certificates certificates = Certificates.create(names(options));
-    Router router = new Router(resources, calls, faults);
+    PodProxy podProxy = new PodProxy(resources);
+    Router router = new Router(resources, podProxy, calls, faults);
     HttpFrontend frontend = HttpFrontend.start(certificates.serverContext(), router, faults);
     List<Relay> relays = new ArrayList<>();
     try {
@@ -98,7 +103,8 @@ public final class ApiServer implements AutoCloseable {
       }
       String url = "https://" + host(names(options).get(0)) + ":" + relays.get(0).port();
       Credentials.write(options.folder(), url, certificates.authorityPem());
-      return new ApiServer(options, resources, calls, faults, certificates, frontend, relays, url);
+      return new ApiServer(
+          options, resources, podProxy, calls, faults, certificates, frontend, relays, url);
     } catch (IOException e) {
       for (Relay relay : relays) {
         relay.close();
@@ -148,6 +154,11 @@ public final class ApiServer implements AutoCloseable {
   /** A kubeconfig for it. */
   public Path kubeconfig() {
     return options.folder().resolve("kubeconfig");
+  }
+
+  /** Lets {@code pods/proxy} reach the pods, from inside this network. */
+  public void reachPodsThrough(PodProxy.Network network) {
+    podProxy.connect(network);
   }
 
   /** Every request so far. */

@@ -23,6 +23,7 @@ final class Introduction {
     out.println("  export KUBECONFIG=" + lab.controlPlane().kubeconfig());
     out.println("  kubectl get nodes");
     out.println("  kubectl apply -f manifests/samples/article/");
+    out.println("  bin/herald status            or: explain nginx, doctor, ui");
     out.println("  bin/lab shell client         then: curl http://192.168.1.210:8080; ip neigh");
     out.println("  bin/lab shell " + lab.nodes().get(0).name() + "     a shell on a node");
     out.println("  bin/lab power-off " + lab.nodes().get(0).name());

@@ -57,7 +57,7 @@ final class Demo {
   }
 
   private void service() {
-    narrator.step("The article's pool, two nginx pods and the Service");
+    narrator.step("A pool, two nginx pods and the Service");
     narrator.kubectl(lab, "apply", "-f", SAMPLES + "config.yaml");
     narrator.kubectl(lab, "apply", "-f", SAMPLES + "nginx-deployment.yaml");
     narrator.kubectl(lab, "apply", "-f", SAMPLES + "nginx-service.yaml");
@@ -70,7 +70,7 @@ final class Demo {
         List.of("LoadBalancer Ingress:", "192.168.1.210", "IPAllocated", "nodeAssigned"));
     page("192.168.1.210");
 
-    narrator.step("The same without the article's needless NodePort");
+    narrator.step("The same Service without a NodePort, which Herald does not need");
     narrator.kubectl(lab, "delete", "svc", "nginx");
     narrator.kubectl(lab, "apply", "-f", SAMPLES + "without-node-ports/nginx-service.yaml");
     awaitServed("nginx", "192.168.1.210");

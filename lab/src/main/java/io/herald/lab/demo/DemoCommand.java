@@ -23,7 +23,7 @@ import picocli.CommandLine.Option;
     name = "demo",
     mixinStandardHelpOptions = true,
     description = {
-      "Plays the introductory article's story on this machine: two nodes, a client and an API"
+      "Shows Herald at work on this machine: two nodes, a client and an API"
           + " server as network namespaces, real speakers, real frames. Each step shows the"
           + " commands and their real output.",
       "",

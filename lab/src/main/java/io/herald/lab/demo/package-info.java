@@ -1,4 +1,4 @@
-/** {@code bin/demo}: the introductory article's story, played on real parts. */
+/** {@code bin/demo}: a tour of Herald, with real speakers. */
 @NullMarked
 package io.herald.lab.demo;
 

@@ -12,11 +12,11 @@ import java.util.UUID;
  * to a chain that picks an endpoint at random and translates the destination to it. Services with
  * the same endpoints share a chain.
  *
- * <p>External traffic under policy Cluster is marked and masqueraded, so that an endpoint on
- * another node answers through this one. Under policy Local only this node's endpoints count, the
- * client's address stays, and a packet that finds none is dropped. An address without any endpoint
- * is rejected, as kube-proxy does. Traffic that starts on the node itself always reaches any
- * endpoint.
+ * <p>Incoming traffic for a cluster IP or under policy Cluster is marked and masqueraded, so that
+ * an endpoint on another node answers through this one. Under policy Local only this node's
+ * endpoints count, the client's address stays, and a packet that finds none is dropped. An address
+ * without any endpoint is rejected, as kube-proxy does. Traffic that starts on the node itself
+ * always reaches any endpoint.
  */
 final class NftRuleset {
   private final String node;
@@ -48,12 +48,11 @@ final class NftRuleset {
       var all = service.usableFrom(node, ipv6);
       var here = service.usable(ipv6, endpoint -> endpoint.node().equals(node));
       var inside = Target.of("cluster", balance(service, ipv6, all, false));
+      var masqueraded = Target.of("external", balance(service, ipv6, all, true));
       var outside =
-          service.local()
-              ? Target.of("local", balance(service, ipv6, here, false))
-              : Target.of("external", balance(service, ipv6, all, true));
+          service.local() ? Target.of("local", balance(service, ipv6, here, false)) : masqueraded;
       for (var address : of(ipv6, service.clusterAddresses())) {
-        map(address, service, service.port(), all, inside, inside);
+        map(address, service, service.port(), all, masqueraded, inside);
       }
       for (var address : of(ipv6, service.externalAddresses())) {
         map(address, service, service.port(), all, outside, inside);

@@ -34,18 +34,10 @@ public final class RealisticNetwork {
           "addr add 172.18.0.1/16 brd + dev " + BRIDGE,
           "addr replace " + SHARED_ADDRESS);
 
-  private static final List<String> REMOVE =
-      List.of(
-          "link del dev " + VXLAN,
-          "link del dev " + BRIDGE_PORT,
-          "link del dev " + BRIDGE,
-          "addr del " + SHARED_ADDRESS);
-
   private final List<Node> nodes;
   private final String floating4;
   private final String floating6;
   private @Nullable Node holder;
-  private boolean enabled = true;
 
   private RealisticNetwork(List<Node> nodes, HostAddresses floating) {
     this.nodes = List.copyOf(nodes);
@@ -58,33 +50,12 @@ public final class RealisticNetwork {
    *
    * @param floating the addresses that one node has at a time, as with kube-vip or keepalived
    */
-  public static RealisticNetwork install(List<Node> nodes, HostAddresses floating) {
+  public static void install(List<Node> nodes, HostAddresses floating) {
     var network = new RealisticNetwork(nodes, floating);
     network.addToAll();
     for (var node : nodes) {
       node.onBoot(() -> network.booted(node));
       node.onPowerOff(() -> network.lostPower(node));
-    }
-    return network;
-  }
-
-  /** Removes everything until {@link #enable}, for releases that do not work on such nodes. */
-  public synchronized void disable() {
-    if (enabled) {
-      enabled = false;
-      powered().forEach(node -> node.namespace().ip(REMOVE));
-      if (holder != null) {
-        holder.namespace().ip("addr del " + floating4, "addr del " + floating6);
-        holder = null;
-      }
-    }
-  }
-
-  /** Ends {@link #disable}. */
-  public synchronized void enable() {
-    if (!enabled) {
-      enabled = true;
-      addToAll();
     }
   }
 
@@ -94,10 +65,8 @@ public final class RealisticNetwork {
   }
 
   private synchronized void booted(Node node) {
-    if (enabled) {
-      node.namespace().ip(ADD);
-      assignFloatingAddress();
-    }
+    node.namespace().ip(ADD);
+    assignFloatingAddress();
   }
 
   /** The address moves at once, so that it already answers when the dead node is probed. */

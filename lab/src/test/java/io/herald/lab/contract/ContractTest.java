@@ -48,10 +48,13 @@ class ContractTest {
   }
 
   @Test
-  void row_everyOne_hasAFactAVerdictAndARemark() {
+  void row_everyOne_hasAFactAndAVerdict_andExplainsADifference() {
     for (Row row : ContractTable.rows()) {
       assertThat(row.verdict()).as("%s", row).isIn("kept", "differs");
-      assertThat(List.of(row.fact(), row.how())).as("%s", row).doesNotContain("");
+      assertThat(row.fact()).as("%s", row).isNotEmpty();
+      if (row.verdict().equals("differs")) {
+        assertThat(row.how()).as("%s", row).isNotEmpty();
+      }
     }
   }
 

@@ -97,8 +97,10 @@ final class Cluster implements AutoCloseable {
     var given = new ArrayList<String>();
     for (var service : lab.api().list("v1", "Service", "default")) {
       var name = Json.text(service, "metadata", "name");
-      given.addAll(ingress(name));
-      lab.api().delete("v1", "Service", "default", name);
+      if (!name.equals("kubernetes")) {
+        given.addAll(ingress(name));
+        lab.api().delete("v1", "Service", "default", name);
+      }
     }
     // The next Service of that name would be taken to be announced as long as this one still is.
     given.forEach(this::awaitSilence);

@@ -6,8 +6,10 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.herald.lab.Lab;
 import io.herald.lab.LabOptions;
 import io.herald.lab.ServiceUsers;
+import io.herald.lab.SpeakerExpectations;
 import io.herald.lab.apiserver.Json;
 import io.herald.lab.fault.Fault;
+import io.herald.lab.fault.NetworkPolicies;
 import io.herald.lab.fault.NodeSoftware;
 import io.herald.lab.node.Node;
 import io.herald.lab.probe.AnswerReport.Stretch;
@@ -54,6 +56,21 @@ class NodeFailuresIT {
         selector: {app: web}
         ports: [{port: %d, targetPort: 80}]
       """;
+
+  private static final String NAMED_SERVICE =
+      """
+      apiVersion: v1
+      kind: Service
+      metadata: {name: %s, namespace: default, annotations: {herald.io/preferred-node: "%s"}}
+      spec:
+        type: LoadBalancer
+        sessionAffinity: %s
+        selector: {app: web}
+        ports: [{port: %d, targetPort: 80}]
+      """;
+
+  /** Only probes that were answered before can count as lost, and nothing shows when they were. */
+  private static final int FIRST_PROBES_SECONDS = 4;
 
   private final Cluster cluster;
   private final Lab lab;
@@ -102,6 +119,69 @@ class NodeFailuresIT {
     assertThat(cluster.assertOneAnswerer(address)).isEqualTo(successor);
   }
 
+  @Test
+  void announcingNodeOfAUdpServiceLosesItsRules_anotherAnswers_andTheNodeRecovers() {
+    cluster.configure(POD.formatted(lab.nodes().get(0)));
+    cluster.configure(
+        SERVICE.formatted("Cluster", "IPv4", Cluster.PORT).replace("80}", "80, protocol: UDP}"));
+    var address =
+        Lab.poll("an address", TIMEOUT, () -> cluster.ingress("web").stream().findFirst());
+    awaitHealthy(cluster, address);
+    var owner = lab.awaitAnnouncer(address, TIMEOUT);
+
+    var undo = Fault.NO_RULES.inject(lab, owner);
+    try {
+      Lab.poll(
+          "another announcer", TIMEOUT, () -> lab.announcer(address).filter(node -> node != owner));
+    } finally {
+      undo.run();
+    }
+
+    awaitHealthy(cluster, address);
+  }
+
+  @Test
+  void networkPolicyOfAService_movesOnlyItsAddress_toTheNodeThroughWhichItAnswers()
+      throws InterruptedException {
+    var podNode = lab.nodes().get(1);
+    var owner = lab.nodes().get(2);
+    cluster.configure(POD.formatted(podNode));
+    var address = serveOn(owner, "web", "None");
+    // Session affinity keeps this one from being probed.
+    var other = serveOn(owner, "other", "ClientIP");
+    TimeUnit.SECONDS.sleep(FIRST_PROBES_SECONDS);
+
+    var undo = NetworkPolicies.admitOnlyTheLan(podNode, Json.text(pod(podNode), "status", "podIP"));
+    try {
+      assertThat(awaitSuccessor(cluster, address, owner)).isEqualTo(podNode);
+
+      assertThat(lab.awaitAnnouncer(other, TIMEOUT)).isEqualTo(owner);
+      assertThat(Json.read(SpeakerExpectations.ask(owner, "/state")).path("failedNodes")).isEmpty();
+    } finally {
+      undo.run();
+    }
+  }
+
+  @Test
+  void kubeProxyDiesWithItsRulesInPlace_itsNodeKeepsItsAddresses_andGetsNoNewOnes() {
+    var address = serve(cluster, "Cluster", "IPv4");
+    var owner = lab.awaitAnnouncer(address, TIMEOUT);
+    lab.nodes().forEach(node -> awaitKubeProxy(node, "healthy"));
+
+    lab.software(owner).stop(NodeSoftware.KUBE_PROXY);
+    try {
+      // An earlier test may have left the same event.
+      awaitKubeProxy(owner, "down");
+      cluster.expect().awaitEvent("default", owner.name(), "KubeProxyDown");
+      cluster.configure(NAMED_SERVICE.formatted("new", owner, "None", Cluster.PORT));
+
+      assertThat(lab.awaitAnnouncer(cluster.serve("new"), TIMEOUT)).isNotEqualTo(owner);
+      assertThat(lab.awaitAnnouncer(address, TIMEOUT)).isEqualTo(owner);
+    } finally {
+      lab.software(owner).start(NodeSoftware.KUBE_PROXY);
+    }
+  }
+
   /** One after the other, because they need a lab of their own. */
   @Test
   void announcingNodeLosesOneOfTwoNetworks_anotherServes() throws IOException {
@@ -126,7 +206,6 @@ class NodeFailuresIT {
   @ParameterizedTest
   @CsvSource({
     "NO_AGENTS, owner, 16",
-    "FIREWALL, owner, 6",
     "STRICT_FIREWALL, all, 6",
     "DEAF_PODS, all, 6",
     "NO_RULES, all, 6",
@@ -187,6 +266,18 @@ class NodeFailuresIT {
     return address;
   }
 
+  /**
+   * Creates a Service that this node announces without being tied to it, and returns its address.
+   */
+  private String serveOn(Node node, String name, String affinity) {
+    cluster.configure(NAMED_SERVICE.formatted(name, node, affinity, Cluster.PORT));
+    var address = cluster.serve(name);
+    Lab.poll(address + " on " + node, TIMEOUT, () -> lab.announcer(address).filter(node::equals));
+    cluster.configure(NAMED_SERVICE.formatted(name, "", affinity, Cluster.PORT));
+    awaitHealthy(cluster, address);
+    return address;
+  }
+
   /** Waits until every node may announce the address. */
   private static void awaitHealthy(Cluster cluster, String address) {
     cluster.expect().awaitMembers(cluster.lab().nodes().size());
@@ -202,6 +293,20 @@ class NodeFailuresIT {
             () -> cluster.lab().announcer(address).filter(node -> node != owner));
     cluster.expect().awaitPage(address, Cluster.PORT);
     return successor;
+  }
+
+  /** Waits until every speaker knows that the node's kube-proxy is in this state. */
+  private void awaitKubeProxy(Node node, String state) {
+    for (var asked : lab.nodes()) {
+      Lab.poll(
+          asked + " to see the kube-proxy of " + node + " " + state,
+          TIMEOUT,
+          () ->
+              Json.read(SpeakerExpectations.ask(asked, "/state")).findParents("kubeProxy").stream()
+                  .filter(speaker -> speaker.path("node").asText().equals(node.name()))
+                  .filter(speaker -> speaker.path("kubeProxy").asText().equals(state))
+                  .findFirst());
+    }
   }
 
   private JsonNode pod(Node node) {

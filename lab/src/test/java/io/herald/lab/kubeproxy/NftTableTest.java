@@ -50,7 +50,8 @@ class NftTableTest {
 
   @Test
   void chains_servicesWithTheSameEndpoints_shareThem() {
-    assertThat(table(web("10.96.0.1", "pod-a"), web("10.96.0.2", "pod-a")).chains()).hasSize(1);
+    assertThat(table(web("10.96.0.1", "pod-a"), web("10.96.0.2", "pod-a")).chains())
+        .isEqualTo(table(web("10.96.0.1", "pod-a")).chains());
   }
 
   @Test

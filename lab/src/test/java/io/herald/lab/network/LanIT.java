@@ -87,7 +87,7 @@ class LanIT {
 
   @Test
   void realisticNetwork_comesBackAfterPowerOn_andItsFloatingAddressMoves() {
-    var network = RealisticNetwork.install(List.of(first, second), plan.floating());
+    RealisticNetwork.install(List.of(first, second), plan.floating());
     var floating = new String[] {plan.floating().ipv4() + "/32", plan.floating().ipv6() + "/128"};
     var everywhere = new String[] {"cilium_vxlan", "172.18.0.1/16", "169.254.0.2/17"};
     assertThat(addresses(first)).contains(everywhere).contains(floating);
@@ -98,11 +98,6 @@ class LanIT {
     assertThat(addresses(second)).contains(floating);
     first.powerOn();
     assertThat(addresses(first)).contains(everywhere).doesNotContain(floating);
-
-    network.disable();
-    assertThat(addresses(second)).doesNotContain(everywhere).doesNotContain(floating);
-    network.enable();
-    assertThat(addresses(first)).contains(everywhere).contains(floating);
   }
 
   private static String addresses(Node node) {

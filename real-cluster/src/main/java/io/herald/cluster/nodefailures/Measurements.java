@@ -5,14 +5,19 @@ import io.herald.cluster.updates.Conversations;
 import io.herald.lab.Lab;
 import io.herald.lab.SpeakerExpectations;
 import io.herald.lab.apiserver.Json;
+import io.herald.lab.fault.Fault;
 import io.herald.lab.network.LabException;
 import io.herald.lab.node.Node;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeSet;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 
@@ -30,6 +35,10 @@ record Measurements(RealCluster cluster, WebServices services, PodWatch pods) {
   /** A younger speaker is still compiling its code. */
   private static final Duration WARM = Duration.ofMinutes(2);
 
+  /** A new Service has been probed through every node by then. */
+  private static final Duration FIRST_PROBES = Duration.ofSeconds(8);
+
+  private static final Duration FAILURES_POLL = Duration.ofSeconds(1);
   private static final Duration REST = Duration.ofSeconds(40);
   private static final Duration RECOVERY_TIMEOUT = Duration.ofMinutes(4);
   private static final Duration POLL = Duration.ofMillis(500);
@@ -45,10 +54,11 @@ record Measurements(RealCluster cluster, WebServices services, PodWatch pods) {
   /** The same for the node that {@link #awaitBaseline(Supplier)} has just returned. */
   Results.Failure failure(Row row, Node owner, Duration limit) {
     boolean allocator = allocates(owner);
-    var traffic = new Traffic(cluster.client(), owner);
+    var undo = prepare(row, owner);
+    var traffic = new Traffic(cluster.client(), owner, row.hasRequests());
     long since = System.nanoTime();
     pods.reset(since);
-    var undo = row.inject(cluster, services, owner);
+    undo.push(row.inject(cluster, services, owner));
     try {
       sleep(FINE);
       while (System.nanoTime() - since < limit.toNanos()
@@ -56,28 +66,73 @@ record Measurements(RealCluster cluster, WebServices services, PodWatch pods) {
         sleep(POLL);
       }
       double watched = (System.nanoTime() - since) / 1e9;
-      return new Results.Failure(
-          row, owner.name(), allocator, watched, traffic.stop(since), pods.marks());
+      var seen = traffic.stop(since);
+      var marks = pods.marks();
+      Double eligible = row.measuresRecovery() ? recovery(row, owner, undo, limit) : null;
+      return new Results.Failure(row, owner.name(), allocator, watched, seen, marks, eligible);
     } finally {
-      undo.run();
+      undo.forEach(Runnable::run);
     }
+  }
+
+  /** Returns what undoes it, the last step first. */
+  private Deque<Runnable> prepare(Row row, Node owner) {
+    var undo = new ArrayDeque<Runnable>();
+    row.prepare(cluster, services, owner).forEach(undo::push);
+    if (!undo.isEmpty()) {
+      sleep(FIRST_PROBES);
+    }
+    return undo;
+  }
+
+  /** Ends the evidence against the node, and returns the seconds until it is eligible again. */
+  private double recovery(Row row, Node node, Deque<Runnable> undo, Duration limit) {
+    long since = System.nanoTime();
+    if (row == Row.NO_RULES_THEN_NO_PROBES) {
+      undo.push(Fault.FIREWALL.inject(cluster, cluster.nodes()));
+    } else {
+      undo.pop().run();
+    }
+    while (!services.isEligible(node)) {
+      if (System.nanoTime() - since > limit.toNanos()) {
+        return Double.POSITIVE_INFINITY;
+      }
+      sleep(POLL);
+    }
+    return (System.nanoTime() - since) / 1e9;
   }
 
   Results.FalseAlarm falseAlarm(Row row) {
     var owner = awaitBaseline();
+    var cleanUp = prepare(row, owner);
     var servers =
         Target.addresses().stream().map(to -> new InetSocketAddress(to, Target.ECHO_PORT)).toList();
     var connections = Conversations.open(cluster.clientHost(), servers, HELD_PER_ADDRESS);
-    var traffic = new Traffic(cluster.client(), owner);
+    var traffic = new Traffic(cluster.client(), owner, row.hasRequests());
     long since = System.nanoTime();
     pods.reset(since);
     var undo = row.inject(cluster, services, owner);
-    sleep(row.length());
+    var probes = new ProbeCounter(cluster.nodes());
+    var failed = new TreeSet<String>();
+    for (long end = System.nanoTime() + row.length().toNanos(); end - System.nanoTime() > 0; ) {
+      sleep(FAILURES_POLL);
+      failed.addAll(failedNodes(owner));
+    }
+    double rate = probes.stop();
     undo.run();
     sleep(AFTERMATH);
     var seen = traffic.stop(since);
     var held = connections.end();
-    return new Results.FalseAlarm(row, owner.name(), seen, pods.marks(), held.held(), held.cut());
+    cleanUp.forEach(Runnable::run);
+    return new Results.FalseAlarm(
+        row, owner.name(), seen, pods.marks(), held.held(), held.cut(), failed.size(), rate);
+  }
+
+  private static List<String> failedNodes(Node observer) {
+    var state = SpeakerExpectations.ask(observer, "/state");
+    return state.isBlank()
+        ? List.of()
+        : Json.read(state).path("failedNodes").findValuesAsText("node");
   }
 
   /** For each node, the percentage of one core that its speaker uses without any client. */
@@ -118,7 +173,7 @@ record Measurements(RealCluster cluster, WebServices services, PodWatch pods) {
     var flush = Target.addresses().stream().map(address -> "neigh flush to " + address).toList();
     owner.namespace().ip(flush);
     cluster.clientHost().namespace().ip(flush);
-    var traffic = new Traffic(cluster.client(), owner);
+    var traffic = new Traffic(cluster.client(), owner, true);
     long since = System.nanoTime();
     sleep(BASELINE);
     return traffic.stop(since).stream().allMatch(seen -> seen.lost() == 0 && seen.moved() == null);

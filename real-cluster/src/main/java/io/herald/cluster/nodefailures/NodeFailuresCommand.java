@@ -30,7 +30,7 @@ import picocli.CommandLine.Option;
           + " clients lose. Plays the harmless events that look similar, and counts moved addresses,"
           + " marked pods and cut connections. Measures the CPU of a speaker at rest.",
       "",
-      "It takes some ten minutes. Leaves a page as target/bench/node-failures.md, and the logs"
+      "It takes some fifteen minutes. Leaves a page as target/bench/node-failures.md, and the logs"
           + " beside it. Exit status 0 when every row was measured, 1 when one could not be."
     })
 public final class NodeFailuresCommand implements Callable<Integer> {

@@ -29,12 +29,28 @@ record Results(
    *
    * @param allocator whether the allocator ran on that node
    * @param watched seconds from the fault to the end of the measurement
+   * @param eligibleAfter seconds from the end of the fault until the node could get addresses
+   *     again; infinite if it could not within the limit, and null if that was not measured
    */
   record Failure(
-      Row row, String node, boolean allocator, double watched, List<Seen> seen, List<Mark> marks) {}
+      Row row,
+      String node,
+      boolean allocator,
+      double watched,
+      List<Seen> seen,
+      List<Mark> marks,
+      @Nullable Double eligibleAfter) {}
 
   /** An event after which nothing should have changed. */
-  record FalseAlarm(Row row, String node, List<Seen> seen, List<Mark> marks, int held, long cut) {}
+  record FalseAlarm(
+      Row row,
+      String node,
+      List<Seen> seen,
+      List<Mark> marks,
+      int held,
+      long cut,
+      int failedNodes,
+      double probesPerSecond) {}
 
   /** With a request lost this close to the end of the watch, the outage was not over. */
   private static final double STILL_FAILING_SECONDS = 2;
@@ -75,7 +91,8 @@ record Results(
             "last failed request",
             "requests lost",
             "another node answers",
-            "pods marked not ready");
+            "pods marked not ready",
+            "eligible again after");
     for (var failure : failures) {
       var title = titles.apply(failure);
       for (var seen : failure.seen()) {
@@ -83,12 +100,13 @@ record Results(
         table.row(
             first ? title : "",
             seen.target().title(),
-            lastLost(seen.lastLost(), failure.watched()),
-            seen.lost(),
+            failure.row().hasRequests() ? lastLost(seen.lastLost(), failure.watched()) : "",
+            failure.row().hasRequests() ? seen.lost() : "",
             seen.moved() == null
                 ? format("not in %.0f", failure.watched())
                 : format("%.1f", seen.moved()),
-            first ? marks(failure.marks(), failure.node()) : "");
+            first ? marks(failure.marks(), failure.node()) : "",
+            first ? eligible(failure.eligibleAfter()) : "");
       }
     }
     return table;
@@ -105,7 +123,9 @@ record Results(
             "addresses moved",
             "pods marked not ready",
             "connections cut",
-            "requests lost");
+            "requests lost",
+            "nodes failed",
+            "probes a second");
     for (var alarm : falseAlarms) {
       var seen = alarm.seen();
       table.row(
@@ -115,7 +135,9 @@ record Results(
           alarm.cut() + " of " + alarm.held(),
           seen.stream().mapToInt(Seen::lost).sum()
               + " of "
-              + seen.stream().mapToInt(Seen::sent).sum());
+              + seen.stream().mapToInt(Seen::sent).sum(),
+          alarm.failedNodes(),
+          format("%.0f", alarm.probesPerSecond()));
     }
     return table;
   }
@@ -127,6 +149,13 @@ record Results(
     return watched - seconds < STILL_FAILING_SECONDS
         ? format("over %.0f", watched)
         : format("%.1f", seconds);
+  }
+
+  private static String eligible(@Nullable Double seconds) {
+    if (seconds == null) {
+      return "";
+    }
+    return seconds.isInfinite() ? "not seen" : format("%.1f", seconds);
   }
 
   private static String marks(List<Mark> marks, String owner) {

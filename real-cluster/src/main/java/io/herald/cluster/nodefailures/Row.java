@@ -8,6 +8,7 @@ import io.herald.cluster.RealCluster;
 import io.herald.lab.fault.Fault;
 import io.herald.lab.node.Node;
 import java.time.Duration;
+import java.util.List;
 import java.util.Locale;
 
 /** The rows of the report, in the order in which they run. */
@@ -18,6 +19,9 @@ enum Row {
   NO_AGENTS("its kubelet and kube-proxy are gone for 20 s", 20),
   NO_WORKING_POD("no pod answers new connections, though all are ready", 12),
   SOURCE_RANGES("loadBalancerSourceRanges admits only the client", 12),
+  OTHER_POLICY("another Service gets a NetworkPolicy that admits only the LAN", 12),
+  OTHER_STALLS("another Service's pod on it stalls, and its accept queue fills", 12),
+  OTHER_REFUSES("another Service refuses all probes", 12),
   FIREWALL_ONE("its firewall drops the probes of Service addresses", 12),
   FIREWALL_ALL("all nodes' firewalls drop every probe", 12),
   NO_RULES_ALL("all nodes lose their rules at once", 12),
@@ -25,6 +29,9 @@ enum Row {
   /** After the false alarms, when the speakers' code has been compiled. */
   REST("nothing happens"),
   NO_RULES("its rules are gone"),
+  NO_RULES_OTHER_REFUSES("its rules are gone, while another Service refuses probes"),
+  NO_RULES_ONLY_UDP("its rules are gone, and all Services are UDP"),
+  NO_RULES_THEN_NO_PROBES("its rules are gone, and then probes stop working everywhere"),
   POWER("it loses power"),
   STOPPED("Kubernetes is stopped"),
   HUNG("all its processes hang"),
@@ -62,6 +69,45 @@ enum Row {
     return this == DEAD_PORT_TWO_NETWORKS || this == CLUSTER_UNPLUGGED;
   }
 
+  /** Whether the time is measured after which the node is eligible again. */
+  boolean measuresRecovery() {
+    return this == NO_RULES
+        || this == NO_RULES_OTHER_REFUSES
+        || this == NO_RULES_ONLY_UDP
+        || this == NO_RULES_THEN_NO_PROBES;
+  }
+
+  /**
+   * Whether the client opens new TCP connections. UDP Services have none, and another tenant's
+   * trouble has to be harmless even if no client shows that the node works.
+   */
+  boolean hasRequests() {
+    return this != NO_RULES_ONLY_UDP && this != OTHER_POLICY && this != OTHER_STALLS;
+  }
+
+  /**
+   * Sets up the Services that the row needs. Source ranges keep the measured Services from being
+   * probed, so that only the other tenant's is.
+   *
+   * @return what undoes it; empty if the usual Services do
+   */
+  List<Runnable> prepare(RealCluster cluster, WebServices services, Node owner) {
+    var tenant = new OtherTenant(cluster);
+    var other = otherThan(owner, cluster);
+    return switch (this) {
+      case OTHER_POLICY -> List.of(tenant.serveFrom(other), services.admitOnlyTheClient());
+      case OTHER_STALLS -> List.of(tenant.serveLocally(owner), services.admitOnlyTheClient());
+      case OTHER_REFUSES -> List.of(tenant.serveFrom(other));
+      case NO_RULES_OTHER_REFUSES -> List.of(tenant.serveFrom(other), tenant.denyAll(other));
+      case NO_RULES_ONLY_UDP -> List.of(services.useOnlyUdp());
+      default -> List.of();
+    };
+  }
+
+  private static Node otherThan(Node owner, RealCluster cluster) {
+    return cluster.nodes().stream().filter(node -> !node.equals(owner)).findFirst().orElseThrow();
+  }
+
   /** Returns what undoes it. */
   Runnable inject(RealCluster cluster, WebServices services, Node owner) {
     return switch (this) {
@@ -71,12 +117,16 @@ enum Row {
       case NO_AGENTS -> Fault.NO_AGENTS.inject(cluster, owner);
       case NO_WORKING_POD -> Fault.DEAF_PODS.inject(cluster, cluster.nodes());
       case SOURCE_RANGES -> services.admitOnlyTheClient();
+      case OTHER_POLICY -> new OtherTenant(cluster).admitOnlyTheLan(otherThan(owner, cluster));
+      case OTHER_STALLS -> new OtherTenant(cluster).stall(owner);
+      case OTHER_REFUSES -> new OtherTenant(cluster).denyAll(otherThan(owner, cluster));
       case FIREWALL_ONE -> Fault.FIREWALL.inject(cluster, owner);
       case FIREWALL_ALL -> Fault.STRICT_FIREWALL.inject(cluster, cluster.nodes());
       case NO_RULES_ALL -> Fault.NO_RULES.inject(cluster, cluster.nodes());
       case SATURATED -> Fault.SATURATED.inject(cluster, owner);
       case REST -> () -> {};
-      case NO_RULES -> Fault.NO_RULES.inject(cluster, owner);
+      case NO_RULES, NO_RULES_OTHER_REFUSES, NO_RULES_ONLY_UDP, NO_RULES_THEN_NO_PROBES ->
+          Fault.NO_RULES.inject(cluster, owner);
       case POWER -> {
         owner.powerOff();
         yield owner::powerOn;

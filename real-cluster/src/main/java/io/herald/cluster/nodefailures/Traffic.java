@@ -35,12 +35,14 @@ final class Traffic {
    * Starts it.
    *
    * @param owner the node that announces the addresses
+   * @param connects whether to open connections too
    */
-  Traffic(Client client, Node owner) {
+  Traffic(Client client, Node owner, boolean connects) {
     this.client = client;
     ownerMac = owner.host().addresses().mac();
     requests =
         Target.addresses().stream()
+            .filter(to -> connects)
             .map(to -> client.start(ProbeSpec.tcp(to, Target.WEB_PORT).every(REQUEST_MILLIS)))
             .toList();
     neighbors =
@@ -71,14 +73,18 @@ final class Traffic {
   }
 
   private Seen seen(Target target, long since) {
-    var result = requests.get(target.ordinal()).stop();
     var moved = moved(target, since);
+    Double movedAfter = moved.isPresent() ? moved.getAsDouble() : null;
+    if (requests.isEmpty()) {
+      return new Seen(target, 0, 0, null, movedAfter);
+    }
+    var result = requests.get(target.ordinal()).stop();
     return new Seen(
         target,
         result.sent(),
         result.lost(),
         result.lost() == 0 ? null : Math.max(0, (result.lastLost() - since) / 1e9),
-        moved.isPresent() ? moved.getAsDouble() : null);
+        movedAfter);
   }
 
   /** A stand-in answers with the owner's MAC address, so it does not count. */

@@ -1,5 +1,6 @@
 package io.herald.cluster.nodefailures;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.herald.cluster.RealCluster;
 import io.herald.lab.Lab;
 import io.herald.lab.SpeakerExpectations;
@@ -92,12 +93,44 @@ final class WebServices {
     return () -> setSourceRanges(List.of());
   }
 
+  /** Turns all ports of the Services into UDP ports; returns what undoes it. */
+  Runnable useOnlyUdp() {
+    setProtocol("UDP");
+    return () -> setProtocol("TCP");
+  }
+
+  private void setProtocol(String protocol) {
+    var patch = Json.object();
+    var ports = patch.putObject("spec").putArray("ports");
+    ports.addObject().put("name", "http").put("port", Target.WEB_PORT).put("protocol", protocol);
+    ports.addObject().put("name", "echo").put("port", Target.ECHO_PORT).put("protocol", protocol);
+    patch(patch);
+  }
+
+  /** Whether the plan names the node for every address, and it fails no check. */
+  boolean isEligible(Node node) {
+    var text = SpeakerExpectations.ask(node, "/state");
+    if (text.isBlank()) {
+      return false;
+    }
+    var state = Json.read(text);
+    long addresses =
+        state.path("plan").findValues("candidates").stream()
+            .filter(candidates -> candidates.findValuesAsText("node").contains(node.name()))
+            .count();
+    return state.path("failedNodes").isEmpty() && addresses >= Target.values().length;
+  }
+
   private void setSourceRanges(List<String> ranges) {
     var patch = Json.object();
     ranges.forEach(patch.putObject("spec").putArray("loadBalancerSourceRanges")::add);
+    patch(patch);
+  }
+
+  private void patch(JsonNode patch) {
     cluster
         .kubectl("patch", "service", "web", "web-local", "--type=merge", "-p", patch.toString())
-        .orThrow("setting the source ranges");
+        .orThrow("patching the Services");
   }
 
   private void kubectl(String command) {

@@ -200,7 +200,7 @@ final class Troublemaker {
       case ROLLOUT -> herald("rollout", "restart", SPEAKER);
       case EARLIER -> {
         herald("set", "image", SPEAKER, "speaker=" + earlierImage);
-        return () -> herald("set", "image", SPEAKER, "speaker=herald:0.1.0");
+        return () -> herald("set", "image", SPEAKER, "speaker=herald:0.2.0");
       }
       case KEYS -> herald("delete", "secret", "herald-speakers", "--ignore-not-found");
       case DISK -> {

@@ -8,7 +8,6 @@ import akka.http.javadsl.ServerBinding;
 import akka.http.javadsl.model.ContentType;
 import akka.http.javadsl.model.ContentTypes;
 import akka.http.javadsl.model.HttpEntities;
-import akka.http.javadsl.model.HttpHeader;
 import akka.http.javadsl.model.HttpRequest;
 import akka.http.javadsl.model.HttpResponse;
 import akka.http.javadsl.model.StatusCodes;
@@ -124,7 +123,7 @@ public final class HttpFrontend implements AutoCloseable {
         request
             .entity()
             .toStrict(READ_MILLIS, system)
-            .thenApply(entity -> router.handle(read(request, entity.getData().toArray())))
+            .thenCompose(entity -> router.handle(read(request, entity.getData().toArray())))
             .thenApply(HttpFrontend::write)
             .exceptionally(HttpFrontend::ofClientThatGaveUp);
     long delay = faults.delay().toMillis();
@@ -153,18 +152,16 @@ public final class HttpFrontend implements AutoCloseable {
     Map<String, String> query = new HashMap<>();
     request.getUri().query().toList().forEach(p -> query.putIfAbsent(p.first(), p.second()));
     String type = request.entity().getContentType().mediaType().toString();
+    Map<String, String> headers = new HashMap<>();
+    request.getHeaders().forEach(one -> headers.putIfAbsent(one.lowercaseName(), one.value()));
     return new ApiRequest(
         request.method().value(),
+        request.getUri().toRelative().toString(),
         path,
         query,
-        header(request, "Accept"),
+        headers,
         type.toLowerCase(Locale.ROOT).split(";", 2)[0].strip(),
-        header(request, "User-Agent"),
         body);
-  }
-
-  private static String header(HttpRequest request, String name) {
-    return request.getHeader(name).map(HttpHeader::value).orElse("");
   }
 
   private static HttpResponse write(Reply reply) {
@@ -181,7 +178,8 @@ public final class HttpFrontend implements AutoCloseable {
     return switch (type) {
       case "json" -> ContentTypes.APPLICATION_JSON;
       case "text" -> ContentTypes.TEXT_PLAIN_UTF8;
-      default -> ContentTypes.APPLICATION_OCTET_STREAM;
+      case "binary" -> ContentTypes.APPLICATION_OCTET_STREAM;
+      default -> ContentTypes.parse(type);
     };
   }
 }

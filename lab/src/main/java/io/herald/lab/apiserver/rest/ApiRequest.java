@@ -7,21 +7,34 @@ import java.util.Map;
  * A request, read in full.
  *
  * @param method as {@code GET}
+ * @param uri the path and the query as they were sent
  * @param path the segments of the path, decoded
  * @param query the first value of each parameter
- * @param accept the {@code Accept} header, empty if there is none
+ * @param headers the first value of each header, by its name in lower case
  * @param contentType the body's media type in lower case without parameters
- * @param userAgent who asks, empty if it does not say
  * @param body the body
  */
 public record ApiRequest(
     String method,
+    String uri,
     List<String> path,
     Map<String, String> query,
-    String accept,
+    Map<String, String> headers,
     String contentType,
-    String userAgent,
     byte[] body) {
+
+  /** A header's value, empty if it is absent. */
+  String header(String name) {
+    return headers.getOrDefault(name, "");
+  }
+
+  String accept() {
+    return header("accept");
+  }
+
+  String userAgent() {
+    return header("user-agent");
+  }
 
   /** A parameter's value, empty if it is absent. */
   String parameter(String name) {

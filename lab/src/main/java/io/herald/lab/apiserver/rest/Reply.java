@@ -15,7 +15,7 @@ public sealed interface Reply {
   /**
    * A body that is there in full.
    *
-   * @param type {@code json}, {@code text} or {@code binary}
+   * @param type {@code json}, {@code text}, {@code binary} or a media type
    */
   record Whole(int status, String type, byte[] body) implements Reply {}
 

@@ -1,10 +1,13 @@
 package io.herald.lab.apiserver.rest;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
 import io.herald.lab.apiserver.Faults;
 import io.herald.lab.apiserver.Json;
 import io.herald.lab.apiserver.kinds.ApiException;
 import io.herald.lab.apiserver.resources.Resources;
 import java.util.Locale;
+import java.util.concurrent.CompletionStage;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -17,11 +20,13 @@ public final class Router {
   private final ResourceHandler handler;
   private final Discovery discovery;
   private final LabRoutes lab;
+  private final PodProxy pods;
   private final CallRecord calls;
   private final Faults faults;
 
   /** Over the resources, with a record to write and faults to obey. */
-  public Router(Resources resources, CallRecord calls, Faults faults) {
+  public Router(Resources resources, PodProxy pods, CallRecord calls, Faults faults) {
+    this.pods = pods;
     this.resources = resources;
     this.handler = new ResourceHandler(resources);
     this.discovery = new Discovery(resources.registry());
@@ -31,26 +36,29 @@ public final class Router {
   }
 
   /** Answers; whatever goes wrong becomes a {@code Status}. */
-  public Reply handle(ApiRequest request) {
+  public CompletionStage<Reply> handle(ApiRequest request) {
     try {
       return route(request);
     } catch (ApiException e) {
-      return Reply.json(e.code(), e.status());
+      return completedFuture(Reply.json(e.code(), e.status()));
     } catch (RuntimeException e) {
       LOG.error("{} /{} failed", request.method(), String.join("/", request.path()), e);
-      return Reply.json(500, ApiException.internal(String.valueOf(e)).status());
+      return completedFuture(Reply.json(500, ApiException.internal(String.valueOf(e)).status()));
     }
   }
 
-  private Reply route(ApiRequest request) {
-    var path = String.join("/", request.path());
+  private CompletionStage<Reply> route(ApiRequest request) {
     var first = request.path().isEmpty() ? "" : request.path().get(0);
     if (first.equals("herald-lab")) {
-      return lab.handle(request);
+      return completedFuture(lab.handle(request));
     } else if (first.equals("api") || first.equals("apis")) {
       return api(request);
     }
     record(request, request.method().toLowerCase(Locale.ROOT));
+    return completedFuture(aboutServer(String.join("/", request.path())));
+  }
+
+  private Reply aboutServer(String path) {
     return switch (path) {
       case "version" ->
           Reply.json(
@@ -65,11 +73,11 @@ public final class Router {
     };
   }
 
-  private Reply api(ApiRequest request) {
+  private CompletionStage<Reply> api(ApiRequest request) {
     var found = Target.of(request.path(), resources.registry());
     if (found.isEmpty()) {
       record(request, "get");
-      return discovery.handle(request);
+      return completedFuture(discovery.handle(request));
     }
     var target = found.get();
     var type = target.type();
@@ -89,7 +97,9 @@ public final class Router {
     if ((verb.equals("update") || verb.equals("patch")) && faults.takeConflict()) {
       throw ApiException.modified(type, target.name());
     }
-    return handler.handle(target, request);
+    return PodProxy.serves(target)
+        ? pods.handle(target, request)
+        : completedFuture(handler.handle(target, request));
   }
 
   private void record(ApiRequest request, String verb) {

@@ -1,0 +1,59 @@
+package io.herald.actors.plan;
+
+import io.herald.actors.net.IpAddress;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+
+/**
+ * The part of a speaker's report that comes from the forwarding check.
+ *
+ * @param result the result for the speaker's own node
+ * @param servedElsewhere addresses of this node whose Services do not answer through it, each with
+ *     a node through which they do
+ * @param silentPaths the speaker's findings about other nodes
+ */
+public record CheckReport(
+    Result result,
+    KubeProxy kubeProxy,
+    Map<IpAddress, String> servedElsewhere,
+    List<SilentPath> silentPaths) {
+
+  public static final CheckReport NONE =
+      new CheckReport(Result.NOT_RUN, KubeProxy.UNKNOWN, Map.of(), List.of());
+
+  /** Whether a node forwards the traffic of Services. */
+  public enum Result {
+    /** The speaker has the check turned off, or is of a release without this report. */
+    NOT_RUN,
+    /** The first probes are under way. */
+    PENDING,
+    /** The check cannot tell, so the node is treated as if there were no check. */
+    UNKNOWN,
+    WORKS,
+    BROKEN;
+
+    /** The name in JSON. */
+    public String label() {
+      return name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+  }
+
+  /** What the health endpoint of the node's kube-proxy says. */
+  public enum KubeProxy {
+    UNKNOWN,
+    HEALTHY,
+    /** It is unhealthy or does not answer, which is normal in a cluster without kube-proxy. */
+    DOWN;
+
+    /** The name in JSON. */
+    public String label() {
+      return name().toLowerCase(Locale.ROOT);
+    }
+  }
+
+  public CheckReport {
+    servedElsewhere = Map.copyOf(servedElsewhere);
+    silentPaths = List.copyOf(silentPaths);
+  }
+}

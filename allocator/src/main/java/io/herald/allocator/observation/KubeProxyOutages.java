@@ -1,0 +1,48 @@
+package io.herald.allocator.observation;
+
+import io.herald.actors.net.IpAddress;
+import io.herald.actors.plan.CheckReport.KubeProxy;
+import io.herald.actors.plan.SpeakerReport;
+import io.herald.actors.snapshot.ClusterSnapshot;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** Tracks the nodes whose kube-proxy is down, so that their rules are frozen. Not thread-safe. */
+final class KubeProxyOutages {
+
+  /** Kept while a node's speaker restarts, since that gives the node no new rules. */
+  private final Map<String, Set<IpAddress>> addressesAtStart = new HashMap<>();
+
+  /**
+   * Returns these nodes, each with the addresses that Services had when its outage was first seen.
+   * There are none unless some kube-proxy is healthy, since the cluster may not use kube-proxy.
+   */
+  Map<String, Set<IpAddress>> update(ClusterSnapshot snapshot, Collection<SpeakerReport> speakers) {
+    Set<String> healthy = nodes(speakers, KubeProxy.HEALTHY);
+    addressesAtStart.keySet().retainAll(snapshot.nodes().keySet());
+    addressesAtStart.keySet().removeAll(healthy);
+    Map<String, Set<IpAddress>> outages = new HashMap<>();
+    if (!healthy.isEmpty()) {
+      for (String node : nodes(speakers, KubeProxy.DOWN)) {
+        outages.put(node, addressesAtStart.computeIfAbsent(node, unused -> addresses(snapshot)));
+      }
+    }
+    return outages;
+  }
+
+  private static Set<String> nodes(Collection<SpeakerReport> speakers, KubeProxy state) {
+    return speakers.stream()
+        .filter(speaker -> speaker.checks().kubeProxy() == state)
+        .map(SpeakerReport::node)
+        .collect(Collectors.toSet());
+  }
+
+  private static Set<IpAddress> addresses(ClusterSnapshot snapshot) {
+    return snapshot.services().values().stream()
+        .flatMap(service -> service.ingress().stream())
+        .collect(Collectors.toUnmodifiableSet());
+  }
+}

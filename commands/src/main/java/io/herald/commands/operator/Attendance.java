@@ -1,0 +1,147 @@
+package io.herald.commands.operator;
+
+import io.herald.actors.snapshot.NodeFailure;
+import io.herald.bootstrap.http.StateSections;
+import java.util.Collections;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+
+/**
+ * Decides what it means that a speaker does not answer. A failed request alone says nothing about
+ * the speaker, because the way through the API server may be closed. Pure.
+ */
+public final class Attendance {
+
+  /** The advice for a node that is down. */
+  public static final String CHECK_NODE = StateSections.CHECK_NODE;
+
+  /** The state of a speaker. */
+  public enum Status {
+    READY,
+    NOT_READY,
+    /** Its pod is not running, or the other speakers miss it too. */
+    SILENT,
+    /** Its node is down. */
+    DOWN,
+    /** It cannot be asked, and nothing shows that it has failed. */
+    UNKNOWN;
+
+    public String label() {
+      return name().toLowerCase(Locale.ROOT).replace('_', ' ');
+    }
+  }
+
+  private final Speakers speakers;
+  private final Set<String> heard;
+  private final Set<String> missed;
+  private final SortedMap<String, String> down = new TreeMap<>();
+
+  Attendance(Speakers speakers) {
+    this.speakers = speakers;
+    heard = peers(Set.of("alive", "leaving"));
+    speakers.answering().forEach(view -> heard.add(view.node()));
+    Set<String> away = speakers.standIns().keySet();
+    missed = peers(Set.of("suspected"));
+    missed.addAll(away);
+    // More detailed evidence replaces the rest. Earlier releases have no section downNodes.
+    if (!speakers.answering().isEmpty()) {
+      speakers.all().stream()
+          .map(SpeakerView::node)
+          .filter(
+              node -> "Unknown".equals(speakers.nodeReadiness().get(node)) && !away.contains(node))
+          .forEach(
+              node -> markDown(node, "no speaker hears it, and its kubelet has stopped reporting"));
+    }
+    speakers.answering().stream()
+        .flatMap(view -> view.state().texts("downNodes").stream())
+        .filter(speakers::exists)
+        .forEach(node -> markDown(node, "no speaker hears it"));
+    speakers.failedNodes().values().stream()
+        .filter(failed -> failed.check().equals(NodeFailure.Check.KUBELET.label()))
+        .forEach(failed -> markDown(failed.node(), failed.message()));
+    speakers.deadNodes().forEach(this::markDown);
+  }
+
+  private Set<String> peers(Set<String> statuses) {
+    return speakers.answering().stream()
+        .flatMap(view -> view.state().objects("peers").stream())
+        .filter(peer -> statuses.contains(peer.text("status")))
+        .map(peer -> peer.text("node"))
+        .collect(Collectors.toCollection(TreeSet::new));
+  }
+
+  private void markDown(String node, String evidence) {
+    if (!heard.contains(node)) {
+      down.put(node, "the node is down; " + evidence);
+    }
+  }
+
+  /** Returns a message for each node that is down. It replaces all other problems of that node. */
+  public SortedMap<String, String> down() {
+    return Collections.unmodifiableSortedMap(down);
+  }
+
+  public Status status(SpeakerView view) {
+    if (view.answers()) {
+      return view.pod().ready() ? Status.READY : Status.NOT_READY;
+    }
+    if (down.containsKey(view.node())) {
+      return Status.DOWN;
+    }
+    boolean failed = missed.contains(view.node()) && !heard.contains(view.node());
+    return failed || !view.pod().notRunningReason().isEmpty() ? Status.SILENT : Status.UNKNOWN;
+  }
+
+  /** Returns the speakers whose state is unknown. Any of them may allocate or announce. */
+  public List<SpeakerView> unknown() {
+    return speakers.all().stream().filter(view -> status(view) == Status.UNKNOWN).toList();
+  }
+
+  public boolean isUnknown(String node) {
+    return speakers.on(node).map(this::status).equals(Optional.of(Status.UNKNOWN));
+  }
+
+  /** Returns whether speakers may be at work although none can be asked. */
+  public boolean isAllUnknown() {
+    return speakers.answering().isEmpty() && !unknown().isEmpty();
+  }
+
+  /** Returns whether it is certain that no speaker allocates. */
+  public boolean lacksAllocator() {
+    return speakers.allocator().isEmpty() && unknown().isEmpty();
+  }
+
+  /** Reports the speakers that cannot be asked, in one finding if no speaker can. */
+  public List<Finding> unknownFindings() {
+    if (isAllUnknown()) {
+      SpeakerView first = unknown().get(0);
+      return List.of(
+          Finding.warning(
+              "cluster",
+              "the state of the speakers is unknown: none can be reached (%s: %s)"
+                  .formatted(first.node(), first.error()),
+              openPort(first)));
+    }
+    return unknown().stream()
+        .map(
+            view ->
+                Finding.warning(
+                    view.node(),
+                    "the state of its speaker is unknown%s: %s"
+                        .formatted(
+                            heard.contains(view.node()) ? ", but others hear it" : "",
+                            view.error()),
+                    openPort(view)))
+        .toList();
+  }
+
+  static String openPort(SpeakerView view) {
+    return "let the API server reach TCP %d on the nodes".formatted(view.pod().port());
+  }
+}

@@ -1,0 +1,82 @@
+package io.herald.commands.operator;
+
+import io.herald.actors.plan.CheckReport;
+import io.herald.actors.plan.CheckReport.KubeProxy;
+import io.herald.actors.plan.CheckReport.Result;
+import io.herald.kubernetes.access.Tree;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/** What the answering speakers say about the forwarding check and kube-proxy on their own nodes. */
+public final class ReportedChecks {
+
+  private static final int MAX_NAMED = 5;
+
+  private final SortedMap<String, CheckReport> reports = new TreeMap<>();
+
+  public ReportedChecks(Speakers speakers) {
+    for (SpeakerView view : speakers.answering()) {
+      view.state().objects("speakers").stream()
+          .filter(report -> report.text("node").equals(view.node()))
+          .forEach(report -> reports.put(view.node(), read(report)));
+    }
+  }
+
+  /** Reads an entry of {@code speakers} in {@code /state}. Earlier releases lack these fields. */
+  static CheckReport read(Tree report) {
+    return new CheckReport(
+        Stream.of(Result.values())
+            .filter(result -> result.label().equals(report.text("forwarding")))
+            .findAny()
+            .orElse(Result.NOT_RUN),
+        Stream.of(KubeProxy.values())
+            .filter(state -> state.label().equals(report.text("kubeProxy")))
+            .findAny()
+            .orElse(KubeProxy.UNKNOWN),
+        Map.of(),
+        List.of());
+  }
+
+  /** The nodes for which the forwarding check has the result unknown. */
+  public List<String> unknown() {
+    return nodes(report -> report.result() == Result.UNKNOWN);
+  }
+
+  /** Says that the result is unknown, if it is. That is normal in some clusters, so no problem. */
+  public Optional<String> note() {
+    List<String> unknown = unknown();
+    if (unknown.isEmpty()) {
+      return Optional.empty();
+    }
+    String nodes =
+        unknown.size() > MAX_NAMED ? unknown.size() + " nodes" : String.join(", ", unknown);
+    return Optional.of(
+        "Note: the result of the forwarding check is unknown for "
+            + nodes
+            + ", so lost kube-proxy rules would move no address. This is normal with one node, an"
+            + " eBPF data plane, or a firewall between the nodes.");
+  }
+
+  /** The nodes whose kube-proxy is down. There are none in a cluster without kube-proxy. */
+  public List<Finding> kubeProxies() {
+    return nodes(report -> report.kubeProxy() == KubeProxy.HEALTHY).isEmpty()
+        ? List.of()
+        : nodes(report -> report.kubeProxy() == KubeProxy.DOWN).stream()
+            .map(
+                node ->
+                    Finding.warning(
+                        node,
+                        "its kube-proxy is not healthy, so it gets no new addresses",
+                        "check kube-proxy on that node, and its health port 10256"))
+            .toList();
+  }
+
+  private List<String> nodes(Predicate<CheckReport> wanted) {
+    return reports.keySet().stream().filter(node -> wanted.test(reports.get(node))).toList();
+  }
+}

@@ -1,0 +1,57 @@
+package io.herald.commands.operator;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.herald.kubernetes.access.Tree;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** What it means that the speaker of n1 does not answer. */
+class AttendanceTest {
+
+  private static final Map<String, String> SECTIONS =
+      Map.of(
+          "nothing", "\"wire\": []",
+          "hears", "\"peers\": [{\"node\": \"n1\", \"status\": \"alive\"}]",
+          "misses", "\"peers\": [{\"node\": \"n1\", \"status\": \"suspected\"}]",
+          "standsIn", "\"standsInFor\": [\"n1\"]",
+          "down", "\"downNodes\": [\"n1\"]",
+          "withdrew", "\"deadNodes\": [{\"node\": \"n1\"}]",
+          "kubelet", "\"failedNodes\": [{\"node\": \"n1\", \"check\": \"kubelet\"}]",
+          "forwarding", "\"failedNodes\": [{\"node\": \"n1\", \"check\": \"forwarding\"}]");
+
+  @ParameterizedTest
+  @CsvSource({
+    // what n2 says, why the pod is not running, the Node's Ready condition: the result
+    "unreachable,     '',      True,    UNKNOWN",
+    "unreachable,     '',      Unknown, UNKNOWN",
+    "unreachable,     Pending, True,    SILENT",
+    "nothing,         '',      True,    UNKNOWN",
+    "nothing,         '',      Unknown, DOWN",
+    "hears,           '',      Unknown, UNKNOWN",
+    "hears withdrew,  '',      True,    UNKNOWN",
+    "forwarding,      '',      True,    UNKNOWN",
+    "misses,          '',      True,    SILENT",
+    "misses standsIn, '',      Unknown, SILENT",
+    "misses down,     '',      True,    DOWN",
+    "standsIn down,   '',      True,    DOWN",
+    "withdrew,        '',      True,    DOWN",
+    "kubelet,         Error,   True,    DOWN",
+  })
+  void status(String says, String notRunning, String ready, Attendance.Status expected) {
+    SpeakerView n1 = new SpeakerView(Scene.pod("n1", notRunning), Tree.EMPTY, "no answer");
+    SpeakerView n2 =
+        says.equals("unreachable")
+            ? new SpeakerView(Scene.pod("n2", ""), Tree.EMPTY, "no answer")
+            : Scene.view(
+                "n2",
+                Stream.of(says.split(" ")).map(SECTIONS::get).collect(Collectors.joining(",")));
+    Speakers speakers = new Speakers(List.of(n1, n2), Map.of("n1", ready, "n2", "True"));
+
+    assertThat(speakers.attendance().status(n1)).isEqualTo(expected);
+  }
+}

@@ -1,0 +1,64 @@
+package io.herald.kubernetes.documents;
+
+import com.google.gson.JsonObject;
+import io.herald.actors.config.ConfigurationProblem;
+import io.herald.actors.json.Json;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/** Finds requests that a Service makes only with the annotations of another load balancer. */
+final class ForeignAnnotations {
+
+  private static final String ADDRESS = "loadBalancerIPs";
+  private static final String SHARING = "allow-shared-ip";
+
+  /**
+   * Another product's annotation.
+   *
+   * @param equivalent the annotation that Herald reads instead, without its prefix
+   */
+  private record Foreign(String name, String product, String equivalent) {}
+
+  private static final List<Foreign> KNOWN =
+      List.of(
+          new Foreign("io.cilium/lb-ipam-ips", "Cilium", ADDRESS),
+          new Foreign("io.cilium/lb-ipam-sharing-key", "Cilium", SHARING),
+          new Foreign("kube-vip.io/loadbalancerIPs", "kube-vip", ADDRESS),
+          new Foreign("lbipam.cilium.io/ips", "Cilium", ADDRESS),
+          new Foreign("lbipam.cilium.io/sharing-key", "Cilium", SHARING),
+          new Foreign("loxilb.io/staticIP", "LoxiLB", ADDRESS),
+          new Foreign("projectcalico.org/loadBalancerIPs", "Calico", ADDRESS),
+          new Foreign("purelb.io/addresses", "PureLB", ADDRESS),
+          new Foreign("purelb.io/allow-shared-ip", "PureLB", SHARING));
+
+  private ForeignAnnotations() {}
+
+  static List<ConfigurationProblem> of(Document service) {
+    JsonObject spec = Json.child(service.content(), "spec");
+    // A Service with a class may well be meant for the other product.
+    if (!Json.text(spec, "type").equals("LoadBalancer")
+        || !Json.text(spec, "loadBalancerClass").isEmpty()) {
+      return List.of();
+    }
+    Map<String, String> annotations = Json.map(service.metadata(), "annotations");
+    return KNOWN.stream()
+        .filter(foreign -> annotations.containsKey(foreign.name()))
+        .filter(foreign -> !hasEquivalent(foreign, annotations, spec))
+        .map(
+            foreign ->
+                ConfigurationProblem.warning(
+                    service.ref(),
+                    "metadata.annotations." + foreign.name(),
+                    "is an annotation of " + foreign.product() + ", which Herald does not read",
+                    "write metallb.io/" + foreign.equivalent() + ", or remove it"))
+        .toList();
+  }
+
+  private static boolean hasEquivalent(
+      Foreign foreign, Map<String, String> annotations, JsonObject spec) {
+    return (foreign.equivalent().equals(ADDRESS) && !Json.text(spec, "loadBalancerIP").isEmpty())
+        || Stream.of("metallb.io/", "metallb.universe.tf/")
+            .anyMatch(prefix -> annotations.containsKey(prefix + foreign.equivalent()));
+  }
+}

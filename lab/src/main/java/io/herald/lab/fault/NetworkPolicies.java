@@ -1,0 +1,42 @@
+package io.herald.lab.fault;
+
+import io.herald.lab.node.Node;
+
+/**
+ * Imitates NetworkPolicies for a pod's IPv4 address. As in the usual network plugins, they filter
+ * on the pod's node, after destination NAT and before masquerading. They use the prerouting hook,
+ * since a pod of the lab is an address of its node. Every method returns what removes the policy.
+ */
+public final class NetworkPolicies {
+
+  private NetworkPolicies() {}
+
+  /**
+   * Admits the LAN's range. A connection that entered through another node has that node's tunnel
+   * address as its source, and is dropped. The rig has no tunnels, so such a connection is
+   * recognized by having been translated elsewhere.
+   */
+  public static Runnable admitOnlyTheLan(Node node, String pod) {
+    return load(node, "ip daddr " + pod + " ct state new ct status & dnat == 0 drop");
+  }
+
+  /** Admits nobody. */
+  public static Runnable denyAll(Node node, String pod) {
+    return load(node, "ip daddr " + pod + " ct state new drop");
+  }
+
+  private static Runnable load(Node node, String rule) {
+    var table =
+        """
+        table inet network-policy {
+          chain prerouting {
+            type filter hook prerouting priority -10; policy accept;
+            %s
+          }
+        }
+        """
+            .formatted(rule);
+    node.namespace().runWithInput(table, "nft", "-f", "-").orThrow("a NetworkPolicy on " + node);
+    return () -> node.namespace().run("nft", "delete", "table", "inet", "network-policy");
+  }
+}

@@ -1,0 +1,123 @@
+package io.herald.lab.e2e;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.herald.actors.testing.NeedsRoot;
+import io.herald.lab.Checkout;
+import io.herald.lab.HostNames;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.awaitility.core.ThrowingRunnable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The real commands against the lab. The steps share one lab, because it is slow to start. */
+@NeedsRoot
+class CommandsIT {
+  private static final Duration LIMIT = Duration.ofMinutes(2);
+  private static final String EXPLAIN = "explain default/web";
+
+  @TempDir private Path folder;
+
+  @Test
+  void commands_tellAHealthyCluster_aClosedPort_andADeadNodeApart() throws Exception {
+    try (var cluster = Cluster.start(3)) {
+      try {
+        var address = cluster.serveNew("web");
+        healthy(cluster);
+        plannedMove(cluster, address);
+        closedPort(cluster, address);
+        powerOff(cluster, address);
+      } catch (RuntimeException | AssertionError e) {
+        cluster.keepLogs("CommandsIT");
+        throw e;
+      }
+    }
+  }
+
+  private void healthy(Cluster cluster) {
+    eventually(
+        () -> {
+          assertThat(herald(cluster, "status", 0)).contains("3 speakers", "1 address;");
+          assertThat(herald(cluster, EXPLAIN, 0)).contains("is announced").doesNotContain("down");
+          assertThat(herald(cluster, "doctor", 0)).contains("No problems found");
+        });
+  }
+
+  private void plannedMove(Cluster cluster, String address) throws Exception {
+    var owner = cluster.awaitOneAnswerer(address);
+    var next =
+        cluster.lab().nodes().stream().filter(node -> node != owner).findFirst().orElseThrow();
+    herald(cluster, "move " + address + " --to " + next.name(), 0);
+    cluster.awaitOneAnswerer(address);
+    assertThat(herald(cluster, "doctor", 0)).doesNotContain("as well");
+  }
+
+  private void closedPort(Cluster cluster, String address) {
+    var owner = cluster.awaitOneAnswerer(address).name();
+    var apiServer = cluster.lab().host(HostNames.API).namespace();
+    apiServer.ip("rule add ipproto tcp dport 8558 unreachable");
+    for (var command : List.of("status", EXPLAIN, "doctor")) {
+      eventually(
+          () ->
+              assertThat(herald(cluster, command, 2))
+                  .contains(
+                      "unknown",
+                      "herald-allocator k8s-",
+                      "default/web " + owner + " ServiceL2Status")
+                  .doesNotContain("0 addresses", "not announced", "no address", "ERROR"));
+    }
+    apiServer.ip("rule del ipproto tcp dport 8558 unreachable");
+  }
+
+  private void powerOff(Cluster cluster, String address) {
+    var victim = cluster.awaitOneAnswerer(address);
+    var down = "the node is down";
+    cluster.lab().powerOff(victim);
+    eventually(
+        () -> {
+          assertThat(herald(cluster, "status", 1))
+              .contains(victim.name() + " down", victim.name() + " " + down)
+              .containsOnlyOnce(down)
+              .doesNotContain("does not answer: the API", "is away", "no speaker allocates");
+          assertThat(herald(cluster, "doctor", 1))
+              .containsOnlyOnce("ERROR")
+              .contains(victim.name() + ": " + down, "power");
+          assertThat(herald(cluster, EXPLAIN, 0)).contains(victim.name() + " no " + down);
+        });
+
+    cluster.lab().powerOn(victim);
+    healthy(cluster);
+  }
+
+  private static void eventually(ThrowingRunnable assertions) {
+    await().atMost(LIMIT).untilAsserted(assertions);
+  }
+
+  /** Runs a command, checks its exit status, and returns its output without the padding. */
+  private String herald(Cluster cluster, String command, int exit)
+      throws IOException, InterruptedException {
+    var line = new ArrayList<>(List.of(Checkout.file("bin/herald").toString()));
+    line.addAll(List.of(command.split(" ")));
+    line.add("--kubeconfig=" + cluster.lab().controlPlane().kubeconfig());
+    var output = folder.resolve("output");
+    var process =
+        new ProcessBuilder(line).redirectErrorStream(true).redirectOutput(output.toFile()).start();
+    try {
+      assertThat(process.waitFor(LIMIT.toSeconds(), TimeUnit.SECONDS))
+          .as("%s ends", command)
+          .isTrue();
+    } finally {
+      process.destroyForcibly();
+    }
+    var text = Files.readString(output);
+    assertThat(process.exitValue()).as("%s:%n%s", command, text).isEqualTo(exit);
+    return text.replaceAll(" +", " ");
+  }
+}
