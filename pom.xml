@@ -6,7 +6,7 @@
 
   <groupId>io.herald</groupId>
   <artifactId>herald</artifactId>
-  <version>0.1.0-SNAPSHOT</version>
+  <version>0.2.0-SNAPSHOT</version>
   <packaging>pom</packaging>
   <name>Herald</name>
   <description>A load balancer for bare-metal Kubernetes</description>
@@ -31,6 +31,9 @@
     <!-- The version that Herald says it is; bin/release gives its own. -->
     <release.version>${project.version}</release.version>
 
+    <!-- The Dockerfile turns the checks off, which CI has run. -->
+    <error-prone.options></error-prone.options>
+
     <!-- Every version of the build stands here and nowhere else. -->
     <scala.binary.version>2.13</scala.binary.version>
     <!-- The newest releases whose Business Source License has reached its change date: see README. -->
@@ -45,6 +48,7 @@
     <cel.version>0.14.0</cel.version>
     <client-java.version>27.0.0</client-java.version>
     <!-- Error Prone 2.43 and later need JDK 21 to run. -->
+    <cyclonedx-plugin.version>2.9.3</cyclonedx-plugin.version>
     <error-prone.version>2.42.0</error-prone.version>
     <!-- 1.29 and later need JDK 21 to run. -->
     <google-java-format.version>1.28.0</google-java-format.version>
@@ -499,7 +503,7 @@
               <arg>-Xlint:all,-processing,-serial,-classfile</arg>
               <arg>-XDcompilePolicy=simple</arg>
               <arg>--should-stop=ifError=FLOW</arg>
-              <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-sources/.*</arg>
+              <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-sources/.* ${error-prone.options}</arg>
             </compilerArgs>
             <annotationProcessorPaths>
               <path>

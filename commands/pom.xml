@@ -6,7 +6,7 @@
   <parent>
     <groupId>io.herald</groupId>
     <artifactId>herald</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>0.2.0-SNAPSHOT</version>
   </parent>
 
   <artifactId>herald-commands</artifactId>
@@ -107,6 +107,25 @@
       </properties>
       <build>
         <plugins>
+          <!-- target/bom.json, from which bin/release makes the image's bill of materials. -->
+          <plugin>
+            <groupId>org.cyclonedx</groupId>
+            <artifactId>cyclonedx-maven-plugin</artifactId>
+            <version>${cyclonedx-plugin.version}</version>
+            <executions>
+              <execution>
+                <goals>
+                  <goal>makeBom</goal>
+                </goals>
+                <configuration>
+                  <projectType>application</projectType>
+                  <outputFormat>json</outputFormat>
+                  <includeProvidedScope>false</includeProvidedScope>
+                  <skipAttach>true</skipAttach>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
           <plugin>
             <artifactId>maven-antrun-plugin</artifactId>
             <executions>
@@ -162,7 +181,7 @@
               </from>
               <to>
                 <!-- As manifests/ calls it; each build has a name of its own besides. -->
-                <image>herald:0.1.0</image>
+                <image>herald:0.2.0</image>
                 <tags>
                   <tag>${release.version}</tag>
                 </tags>

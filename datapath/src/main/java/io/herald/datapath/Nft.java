@@ -25,6 +25,10 @@ public final class Nft {
 
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
   private static final int MAX_MESSAGE = 300;
+
+  /** The exit status after a segmentation fault: 128 plus the number of SIGSEGV. */
+  private static final int CRASHED = 139;
+
   private static final Pattern TABLE =
       Pattern.compile("(?m)^table (\\w+ " + Schema.TABLE_PREFIX + "\\d+) \\{$");
   private static final Pattern MAC = Pattern.compile("(?:\\p{XDigit}{2}:){5}\\p{XDigit}{2}");
@@ -115,7 +119,12 @@ public final class Nft {
   }
 
   /** The first error, and the line of the script that caused it. */
-  private static String message(int status, String output) {
+  static String message(int status, String output) {
+    if (status == CRASHED) {
+      return "nft ended with status 139 (a crash), most likely because the node's ruleset has sets"
+          + " that a newer nft wrote, as on Debian 13 and Fedora 42; replace the named sets"
+          + " and maps in \"nft list ruleset\" with anonymous ones, or do not spread on this node";
+    }
     String first =
         output
             .lines()

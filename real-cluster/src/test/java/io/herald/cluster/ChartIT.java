@@ -5,11 +5,14 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.herald.lab.Checkout;
 import io.herald.lab.Kubectl;
+import io.herald.lab.apiserver.Json;
 import io.herald.lab.probe.ProbeSpec;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Herald from the folder of a release alone, by Helm and without. Among the last, as speakers that
@@ -20,7 +23,6 @@ import org.junit.jupiter.api.Test;
 class ChartIT {
   private static final Path FRR = Checkout.file("cluster-bootstrap/target/herald-frr-image.tar");
   private static final Path RELEASE = Checkout.file("real-cluster/target/release");
-  private static final String IMAGE = "registry.invalid/team/herald:9.8.7";
 
   private final TestCluster herald;
 
@@ -29,34 +31,31 @@ class ChartIT {
   }
 
   @Test
-  void release_installedUpgradedAndRemovedByHelm_losesNoRequestAndKeepsThePools()
-      throws IOException {
+  void release_installedUpgradedAndRemovedByHelm_losesNoRequestAndKeepsThePools(
+      @TempDir Path folder) throws IOException {
     var helm = Chart.helm(herald.cluster().controlPlane().kubeconfig());
     assumeTrue(helm.isPresent(), Chart.MISSING);
     assumeTrue(Files.exists(FRR), "run bin/image frr first");
-    Chart.script(
-            "release",
-            "9.8.7",
-            "--built",
-            "--registry",
-            "registry.invalid/team",
-            "--to",
-            RELEASE.toString())
-        .orThrow("bin/release");
-    commandsOfTheRelease_needNoJava();
-    herald.cluster().load(RELEASE.resolve("herald-image.tar"));
+    assumeTrue(Files.exists(LoopbackRegistry.PROGRAM), "install docker-registry first");
+    String image;
+    try (var registry = new LoopbackRegistry(folder)) {
+      image = pushAndPull(registry.host() + "/team", helm.get(), folder);
+    }
+    commandsOfTheRelease_run(folder);
+    billOfMaterials_listsJarsAndDebianPackages();
+    herald.cluster().load(folder.resolve("pulled.tar"));
     herald.pool("192.168.1.210-192.168.1.219");
     herald.web("web", 2);
     var address = herald.awaitAddress("web");
 
-    var chart = RELEASE.resolve("herald-9.8.7.tgz").toString();
+    var chart = folder.resolve("herald-9.8.7.tgz").toString();
     // What kustomize has installed becomes Helm's.
     var notes =
         helm(
             helm.get(),
             "install herald " + chart + " --take-ownership --set controller.logLevel=info");
     assertThat(notes).contains("Without effect").contains("controller.logLevel");
-    assertThat(speaker("{.spec.template.spec.containers[0].image}")).isEqualTo(IMAGE);
+    assertThat(speaker("{.spec.template.spec.containers[0].image}")).isEqualTo(image);
     assertThat(herald.awaitPage(address)).startsWith("web-");
 
     // Every speaker begins anew, one after the other, while a client goes on.
@@ -82,23 +81,69 @@ class ChartIT {
     // The same manifests without Helm; that the speakers start by them was seen above.
     assertThat(herald.kubectl("apply --dry-run=server -f " + RELEASE.resolve("herald.yaml")))
         .contains("daemonset.apps/speaker created");
-    assertThat(Files.readString(RELEASE.resolve("herald.yaml"))).contains("image: " + IMAGE);
+    assertThat(Files.readString(RELEASE.resolve("herald.yaml"))).contains("image: " + image);
     assertThat(herald.addresses("web")).containsExactly(address);
   }
 
-  private void commandsOfTheRelease_needNoJava() {
-    var unpacked =
-        Chart.run(
-            "sh", "-c", "tar -C %1$s -xf %1$s/kubectl-herald-linux-*.tar.gz".formatted(RELEASE));
-    assertThat(unpacked.succeeded()).as(unpacked.output()).isTrue();
-    var checked =
-        Chart.run(
-            "env",
-            "-i",
-            "KUBECONFIG=" + herald.cluster().controlPlane().kubeconfig(),
-            RELEASE.resolve("kubectl-herald/kubectl-herald").toString(),
-            "status");
-    assertThat(checked.output()).contains("speakers in namespace herald-system");
+  /**
+   * Pushes a release, and pulls its image and its chart into the folder, since the nodes do not
+   * reach this machine's loopback interface.
+   *
+   * @return the image's name
+   */
+  private static String pushAndPull(String registry, Kubectl helm, Path folder) {
+    var release =
+        "v9.8.7 --built --push --insecure --registry %s --to %s".formatted(registry, RELEASE);
+    Chart.script("release", release.split(" ")).orThrow("bin/release");
+    var image = registry + "/herald:9.8.7";
+    for (var name : List.of(image, registry + "/herald-frr:9.8.7")) {
+      var index = Chart.run("skopeo", "inspect", "--raw", "--tls-verify=false", "docker://" + name);
+      assertThat(Json.read(index.orThrow("skopeo inspect")).findValues("platform")).isNotEmpty();
+    }
+    var archive = "docker-archive:%s:%s".formatted(folder.resolve("pulled.tar"), image);
+    Chart.run("skopeo", "copy", "--src-tls-verify=false", "docker://" + image, archive)
+        .orThrow("skopeo copy");
+    var pull =
+        "pull oci://%s/charts/herald --version 9.8.7 --plain-http -d %s"
+            .formatted(registry, folder);
+    helm.run("", pull.split(" ")).orThrow("helm pull");
+    return image;
+  }
+
+  private void commandsOfTheRelease_run(Path folder) {
+    var kubeconfig = "KUBECONFIG=" + herald.cluster().controlPlane().kubeconfig();
+    var plugin = folder.resolve("kubectl-herald/kubectl-herald").toString();
+    var unpack = "tar -C %s -xf %s/kubectl-herald".formatted(folder, RELEASE);
+
+    Chart.run("sh", "-c", unpack + ".tar.gz").orThrow("tar");
+    assertThat(
+            Chart.run(
+                    "env",
+                    "-i",
+                    "JAVA_HOME=" + System.getProperty("java.home"),
+                    kubeconfig,
+                    plugin,
+                    "status")
+                .output())
+        .contains("speakers in namespace herald-system");
+
+    Chart.run("sh", "-c", unpack + "-linux-$(dpkg --print-architecture).tar.gz").orThrow("tar");
+    assertThat(
+            Chart.run("env", "-i", "JAVA_HOME=/nonexistent", kubeconfig, plugin, "status").output())
+        .contains("speakers in namespace herald-system");
+  }
+
+  private static void billOfMaterials_listsJarsAndDebianPackages() throws IOException {
+    assertThat(
+            Json.read(Files.readString(RELEASE.resolve("herald.cdx.json")))
+                .findValuesAsText("purl"))
+        .anyMatch(purl -> purl.startsWith("pkg:maven/com.typesafe.akka/akka-actor_2.13@2.8.5"))
+        .anyMatch(purl -> purl.startsWith("pkg:deb/debian/libpcap0.8@"))
+        .noneMatch(purl -> purl.contains("SNAPSHOT") || purl.contains("junit"));
+    assertThat(
+            Json.read(Files.readString(RELEASE.resolve("herald-frr.cdx.json")))
+                .findValuesAsText("name"))
+        .contains("frr");
   }
 
   private String speaker(String path) {

@@ -16,6 +16,8 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * {@code bin/load} and {@code bin/install} on an API server without nodes. The programs that would
@@ -32,18 +34,44 @@ class InstallIT {
   private static final String COPY =
       """
       mkdir -p copy/target copy/cluster-bootstrap/target && cd copy
-      cp -rL ../bin ../manifests . && ln -s ../commands .
+      cp -rL ../bin ../manifests ../commands/../pom.xml . && ln -s ../commands .
       cp -r '%s' target/
       sed -i 's/image: herald:.*/image: herald:1.2.3/' target/manifests/base/daemonset.yaml
       echo '{"architecture":"amd64"}' >config.json
       for image in herald herald-frr; do
-        echo '[{"RepoTags":["'$image':0.1.0"]}]' >manifest.json
+        echo '[{"RepoTags":["'$image':0.2.0"]}]' >manifest.json
         tar -cf cluster-bootstrap/target/$image-image.tar config.json manifest.json
       done
+      echo '{"architecture":"arm64"}' >config.json
+      echo '[{"RepoTags":["herald:1.2.3","for-arm64"]}]' >manifest.json
+      tar -cf arm64.tar config.json manifest.json
       cd ../programs
       echo 'echo "${0##*/} $*"' | tee skopeo >kind
-      echo 'echo "ssh $1"; shift; sh -c "$*"' >ssh
-      echo 'echo "k3s $*"; tar -xO manifest.json' >k3s
+      echo 'echo "${0##*/} $*"; case $* in *import* | load) tar -xO manifest.json ;; esac' |
+        tee k3s k0s microk8s podman >ctr
+      cat >ssh <<'END'
+      host=$1; shift
+      [ "$1" != uname ] || { [ $host = pi ] && echo aarch64 || echo x86_64; exit; }
+      echo "ssh $host"
+      exec unshare --mount node "$host" "$*"
+      END
+      cat >node <<'END'
+      mount -t tmpfs none /run && mount -t tmpfs none /var
+      listen() { mkdir -p "${1%%/*}"; perl -MIO::Socket::UNIX -e 'IO::Socket::UNIX->new(Local => $ARGV[0])' "$1"; }
+      # Docker's containerd is on every node.
+      listen /run/containerd/containerd.sock
+      case $1 in
+        k3s | rke2) listen /run/k3s/containerd/containerd.sock ;;
+        k0s) listen /run/k0s/containerd.sock ;;
+        microk8s) listen /var/snap/microk8s/common/run/containerd.sock ;;
+        crio) listen /run/crio/crio.sock ;;
+      esac
+      if [ "$1" = rke2 ]; then
+        mkdir -p /var/lib/rancher/rke2/bin && cp "${0%%/*}/ctr" /var/lib/rancher/rke2/bin/
+        PATH=/usr/bin:/bin
+      fi
+      exec sh -c "$2"
+      END
       sed -i '1i #!/bin/sh' * && chmod +x *
       """;
 
@@ -120,15 +148,47 @@ class InstallIT {
   @Test
   @Order(1)
   void load_inEachWay_givesTheImageANameWithAHost() {
-    assertThat(succeed("bin/load --built --ssh one,root@two"))
-        .containsSubsequence("ssh one", "k3s ctr -n k8s.io images import -", "ssh root@two")
-        .contains("[\"localhost/herald:1.2.3\",\"herald:0.1.0\"]");
+    assertThat(succeed("bin/load --built --ssh k3s,root@two"))
+        .containsSubsequence("ssh k3s", "k3s ctr -n k8s.io images import -", "ssh root@two")
+        .contains("[\"localhost/herald:1.2.3\",\"herald:0.2.0\"]");
     assertThat(succeed("bin/load --built --kind test"))
         .contains("kind load image-archive --name test ");
     assertThat(succeed("bin/load --built --registry registry.invalid:5000/team/ --insecure"))
         .contains("--dest-tls-verify=false", " docker://registry.invalid:5000/team/herald:1.2.3");
     assertThat(fail(64, "bin/load --built --registry team")).contains("--registry must be a host");
     assertThat(fail(64, "bin/load")).contains("give --registry");
+  }
+
+  @ParameterizedTest
+  @Order(0)
+  @CsvSource({
+    "k3s, k3s ctr",
+    "rke2, ctr --address /run/k3s/containerd/containerd.sock",
+    "k0s, k0s ctr",
+    "microk8s, microk8s ctr",
+    "kubeadm, ctr"
+  })
+  void load_bySsh_usesTheKubeletsContainerd_andPinsTheImage(String host, String ctr) {
+    assertThat(succeed("bin/load --built --ssh " + host).lines())
+        .contains(
+            ctr + " -n k8s.io images import -",
+            ctr + " -n k8s.io images label localhost/herald:1.2.3 io.cri-containerd.pinned=pinned");
+  }
+
+  @Test
+  @Order(0)
+  void load_bySsh_givesEachHostItsArchitecture() {
+    assertThat(fail(66, "bin/load --built --ssh pi")).contains("has not been built for arm64");
+
+    var second = "copy/cluster-bootstrap/target/herald-image-arm64.tar";
+    terminal.run("cp copy/arm64.tar " + second).orThrow("cp");
+    try {
+      assertThat(succeed("bin/load --built --ssh crio,pi"))
+          .containsSubsequence("ssh crio", "podman load", "ssh pi", "for-arm64")
+          .containsOnlyOnce("for-arm64");
+    } finally {
+      terminal.run("rm " + second).orThrow("rm");
+    }
   }
 
   @Test
@@ -209,8 +269,23 @@ class InstallIT {
 
     assertThat(fail(1, "bin/install"))
         .contains("herald-system/speaker was installed in another way");
-    assertThat(kubectl(IMAGES)).isEqualTo("herald:0.1.0");
+    assertThat(kubectl(IMAGES)).isEqualTo("herald:0.2.0");
     succeed("bin/install --force");
     assertThat(kubectl(IMAGES)).isEqualTo("registry.invalid/herald:1.2.3");
+  }
+
+  @Test
+  @Order(6)
+  void install_withAnImage_needsNoBuild() {
+    terminal.run("rm -r copy/target copy/cluster-bootstrap").orThrow("rm");
+    assertThat(fail(66, "bin/install")).contains("run bin/load first, or give --image");
+    assertThat(fail(64, "bin/install --image registry.invalid:5000/herald")).contains("with a tag");
+
+    succeed("bin/install --bgp --image registry.invalid:5000/team/herald:4.5.6");
+
+    assertThat(kubectl(IMAGES).split(" "))
+        .containsOnly(
+            "registry.invalid:5000/team/herald:4.5.6",
+            "registry.invalid:5000/team/herald-frr:4.5.6");
   }
 }

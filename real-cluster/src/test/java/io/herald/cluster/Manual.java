@@ -8,18 +8,20 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** The commands that a page of the manual has its readers type. */
+/** The commands that a page of the manual has its readers type, and the objects that they apply. */
 final class Manual {
-  private static final Path MIGRATION =
-      Path.of("manifests", "overlays", "metallb-system", "MIGRATION.md");
+  static final String README = "README.md";
+
+  static final Path MIGRATION = Path.of("manifests", "overlays", "metallb-system", "MIGRATION.md");
 
   /** What stands indented and begins otherwise is a configuration, a picture or an answer. */
   private static final Pattern COMMAND =
-      Pattern.compile(" {4,}(\\$ )?((?:kubectl|helm|kind|curl|ip|ln|bin/\\w+)\\b.*)");
+      Pattern.compile(" {4,}(\\$ )?((?:kubectl|helm|kind|curl|ip|ln|export|bin/\\w+)\\b.*)");
 
   private static final Pattern VARIABLE = Pattern.compile(" {4,}([A-Z]+=\\S+)");
 
@@ -47,21 +49,33 @@ final class Manual {
     }
   }
 
-  /** Every page of it. */
+  /** Every page: the README, those in its table in that order, and then the rest. */
   static List<Manual> pages() {
     try (var root = Files.list(Checkout.file("."));
         var docs = Files.list(Checkout.file("docs"))) {
+      var readme = Files.readString(Checkout.file(README));
+      var table = readme.substring(readme.indexOf("## Documentation"));
       return Stream.concat(
               Stream.concat(root, docs)
                   .filter(file -> file.toString().endsWith(".md"))
                   .map(file -> Checkout.file(".").relativize(file)),
               Stream.of(MIGRATION))
+          .map(Path::toString)
           .sorted()
-          .map(page -> new Manual(page.toString()))
+          .sorted(Comparator.comparingInt(page -> position(page, table)))
+          .map(Manual::new)
           .toList();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
+  }
+
+  private static int position(String page, String table) {
+    if (page.equals(README)) {
+      return -1;
+    }
+    int link = table.indexOf("(" + page + ")");
+    return link < 0 ? table.length() : link;
   }
 
   private void read(List<String> lines) {
@@ -71,7 +85,12 @@ final class Manual {
       var line = lines.get(i);
       var variable = VARIABLE.matcher(line);
       var command = COMMAND.matcher(line);
-      if (line.matches("#+ .*|\\d+\\. .*")) {
+      if (line.equals("```yaml") && lines.get(i + 1).startsWith("apiVersion:")) {
+        int end = i + lines.subList(i, lines.size()).indexOf("```");
+        var objects = String.join("\n", lines.subList(i + 1, end));
+        commands.add(new Command(section, "kubectl apply -f - <<'END'\n" + objects + "\nEND", ""));
+        i = end;
+      } else if (line.matches("#+ .*|\\d+\\. .*")) {
         section = line;
       } else if (line.matches("\\S.*") && !section.startsWith("#")) {
         section = ""; // What belongs to a step is indented.

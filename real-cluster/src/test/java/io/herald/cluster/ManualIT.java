@@ -3,103 +3,193 @@ package io.herald.cluster;
 import static java.util.Map.entry;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.herald.lab.Checkout;
+import io.herald.lab.cli.ControlServer;
 import io.herald.lab.network.ProgramResult;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeSet;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Types every command of the manual, page after page, but for those that are run elsewhere. A new
- * one is tried here by itself.
+ * Installs Herald as the README says, and then types the manual's commands in the README's order,
+ * except those that run elsewhere. No example may change the reader's pool or undo the
+ * installation.
  */
-@OnCluster(nodes = 2)
+@OnCluster(installed = false, nodes = 2)
 class ManualIT {
+  private static final String README_RANGE = "192.168.1.210-192.168.1.220";
+  private static final String README_REGISTRY = "--registry registry.example/team";
+
+  /** The reader's range, which no sample has. */
+  private static final String RANGE = "192.168.7.10-192.168.7.20";
+
+  private static final Path FRR = Checkout.file("cluster-bootstrap/target/herald-frr-image.tar");
+
+  /** Sections that replace or remove the README's installation, and the test that runs each. */
+  private static final Map<String, String> OTHER_WAYS =
+      Map.of(
+          "README.md ### Remove it", "UninstallIT",
+          "docs/install.md ## With kubectl", "TestCluster",
+          "docs/upgrade.md ### From Helm to kubectl", "OlderKubernetesIT",
+          "docs/upgrade.md ### Keeping the pools", "UninstallIT and MigrationIT",
+          "docs/upgrade.md ### Deleting the pools too", "UninstallIT");
+
   /** By what a command begins with: the test that runs it, or why none does. */
   private static final Map<String, String> ELSEWHERE =
       Map.ofEntries(
           entry("bin/demo", "LabDeathIT"),
           entry("bin/lab", "LabDeathIT"),
           entry("bin/test", "runs this one"),
-          entry("bin/image", "bin/test; for the other architecture by hand: it takes four minutes"),
           entry("bin/cluster", "ToolsIT"),
           entry("bin/bench", "ToolsIT"),
           entry("bin/release", "ChartIT"),
           entry("helm ", "ChartIT"),
-          entry("bin/load", "InstallIT"),
-          entry("bin/install", "InstallIT, and UninstallIT with nodes"),
-          entry("kubectl apply -k target/manifests/base", "TestCluster"),
-          entry("kubectl apply -k manifests/keep-pools", "TestCluster"),
-          entry("kubectl apply -k target/manifests/overlays/bgp", "RoutedServicesIT"),
-          entry("kubectl -n herald-system delete secret -l owner=helm", "OlderKubernetesIT"),
-          entry("kubectl apply -f manifests/samples/bgp", "RoutedServicesIT"),
-          entry("kubectl apply -f manifests/samples/article", "ServicesIT"),
-          entry("kubectl describe service nginx", "ServicesIT"),
           entry("curl -H", "SecurityIT, on the client"),
-          entry("curl http://192.168.1.210", "ServicesIT, on the client"),
+          entry("curl http://192.168.1.210", "this test asks for the page itself, on the client"),
           entry("ip neighbour ", "ServicesIT asks for the same, on the client"),
-          entry("kubectl herald", "OperatorIT"),
+          entry("kubectl herald", "OperatorIT, but for the README's"),
           entry("ln ", "OperatorIT"),
           entry("kubectl -n herald-system create rolebinding", "OperatorIT"),
-          entry("kubectl create clusterrolebinding", "OperatorIT"),
-          entry("kubectl delete --ignore-not-found", "UninstallIT"),
-          entry("kubectl delete ipaddresspools", "UninstallIT"),
-          entry("kubectl get ipaddresspools", "UninstallIT"),
-          entry("NAMESPACE=metallb-system", "MigrationIT"),
-          entry("kubectl -n metallb-system", "MigrationIT"),
-          entry("kubectl delete validatingwebhookconfiguration", "MigrationIT"),
-          entry("kubectl delete clusterrole", "MigrationIT"),
-          entry("kubectl apply -k manifests/overlays/metallb-system", "MigrationIT"),
-          entry("kubectl apply -k manifests/dead-endpoints/right-in-metallb", "MigrationIT"),
-          entry("bin/herald", "MigrationIT, and that of the lab"),
-          entry("kubectl apply -f resources.yaml", "MigrationIT of the lab"));
+          entry("kubectl create clusterrolebinding", "OperatorIT"));
 
   /** What has to follow before the next command, by what the one before begins with. */
   private static final Map<String, String> AFTERWARDS =
       Map.of(
-          "kubectl -n herald-system create configmap",
-          "kubectl -n herald-system delete configmap herald-settings",
           "kubectl -n herald-system delete secret",
           // A speaker that begins anew has the others look for the Secret before their turn.
           "kubectl -n herald-system delete pods -l app.kubernetes.io/name=herald"
               + " --field-selector=spec.nodeName=k8s-node --wait=false;"
               + " timeout 90 sh -c 'until kubectl -n herald-system get secret herald-speakers;"
-              + " do sleep 1; done'",
-          "kubectl -n herald-system delete pods",
-          "kubectl -n herald-system rollout status daemonset/speaker --timeout=240s");
+              + " do sleep 1; done'");
 
   private final TestCluster herald;
+
+  private Terminal terminal;
+
+  /** What the reader has exported in this shell. */
+  private String exports = "";
 
   ManualIT(TestCluster herald) {
     this.herald = herald;
   }
 
   @Test
-  void everyCommand_works(@TempDir Path folder) {
-    var terminal = new Terminal(herald.cluster(), folder);
-    herald.pool("192.168.1.210-192.168.1.219");
-    herald.web("web", 2);
-    var address = herald.awaitAddress("web");
+  void everyPage_inOrder_worksAndKeepsTheInstallation(@TempDir Path folder) throws Exception {
+    var cluster = herald.cluster();
+    terminal = Terminal.inCopy(cluster, folder);
+    removeHerald();
 
-    var elsewhere = new TreeSet<>(ELSEWHERE.keySet());
-    for (var page : Manual.pages()) {
-      for (var command : page.commands()) {
-        var known = ELSEWHERE.keySet().stream().filter(command.text()::startsWith).toList();
-        elsewhere.removeAll(known);
-        if (known.isEmpty()) {
-          type(terminal, page, command.text());
+    var unused = new TreeSet<>(ELSEWHERE.keySet());
+    unused.addAll(OTHER_WAYS.keySet());
+    var installed = Optional.<Installation>empty();
+    // bin/load sends its images to this server.
+    try (var orders = ControlServer.start(cluster.folder(), new ClusterOrders(cluster))) {
+      for (var page : Manual.pages()) {
+        for (var command : page.commands()) {
+          var reasons = reasonsToSkip(page, command);
+          unused.removeAll(reasons);
+          if (reasons.isEmpty()) {
+            type(page, command.text());
+            if (installed.isPresent()) {
+              assertThat(installation())
+                  .as("after %s: %s", page, command.text())
+                  .isEqualTo(installed.get());
+            } else if (command.text().startsWith("bin/install")) {
+              installed = Optional.of(serveFirstService());
+            }
+          }
         }
       }
     }
-    assertThat(elsewhere).as("commands that are in no page any more").isEmpty();
+    assertThat(unused).as("commands and sections that are in no page any more").isEmpty();
     herald.awaitSpeakers();
-    assertThat(herald.awaitPage(address)).startsWith("web-");
+    assertThat(installed).contains(installation());
+    assertThat(herald.awaitPage(herald.awaitAddress("web"))).startsWith("web-");
+    assertThat(herald.awaitPage(herald.awaitAddress("nginx"), 8080)).startsWith("nginx-");
+    herald.awaitEvents("nginx", "IPAllocated", "nodeAssigned");
+    assertThat(herald.addresses("routed")).containsExactly("10.99.0.1");
+    terminal.run("bin/install --check").orThrow("the check before the next upgrade");
   }
 
-  private void type(Terminal terminal, Manual page, String command) {
-    var result = command.startsWith("curl ") ? onNode(command) : terminal.run(command);
-    result.orThrow(page + ": " + command);
+  /** What the examples must leave alone. */
+  private record Installation(String image, String pool, List<String> firstService) {}
+
+  private Installation installation() {
+    var api = herald.api();
+    var speaker = api.get("/apis/apps/v1/namespaces/herald-system/daemonsets/speaker");
+    var pool = api.get("/apis/metallb.io/v1beta1/namespaces/herald-system/ipaddresspools/default");
+    return new Installation(
+        speaker.orElseThrow().at("/spec/template/spec/containers/0/image").asText(),
+        pool.orElseThrow().path("spec").toString(),
+        herald.addresses("web"));
+  }
+
+  private Installation serveFirstService() {
+    herald.web("web", 2);
+    assertThat(herald.awaitAddress("web")).isEqualTo("192.168.7.10");
+    var installation = installation();
+    assertThat(installation.image()).as("a name that no manifest has").startsWith("localhost/");
+    return installation;
+  }
+
+  /** The README starts from a cluster without Herald. */
+  private void removeHerald() {
+    new Manual(Manual.README).kubectl("Remove it").forEach(herald::kubectl);
+    TestCluster.poll(
+        "the speakers' pods to end",
+        () ->
+            Optional.of(herald.api().list("/api/v1/namespaces/herald-system/pods"))
+                .filter(List::isEmpty));
+  }
+
+  /** The next class deletes only Services, workloads, pools and L2Advertisements. */
+  @AfterEach
+  void removeTheExamples() {
+    herald.clean();
+    herald.kubectl(
+        "-n herald-system delete bgppeers,bgpadvertisements,bfdprofiles,communities --all");
+    herald.kubectl(
+        "-n herald-system delete configmap bgpextras herald-settings --ignore-not-found");
+  }
+
+  private static List<String> reasonsToSkip(Manual page, Manual.Command command) {
+    var section = page + " " + command.section();
+    var text = command.text();
+    if (OTHER_WAYS.containsKey(section)) {
+      return List.of(section);
+    } else if (page.toString().equals(Manual.MIGRATION.toString())) {
+      return List.of("MigrationIT, and that of the lab");
+    } else if (text.contains(" --bgp") && !Files.exists(FRR)) {
+      return List.of("run bin/image frr first");
+    } else if (section.startsWith(Manual.README) && text.startsWith("kubectl herald")) {
+      return List.of();
+    }
+    return ELSEWHERE.keySet().stream().filter(text::startsWith).toList();
+  }
+
+  private void type(Manual page, String written) {
+    var command =
+        written.startsWith("bin/")
+            ? written
+                .replace(README_RANGE, RANGE)
+                .replace(README_REGISTRY, "--built --cluster " + herald.cluster().id())
+            : written;
+    var result = command.startsWith("curl ") ? onNode(command) : terminal.run(exports + command);
+    if (command.startsWith("kubectl herald status")) {
+      // It exits with 1 while a speaker has a passing problem.
+      assertThat(result.output()).contains("speakers in namespace herald-system");
+    } else {
+      result.orThrow(page + ": " + command);
+    }
+    if (command.startsWith("export ")) {
+      exports += command + "\n";
+    }
     AFTERWARDS.forEach(
         (begin, next) -> {
           if (command.startsWith(begin)) {

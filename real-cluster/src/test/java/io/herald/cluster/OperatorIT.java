@@ -142,13 +142,19 @@ class OperatorIT {
           .contains("is announced at " + WEB);
       var doctor = operator("doctor", alice);
       assertThat(doctor.exit()).as(doctor.output()).isLessThan(2);
-      assertThat(doctor.output()).doesNotContain("not checked", "403");
+      assertThat(doctor.output())
+          .containsOnlyOnce("not checked")
+          .contains("not checked: whether another load balancer runs")
+          .doesNotContain("403");
       assertThat(operator("token", alice).output()).isEqualTo(operator("token").output());
       assertLivePageWorks(alice);
 
       assertThat(operator("drain k8s-node", alice).exit()).isEqualTo(2);
-      var key = "--as=alice -n herald-system get secret herald-speakers";
-      assertThat(herald.cluster().kubectl(key.split(" ")).output()).contains("Forbidden");
+      for (var hidden :
+          List.of("-n herald-system secret herald-speakers", "pods", "deployments", "daemonsets")) {
+        var command = "--as=alice get " + hidden;
+        assertThat(herald.cluster().kubectl(command.split(" ")).output()).contains("Forbidden");
+      }
     } finally {
       herald.kubectl("-n herald-system delete rolebinding,clusterrolebinding herald-viewer");
     }

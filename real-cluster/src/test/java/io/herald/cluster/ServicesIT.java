@@ -9,22 +9,13 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** What users do with Services and pools, from the walk-through on. */
+/** What users do with Services and pools. */
 @OnCluster
 class ServicesIT {
   private final TestCluster herald;
 
   ServicesIT(TestCluster herald) {
     this.herald = herald;
-  }
-
-  @Test
-  void example_ofThePage_endsWithAPage() {
-    new Manual("docs/services.md").kubectl("An example").forEach(herald::kubectl);
-
-    assertThat(herald.awaitAddress("nginx")).isEqualTo("192.168.1.210");
-    assertThat(herald.awaitPage("192.168.1.210", 8080)).startsWith("nginx-");
-    herald.awaitEvents("nginx", "IPAllocated", "nodeAssigned");
   }
 
   @Test

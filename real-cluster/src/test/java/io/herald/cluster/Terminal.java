@@ -10,9 +10,12 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 
 /** Where somebody types what the manual says: in a checkout, with access to the cluster. */
 final class Terminal {
+  private static final int LIMIT_MINUTES = 10;
+
   private final RealCluster cluster;
   private final Path folder;
   private final Path programs;
@@ -34,6 +37,23 @@ final class Terminal {
     }
   }
 
+  /**
+   * As the constructor, but with its own {@code bin} and {@code target}: {@code bin/load} writes
+   * into {@code target}, which other tests read at the same time.
+   */
+  static Terminal inCopy(RealCluster cluster, Path folder) {
+    var terminal = new Terminal(cluster, folder);
+    var copy =
+        """
+        set -e
+        rm bin && cp -a '%1$s/bin' .
+        mkdir target && cp -r '%1$s/target/manifests' target/
+        for part in '%1$s'/*; do [ -e "${part##*/}" ] || ln -s "$part" .; done
+        """;
+    terminal.run(copy.formatted(Checkout.file(".").toAbsolutePath())).orThrow("copying bin");
+    return terminal;
+  }
+
   /** A folder of the search path, for plugins of kubectl. */
   Path programs() {
     return programs;
@@ -51,10 +71,18 @@ final class Terminal {
             programs + File.pathSeparator + Programs.folder(),
             (own, ours) -> ours + File.pathSeparator + own);
     try {
-      var process = shell.start();
+      var output = Files.createTempFile(folder, ".output", "");
+      var process = shell.redirectOutput(output.toFile()).start();
       process.getOutputStream().close();
-      var output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-      return new ProgramResult(process.waitFor(), output);
+      var ended = process.waitFor(LIMIT_MINUTES, TimeUnit.MINUTES);
+      var text = new String(Files.readAllBytes(output), StandardCharsets.UTF_8);
+      Files.delete(output);
+      if (!ended) {
+        process.descendants().forEach(ProcessHandle::destroyForcibly);
+        process.destroyForcibly();
+        throw new LabException("this did not end: " + line + "\n" + text);
+      }
+      return new ProgramResult(process.exitValue(), text);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     } catch (InterruptedException e) {

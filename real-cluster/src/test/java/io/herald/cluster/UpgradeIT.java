@@ -3,6 +3,10 @@ package io.herald.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.herald.cluster.spread.OpenConnections;
+import io.herald.cluster.spread.Target;
+import io.herald.cluster.spread.Target.Policy;
+import io.herald.cluster.spread.Workload;
 import io.herald.lab.Checkout;
 import io.herald.lab.probe.ProbeSpec;
 import java.io.IOException;
@@ -11,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
@@ -21,16 +26,27 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Upgrades from the last release to this version and rolls back, each with its own manifests. Both
- * versions run side by side during a rollout. This class runs first, on a cluster that has never
- * had a later version.
+ * versions run side by side during a rollout, while an ordinary and a spread Service have clients.
+ * This class runs first, on a cluster that has never had a later version.
  */
 @OnCluster(installed = false)
 @OnlyInAll
 class UpgradeIT {
-  /** The commit of version 0.0.3. */
-  private static final String RELEASE = "97b6f8d2";
+  /** The commit of version 0.1.0. */
+  private static final String RELEASE = "91a824d9";
+
+  private static final List<Target> SPREAD =
+      Target.ON_LAN.stream()
+          .filter(target -> target.spread() && target.policy() == Policy.Local)
+          .toList();
 
   private static final int SERVICES = 30;
+
+  /** The directories with the speakers' manifests, and with the admission policy. */
+  private record Manifests(Path speakers, Path policy) {}
+
+  private static final Manifests THIS_VERSION =
+      new Manifests(Checkout.file("target/manifests"), Checkout.file("manifests"));
 
   private final TestCluster herald;
 
@@ -41,9 +57,13 @@ class UpgradeIT {
   /** Whatever came of it, the next class begins with speakers of this version alone. */
   @AfterEach
   void removeSpeakers() {
-    herald.cluster().realisticNetwork().enable();
     herald.kubectl("-n herald-system delete daemonset speaker --cascade=foreground");
     herald.kubectl("-n herald-system delete secret herald-speakers --ignore-not-found");
+    TestCluster.poll(
+        "the rules for spreading to be removed",
+        () ->
+            Optional.of(herald.cluster().nodes())
+                .filter(nodes -> nodes.stream().noneMatch(Workload::hasRules)));
   }
 
   private static Path earlierImage() throws IOException, InterruptedException {
@@ -51,65 +71,77 @@ class UpgradeIT {
         new ProcessBuilder("git", "cat-file", "-e", RELEASE)
             .directory(Checkout.file(".").toFile())
             .start();
-    assumeTrue(known.waitFor() == 0, "the checkout does not reach back to " + RELEASE);
+    assertThat(known.waitFor(1, TimeUnit.MINUTES)).isTrue();
+    assumeTrue(known.exitValue() == 0, "the checkout does not reach back to " + RELEASE);
     var build =
         new ProcessBuilder(Checkout.file("real-cluster/earlier-image").toString(), RELEASE)
             .redirectError(ProcessBuilder.Redirect.INHERIT)
             .start();
-    var file = new String(build.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
-    assertThat(build.waitFor()).isZero();
-    return Path.of(file);
+    assertThat(build.waitFor(20, TimeUnit.MINUTES)).as("earlier-image has ended").isTrue();
+    assertThat(build.exitValue()).isZero();
+    return Path.of(
+        new String(build.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip());
   }
 
   @Test
   void rollingUpgrade_andBack_movesNoServiceToAnotherAddressAndLosesNoRequest(@TempDir Path folder)
       throws Exception {
     herald.cluster().load(earlierImage());
-    // The release takes a shared or floating address for a node's own.
-    herald.cluster().realisticNetwork().disable();
     var release = releaseManifests(folder);
     use(release);
-    herald.pool("192.168.1.200-192.168.1.249");
+    var workload = new Workload(herald.cluster(), herald.api());
+    workload.create(SPREAD);
+    // The others must not take the addresses that it asks for.
+    var spreadAddress = herald.awaitAddresses("local-spread", 2).get(0);
     herald.apply(
         IntStream.range(0, SERVICES)
-            .mapToObj(i -> TestCluster.balanced("s" + i, "web"))
+            .mapToObj(i -> TestCluster.balanced("s" + i, "server"))
             .collect(Collectors.joining("---\n")));
-    herald.web("web", 3);
+    herald.service("web", "server");
+    workload.awaitHealthy(SPREAD);
     var address = herald.awaitAddress("web");
     herald.awaitPage(address);
     herald.awaitStandbys(address);
     var before = addresses();
 
-    for (var manifests : List.of(TestCluster.BASE, release)) {
-      var probe =
-          herald.cluster().client().start(ProbeSpec.tcp(address, 80).every(20).timeout(3000));
-      long begun = System.nanoTime();
-      use(manifests);
-      // A Service that comes when all speakers are new ones.
-      herald.service("later", "web");
-      var later = herald.awaitAddress("later");
-      herald.awaitAnnouncer(later);
-      var result = probe.stop();
-      assertThat(result.answered()).as(manifests).isPositive();
-      // The other speakers answer for the one that is being replaced.
-      var answers = herald.cluster().client().answers(address, begun);
-      assertThat(answers.moves()).as("to %s: %s", manifests, answers).isZero();
-      assertThat(result.lost()).as("to %s: %s", manifests, result).isZero();
+    for (var manifests : List.of(THIS_VERSION, release)) {
+      try (var connections = OpenConnections.open(herald.cluster().clientHost(), SPREAD, 15)) {
+        var client = herald.cluster().client();
+        var probe = client.start(ProbeSpec.tcp(address, 80).every(20).timeout(3000));
+        var spreadProbe = client.start(ProbeSpec.tcp(spreadAddress, 80).every(50).timeout(3000));
+        long begun = System.nanoTime();
+        use(manifests);
+        // A Service that comes when all speakers are new ones.
+        herald.service("later", "server");
+        herald.awaitAnnouncer(herald.awaitAddress("later"));
+        workload.awaitHealthy(SPREAD);
+
+        for (var result : List.of(probe.stop(), spreadProbe.stop())) {
+          assertThat(result.answered()).as("to %s", manifests).isPositive();
+          assertThat(result.lost()).as("to %s: %s", manifests, result).isZero();
+        }
+        assertThat(connections.end())
+            .as("to %s", manifests)
+            .noneMatch(OpenConnections.Outcome::broken);
+        // The other speakers answer for the one that is being replaced.
+        var answers = client.answers(address, begun);
+        assertThat(answers.moves()).as("to %s: %s", manifests, answers).isZero();
+      }
       herald.kubectl("delete service later");
-      assertThat(addresses()).as(manifests).isEqualTo(before);
+      assertThat(addresses()).as("to %s", manifests).isEqualTo(before);
       herald.cluster().answerers().await(before.values(), TestCluster.WAIT_TIMEOUT);
     }
   }
 
-  /** The release's own base, changed only to name the image that this test has built. */
-  private static String releaseManifests(Path folder) throws IOException, InterruptedException {
+  /** The release's own manifests, changed only to name the image that this test has built. */
+  private static Manifests releaseManifests(Path folder) throws IOException, InterruptedException {
     var extract =
         new ProcessBuilder(
                 "bash",
                 "-o",
                 "pipefail",
                 "-c",
-                "git archive $0 manifests/base | tar -x -C \"$1\"",
+                "git archive $0 manifests | tar -x -C \"$1\"",
                 RELEASE,
                 folder.toString())
             .directory(Checkout.file(".").toFile())
@@ -117,16 +149,19 @@ class UpgradeIT {
             .start();
     assertThat(extract.waitFor(1, TimeUnit.MINUTES)).isTrue();
     assertThat(extract.exitValue()).isZero();
-    var base = folder.resolve("manifests/base");
-    var daemonSet = base.resolve("daemonset.yaml");
+    var manifests = folder.resolve("manifests");
+    var daemonSet = manifests.resolve("base/daemonset.yaml");
     var text = Files.readString(daemonSet);
     assertThat(text).contains("image: herald:0.1.0");
     Files.writeString(daemonSet, text.replace("image: herald:0.1.0", "image: herald:" + RELEASE));
-    return base.toString();
+    return new Manifests(manifests, manifests);
   }
 
-  private void use(String manifests) {
-    herald.kubectl("apply -k " + manifests);
+  /** The admission policy comes before the permission that it restricts. */
+  private void use(Manifests manifests) {
+    herald.kubectl("apply -k " + manifests.speakers().resolve("overlays/spread"));
+    herald.kubectl("apply -k " + manifests.policy().resolve("dead-endpoints/policy"));
+    herald.kubectl("apply -k " + manifests.policy().resolve("dead-endpoints/right"));
     // Three speakers start one after the other, which takes minutes on a busy machine.
     herald.kubectl("-n herald-system rollout status daemonset/speaker --timeout=360s");
   }

@@ -9,16 +9,21 @@ import io.herald.actors.config.BfdProfile;
 import io.herald.actors.config.BgpPeer;
 import io.herald.actors.net.Cidr;
 import io.herald.actors.net.IpAddress;
+import io.herald.actors.net.IpFamily;
 import io.herald.actors.net.IpRange;
 import io.herald.actors.net.Link;
 import io.herald.actors.net.MacAddress;
+import io.herald.actors.nodes.NodeList;
 import io.herald.actors.plan.Assignment;
 import io.herald.actors.plan.Candidate;
+import io.herald.actors.plan.CheckReport;
 import io.herald.actors.plan.Claim;
+import io.herald.actors.plan.DataPathStatus;
 import io.herald.actors.plan.Lane;
 import io.herald.actors.plan.LinkSelection;
 import io.herald.actors.plan.PartedPlan;
 import io.herald.actors.plan.PlanVersion;
+import io.herald.actors.plan.ProbeTarget;
 import io.herald.actors.plan.SpeakerReport;
 import io.herald.actors.protocol.AllocatorCommand;
 import io.herald.actors.protocol.AnnouncerCommand;
@@ -29,7 +34,11 @@ import io.herald.actors.routing.Neighbours;
 import io.herald.actors.routing.Offer;
 import io.herald.actors.routing.RoutedAddress;
 import io.herald.actors.routing.RouterReport;
+import io.herald.actors.snapshot.NodeFailure;
 import io.herald.actors.snapshot.ServiceKey;
+import io.herald.actors.spread.Backend;
+import io.herald.actors.spread.Backend.Share;
+import io.herald.actors.spread.SpreadAddress;
 import io.herald.actors.table.Table;
 import io.herald.actors.testing.ReleasedFiles;
 import java.io.IOException;
@@ -37,8 +46,10 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -95,11 +106,11 @@ class ReleasedMessagesTest {
         .extracting(Candidate::links)
         .containsExactly(LinkSelection.ALL, LinkSelection.of(List.of("eth0", "eth1")));
     assertThat(assignment.epoch()).isEqualTo(9);
-    assertThat(assignment.retiring()).isEqualTo(release.equals("97b6f8d2"));
+    assertThat(assignment.retiring()).isEqualTo(!release.equals("60071ebb"));
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"60071ebb", "97b6f8d2"})
+  @ValueSource(strings = {"60071ebb", "97b6f8d2", "91a824d9"})
   void plan(String release) throws IOException {
     PartedPlan.Head small = value(release, "PlanHead", ReplicatedBytes.PLAN_HEAD);
     assertThat(small.version()).isEqualTo(VERSION);
@@ -118,7 +129,7 @@ class ReleasedMessagesTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"60071ebb", "97b6f8d2"})
+  @ValueSource(strings = {"60071ebb", "97b6f8d2", "91a824d9"})
   void speakerReport(String release) throws IOException {
     SpeakerReport report = value(release, "SpeakerReport", ReplicatedBytes.SPEAKER);
     assertThat(report.node()).isEqualTo("n1");
@@ -137,7 +148,7 @@ class ReleasedMessagesTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"60071ebb", "97b6f8d2"})
+  @ValueSource(strings = {"60071ebb", "97b6f8d2", "91a824d9"})
   void routingHead(String release) throws IOException {
     Table.Head<Neighbours> head = value(release, "RoutingHead", ReplicatedBytes.ROUTING_HEAD);
     assertThat(List.of(head.version(), head.first()))
@@ -179,7 +190,7 @@ class ReleasedMessagesTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"60071ebb", "97b6f8d2"})
+  @ValueSource(strings = {"60071ebb", "97b6f8d2", "91a824d9"})
   void routingPartAndRouterReport(String release) throws IOException {
     Table.Part<RoutedAddress> part = value(release, "RoutingPart", ReplicatedBytes.ROUTING_PART);
     assertThat(part.version()).isEqualTo(VERSION);
@@ -202,7 +213,7 @@ class ReleasedMessagesTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"60071ebb", "97b6f8d2"})
+  @ValueSource(strings = {"60071ebb", "97b6f8d2", "91a824d9"})
   void handOverAndClaims(String release) throws IOException {
     // The address to reply to is of another actor system, so it is written differently here.
     var hand = (AnnouncerCommand.HandOverRequest) SERIALIZER.fromBinary(bytes(release, "H1"), "H1");
@@ -226,8 +237,67 @@ class ReleasedMessagesTest {
   }
 
   @Test
-  void deadNodes() throws IOException {
-    String release = "97b6f8d2";
+  void probeTargets_areThoseOfTenants() throws IOException {
+    assertThat(value("91a824d9", "PlanHeadWithTargets", ReplicatedBytes.PLAN_HEAD).probeTargets())
+        .containsExactly(new ProbeTarget(ADDRESS, 443, Set.of("n1", "n2"), false));
+  }
+
+  @Test
+  void speakerReport_keepsItsFailureAndDataPath_butNotItsFailedPaths() throws IOException {
+    SpeakerReport report = value("91a824d9", "SpeakerReportWithChecks", ReplicatedBytes.SPEAKER);
+    assertThat(report.failure())
+        .contains(new NodeFailure(NodeFailure.Check.FORWARDING, Set.of(IpFamily.IPV6)));
+    assertThat(report.dataPath())
+        .contains(
+            new DataPathStatus(
+                "no nft",
+                true,
+                Set.of(ADDRESS),
+                Set.of(
+                    new DataPathStatus.Probe(new MacAddress(1), IpFamily.IPV4),
+                    new DataPathStatus.Probe(new MacAddress(2), IpFamily.IPV6))));
+    assertThat(report.checks()).isEqualTo(CheckReport.NONE);
+
+    // A tenant's Service can cause these findings, so they must not count.
+    assertThat(ReplicatedBytes.SPEAKER.read(bytes("91a824d9", "SpeakerReportWithFailedPaths")))
+        .isEqualTo(report);
+  }
+
+  @Test
+  void spreading() throws IOException {
+    var head = value("91a824d9", "SpreadHead", ReplicatedBytes.SPREAD_HEAD);
+    assertThat(List.of(head.version(), head.first()))
+        .containsExactly(VERSION, new PlanVersion(3, 1));
+
+    var part = value("91a824d9", "SpreadPart", ReplicatedBytes.SPREAD_PART);
+    assertThat(part.version()).isEqualTo(VERSION);
+    SpreadAddress spread = part.entries().get(0);
+    assertThat(spread)
+        .extracting("address", "active", "byClient", "probePort")
+        .containsExactly(ADDRESS, true, true, 443);
+    assertThat(spread.backends())
+        .containsExactly(
+            new Backend("n1", "eth0", IpAddress.parse("192.168.1.11"), true, Share.ACTIVE),
+            new Backend("n2", "eth1", IpAddress.parse("192.168.1.12"), true, Share.DRAINING),
+            new Backend("n3", "eth0", IpAddress.parse("192.168.1.13"), false, Share.NONE));
+    assertThat(spread.buckets())
+        .hasSize(SpreadAddress.BUCKETS)
+        .startsWith(List.of("n1"), List.of("n1", "n2"));
+  }
+
+  @Test
+  void nodeListAndKubeletCheck() throws IOException {
+    var entry = new NodeList.Entry(List.of(IpAddress.parse("192.168.1.11")), true);
+    assertThat(value("91a824d9", "ListedNodes", ReplicatedBytes.NODE_LIST))
+        .isEqualTo(new NodeList(3, Map.of("n1", entry)));
+    assertThat(SERIALIZER.fromBinary(bytes("91a824d9", "E1"), "E1"))
+        .extracting("kubelet")
+        .isEqualTo(true);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"97b6f8d2", "91a824d9"})
+  void deadNodes(String release) throws IOException {
     var examine = (DeadNodeCommand.Examine) SERIALIZER.fromBinary(bytes(release, "E1"), "E1");
     assertThat(examine.node()).isEqualTo("n1");
     assertThat(message(release, "F1", DeadNodeCommand.Examined.class))

@@ -20,14 +20,18 @@ import io.herald.actors.replication.PlanParts;
 import io.herald.actors.replication.ReplicatedReports;
 import io.herald.actors.replication.TableReplica;
 import io.herald.actors.serialization.ReplicatedBytes;
+import io.herald.actors.spread.Backend;
 import io.herald.actors.testing.ReleasedFiles;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Base64;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -44,14 +48,10 @@ class ReleasedStateFolderTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"60071ebb", "97b6f8d2"})
+  @ValueSource(strings = {"60071ebb", "97b6f8d2", "91a824d9"})
   void files_giveThePlanTheRoutesAndTheReport(String release, @TempDir Path folder)
       throws Exception {
-    for (var file : ReleasedFiles.read(release, "state-folder.properties").entrySet()) {
-      Files.write(folder.resolve(file.getKey()), Base64.getDecoder().decode(file.getValue()));
-    }
-
-    DurableStore.LoadData loaded = load(folder);
+    DurableStore.LoadData loaded = load(release, folder);
 
     PlanAssembly assembly = new PlanAssembly();
     assembly.add(ReplicatedBytes.PLAN_HEAD.read(bytes(loaded, PlanParts.TABLE.headKey().id())));
@@ -75,7 +75,25 @@ class ReleasedStateFolderTest {
     assertThat(value(loaded, MeshSecret.KEY.id())).isEqualTo("example");
   }
 
-  private static DurableStore.LoadData load(Path folder) {
+  @Test
+  void files_giveTheSpreadAddresses(@TempDir Path folder) throws Exception {
+    DurableStore.LoadData loaded = load("91a824d9", folder);
+
+    var head =
+        ReplicatedBytes.SPREAD_HEAD.read(
+            bytes(loaded, TableReplica.SPREAD.pieces().headKey().id()));
+    var part = ReplicatedBytes.SPREAD_PART.read(bytes(loaded, TableReplica.SPREAD.prefix() + 0));
+    assertThat(List.of(head.version(), part.version())).containsOnly(new PlanVersion(3, 14));
+    assertThat(part.entries().get(0).address()).isEqualTo(IpAddress.parse("192.168.1.210"));
+    assertThat(part.entries().get(0).backends())
+        .extracting(Backend::node)
+        .containsExactly("n1", "n2", "n3");
+  }
+
+  private static DurableStore.LoadData load(String release, Path folder) throws IOException {
+    for (var file : ReleasedFiles.read(release, "state-folder.properties").entrySet()) {
+      Files.write(folder.resolve(file.getKey()), Base64.getDecoder().decode(file.getValue()));
+    }
     var settings = ConfigFactory.parseMap(Map.of("folder", folder.toString()));
     var probe = KIT.createTestProbe();
     KIT.spawn(

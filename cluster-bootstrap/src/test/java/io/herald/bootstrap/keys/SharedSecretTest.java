@@ -223,7 +223,7 @@ class SharedSecretTest {
   }
 
   /** What the API server holds. */
-  private static final class Server implements SharedFiles {
+  static final class Server implements SharedFiles {
     private Optional<Content> files = Optional.empty();
     private Instant now = NOW;
     private Runnable beforeCreate = () -> {};

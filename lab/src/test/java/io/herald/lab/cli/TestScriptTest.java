@@ -49,6 +49,9 @@ class TestScriptTest {
     }
     program("programs/id", "echo 1000");
     program("programs/javac", "");
+    // Outside Debian 12 the script would use a container.
+    program("programs/docker", "exit 1");
+    program("programs/podman", "exit 1");
     program("real-cluster/helm/install", "echo built Helm >&2");
     maven(0);
   }

@@ -1,0 +1,34 @@
+# Builds the speaker's image: docker build -t herald .
+#
+# BASE is only the build environment, and has to be Debian 12. The image has no base; docs/image.md says what is in it.
+ARG BASE=debian:12
+
+FROM $BASE AS tools
+WORKDIR /herald
+COPY bin/.setup bin/
+RUN bash -c 'source bin/.setup && need_image_tools'
+
+# bin/demo and bin/test run in this stage on machines that lack their tools.
+FROM tools AS source
+COPY . .
+
+FROM source AS build
+# Arguments of bin/image, such as --arch arm64.
+ARG IMAGE_OPTIONS=
+RUN bin/image --untried -Derror-prone.options=-XepDisableAllChecks $IMAGE_OPTIONS
+
+# bin/image copies this file out.
+FROM build AS archives
+RUN tar --ignore-failed-read -cf /built.tar cluster-bootstrap/target/*.tar target/manifests \
+    commands/target/herald.jar commands/target/lib commands/target/bom.json
+
+# The same layers and settings as in the image profile of commands/pom.xml.
+FROM scratch
+COPY --from=build /herald/commands/target/image/system /
+COPY --from=build /herald/commands/target/image/libraries /
+COPY --from=build /herald/commands/target/image/program /
+WORKDIR /app
+ENV MALLOC_ARENA_MAX=1
+EXPOSE 7946/tcp 7946/udp 8558/tcp
+ENTRYPOINT ["/opt/java/bin/java", "@flags", "-XX:SharedArchiveFile=herald.jsa", "-jar", "herald.jar"]
+CMD ["speaker"]

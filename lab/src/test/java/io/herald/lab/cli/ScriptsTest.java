@@ -1,0 +1,94 @@
+package io.herald.lab.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.herald.lab.Checkout;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Lints the shell scripts, and compares what has to be written in more than one place. */
+@Tag("io")
+class ScriptsTest {
+
+  /** What bash 3.2 or the BSD tools of macOS do not have. */
+  private static final Pattern NOT_ON_MACOS =
+      Pattern.compile(
+          "sed (-E )?-i|mapfile|readarray|declare -A|\\$\\{\\w+(,,|\\^\\^)|&>>|\\|&|grep -P|tar .*--(sort|warning)");
+
+  @Test
+  void everyScript_passesShellcheck(@TempDir Path folder) throws Exception {
+    assumeTrue(Files.exists(Path.of("/usr/bin/shellcheck")), "install shellcheck first");
+    var command = new ArrayList<>(List.of("shellcheck", "--external-sources"));
+    for (var directory : List.of("bin", ".ci", "commands/image", "real-cluster/earlier-image")) {
+      try (Stream<Path> files = Files.walk(Checkout.file(directory))) {
+        files.filter(ScriptsTest::isScript).forEach(file -> command.add(file.toString()));
+      }
+    }
+    var output = folder.resolve("output");
+
+    var process =
+        new ProcessBuilder(command)
+            .directory(Checkout.file(".").toFile())
+            .redirectErrorStream(true)
+            .redirectOutput(output.toFile())
+            .start();
+
+    assertThat(process.waitFor(5, TimeUnit.MINUTES)).isTrue();
+    assertThat(process.exitValue()).as(Files.readString(output)).isZero();
+  }
+
+  private static boolean isScript(Path file) {
+    return Files.isRegularFile(file)
+        && (Files.isExecutable(file) || file.getFileName().toString().startsWith("."));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {".setup", ".images", "image", "load", "install", "herald"})
+  void scriptsForAnyWorkstation_avoidWhatMacosLacks(String script) throws IOException {
+    assertThat(read("bin/" + script)).doesNotContainPattern(NOT_ON_MACOS);
+  }
+
+  @Test
+  void manifestsChartAndImage_haveTheCheckoutsVersion() throws IOException {
+    var version = all("\n  <version>(.*)-SNAPSHOT", "pom.xml").get(0);
+
+    assertThat(all("image: herald:(.*)", "manifests/base/daemonset.yaml")).containsOnly(version);
+    assertThat(all("image: herald-frr:(.*)", "manifests/components/frr-sidecar/frr.yaml"))
+        .containsOnly(version);
+    assertThat(all("\n(?:appV|v)ersion: (.*)", "manifests/chart/Chart.yaml")).containsOnly(version);
+    assertThat(all("<image>herald:(.*)</image>", "commands/pom.xml")).containsOnly(version);
+    assertThat(all("\n## (.*)", "CHANGELOG.md")).startsWith(version);
+  }
+
+  @Test
+  void dockerfile_startsTheSpeakerAsTheMavenBuildDoes() throws IOException {
+    var dockerfile = read("Dockerfile");
+    var command = all("<arg>([^<]*)</arg>", "commands/pom.xml");
+
+    assertThat(
+            dockerfile.substring(dockerfile.indexOf("ENTRYPOINT")).replaceAll("\\]\nCMD \\[", ", "))
+        .contains("[\"" + String.join("\", \"", command) + "\"]");
+    assertThat(dockerfile)
+        .contains("EXPOSE " + String.join(" ", all("<port>(.*)</port>", "commands/pom.xml")));
+  }
+
+  private static List<String> all(String pattern, String file) throws IOException {
+    return Pattern.compile(pattern).matcher(read(file)).results().map(one -> one.group(1)).toList();
+  }
+
+  private static String read(String file) throws IOException {
+    return Files.readString(Checkout.file(file));
+  }
+}

@@ -1,0 +1,52 @@
+package io.herald.cluster;
+
+import io.herald.actors.testing.FreePorts;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+
+/** Debian's image registry on the loopback interface, with plain HTTP. */
+final class LoopbackRegistry implements AutoCloseable {
+  static final Path PROGRAM = Path.of("/usr/bin/docker-registry");
+
+  private final int port = FreePorts.next();
+  private final Process process;
+
+  /** Starts it with its data in an empty folder. */
+  LoopbackRegistry(Path folder) throws IOException {
+    var configuration =
+        """
+        version: 0.1
+        storage: {filesystem: {rootdirectory: "%s"}}
+        http: {addr: "%s"}
+        """
+            .formatted(folder.resolve("data"), host());
+    var file = Files.writeString(folder.resolve("config.yml"), configuration);
+    process =
+        new ProcessBuilder(PROGRAM.toString(), "serve", file.toString())
+            .redirectErrorStream(true)
+            .redirectOutput(folder.resolve("log").toFile())
+            .start();
+    TestCluster.poll("the registry", () -> Optional.of(this).filter(LoopbackRegistry::listens));
+  }
+
+  String host() {
+    return "127.0.0.1:" + port;
+  }
+
+  private boolean listens() {
+    try (var socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
+      return socket.isConnected();
+    } catch (IOException e) {
+      return false;
+    }
+  }
+
+  @Override
+  public void close() {
+    process.destroyForcibly();
+  }
+}
