@@ -2,13 +2,16 @@ package io.herald.announcer.wire;
 
 import io.herald.actors.net.IpAddress;
 import io.herald.actors.net.Link;
+import io.herald.actors.plan.LinkSelection;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Finds kernel settings that interfere with announcing. They are read on request, because the
@@ -26,10 +29,12 @@ final class KernelChecks {
 
   private final Path devices;
   private final Path settings;
+  private final Path routeTable;
   private final Routes.Lookup routes;
 
-  /** The paths are {@code /sys/class/net} and {@code /proc/sys/net/ipv4/conf}, except in tests. */
-  KernelChecks(Path devices, Path settings, Routes.Lookup routes) {
+  /** The paths are those of {@link #ofNode}, except in tests. */
+  KernelChecks(Path devices, Path settings, Path routeTable, Routes.Lookup routes) {
+    this.routeTable = routeTable;
     this.devices = devices;
     this.settings = settings;
     this.routes = routes;
@@ -37,11 +42,14 @@ final class KernelChecks {
 
   static KernelChecks ofNode() {
     return new KernelChecks(
-        Path.of("/sys/class/net"), Path.of("/proc/sys/net/ipv4/conf"), Routes.Lookup.KERNEL);
+        Path.of("/sys/class/net"),
+        Path.of("/proc/sys/net/ipv4/conf"),
+        Path.of("/proc/net/route"),
+        Routes.Lookup.KERNEL);
   }
 
   /** Returns the current problems with these interfaces and announced addresses. */
-  List<WireProblem> problems(List<Link> links, Collection<IpAddress> announced) {
+  List<WireProblem> problems(List<Link> links, Map<IpAddress, LinkSelection> announced) {
     List<WireProblem> problems = new ArrayList<>();
     if (Files.exists(devices.resolve(IPVS))) {
       links.stream()
@@ -52,7 +60,9 @@ final class KernelChecks {
     List<Link> strict =
         links.stream()
             .filter(link -> setting(link, "rp_filter").equals(Optional.of(STRICT)))
-            .filter(link -> announced.stream().anyMatch(at -> at.isIpv4() && link.isOnLink(at)))
+            .filter(
+                link ->
+                    announced.keySet().stream().anyMatch(at -> at.isIpv4() && link.isOnLink(at)))
             .toList();
     if (!strict.isEmpty()) {
       Optional<Link> defaultLink = defaultLink(links);
@@ -60,7 +70,44 @@ final class KernelChecks {
           .filter(link -> defaultLink.isPresent() && !defaultLink.get().equals(link))
           .forEach(link -> problems.add(drops(link, defaultLink.get())));
     }
+    links.stream()
+        .filter(
+            link ->
+                link.carrier() && link.subnets().stream().noneMatch(own -> own.address().isIpv4()))
+        .filter(link -> setting(link, "rp_filter").orElse(0) != 0)
+        .filter(
+            link ->
+                announced.entrySet().stream()
+                    .anyMatch(
+                        each -> each.getKey().isIpv4() && each.getValue().includes(link.name())))
+        .filter(link -> !hasRoute(link))
+        .forEach(link -> problems.add(dropsWithoutAddress(link)));
     return problems;
+  }
+
+  /** Whether the main routing table has a route through the interface, or cannot be read. */
+  private boolean hasRoute(Link link) {
+    try (Stream<String> lines = Files.lines(routeTable)) {
+      return lines.anyMatch(line -> line.startsWith(link.name() + "\t"));
+    } catch (IOException | UncheckedIOException e) {
+      return true;
+    }
+  }
+
+  /** On an interface without an address, the loose mode is as strict as the strict one. */
+  private static WireProblem dropsWithoutAddress(Link link) {
+    return new WireProblem(
+        WireProblem.Kind.PACKETS_DROPPED,
+        link.name(),
+        "packets that arrive on %s are dropped: rp_filter is on, and the interface has neither an IPv4 address nor a route"
+            .formatted(link.name()),
+        "add a route to the clients through %s, or set the kernel's %s and %s to 0; if no clients are there, name other interfaces in the L2Advertisement"
+            .formatted(link.name(), rpFilter("all"), rpFilter(link.name())));
+  }
+
+  /** sysctl takes a dot in an interface's name for a separator, unless slashes are used. */
+  private static String rpFilter(String link) {
+    return String.join(link.contains(".") ? "/" : ".", "net", "ipv4", "conf", link, "rp_filter");
   }
 
   private static WireProblem answers(Link link) {
@@ -78,7 +125,7 @@ final class KernelChecks {
         link.name(),
         "packets from behind a router that arrive on %s are dropped: rp_filter is strict there, and the default route leads through %s"
             .formatted(link.name(), defaultLink.name()),
-        "set the kernel's net.ipv4.conf.%s.rp_filter to 2".formatted(link.name()));
+        "set the kernel's %s to 2".formatted(rpFilter(link.name())));
   }
 
   /** The interface that the default route leads through. */

@@ -11,6 +11,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
@@ -34,8 +35,8 @@ final class LinkPorts implements AutoCloseable {
     /**
      * The set of interfaces or their state changed.
      *
-     * @param ready those that have to announce again: opened, carrier back, new hardware or
-     *     link-local address
+     * @param ready those that have to announce again: opened, carrier back, a bond's failover, new
+     *     hardware or link-local address
      * @param removed those that were closed
      */
     void changed(List<Link> links, List<LinkResponder> ready, List<LinkResponder> removed);
@@ -54,6 +55,7 @@ final class LinkPorts implements AutoCloseable {
   private final Map<IpAddress, Integer> groups = new ConcurrentHashMap<>();
   private final Map<IpAddress, Integer> captureCounts = new HashMap<>();
   private final Set<IpAddress> uncoveredAddresses = new HashSet<>();
+  private Map<String, List<String>> activeMembers = Map.of();
   private CaptureFilter preferredFilter = CaptureFilter.BROAD;
   private CaptureFilter filter = CaptureFilter.BROAD;
   private volatile Map<String, LinkResponder> openPorts = Map.of();
@@ -87,7 +89,10 @@ final class LinkPorts implements AutoCloseable {
     for (Link link : scan.links()) {
       LinkResponder port = openPorts.get(link.name());
       if (port != null && port.link().index() == link.index()) {
-        if (update(port, link)) {
+        // After a bond's failover, switches still send its frames to the former member.
+        boolean failedOver =
+            !Objects.equals(activeMembers.get(link.name()), scan.activeMembers().get(link.name()));
+        if (update(port, link) || failedOver) {
           ready.add(port);
         }
         next.put(link.name(), port);
@@ -95,6 +100,7 @@ final class LinkPorts implements AutoCloseable {
         complete &= openPort(link, next, ready);
       }
     }
+    activeMembers = scan.activeMembers();
     List<LinkResponder> removed =
         openPorts.values().stream().filter(p -> !next.containsValue(p)).toList();
     openPorts = Map.copyOf(next);

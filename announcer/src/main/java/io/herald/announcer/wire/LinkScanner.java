@@ -8,6 +8,8 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InterfaceAddress;
 import java.net.NetworkInterface;
+import java.nio.file.DirectoryIteratorException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -59,14 +61,18 @@ final class LinkScanner {
    * The state of all interfaces.
    *
    * @param links the usable interfaces, by name
+   * @param activeMembers the active members of the bonds below each usable interface
    * @param unusable the others, by name, with the reason
    * @param unreadable the interfaces, or their directory, that could not be read, with the reason;
    *     they keep their previous state in {@code links}
    */
   record Scan(
-      List<Link> links, SortedMap<String, String> unusable, SortedMap<String, String> unreadable) {
+      List<Link> links,
+      Map<String, List<String>> activeMembers,
+      SortedMap<String, String> unusable,
+      SortedMap<String, String> unreadable) {
 
-    static final Scan NONE = new Scan(List.of(), new TreeMap<>(), new TreeMap<>());
+    static final Scan NONE = new Scan(List.of(), Map.of(), new TreeMap<>(), new TreeMap<>());
 
     private Optional<Link> link(String name) {
       return links.stream().filter(link -> link.name().equals(name)).findFirst();
@@ -113,11 +119,47 @@ final class LinkScanner {
         scan(name, links, unusable, unreadable);
       }
     } catch (IOException e) {
-      return new Scan(before.links(), before.unusable(), one(root.toString(), reason(e)));
+      return new Scan(
+          before.links(),
+          before.activeMembers(),
+          before.unusable(),
+          one(root.toString(), reason(e)));
     }
     unreadable.keySet().forEach(name -> before.link(name).ifPresent(links::add));
     links.sort(Comparator.comparing(Link::name));
-    return new Scan(List.copyOf(links), unusable, unreadable);
+    Map<String, List<String>> active = new TreeMap<>();
+    links.forEach(link -> active.put(link.name(), activeMembers(link.name(), before)));
+    return new Scan(List.copyOf(links), active, unusable, unreadable);
+  }
+
+  private List<String> activeMembers(String name, Scan before) {
+    try {
+      List<String> active = new ArrayList<>();
+      for (String bond : bonds(name)) {
+        active.add(read(bond, "bonding/active_slave"));
+      }
+      return active;
+    } catch (IOException e) {
+      return before.activeMembers().getOrDefault(name, List.of());
+    }
+  }
+
+  /**
+   * The directories of the bonds that carry an interface: itself, or those below a VLAN or bridge.
+   */
+  private List<String> bonds(String name) throws IOException {
+    if (Files.isDirectory(root.resolve(name).resolve("bonding"))) {
+      return List.of(name);
+    }
+    List<String> bonds = new ArrayList<>();
+    try (DirectoryStream<Path> lowers = Files.newDirectoryStream(root.resolve(name), "lower_*")) {
+      for (Path lower : lowers) {
+        bonds.addAll(bonds(name + "/" + lower.getFileName()));
+      }
+    } catch (NoSuchFileException | DirectoryIteratorException e) {
+      // A port of a bridge has just been removed, which causes another scan.
+    }
+    return bonds.stream().sorted().toList();
   }
 
   private void scan(
@@ -205,13 +247,12 @@ final class LinkScanner {
    * puts one of them into what the bond sends, ARP replies included (the kernel's bonding.rst).
    */
   private List<MacAddress> memberMacs(String name) throws IOException {
-    if (!Files.isDirectory(root.resolve(name).resolve("bonding"))) {
-      return List.of();
-    }
     List<MacAddress> macs = new ArrayList<>();
-    for (String member : read(name, "bonding/slaves").split("\\s+")) {
-      if (!member.isEmpty()) {
-        macs.add(MacAddress.parse(read(name + "/lower_" + member, "address")));
+    for (String bond : bonds(name)) {
+      for (String member : read(bond, "bonding/slaves").split("\\s+")) {
+        if (!member.isEmpty()) {
+          macs.add(MacAddress.parse(read(bond + "/lower_" + member, "address")));
+        }
       }
     }
     return macs.stream().distinct().toList();

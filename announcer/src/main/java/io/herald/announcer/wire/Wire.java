@@ -17,6 +17,7 @@ import io.herald.announcer.takeover.AnnouncedAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -28,6 +29,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -141,9 +143,14 @@ public final class Wire implements AddressWire, AutoCloseable {
   }
 
   private void send(String link, EthernetFrame frame) {
+    sendRaw(link, mac -> frame.encode());
+  }
+
+  /** Sends a frame that is made from an interface's MAC address, if that interface is open. */
+  public void sendRaw(String link, Function<MacAddress, byte[]> frame) {
     ports.open().stream()
         .filter(port -> port.name().equals(link))
-        .forEach(port -> port.send(frame.encode()));
+        .forEach(port -> port.send(frame.apply(port.mac())));
   }
 
   /** Checks whether another host answers on any of these paths. */
@@ -195,7 +202,9 @@ public final class Wire implements AddressWire, AutoCloseable {
   /** Returns the problems that currently interfere with announcing. */
   public List<WireProblem> problems() {
     List<WireProblem> all = new ArrayList<>(problems.current());
-    all.addAll(kernel.problems(links, entries.keySet()));
+    Map<IpAddress, LinkSelection> selections = new HashMap<>();
+    entries.forEach((address, entry) -> selections.put(address, entry.announced().links()));
+    all.addAll(kernel.problems(links, selections));
     return all;
   }
 

@@ -6,14 +6,19 @@ import io.herald.actors.net.Cidr;
 import io.herald.actors.net.IpAddress;
 import io.herald.actors.net.Link;
 import io.herald.actors.net.MacAddress;
+import io.herald.actors.plan.LinkSelection;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Against made-up files of the kernel; the default route leads through eth0. */
 class KernelChecksTest {
@@ -32,6 +37,7 @@ class KernelChecksTest {
         new KernelChecks(
             root.resolve("sys"),
             root.resolve("proc"),
+            root.resolve("route"),
             far -> Optional.of(IpAddress.parse("192.168.1.1")));
     for (String link : List.of("all", "eth0", "eth1")) {
       set(link, "arp_ignore", 0);
@@ -49,7 +55,10 @@ class KernelChecksTest {
   }
 
   private List<WireProblem> problems(List<IpAddress> announced) {
-    return checks.problems(List.of(ETH0, ETH1), announced);
+    return checks.problems(
+        List.of(ETH0, ETH1),
+        announced.stream()
+            .collect(Collectors.toMap(address -> address, address -> LinkSelection.ALL)));
   }
 
   @Test
@@ -86,5 +95,24 @@ class KernelChecksTest {
     Files.delete(root.resolve("proc/all/arp_ignore"));
     Files.delete(root.resolve("proc/all/rp_filter"));
     assertThat(problems(ON_BOTH)).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "1, bond0.20, eth0, true",
+    "2, bond0.20, eth0, true",
+    "0, bond0.20, eth0, false",
+    "2, eth0, eth0, false",
+    "1, bond0.20, bond0.20, false"
+  })
+  void vlanWithoutAnAddress_dropsRequestsUnlessItHasARoute(
+      int filter, String announcedOn, String routed, boolean drops) throws IOException {
+    set("bond0.20", "rp_filter", filter);
+    Files.writeString(root.resolve("route"), "Iface\tDestination\n" + routed + "\t00000000\n");
+    var announced = Map.of(IpAddress.parse("10.20.0.210"), LinkSelection.of(List.of(announcedOn)));
+
+    assertThat(checks.problems(List.of(ETH0, link("bond0.20", "fe80::1/64")), announced))
+        .hasSize(drops ? 1 : 0)
+        .allMatch(problem -> problem.fix().contains("net/ipv4/conf/bond0.20/rp_filter to 0"));
   }
 }

@@ -6,6 +6,7 @@ import io.herald.actors.net.IpAddress;
 import io.herald.actors.net.Link;
 import io.herald.announcer.frame.NeighborDiscovery;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
@@ -33,7 +34,7 @@ class LinkPortsTest {
     problems.groupRefused("eth1", IpAddress.parse("ff02::1:ff00:1"), "No such device");
     problems.standInHeard("k8s-node", "eth2", false);
 
-    ports.reconcile(new LinkScanner.Scan(List.of(), new TreeMap<>(), new TreeMap<>()));
+    ports.reconcile(new LinkScanner.Scan(List.of(), Map.of(), new TreeMap<>(), new TreeMap<>()));
 
     assertThat(problems.current())
         .extracting(WireProblem::kind)

@@ -186,4 +186,21 @@ class LinkScannerTest {
         .containsEntry("gone", "vanished")
         .hasSize(5);
   }
+
+  @Test
+  void vlanOnABond_hasItsMembers_andChangesWithItsFailover() throws IOException {
+    Path bond = device("bond0.20", UP_BROADCAST_MULTICAST).resolve("lower_bond0");
+    Path bonding = Files.createDirectories(bond.resolve("bonding"));
+    Files.writeString(bonding.resolve("slaves"), "eth1\n");
+    Files.writeString(
+        Files.createDirectory(bond.resolve("lower_eth1")).resolve("address"),
+        "02:00:00:00:00:0b\n");
+    Files.writeString(bonding.resolve("active_slave"), "eth0\n");
+    LinkScanner.Scan before = scan();
+    Files.writeString(bonding.resolve("active_slave"), "eth1\n");
+
+    assertThat(scan()).isNotEqualTo(before);
+    assertThat(scan().activeMembers()).containsEntry("bond0.20", List.of("eth1"));
+    assertThat(before.links().get(0).macs()).contains(MacAddress.parse("02:00:00:00:00:0b"));
+  }
 }
