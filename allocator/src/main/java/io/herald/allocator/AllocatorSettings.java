@@ -3,6 +3,7 @@ package io.herald.allocator;
 import io.herald.allocator.placement.PlacementSettings;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * The allocator's settings.
@@ -11,13 +12,15 @@ import java.util.Optional;
  * @param loadBalancerClass the class of the Services that Herald manages; empty for no class
  * @param honourExcludeLabelStrictly whether excluded nodes announce nothing even when no other can
  * @param quarantine how long an address is not allocated after another host was seen using it
+ * @param spreadPools the pools whose addresses may be spread; empty for all
  */
 public record AllocatorSettings(
     String node,
     Optional<String> loadBalancerClass,
     boolean ignoreExcludeLabel,
     boolean honourExcludeLabelStrictly,
-    Duration quarantine) {
+    Duration quarantine,
+    Set<String> spreadPools) {
 
   PlacementSettings placement() {
     return new PlacementSettings(

@@ -205,10 +205,7 @@ final class AllocatorTerm {
             "routing");
     spreadTerm =
         spawn(
-            SpreadTerm.create(
-                term,
-                settings.placement().ignoreExcludeLabel(),
-                conditions -> self.tell(new Spread(conditions))),
+            SpreadTerm.create(term, settings, conditions -> self.tell(new Spread(conditions))),
             "spreading");
     NodeFeed feed = NodeFeed.of(context.getSystem());
     view = feed.current();

@@ -45,7 +45,7 @@ final class SpreadTerm {
   }
 
   private final TimerScheduler<Command> timers;
-  private final boolean ignoreExcludeLabel;
+  private final AllocatorSettings settings;
   private final Consumer<Map<ServiceKey, ServiceCondition>> conditions;
   private final ActorRef<TablePublisher.Command<Done, SpreadAddress>> publisher;
   private List<SpreadAddress> table = List.of();
@@ -57,10 +57,10 @@ final class SpreadTerm {
       ActorContext<Command> context,
       TimerScheduler<Command> timers,
       long term,
-      boolean ignoreExcludeLabel,
+      AllocatorSettings settings,
       Consumer<Map<ServiceKey, ServiceCondition>> conditions) {
     this.timers = timers;
-    this.ignoreExcludeLabel = ignoreExcludeLabel;
+    this.settings = settings;
     this.conditions = conditions;
     ActorRef<Command> self = context.getSelf();
     publisher =
@@ -78,14 +78,12 @@ final class SpreadTerm {
   /** The actor; {@code conditions} gets the condition of each Service after every pass. */
   static Behavior<Command> create(
       long term,
-      boolean ignoreExcludeLabel,
+      AllocatorSettings settings,
       Consumer<Map<ServiceKey, ServiceCondition>> conditions) {
     return Behaviors.setup(
         context ->
             Behaviors.withTimers(
-                timers ->
-                    new SpreadTerm(context, timers, term, ignoreExcludeLabel, conditions)
-                        .receive()));
+                timers -> new SpreadTerm(context, timers, term, settings, conditions).receive()));
   }
 
   private Behavior<Command> receive() {
@@ -122,7 +120,7 @@ final class SpreadTerm {
   }
 
   private Behavior<Command> start() {
-    planner = new SpreadPlanner(table, ignoreExcludeLabel);
+    planner = new SpreadPlanner(table, settings.placement(), settings.spreadPools());
     return plan();
   }
 

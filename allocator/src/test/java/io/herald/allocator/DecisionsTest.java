@@ -48,7 +48,7 @@ class DecisionsTest {
           event -> {});
   private final Decisions decisions =
       new Decisions(
-          new AllocatorSettings("a", Optional.empty(), false, false, Duration.ZERO),
+          new AllocatorSettings("a", Optional.empty(), false, false, Duration.ZERO, Set.of()),
           update -> {},
           event -> {},
           routes -> {},

@@ -8,6 +8,7 @@ import io.herald.actors.net.IpAddress;
 import io.herald.actors.plan.Plan;
 import io.herald.actors.replication.TableReplica;
 import io.herald.actors.snapshot.ClusterSnapshot;
+import io.herald.actors.spread.Ports;
 import io.herald.actors.spread.SpreadAddress;
 import io.herald.actors.table.Table;
 import io.herald.allocator.plan.TablePublisher;
@@ -51,7 +52,7 @@ class SpreadTermTest {
             PendingConfiguration.NONE);
     speaker
         .kit
-        .spawn(SpreadTerm.create(2, false, conditions -> planned.set(true)))
+        .spawn(SpreadTerm.create(2, TestSpeaker.SETTINGS, conditions -> planned.set(true)))
         .tell(
             new SpreadTerm.Update(
                 new SpreadInput(noServices, Map.of(), Set.of(), Plan.EMPTY, List.of())));
@@ -63,6 +64,8 @@ class SpreadTermTest {
             true,
             false,
             80,
+            Ports.UNKNOWN,
+            true,
             List.of(),
             Collections.nCopies(SpreadAddress.BUCKETS, List.of()));
     var earlierTerm =

@@ -30,6 +30,7 @@ import io.herald.allocator.observation.ProxyHealth;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
@@ -60,7 +61,7 @@ public final class TestSpeaker {
           .withFallback(ConfigFactory.load());
 
   static final AllocatorSettings SETTINGS =
-      new AllocatorSettings("n1", Optional.empty(), false, false, Duration.ofMinutes(10));
+      new AllocatorSettings("n1", Optional.empty(), false, false, Duration.ofMinutes(10), Set.of());
 
   /** Every kube-proxy serves every Service. */
   static final ProxyHealth PROXIES = (host, port) -> CompletableFuture.completedFuture(true);

@@ -8,7 +8,6 @@ import io.herald.announcer.peers.HelloKeys;
 import io.herald.announcer.peers.HelloPort;
 import io.herald.announcer.peers.PeerViews;
 import io.herald.announcer.wire.AddressWire;
-import io.herald.announcer.wire.ProbeWire;
 import io.herald.announcer.wire.Wire;
 import io.herald.announcer.wire.WireException;
 import io.herald.announcer.wire.WireProblem;
@@ -32,7 +31,6 @@ import io.herald.bootstrap.state.ClusterState;
 import io.herald.datapath.DataPath;
 import io.herald.datapath.Nft;
 import io.herald.datapath.Shares;
-import io.herald.datapath.rules.PathProbe;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -42,7 +40,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -167,20 +164,8 @@ public final class ProcessParts implements AutoCloseable {
       dataPath =
           closeOnExit(
               DataPath.start(
-                  settings.node().name(), Nft.INSTALLED, probe -> send(openParts, probe)));
+                  settings.node().name(), Nft.INSTALLED, new PathProbeSender(openParts)));
     }
-  }
-
-  private static void send(Wire wire, PathProbe probe) {
-    wire.probeWire()
-        .send(
-            new ProbeWire.Syn(
-                ThreadLocalRandom.current().nextInt(),
-                probe.link(),
-                PathProbe.source(probe.address().family()),
-                probe.via(),
-                probe.address(),
-                probe.port()));
   }
 
   private void openBgp(Settings settings) {

@@ -101,6 +101,7 @@ final class ExplainCommand extends OperatorCommand {
     if (output.isTable()) {
       printLine(diagnosis.line());
       SpreadStatus.fallback(object).ifPresent(cause -> printLine("It is not spread: " + cause));
+      SpreadStatus.leftOut(object).forEach(cause -> printLine("A node is left out: " + cause));
       if (!speakers.attendance().isAllUnknown()) {
         List.of(pools, addresses, shares, nodes).forEach(rows -> Output.section(out(), rows));
       }
@@ -127,6 +128,8 @@ final class ExplainCommand extends OperatorCommand {
                   pools,
                   "shares",
                   shares,
+                  "leftOut",
+                  SpreadStatus.leftOut(object),
                   "notSpread",
                   SpreadStatus.fallback(object).orElse(""))));
     }

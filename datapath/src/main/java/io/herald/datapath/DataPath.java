@@ -8,23 +8,19 @@ import io.herald.actors.plan.SpeakerReport;
 import io.herald.actors.spread.SpreadAddress;
 import io.herald.actors.watchdog.Loop;
 import io.herald.actors.watchdog.Progress;
-import io.herald.datapath.rules.LocalView;
+import io.herald.datapath.Reconciler.Inputs;
 import io.herald.datapath.rules.PathProbe;
 import io.herald.datapath.rules.Ruleset;
-import io.herald.datapath.rules.Target;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -35,23 +31,9 @@ import org.slf4j.LoggerFactory;
 public final class DataPath implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(DataPath.class);
 
-  private static final Duration INTERVAL = Duration.ofMillis(500);
-
-  /** The time that the forwarding check needs to find a failure of a node that has just joined. */
-  private static final Duration SETTLING_TIME = Duration.ofSeconds(8);
-
-  /** The time after which a node with a problem is checked again. */
-  private static final Duration RETRY_INTERVAL = Duration.ofMinutes(1);
-
-  /** A transaction also fails if the ruleset was just flushed, which is a transient problem. */
-  private static final int MAX_FAILURES = 3;
-
-  private record Inputs(
-      Optional<List<SpreadAddress>> table, Map<String, SpeakerReport> reports, NodeView nodes) {}
+  private static final Duration INTERVAL = Duration.ofMillis(450);
 
   private final Nft nft;
-  private final Installer installer;
-  private final PathProber prober;
   private final Loop loop = new Loop("herald-datapath", this::round);
   private final AtomicReference<Inputs> inputs =
       new AtomicReference<>(new Inputs(Optional.empty(), Map.of(), NodeView.EMPTY));
@@ -59,25 +41,16 @@ public final class DataPath implements AutoCloseable {
   private volatile Optional<Ruleset> activeRuleset = Optional.empty();
   private volatile Runnable listener = () -> {};
 
-  // These belong to the loop's thread.
-  private LocalView view;
-  private @Nullable Inputs lastInputs;
-  private @Nullable Target target;
-  private Set<PathProbe> probes = Set.of();
-  private OptionalLong joinedAt = OptionalLong.empty();
-  private OptionalLong checkedAt = OptionalLong.empty();
-  private String problem = "";
-  private int failures;
+  /** It belongs to the loop's thread. */
+  private final Reconciler reconciler;
 
-  private DataPath(String node, Nft nft, Consumer<PathProbe> wire) {
+  private DataPath(String node, Nft nft, Consumer<List<PathProbe>> wire) {
     this.nft = nft;
-    installer = new Installer(nft);
-    prober = new PathProber(nft, wire);
-    view = LocalView.of(node);
+    reconciler = new Reconciler(node, nft, Kernel::read, wire, System::nanoTime);
   }
 
   /** Starts the thread. The kernel's rules stay as they are until there is a table. */
-  public static DataPath start(String node, Nft nft, Consumer<PathProbe> wire) {
+  public static DataPath start(String node, Nft nft, Consumer<List<PathProbe>> wire) {
     DataPath path = new DataPath(node, nft, wire);
     path.loop.start();
     return path;
@@ -136,89 +109,19 @@ public final class DataPath implements AutoCloseable {
   }
 
   private void round(Progress progress) throws InterruptedException {
-    long now = System.nanoTime();
-    if (checkedAt.isEmpty()
-        || (!problem.isEmpty() && now - checkedAt.getAsLong() >= RETRY_INTERVAL.toNanos())) {
-      setProblem(Kernel.problem(nft), now);
-    }
-    observe(inputs.get(), now);
-    boolean reached = true;
-    try {
-      reached = target == null || install(target, now);
-      failures = 0;
-    } catch (IOException e) {
-      log.atDebug().setCause(e).log("cannot change the rules for spread addresses");
-      if (problem.isEmpty() && ++failures >= MAX_FAILURES) {
-        setProblem(Kernel.explain(e), now);
-      }
-    }
-    activeRuleset = installer.activeRuleset();
-    publish(reached, now);
-    if (reached && inputs.get().equals(lastInputs)) {
-      progress.markIdle();
-      LockSupport.parkNanos(
-          this, (table().isEmpty() && status.settled() ? RETRY_INTERVAL : INTERVAL).toNanos());
-    }
-  }
-
-  private void observe(Inputs next, long now) {
-    if (next.equals(lastInputs)) {
-      return;
-    }
-    lastInputs = next;
-    SpeakerReport own = next.reports().get(view.self());
-    if (own == null || own.dataPath().isEmpty()) {
-      return;
-    }
-    List<SpreadAddress> table = next.table().orElse(List.of());
-    view = view.next(table, next.reports(), next.nodes());
-    probes = PathProbe.due(table, next.reports(), view);
-    if (next.table().isPresent()) {
-      target = Target.of(table, next.reports(), view, Kernel.tcpLoose());
-    }
-    // The hello is watched only between members of one cluster.
-    if (joinedAt.isEmpty() && !next.nodes().watched().isEmpty()) {
-      joinedAt = OptionalLong.of(now);
-    }
-  }
-
-  private boolean install(Target next, long now) throws IOException, InterruptedException {
-    if (!problem.isEmpty()) {
-      // Rules that are still there expire with their leases.
-      return true;
-    }
-    boolean reached = installer.step(next, now);
-    if (reached && installer.activeRuleset().isPresent()) {
-      prober.probe(probes, installer.activeRuleset().get(), now);
-    }
-    return reached;
-  }
-
-  private void setProblem(String next, long now) {
-    if (!next.isEmpty() && !next.equals(problem)) {
-      log.atWarn().addKeyValue("reason", next).log("this node cannot spread addresses");
-    }
-    problem = next;
-    checkedAt = OptionalLong.of(now);
-  }
-
-  private void publish(boolean reached, long now) {
-    // A settled status confirms the rules, so it must not come before the addresses that are
-    // installed.
-    boolean loaded =
-        (activeRuleset.isPresent() && (reached || status.settled()))
-            || target == null
-            || target.addresses().isEmpty();
-    boolean settled =
-        loaded && joinedAt.isPresent() && now - joinedAt.getAsLong() >= SETTLING_TIME.toNanos();
-    Set<IpAddress> installed =
-        target == null || activeRuleset.isEmpty()
-            ? Set.of()
-            : reached ? target.unverified() : status.installed();
-    DataPathStatus next = new DataPathStatus(problem, settled, installed, prober.arrived());
+    Inputs current = inputs.get();
+    boolean unfinished = reconciler.reconcile(current);
+    activeRuleset = reconciler.activeRuleset();
+    DataPathStatus next = reconciler.status();
     if (!next.equals(status)) {
       status = next;
       listener.run();
+    }
+    if (!unfinished && inputs.get().equals(current)) {
+      progress.markIdle();
+      LockSupport.parkNanos(
+          this,
+          (table().isEmpty() && status.settled() ? Reconciler.RETRY_INTERVAL : INTERVAL).toNanos());
     }
   }
 
@@ -227,7 +130,7 @@ public final class DataPath implements AutoCloseable {
     close();
     try {
       if (loop.join(Duration.ofSeconds(2))) {
-        installer.remove();
+        reconciler.removeRules();
       }
     } catch (IOException e) {
       log.atWarn()

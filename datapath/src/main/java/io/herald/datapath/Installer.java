@@ -60,6 +60,11 @@ final class Installer {
     return script.isEmpty();
   }
 
+  /** Has the next step check that the tables still exist. */
+  void checkSoon() {
+    checkedAt -= CHECK_INTERVAL.toNanos();
+  }
+
   private Set<String> existing() throws IOException, InterruptedException {
     Set<String> tables = nft.tables();
     log.atInfo().addKeyValue("replacing", tables).log("loading the rules for spread addresses");

@@ -1,16 +1,58 @@
 package io.herald.datapath;
 
+import io.herald.actors.net.IpAddress;
+import io.herald.datapath.rules.HostState;
 import io.herald.datapath.rules.Ruleset;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.NetworkInterface;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
-/** Checks whether this node can run the rules. */
+/** Checks whether this node can run the rules, and reads what they depend on. */
 final class Kernel {
   private static final Path TCP_LOOSE = Path.of("/proc/sys/net/netfilter/nf_conntrack_tcp_loose");
 
+  private static final Path DEVICES = Path.of("/sys/class/net");
+
   private Kernel() {}
+
+  /** Reads the state. It throws {@link UncheckedIOException} if an interface vanishes meanwhile. */
+  static HostState read() {
+    try {
+      Map<String, Map<String, Integer>> bridges = new HashMap<>();
+      for (String name : names(DEVICES)) {
+        for (String port : names(DEVICES.resolve(name).resolve("brif"))) {
+          int index =
+              Integer.parseInt(Files.readString(DEVICES.resolve(port).resolve("ifindex")).strip());
+          bridges.computeIfAbsent(name, unused -> new HashMap<>()).put(port, index);
+        }
+      }
+      Set<IpAddress> addresses =
+          NetworkInterface.networkInterfaces()
+              .flatMap(NetworkInterface::inetAddresses)
+              .map(IpAddress::of)
+              .collect(Collectors.toSet());
+      return new HostState(tcpLoose(), bridges, addresses);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private static List<String> names(Path directory) throws IOException {
+    if (!Files.isDirectory(directory)) {
+      return List.of();
+    }
+    try (Stream<Path> entries = Files.list(directory)) {
+      return entries.map(entry -> entry.getFileName().toString()).toList();
+    }
+  }
 
   /** Why the rules cannot work on this node; empty if they can. */
   static String problem(Nft nft) throws InterruptedException {
@@ -32,14 +74,14 @@ final class Kernel {
       return "the speaker lacks the capability NET_ADMIN (" + error + ")";
     }
     return error.contains("Could not process rule")
-        ? "the kernel may lack one of the modules nft_fwd_netdev, nft_dup_ipv4, nft_dup_ipv6 and nft_hash ("
+        ? "the kernel may lack one of the modules nft_fwd_netdev, nft_dup_ipv4, nft_dup_ipv6, nft_fib_ipv4, nft_fib_ipv6 and nft_hash ("
             + error
             + ")"
         : error;
   }
 
   /** Whether conntrack adopts TCP connections whose beginning it has not seen, as by default. */
-  static boolean tcpLoose() {
+  private static boolean tcpLoose() {
     try {
       return !Files.readString(TCP_LOOSE).strip().equals("0");
     } catch (IOException e) {

@@ -2,9 +2,8 @@ package io.herald.datapath;
 
 import io.herald.actors.net.IpAddress;
 import io.herald.actors.net.IpFamily;
-import io.herald.actors.net.MacAddress;
-import io.herald.actors.plan.DataPathStatus;
 import io.herald.datapath.rules.Schema;
+import io.herald.datapath.rules.Sighting;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -20,10 +19,11 @@ import java.util.stream.Stream;
 
 /** Runs the {@code nft} program. It reads only Herald's own tables. Thread-safe. */
 public final class Nft {
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
+
   /** The program in Herald's image, and where Debian installs it. */
   public static final Nft INSTALLED = new Nft(List.of("/usr/sbin/nft"));
 
-  private static final Duration TIMEOUT = Duration.ofSeconds(30);
   private static final int MAX_MESSAGE = 300;
 
   /** The exit status after a segmentation fault: 128 plus the number of SIGSEGV. */
@@ -31,25 +31,37 @@ public final class Nft {
 
   private static final Pattern TABLE =
       Pattern.compile("(?m)^table (\\w+ " + Schema.TABLE_PREFIX + "\\d+) \\{$");
-  private static final Pattern MAC = Pattern.compile("(?:\\p{XDigit}{2}:){5}\\p{XDigit}{2}");
   private static final Pattern COUNTER =
       Pattern.compile("([\\p{XDigit}.:]+) counter packets (\\d+) bytes (\\d+)");
 
-  private final List<String> command;
+  /** Runs nft with an input and arguments, and returns its output. */
+  interface Program {
+    String run(String input, String... arguments) throws IOException, InterruptedException;
+  }
+
+  private final Program program;
 
   /** {@code command} starts nft; it is a list so that tests can enter a network namespace. */
   public Nft(List<String> command) {
-    this.command = List.copyOf(command);
+    this(command, TIMEOUT);
+  }
+
+  Nft(List<String> command, Duration timeout) {
+    this((input, arguments) -> execute(command, timeout, input, arguments));
+  }
+
+  Nft(Program program) {
+    this.program = program;
   }
 
   /** Applies a script in one transaction. */
   void apply(String script) throws IOException, InterruptedException {
-    run(script, "--file", "-");
+    program.run(script, "--file", "-");
   }
 
   /** Has the kernel check a script without applying it. */
   void check(String script) throws IOException, InterruptedException {
-    run(script, "--check", "--file", "-");
+    program.run(script, "--check", "--file", "-");
   }
 
   /** Herald's tables, each as its family and its name. */
@@ -57,19 +69,16 @@ public final class Nft {
     // "list tables" would read every element of every set, and exceed the container's memory limit.
     // This command prints the header of each table too, and reads no elements.
     return TABLE
-        .matcher(run("", "list", "flowtables"))
+        .matcher(program.run("", "list", "flowtables"))
         .results()
         .map(match -> match.group(1))
         .collect(Collectors.toSet());
   }
 
-  /** The senders of the path probes that have arrived. */
-  Set<DataPathStatus.Probe> probes(String table, IpFamily family)
-      throws IOException, InterruptedException {
-    return MAC.matcher(list(table, Schema.set("probes", family)))
-        .results()
-        .map(match -> new DataPathStatus.Probe(MacAddress.parse(match.group()), family))
-        .collect(Collectors.toSet());
+  /** How far this node's recent path probes got. */
+  Set<Sighting> sightings(String table, IpFamily family) throws IOException, InterruptedException {
+    return Sighting.parse(
+        program.run("", "list", "set", Schema.tableFamily(family), table, "probes"));
   }
 
   /** The counters of the addresses of one family. */
@@ -86,19 +95,27 @@ public final class Nft {
   }
 
   private String list(String table, String set) throws IOException, InterruptedException {
-    return run("", "list", "set", "netdev", table, set);
+    return program.run("", "list", "set", "netdev", table, set);
   }
 
-  private String run(String input, String... arguments) throws IOException, InterruptedException {
+  private static String execute(
+      List<String> command, Duration timeout, String input, String... arguments)
+      throws IOException, InterruptedException {
     Process process =
         new ProcessBuilder(Stream.concat(command.stream(), Stream.of(arguments)).toList())
             .redirectErrorStream(true)
             .start();
+    long startedAt = System.nanoTime();
     var deadline =
         process
             .onExit()
-            .orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS)
-            .exceptionally(late -> process.destroyForcibly());
+            .orTimeout(timeout.toNanos(), TimeUnit.NANOSECONDS)
+            .exceptionally(
+                overdue -> { // Process.destroyForcibly would also close the stream that is being
+                  // read.
+                  process.toHandle().destroyForcibly();
+                  return process;
+                });
     try (InputStream output = process.getInputStream()) {
       // nft reads all of its input before it writes anything.
       try (OutputStream script = process.getOutputStream()) {
@@ -109,7 +126,13 @@ public final class Nft {
       String text = new String(output.readAllBytes(), StandardCharsets.UTF_8);
       int status = process.waitFor();
       if (status != 0) {
-        throw new IOException(message(status, text));
+        boolean late = System.nanoTime() - startedAt >= timeout.toNanos();
+        throw new IOException(
+            late
+                ? "nft did not finish within "
+                    + timeout.toSeconds()
+                    + " s; the node may be overloaded"
+                : message(status, text));
       }
       return text;
     } finally {

@@ -2,55 +2,63 @@ package io.herald.datapath;
 
 import io.herald.actors.net.IpFamily;
 import io.herald.actors.plan.DataPathStatus;
+import io.herald.actors.plan.PathResult;
 import io.herald.datapath.rules.PathProbe;
+import io.herald.datapath.rules.PathProof;
+import io.herald.datapath.rules.ProbePlan;
 import io.herald.datapath.rules.Ruleset;
+import io.herald.datapath.rules.Sighting;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
-/** Sends and receives path probes while a path is unverified. Not thread-safe. */
+/** Sends path probes and reads their sightings, about once a second. Not thread-safe. */
 final class PathProber {
-  private static final Duration INTERVAL = Duration.ofMillis(500);
-
-  /** The interval for a path that has not worked in {@link #QUICK_ROUNDS} rounds. */
-  private static final Duration SLOW_INTERVAL = Duration.ofSeconds(30);
-
-  private static final int QUICK_ROUNDS = 40;
+  private static final Duration INTERVAL = Duration.ofMillis(900);
 
   private final Nft nft;
-  private final Consumer<PathProbe> wire;
-  private final Set<DataPathStatus.Probe> arrived = new HashSet<>();
-  private Set<PathProbe> due = Set.of();
-  private int rounds;
+  private final Consumer<List<PathProbe>> wire;
+  private final LongSupplier clock;
+  private final PathProof proof = new PathProof();
+  private @Nullable Ruleset probed;
   private long sentAt;
 
-  PathProber(Nft nft, Consumer<PathProbe> wire) {
+  PathProber(Nft nft, Consumer<List<PathProbe>> wire, LongSupplier clock) {
     this.nft = nft;
     this.wire = wire;
+    this.clock = clock;
   }
 
-  /** The probes that have arrived since this process started. */
-  Set<DataPathStatus.Probe> arrived() {
-    return arrived;
+  Map<DataPathStatus.Path, PathResult> results() {
+    return proof.results();
   }
 
-  /** Makes a round if one is due. A neighbor that this node probes also probes this node. */
-  void probe(Set<PathProbe> next, Ruleset ruleset, long now)
-      throws IOException, InterruptedException {
-    if (!next.equals(due)) {
-      due = next;
-      rounds = 0;
+  /** Forgets the results, because the node has no rules. */
+  void reset() {
+    proof.reset();
+  }
+
+  /** Makes a round if one is due. */
+  void probe(ProbePlan plan, Ruleset ruleset) throws IOException, InterruptedException {
+    long readAt = clock.getAsLong();
+    if (!ruleset.equals(probed)) {
+      probed = ruleset;
+      proof.forgetProbes();
+    } else if (readAt - sentAt < INTERVAL.toNanos()) {
+      return;
     }
-    Duration interval = rounds < QUICK_ROUNDS ? INTERVAL : SLOW_INTERVAL;
-    if (!due.isEmpty() && (rounds == 0 || now - sentAt >= interval.toNanos())) {
-      rounds++;
-      sentAt = now;
-      due.forEach(wire);
-      for (IpFamily family : ruleset.schema().families()) {
-        arrived.addAll(nft.probes(ruleset.table(), family));
-      }
+    Set<Sighting> seen = new HashSet<>();
+    for (IpFamily family : ruleset.schema().families()) {
+      seen.addAll(nft.sightings(ruleset.table(), family));
     }
+    sentAt = clock.getAsLong();
+    proof.evaluate(plan, seen, readAt, sentAt);
+    wire.accept(proof.startRound(plan, sentAt));
   }
 }

@@ -1,7 +1,11 @@
 package io.herald.datapath;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -17,5 +21,12 @@ class NftTest {
           """)
   void message_namesTheCause(int status, String output, String cause) {
     assertThat(Nft.message(status, output)).contains(cause);
+  }
+
+  @Test
+  void programThatHangs_isEnded_andTheMessageSaysSo() {
+    Nft nft = new Nft(List.of("sh", "-c", "exec sleep 60", "sh"), Duration.ofSeconds(1));
+
+    assertThatThrownBy(nft::tables).hasMessageContaining("did not finish within 1 s");
   }
 }

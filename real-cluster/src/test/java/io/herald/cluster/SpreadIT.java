@@ -7,6 +7,7 @@ import io.herald.cluster.spread.Target;
 import io.herald.cluster.spread.Target.Policy;
 import io.herald.cluster.spread.Workload;
 import io.herald.lab.node.Node;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -15,9 +16,7 @@ import org.junit.jupiter.api.Test;
 @OnCluster(installed = false)
 class SpreadIT {
   private static final List<Target> TARGETS =
-      Target.ON_LAN.stream()
-          .filter(target -> target.spread() && target.policy() == Policy.Local)
-          .toList();
+      Target.ON_LAN.stream().filter(Target::spread).toList();
 
   @Test
   void spreadService_usesAllNodes_keepsItsConnections_andItsRulesAreRemovedWithHerald(
@@ -37,17 +36,38 @@ class SpreadIT {
       workload.awaitHealthy(TARGETS);
 
       assertThat(connections.end())
-          .hasSize(60)
+          .hasSize(120)
           .noneMatch(OpenConnections.Outcome::broken)
+          .filteredOn(outcome -> outcome.target().policy() == Policy.Local)
           .allMatch(outcome -> outcome.greeting().isFrom(cluster.clientHost()))
           .extracting(outcome -> outcome.greeting().node())
           .hasSameElementsAs(nodes.stream().map(Node::name).toList());
     }
 
+    losePower(workload, nodes.get(2));
     assertThat(nodes).allMatch(Workload::hasRules);
     herald.kubectl("delete --ignore-not-found -k manifests/uninstall");
     TestCluster.poll(
         "the rules to be removed",
         () -> Optional.of(nodes).filter(all -> all.stream().noneMatch(Workload::hasRules)));
+  }
+
+  /** The announcing node fails, which breaks only the connections that it translates or serves. */
+  private static void losePower(Workload workload, Node announcer) {
+    workload.announceFrom(announcer, TARGETS);
+    workload.awaitStandbys(TARGETS);
+    var survivors = new HashSet<>(workload.nodeNames());
+    survivors.remove(announcer.name());
+    try (var connections = OpenConnections.open(workload.cluster().clientHost(), TARGETS, 30)) {
+      announcer.powerOff();
+      workload.awaitServing(TARGETS, survivors);
+      assertThat(connections.end())
+          .filteredOn(outcome -> !outcome.greeting().dependsOn(announcer))
+          .isNotEmpty()
+          .noneMatch(OpenConnections.Outcome::broken);
+    } finally {
+      announcer.powerOn();
+    }
+    workload.awaitHealthy(TARGETS);
   }
 }

@@ -2,7 +2,10 @@ package io.herald.actors.plan;
 
 import io.herald.actors.net.IpAddress;
 import io.herald.actors.net.IpFamily;
-import io.herald.actors.net.MacAddress;
+import io.herald.actors.snapshot.ServicePort;
+import java.util.Comparator;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -12,17 +15,50 @@ import java.util.Set;
  * @param settled whether its rules are loaded, and it has run long enough for the forwarding check
  *     to find a failure
  * @param installed the addresses whose rules it has, among those that list it as not verified
- * @param probes the path probes that have reached its rules
+ * @param held the addresses of the table that are on one of the node's interfaces
+ * @param paths the current results of its path probes; a path without a result is unknown
+ * @param legacy whether the speaker is of release 0.1.0, which returns no path probes and searches
+ *     all nodes for a connection
  */
 public record DataPathStatus(
-    String problem, boolean settled, Set<IpAddress> installed, Set<Probe> probes) {
-  public static final DataPathStatus STARTING = new DataPathStatus("", false, Set.of(), Set.of());
+    String problem,
+    boolean settled,
+    Set<IpAddress> installed,
+    Set<IpAddress> held,
+    Map<Path, PathResult> paths,
+    boolean legacy) {
+  /** Beyond this many paths, a node probes only those that resemble no other. */
+  public static final int MAX_PATHS = 64;
 
-  /** A path probe, identified by the MAC address of its sender. */
-  public record Probe(MacAddress from, IpFamily family) {}
+  public static final DataPathStatus STARTING =
+      new DataPathStatus("", false, Set.of(), Set.of(), Map.of(), false);
+
+  /** Traffic for one port that arrives on one interface. Addresses with that port share it. */
+  public record Path(String link, IpFamily family, ServicePort port) {
+    /** Whether the two differ at most in the port's number. */
+    public boolean resembles(Path other) {
+      return link.equals(other.link)
+          && family == other.family
+          && port.protocol().equals(other.port.protocol());
+    }
+  }
 
   public DataPathStatus {
     installed = Set.copyOf(installed);
-    probes = Set.copyOf(probes);
+    held = Set.copyOf(held);
+    paths = Map.copyOf(paths);
+  }
+
+  /**
+   * The result of a path or, if there are too many to probe, the best of those that resemble it.
+   */
+  public Optional<PathResult> result(Path path) {
+    if (paths.containsKey(path) || paths.size() < MAX_PATHS) {
+      return Optional.ofNullable(paths.get(path));
+    }
+    return paths.keySet().stream()
+        .filter(path::resembles)
+        .map(paths::get)
+        .max(Comparator.comparing(PathResult::delivery));
   }
 }

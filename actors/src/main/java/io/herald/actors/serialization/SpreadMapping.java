@@ -2,18 +2,24 @@ package io.herald.actors.serialization;
 
 import akka.Done;
 import io.herald.actors.net.IpFamily;
-import io.herald.actors.net.MacAddress;
 import io.herald.actors.plan.DataPathStatus;
+import io.herald.actors.plan.PathResult;
 import io.herald.actors.serialization.proto.DataPath;
 import io.herald.actors.serialization.proto.NodeList;
+import io.herald.actors.serialization.proto.ProbedPath;
 import io.herald.actors.serialization.proto.SpreadBackend;
 import io.herald.actors.serialization.proto.SpreadEntry;
 import io.herald.actors.serialization.proto.SpreadHead;
 import io.herald.actors.serialization.proto.SpreadPart;
+import io.herald.actors.snapshot.ServicePort;
 import io.herald.actors.spread.Backend;
+import io.herald.actors.spread.Backend.Proof;
 import io.herald.actors.spread.Backend.Share;
+import io.herald.actors.spread.Ports;
 import io.herald.actors.spread.SpreadAddress;
 import io.herald.actors.table.Table;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -50,12 +56,32 @@ final class SpreadMapping {
               .setActive(entry.active())
               .setByClient(entry.byClient())
               .setProbePort(entry.probePort())
+              .addAllTcpPorts(numbers(entry.ports(), Ports.TCP))
+              .addAllUdpPorts(numbers(entry.ports(), Ports.UDP))
+              .setPortsComplete(entry.ports().complete())
+              .setNarrowSearch(!entry.wideSearch())
               .addAllBackends(indexes(entry.backends(), backends))
               .addAllBuckets(indexes(entry.buckets(), lists)));
     }
     backends.keySet().forEach(backend -> builder.addBackends(toProto(backend)));
     lists.keySet().forEach(nodes -> builder.addNodeLists(NodeList.newBuilder().addAllNodes(nodes)));
     return builder.build();
+  }
+
+  private static List<Integer> numbers(Ports ports, String protocol) {
+    return ports.listed().stream()
+        .filter(port -> port.protocol().equals(protocol))
+        .map(ServicePort::port)
+        .toList();
+  }
+
+  private static Ports ports(SpreadEntry entry) {
+    return new Ports(
+        Stream.concat(
+                entry.getTcpPortsList().stream().map(port -> new ServicePort(Ports.TCP, port)),
+                entry.getUdpPortsList().stream().map(port -> new ServicePort(Ports.UDP, port)))
+            .toList(),
+        entry.getPortsComplete());
   }
 
   private static <T> List<Integer> indexes(List<T> values, Map<T, Integer> known) {
@@ -78,6 +104,8 @@ final class SpreadMapping {
                         entry.getActive(),
                         entry.getByClient(),
                         entry.getProbePort(),
+                        ports(entry),
+                        !entry.getNarrowSearch(),
                         entry.getBackendsList().stream().map(backends::get).toList(),
                         entry.getBucketsList().stream().map(lists::get).toList()))
             .toList());
@@ -89,6 +117,8 @@ final class SpreadMapping {
         .setLink(backend.link())
         .setNextHop(ProtoMapping.toProto(backend.nextHop()))
         .setVerified(backend.pathVerified())
+        .setOneWay(backend.proof() == Proof.ONE_WAY)
+        .setFailed(backend.proof() == Proof.FAILED)
         .setDraining(backend.share() == Share.DRAINING)
         .setActive(backend.share() == Share.ACTIVE)
         .build();
@@ -96,11 +126,13 @@ final class SpreadMapping {
 
   private static Backend fromProto(SpreadBackend backend) {
     Share idle = backend.getDraining() ? Share.DRAINING : Share.NONE;
+    Proof verified = backend.getOneWay() ? Proof.ONE_WAY : Proof.VERIFIED;
+    Proof unverified = backend.getFailed() ? Proof.FAILED : Proof.PENDING;
     return new Backend(
         backend.getNode(),
         backend.getLink(),
         ProtoMapping.fromProto(backend.getNextHop()),
-        backend.getVerified(),
+        backend.getVerified() ? verified : unverified,
         backend.getActive() ? Share.ACTIVE : idle);
   }
 
@@ -109,31 +141,61 @@ final class SpreadMapping {
         .setProblem(status.problem())
         .setSettled(status.settled())
         .addAllInstalled(status.installed().stream().sorted().map(ProtoMapping::toProto).toList())
-        .addAllIpv4Probes(senders(status, IpFamily.IPV4))
-        .addAllIpv6Probes(senders(status, IpFamily.IPV6))
+        .addAllHeld(status.held().stream().sorted().map(ProtoMapping::toProto).toList())
+        .addAllPaths(
+            status.paths().entrySet().stream()
+                .sorted(Comparator.comparing(entry -> entry.getKey().toString()))
+                .map(entry -> toProto(entry.getKey(), entry.getValue()))
+                .toList())
+        .setReturnsProbes(!status.legacy())
         .build();
   }
 
-  private static List<Long> senders(DataPathStatus status, IpFamily family) {
-    return status.probes().stream()
-        .filter(probe -> probe.family() == family)
-        .map(probe -> probe.from().value())
-        .sorted()
-        .toList();
+  private static ProbedPath toProto(DataPathStatus.Path path, PathResult result) {
+    return ProbedPath.newBuilder()
+        .setLink(path.link())
+        .setIpv6(path.family() == IpFamily.IPV6)
+        .setProtocol(path.port().protocol())
+        .setPort(path.port().port())
+        .setDelivery(ProbedPath.Delivery.valueOf(result.delivery().name()))
+        .setAccepted(result.accepted())
+        .setWayBack(ProbedPath.Exit.valueOf(result.wayBack().name()))
+        .build();
   }
 
   static DataPathStatus fromProto(DataPath status) {
+    Map<DataPathStatus.Path, PathResult> paths = new HashMap<>();
+    for (ProbedPath path : status.getPathsList()) {
+      paths.put(
+          new DataPathStatus.Path(
+              path.getLink(),
+              path.getIpv6() ? IpFamily.IPV6 : IpFamily.IPV4,
+              new ServicePort(path.getProtocol(), path.getPort())),
+          new PathResult(
+              fromProto(path.getDelivery()), path.getAccepted(), fromProto(path.getWayBack())));
+    }
     return new DataPathStatus(
         status.getProblem(),
         status.getSettled(),
         status.getInstalledList().stream().map(ProtoMapping::fromProto).collect(Collectors.toSet()),
-        Stream.concat(
-                probes(status.getIpv4ProbesList(), IpFamily.IPV4),
-                probes(status.getIpv6ProbesList(), IpFamily.IPV6))
-            .collect(Collectors.toSet()));
+        status.getHeldList().stream().map(ProtoMapping::fromProto).collect(Collectors.toSet()),
+        paths,
+        !status.getReturnsProbes());
   }
 
-  private static Stream<DataPathStatus.Probe> probes(List<Long> senders, IpFamily family) {
-    return senders.stream().map(mac -> new DataPathStatus.Probe(new MacAddress(mac), family));
+  private static PathResult.Delivery fromProto(ProbedPath.Delivery delivery) {
+    return switch (delivery) {
+      case WORKS -> PathResult.Delivery.WORKS;
+      case SEARCH_BLOCKED -> PathResult.Delivery.SEARCH_BLOCKED;
+      case LOST, UNRECOGNIZED -> PathResult.Delivery.LOST;
+    };
+  }
+
+  private static PathResult.Exit fromProto(ProbedPath.Exit exit) {
+    return switch (exit) {
+      case SAME_LINK -> PathResult.Exit.SAME_LINK;
+      case OTHER_LINK -> PathResult.Exit.OTHER_LINK;
+      case NONE, UNRECOGNIZED -> PathResult.Exit.NONE;
+    };
   }
 }

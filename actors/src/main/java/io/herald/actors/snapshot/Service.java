@@ -18,7 +18,8 @@ import java.util.Optional;
  * @param localTrafficOnly whether {@code spec.externalTrafficPolicy} is {@code Local}
  * @param healthCheckNodePort 0 if unset
  * @param clusterIps without {@code None}
- * @param ports as {@link ServicePort#bounded} leaves them; empty unless it may share its address
+ * @param ports as {@link ServicePort#bounded} leaves them; empty unless it may share or spread its
+ *     address
  * @param selector compared if Services share an address under policy Local; else empty
  * @param ingress the addresses in {@code status.loadBalancer.ingress}
  * @param foreignIngress whether the status also has entries that are not addresses, such as host

@@ -19,6 +19,9 @@ public record ServiceCondition(String type, boolean holds, String reason, String
   /** Whether connections are spread over the nodes. It is set only if that was requested. */
   public static final String SPREAD = "Spread";
 
+  /** In the message of {@link #SPREAD}, this precedes each reason why a node gets no share. */
+  public static final String LEFT_OUT = "; left out: ";
+
   /** Whether a condition of this type is Herald's. Herald leaves others in a status alone. */
   public static boolean isOurs(String type) {
     return type.equals(ALLOCATED) || type.equals(ANNOUNCED) || type.equals(SPREAD);

@@ -1,9 +1,14 @@
 package io.herald.actors.spread;
 
+import io.herald.actors.net.Hashes;
 import io.herald.actors.net.IpAddress;
 import io.herald.actors.table.AddressEntry;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /**
  * How the connections to one address are divided among nodes.
@@ -11,20 +16,27 @@ import java.util.Optional;
  * @param active if false, a new connection stays on the node where it arrives. Existing connections
  *     are passed to their nodes in either case
  * @param byClient whether all connections of a client must fall into one bucket
- * @param probePort a TCP port of the address for the path probe, or 0 if it has none
+ * @param probePort a TCP port on which a pod may answer a path probe, or 0 if there is none
+ * @param wideSearch whether a connection may be on a node that its bucket does not list
  * @param backends the nodes of the segment, by name
- * @param buckets for each bucket, the node that gets its new connections and then its former nodes
+ * @param buckets for each bucket, the node that gets its new connections, and then the others that
+ *     may have some
  */
 public record SpreadAddress(
     IpAddress address,
     boolean active,
     boolean byClient,
     int probePort,
+    Ports ports,
+    boolean wideSearch,
     List<Backend> backends,
     List<List<String>> buckets)
     implements AddressEntry {
   /** The number of buckets. Changing it would move every connection. */
   public static final int BUCKETS = 128;
+
+  /** The longest list of a bucket. */
+  public static final int MAX_LISTED = 8;
 
   public SpreadAddress {
     backends = List.copyOf(backends);
@@ -41,5 +53,34 @@ public record SpreadAddress(
   /** The fraction of new connections that the node gets. */
   public double share(String node) {
     return (double) buckets.stream().filter(nodes -> nodes.indexOf(node) == 0).count() / BUCKETS;
+  }
+
+  /**
+   * The backends that may have connections, in the order in which they replace a bucket's owner.
+   */
+  public List<Backend> succession(int bucket) {
+    List<String> listed = buckets.get(bucket);
+    Map<Boolean, List<Backend>> unlisted =
+        backends.stream()
+            .filter(backend -> backend.mayHaveConnections() && !listed.contains(backend.node()))
+            .collect(Collectors.partitioningBy(Backend::isActive));
+    List<Backend> order = new ArrayList<>(unlisted.get(true));
+    Collections.rotate(order, rotation(bucket));
+    order.addAll(0, listed.stream().flatMap(node -> backend(node).stream()).toList());
+    order.addAll(unlisted.get(false));
+    return order;
+  }
+
+  /** A number that divides the buckets of a dead owner evenly among the other nodes. */
+  public int rotation(int bucket) {
+    int active = 0;
+    for (Backend backend : backends) {
+      active += backend.isActive() ? 1 : 0;
+    }
+    return Math.floorMod(Hashes.spread(bucket), Math.max(1, active - 1));
+  }
+
+  public SpreadAddress withWideSearch(boolean wide) {
+    return new SpreadAddress(address, active, byClient, probePort, ports, wide, backends, buckets);
   }
 }

@@ -38,6 +38,7 @@ import io.herald.actors.snapshot.NodeFailure;
 import io.herald.actors.snapshot.ServiceKey;
 import io.herald.actors.spread.Backend;
 import io.herald.actors.spread.Backend.Share;
+import io.herald.actors.spread.Ports;
 import io.herald.actors.spread.SpreadAddress;
 import io.herald.actors.table.Table;
 import io.herald.actors.testing.ReleasedFiles;
@@ -244,18 +245,12 @@ class ReleasedMessagesTest {
 
   @Test
   void speakerReport_keepsItsFailureAndDataPath_butNotItsFailedPaths() throws IOException {
-    SpeakerReport report = value("91a824d9", "SpeakerReportWithChecks", ReplicatedBytes.SPEAKER);
+    SpeakerReport report =
+        ReplicatedBytes.SPEAKER.read(bytes("91a824d9", "SpeakerReportWithChecks"));
     assertThat(report.failure())
         .contains(new NodeFailure(NodeFailure.Check.FORWARDING, Set.of(IpFamily.IPV6)));
     assertThat(report.dataPath())
-        .contains(
-            new DataPathStatus(
-                "no nft",
-                true,
-                Set.of(ADDRESS),
-                Set.of(
-                    new DataPathStatus.Probe(new MacAddress(1), IpFamily.IPV4),
-                    new DataPathStatus.Probe(new MacAddress(2), IpFamily.IPV6))));
+        .contains(new DataPathStatus("no nft", true, Set.of(ADDRESS), Set.of(), Map.of(), true));
     assertThat(report.checks()).isEqualTo(CheckReport.NONE);
 
     // A tenant's Service can cause these findings, so they must not count.
@@ -273,13 +268,24 @@ class ReleasedMessagesTest {
     assertThat(part.version()).isEqualTo(VERSION);
     SpreadAddress spread = part.entries().get(0);
     assertThat(spread)
-        .extracting("address", "active", "byClient", "probePort")
-        .containsExactly(ADDRESS, true, true, 443);
+        .extracting("address", "active", "byClient", "probePort", "ports", "wideSearch")
+        .containsExactly(ADDRESS, true, true, 443, Ports.UNKNOWN, true);
     assertThat(spread.backends())
         .containsExactly(
-            new Backend("n1", "eth0", IpAddress.parse("192.168.1.11"), true, Share.ACTIVE),
-            new Backend("n2", "eth1", IpAddress.parse("192.168.1.12"), true, Share.DRAINING),
-            new Backend("n3", "eth0", IpAddress.parse("192.168.1.13"), false, Share.NONE));
+            new Backend(
+                "n1",
+                "eth0",
+                IpAddress.parse("192.168.1.11"),
+                Backend.Proof.VERIFIED,
+                Share.ACTIVE),
+            new Backend(
+                "n2",
+                "eth1",
+                IpAddress.parse("192.168.1.12"),
+                Backend.Proof.VERIFIED,
+                Share.DRAINING),
+            new Backend(
+                "n3", "eth0", IpAddress.parse("192.168.1.13"), Backend.Proof.PENDING, Share.NONE));
     assertThat(spread.buckets())
         .hasSize(SpreadAddress.BUCKETS)
         .startsWith(List.of("n1"), List.of("n1", "n2"));

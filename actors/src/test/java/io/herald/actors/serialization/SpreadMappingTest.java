@@ -4,16 +4,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.herald.actors.net.IpAddress;
 import io.herald.actors.net.IpFamily;
-import io.herald.actors.net.MacAddress;
 import io.herald.actors.plan.DataPathStatus;
 import io.herald.actors.plan.Lane;
+import io.herald.actors.plan.PathResult;
 import io.herald.actors.plan.PlanVersion;
 import io.herald.actors.plan.SpeakerReport;
+import io.herald.actors.snapshot.ServicePort;
 import io.herald.actors.spread.Backend;
+import io.herald.actors.spread.Ports;
 import io.herald.actors.spread.SpreadAddress;
 import io.herald.actors.table.Table;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
@@ -27,10 +30,12 @@ class SpreadMappingTest {
   void table_isReadAsItWasWritten() throws IOException {
     List<Backend> backends =
         Stream.of(Backend.Share.values())
-            .map(
+            .flatMap(
                 share ->
-                    new Backend(
-                        share.name(), "eth0", ADDRESS.next(), share != Backend.Share.NONE, share))
+                    Stream.of(Backend.Proof.values())
+                        .map(
+                            proof ->
+                                new Backend(share.name(), "eth0", ADDRESS.next(), proof, share)))
             .toList();
     List<List<String>> buckets =
         IntStream.range(0, SpreadAddress.BUCKETS)
@@ -40,8 +45,17 @@ class SpreadMappingTest {
         new Table.Part<>(
             new PlanVersion(2, 3),
             List.of(
-                new SpreadAddress(ADDRESS, true, false, 443, backends, buckets),
-                new SpreadAddress(ADDRESS.next(), false, true, 0, List.of(), buckets)));
+                new SpreadAddress(
+                    ADDRESS,
+                    true,
+                    false,
+                    443,
+                    Ports.of(List.of(new ServicePort("TCP", 443), new ServicePort("UDP", 53))),
+                    false,
+                    backends,
+                    buckets),
+                new SpreadAddress(
+                    ADDRESS.next(), false, true, 0, Ports.UNKNOWN, true, List.of(), buckets)));
 
     assertThat(ReplicatedBytes.SPREAD_PART.read(ReplicatedBytes.SPREAD_PART.write(part)))
         .isEqualTo(part);
@@ -49,15 +63,19 @@ class SpreadMappingTest {
 
   @Test
   void report_tellsAStartingDataPathFromNone() throws IOException {
-    var probes =
-        Set.of(
-            new DataPathStatus.Probe(new MacAddress(1), IpFamily.IPV4),
-            new DataPathStatus.Probe(new MacAddress(2), IpFamily.IPV6));
+    var paths =
+        Map.of(
+            new DataPathStatus.Path("eth0", IpFamily.IPV4, new ServicePort("TCP", 80)),
+            new PathResult(PathResult.Delivery.WORKS, true, PathResult.Exit.OTHER_LINK),
+            new DataPathStatus.Path("eth1", IpFamily.IPV6, new ServicePort("UDP", 53)),
+            PathResult.failed(PathResult.Delivery.SEARCH_BLOCKED));
     for (var status :
         List.of(
             Optional.<DataPathStatus>empty(),
             Optional.of(DataPathStatus.STARTING),
-            Optional.of(new DataPathStatus("no nft", true, Set.of(ADDRESS), probes)))) {
+            Optional.of(
+                new DataPathStatus(
+                    "no nft", true, Set.of(ADDRESS), Set.of(ADDRESS.next()), paths, false)))) {
       var report = new SpeakerReport("a", new Lane("a:1#1"), List.of(), false).withDataPath(status);
       assertThat(ReplicatedBytes.SPEAKER.read(ReplicatedBytes.SPEAKER.write(report)))
           .isEqualTo(report);

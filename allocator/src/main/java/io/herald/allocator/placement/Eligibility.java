@@ -99,6 +99,13 @@ final class Eligibility {
     return new Verdict(address, demands, contenders, Cause.NO_ELIGIBLE_NODE, remark, warnings);
   }
 
+  /** Returns the nodes that may announce an address at layer 2, and those that do over BGP. */
+  Contenders contenders(IpAddress address, SortedSet<ServiceKey> services, Set<String> routing) {
+    List<Contender> all = new ArrayList<>(evaluate(address, services).contenders().all());
+    routing.forEach(node -> liveNodes.routing(node, address).ifPresent(all::add));
+    return new Contenders(all);
+  }
+
   /** Explains why an address is not served although {@code owner} announces it, if so. */
   Optional<Unannounced> unserved(Verdict verdict, String owner) {
     List<Requirements> requirements =

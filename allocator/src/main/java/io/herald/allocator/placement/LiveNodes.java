@@ -75,6 +75,12 @@ final class LiveNodes {
         unused -> new Contenders(elect(address, requirements, (node, refusal) -> {})));
   }
 
+  /** Ranks a node that announces an address over BGP, to which no L2Advertisement applies. */
+  Optional<Contender> routing(String node, IpAddress address) {
+    return Optional.ofNullable(speakers.get(node))
+        .map(speaker -> contender(speaker, address, List.of(), LinkSelection.ALL));
+  }
+
   /** The nodes whose kube-proxy is down, except for the address's owner, which keeps it. */
   private Set<String> frozenFor(IpAddress address) {
     Optional<Assignment> before = previous.assignment(address);

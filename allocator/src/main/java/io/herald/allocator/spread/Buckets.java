@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 /** Assigns the buckets of an address to nodes by weight, and moves as few as possible. */
 final class Buckets {
   /** The longest list of a bucket. A move that only improves the balance does not exceed it. */
-  static final int MAX_NODES = 8;
+  static final int MAX_NODES = SpreadAddress.MAX_LISTED;
 
   /** The buckets of a new address. */
   static final List<List<String>> UNASSIGNED =

@@ -1,12 +1,13 @@
 package io.herald.allocator.spread;
 
-import io.herald.actors.net.IpAddress;
-import io.herald.actors.net.MacAddress;
+import io.herald.actors.net.IpFamily;
 import io.herald.actors.snapshot.ClusterSnapshot;
 import io.herald.actors.snapshot.Service;
 import io.herald.actors.spread.Backend;
 import io.herald.actors.spread.Backend.Share;
 import io.herald.actors.spread.SpreadAddress;
+import io.herald.allocator.placement.EligibleNodes;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -17,6 +18,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Divides one address among the nodes of its segment. Made for one pass. */
 final class Division {
@@ -26,65 +28,54 @@ final class Division {
   private final Optional<SpreadAddress> previous;
   private final Set<String> announcers;
   private final SortedMap<String, Backend> backends = new TreeMap<>();
-  private final Set<String> verifiedNodes = new HashSet<>();
+  private final Map<String, EligibleNodes.Standing> eligible;
 
   /**
-   * Finds the backends.
+   * Finds the nodes that may have connections.
    *
    * @param announcers those of the request's announcers that are up
-   * @param recentlyDown the nodes that may still come back with their connections
+   * @param isAwaited whether a node that packets cannot reach may still return with its connections
    */
   Division(
       Request request,
       Set<String> announcers,
-      SortedMap<String, Segments.Port> ports,
+      Proofs proofs,
       SpreadNodes nodes,
       ClusterSnapshot snapshot,
       Optional<SpreadAddress> previous,
-      Set<String> recentlyDown) {
+      Predicate<String> isAwaited) {
     this.request = request;
     this.announcers = announcers;
     this.nodes = nodes;
     this.snapshot = snapshot;
     this.previous = previous;
-    IpAddress address = request.address();
-    Map<String, Backend> before =
-        previous.stream()
-            .flatMap(entry -> entry.backends().stream())
-            .collect(Collectors.toMap(Backend::node, backend -> backend));
-    Set<MacAddress> macs =
-        ports.values().stream().flatMap(port -> port.link().macs()).collect(Collectors.toSet());
-    ports.forEach(
-        (node, port) -> {
-          Optional<IpAddress> nextHop = port.nextHop(address.family());
-          if (nextHop.isPresent() && nodes.hasDataPath(node)) {
-            String link = port.link().name();
-            Backend last = before.get(node);
-            // A node that seems down keeps its rules, since it may still announce the address.
-            boolean up = nodes.isUp(node, address.family());
-            boolean verified =
-                up && last != null && last.pathVerified() && last.link().equals(link);
-            if (verified || (up && nodes.isVerified(node, port.link(), address, macs))) {
-              verifiedNodes.add(node);
-            }
-            Share share = up || recentlyDown.contains(node) ? idleShare(node) : Share.NONE;
-            backends.put(node, new Backend(node, link, nextHop.get(), verified, share));
-          }
-        });
-    // A node searches only on verified nodes, so the table that verifies it must verify the
-    // announcers too.
-    if (wasActive() || verifiedNodes.containsAll(announcers)) {
-      backends.replaceAll(
-          (node, each) ->
-              new Backend(
-                  node, each.link(), each.nextHop(), verifiedNodes.contains(node), each.share()));
+    IpFamily family = request.address().family();
+    backends.putAll(proofs.backends());
+    eligible = new TreeMap<>(nodes.eligible(request));
+    backends.forEach(
+        (node, backend) ->
+            eligible.computeIfPresent(
+                node,
+                (unused, standing) -> standing.links().includes(backend.link()) ? standing : null));
+    Set<String> holders = new HashSet<>();
+    for (Backend last : previous.map(SpreadAddress::backends).orElse(List.of())) {
+      if (last.mayHaveConnections()) {
+        holders.add(last.node());
+      }
+      if (!nodes.isUp(last.node(), family) && isAwaited.test(last.node())) {
+        backends.putIfAbsent(last.node(), last.with(Backend.Proof.PENDING));
+      }
     }
-    before.forEach(
-        (node, last) -> {
-          if (recentlyDown.contains(node)) {
-            backends.putIfAbsent(
-                node, new Backend(node, last.link(), last.nextHop(), false, idleShare(node)));
-          }
+    boolean cutOff = announcers.stream().allMatch(proofs::hasFailed);
+    backends.replaceAll(
+        (node, backend) -> {
+          boolean reachable = nodes.isUp(node, family) && !proofs.hasFailed(node) && !cutOff;
+          boolean holds =
+              reachable
+                  ? holders.contains(node) || eligible.containsKey(node)
+                  : holders.contains(node) && isAwaited.test(node);
+          return backend.with(
+              holds && request.mayHaveConnections(node, snapshot) ? Share.DRAINING : Share.NONE);
         });
   }
 
@@ -92,19 +83,21 @@ final class Division {
     return previous.filter(SpreadAddress::active).isPresent();
   }
 
-  private Share idleShare(String node) {
-    return request.mayHaveConnections(node, snapshot) ? Share.DRAINING : Share.NONE;
+  /** The nodes that would get a share if their paths worked, by name. */
+  Set<String> eligible() {
+    return eligible.keySet();
   }
 
-  /** An announcer that cannot pass traffic to other nodes yet. */
-  Optional<String> unverifiedAnnouncer() {
-    return announcers.stream().filter(node -> !verifiedNodes.contains(node)).findFirst();
+  /** Whether a node that should get a share has no result of its path probes yet. */
+  boolean isPending(String node) {
+    return backends.containsKey(node) && backends.get(node).proof() == Backend.Proof.PENDING;
   }
 
-  /** Whether a verified node has not confirmed its rules yet. */
+  /** Whether a node is still being verified, or has not confirmed its rules yet. */
   boolean isAnyLoading() {
-    return backends.values().stream()
-        .anyMatch(backend -> backend.pathVerified() && isLoading(backend.node()));
+    return eligible().stream().anyMatch(this::isPending)
+        || backends.values().stream()
+            .anyMatch(backend -> backend.pathVerified() && isLoading(backend.node()));
   }
 
   /** Until a node loads its verification, it resets connections that belong to other nodes. */
@@ -123,16 +116,7 @@ final class Division {
     Map<String, Integer> weights = active ? weights() : announcerWeights();
     List<Backend> all =
         backends.values().stream()
-            .map(
-                each ->
-                    weights.containsKey(each.node())
-                        ? new Backend(
-                            each.node(),
-                            each.link(),
-                            each.nextHop(),
-                            each.pathVerified(),
-                            Share.ACTIVE)
-                        : each)
+            .map(each -> weights.containsKey(each.node()) ? each.with(Share.ACTIVE) : each)
             .toList();
     Set<String> holders =
         all.stream()
@@ -144,15 +128,47 @@ final class Division {
         active,
         request.services().stream().anyMatch(Service::clientAffinity),
         request.services().stream().mapToInt(Service::probePort).max().orElse(0),
+        request.ports(),
+        true,
         all,
         Buckets.assign(
-            previous.map(SpreadAddress::buckets).orElse(Buckets.UNASSIGNED), weights, holders));
+            previous.map(this::withReplacements).orElse(Buckets.UNASSIGNED), weights, holders));
+  }
+
+  /** Adds the nodes to which speakers pass the new connections of a dead owner by themselves. */
+  private List<List<String>> withReplacements(SpreadAddress entry) {
+    Set<String> skipped =
+        entry.backends().stream()
+            .map(Backend::node)
+            .filter(node -> nodes.isSkipped(node, entry.address().family()))
+            .collect(Collectors.toSet());
+    List<List<String>> lists = new ArrayList<>(entry.buckets());
+    for (int bucket = 0; bucket < lists.size(); bucket++) {
+      List<String> listed = lists.get(bucket);
+      if (!listed.isEmpty() && skipped.contains(listed.get(0))) {
+        Stream<String> replacement =
+            entry.succession(bucket).stream()
+                .filter(Backend::isActive)
+                .map(Backend::node)
+                .filter(node -> !skipped.contains(node))
+                .limit(1);
+        lists.set(
+            bucket,
+            Stream.concat(listed.stream(), replacement)
+                .distinct()
+                .limit(Buckets.MAX_NODES)
+                .toList());
+      }
+    }
+    return lists;
   }
 
   private Map<String, Integer> weights() {
     Map<String, Integer> ready = new HashMap<>();
     for (Backend backend : backends.values()) {
-      int weight = backend.pathVerified() ? request.weight(backend.node(), snapshot) : 0;
+      boolean usable =
+          backend.proof() == Backend.Proof.VERIFIED && eligible.containsKey(backend.node());
+      int weight = usable ? request.weight(backend.node(), snapshot) : 0;
       if (weight > 0) {
         ready.put(backend.node(), weight);
       }
@@ -160,7 +176,7 @@ final class Division {
     // Without any ready pod, the announcer serves with its terminating pods.
     return ready.isEmpty()
         ? announcerWeights()
-        : avoid(nodes::isDraining, avoid(this::isLoading, ready));
+        : avoid(node -> !eligible.get(node).preferred(), avoid(this::isLoading, ready));
   }
 
   /** Leaves some nodes out, unless no others remain. */

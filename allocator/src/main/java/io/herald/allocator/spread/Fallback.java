@@ -3,10 +3,12 @@ package io.herald.allocator.spread;
 import io.herald.actors.net.IpAddress;
 import io.herald.actors.snapshot.Service;
 import io.herald.actors.snapshot.ServiceCondition;
+import io.herald.actors.snapshot.ServicePort;
 import io.herald.allocator.allocation.Annotations;
+import java.util.Set;
 
 /**
- * Why an address is announced in the ordinary way although its Service wants it spread.
+ * Why an address is not spread although its Service wants that, or why one node is left out.
  *
  * @param reason the reason of the condition {@code Spread}
  */
@@ -14,10 +16,10 @@ record Fallback(String reason, String message) {
   static final Fallback NOT_ANNOUNCED =
       new Fallback("NotAnnounced", "no node announces the Service");
 
-  static final Fallback NO_SEGMENT =
+  static final Fallback NO_PORTS =
       new Fallback(
-          "NoSharedSegment",
-          "spreading needs at least two nodes with an address in one subnet, and every node that announces the Service must be among them");
+          "UnsupportedPorts",
+          "spreading needs a TCP or UDP port, and at most " + ServicePort.MAX_PORTS + " ports");
 
   static Fallback invalid(Service service) {
     return new Fallback(
@@ -49,12 +51,69 @@ record Fallback(String reason, String message) {
     return new Fallback("NodeUnsupported", node + " cannot spread: " + problem);
   }
 
-  static Fallback unverified(String node) {
+  static Fallback poolNotAllowed(IpAddress address) {
     return new Fallback(
-        "PathNotVerified",
-        "path probes between "
-            + node
-            + " and the other nodes do not arrive; IP source guard or port security on the switch, an eBPF data plane or Open vSwitch would cause this");
+        "PoolNotAllowed",
+        address + " is in none of the pools that the speakers' setting herald.spread.pools names");
+  }
+
+  static Fallback held(IpAddress address, String node) {
+    return new Fallback(
+        "AddressOnNode",
+        "%s has %s on one of its interfaces, as a Service proxy with IPVS also does; use an address that no node has"
+            .formatted(node, address));
+  }
+
+  static Fallback noSegment(Set<String> announcers) {
+    return new Fallback(
+        "NoSharedSegment",
+        "spreading needs at least two nodes with an address in one subnet, and every announcing node (%s) must have one on the interface that announces"
+            .formatted(String.join(", ", announcers)));
+  }
+
+  static Fallback severalLinks(String node, String link, String other) {
+    return new Fallback(
+        "NoSharedSegment",
+        "%s announces on %s as well as on %s, and clients may arrive on either; name one interface with a node address in the L2Advertisement's interfaces"
+            .formatted(node, other, link));
+  }
+
+  static Fallback verifying(String node) {
+    return new Fallback(
+        "Verifying", "Herald is still checking the path between " + node + " and the other nodes");
+  }
+
+  static Fallback lost(String node, String link, ServicePort port) {
+    return unverified(
+        "path probes for %s do not reach the rules on %s of %s; IP source guard or port security on the switch, an eBPF data plane or Open vSwitch would cause this"
+            .formatted(port, link, node));
+  }
+
+  static Fallback searchBlocked(String node, ServicePort port) {
+    return unverified(
+        "the outgoing firewall of %s drops packets for %s; allow output to the pool's addresses from any source"
+            .formatted(node, port));
+  }
+
+  static Fallback noRoute(String node, String announcer) {
+    return unverified(
+        "%s has no default route to answer clients, unlike %s".formatted(node, announcer));
+  }
+
+  static Fallback notAccepted(String node, String link, String announcer) {
+    return unverified(
+        "%s drops packets of routed clients on %s, unlike %s; check rp_filter"
+            .formatted(node, link, announcer));
+  }
+
+  static Fallback otherLink(String node, String link, String announcer) {
+    return unverified(
+        "%s does not route replies through %s, unlike %s; compare their routes and routing rules"
+            .formatted(node, link, announcer));
+  }
+
+  private static Fallback unverified(String message) {
+    return new Fallback("PathNotVerified", message);
   }
 
   ServiceCondition condition() {

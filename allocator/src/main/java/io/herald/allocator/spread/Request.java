@@ -7,6 +7,7 @@ import io.herald.actors.snapshot.ClusterSnapshot;
 import io.herald.actors.snapshot.Endpoints;
 import io.herald.actors.snapshot.Service;
 import io.herald.actors.snapshot.ServiceKey;
+import io.herald.actors.spread.Ports;
 import io.herald.allocator.allocation.Annotations;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -15,17 +16,23 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
  * An address that at least one of its Services wants spread.
  *
  * @param announcers the nodes that announce it, each with its allowed interfaces
+ * @param routing those that announce it over BGP
  */
 record Request(
-    IpAddress address, List<Service> services, SortedMap<String, LinkSelection> announcers) {
+    IpAddress address,
+    List<Service> services,
+    SortedMap<String, LinkSelection> announcers,
+    Set<String> routing) {
   /** All requests, by address. */
   static List<Request> in(SpreadInput input) {
     Map<IpAddress, Set<ServiceKey>> users = new HashMap<>();
@@ -48,6 +55,7 @@ record Request(
     List<Request> requests = new ArrayList<>();
     announcers.forEach(
         (address, nodes) -> {
+          Set<String> routing = Set.copyOf(nodes.keySet());
           Set<ServiceKey> keys = users.getOrDefault(address, new TreeSet<>());
           input
               .plan()
@@ -66,7 +74,8 @@ record Request(
                       .map(input.snapshot().services()::get)
                       .filter(Objects::nonNull)
                       .toList(),
-                  nodes));
+                  nodes,
+                  routing));
         });
     return requests;
   }
@@ -82,6 +91,14 @@ record Request(
 
   static String value(Service service) {
     return service.annotations().getOrDefault(Annotations.SPREAD, "false").strip();
+  }
+
+  SortedSet<ServiceKey> keys() {
+    return services.stream().map(Service::key).collect(Collectors.toCollection(TreeSet::new));
+  }
+
+  Ports ports() {
+    return Ports.of(services.stream().flatMap(service -> service.ports().stream()).toList());
   }
 
   /** The node's weight: its ready pods under policy Local, and otherwise 1. */

@@ -9,6 +9,7 @@ import io.herald.actors.plan.SpeakerReport;
 import io.herald.actors.snapshot.Node;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -32,6 +33,9 @@ final class Segments {
   private final Map<Cidr, SortedMap<String, Port>> segments =
       new TreeMap<>(Comparator.comparing(Cidr::address).thenComparingInt(Cidr::prefixLength));
 
+  /** The interfaces of each node on which clients could arrive. */
+  private final Map<String, List<Link>> external = new HashMap<>();
+
   Segments(Collection<SpeakerReport> speakers, Map<String, Node> nodes) {
     Map<IpAddress, Long> uses =
         speakers.stream()
@@ -39,6 +43,11 @@ final class Segments {
             .flatMap(link -> link.subnets().stream())
             .collect(Collectors.groupingBy(Cidr::address, Collectors.counting()));
     for (SpeakerReport speaker : speakers) {
+      external.put(
+          speaker.node(),
+          speaker.links().stream()
+              .filter(link -> link.carrier() && !isPrivate(link, uses))
+              .toList());
       Set<IpAddress> registered = nodes.get(speaker.node()).addresses();
       for (Link link : speaker.links()) {
         for (Cidr subnet : link.subnets()) {
@@ -82,6 +91,28 @@ final class Segments {
                 .thenComparingInt(segment -> segment.getValue().size()))
         .map(Map.Entry::getValue)
         .orElseGet(TreeMap::new);
+  }
+
+  /** Whether an announcer also draws the address's traffic to an interface outside the segment. */
+  Optional<Fallback> otherEntrance(
+      IpFamily family, String node, LinkSelection announced, Port port) {
+    return external.get(node).stream()
+        .filter(
+            link ->
+                announced.includes(link.name())
+                    && link.supportsFamily(family)
+                    && !link.equals(port.link()))
+        .findFirst()
+        .map(link -> Fallback.severalLinks(node, port.link().name(), link.name()));
+  }
+
+  private static boolean isPrivate(Link link, Map<IpAddress, Long> uses) {
+    List<IpAddress> own =
+        link.subnets().stream()
+            .map(Cidr::address)
+            .filter(address -> !address.isLinkLocal())
+            .toList();
+    return !own.isEmpty() && own.stream().allMatch(address -> uses.get(address) > 1);
   }
 
   private static boolean hasAll(

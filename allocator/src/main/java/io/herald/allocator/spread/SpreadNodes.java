@@ -2,38 +2,40 @@ package io.herald.allocator.spread;
 
 import io.herald.actors.net.IpAddress;
 import io.herald.actors.net.IpFamily;
-import io.herald.actors.net.Link;
-import io.herald.actors.net.MacAddress;
 import io.herald.actors.plan.DataPathStatus;
 import io.herald.actors.plan.SpeakerReport;
-import io.herald.actors.snapshot.Node;
+import io.herald.allocator.placement.AddressHolders;
+import io.herald.allocator.placement.EligibleNodes;
 import io.herald.allocator.placement.NodeHealth;
+import io.herald.allocator.placement.PlacementSettings;
 import java.util.Collection;
-import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /** The state of the nodes, as far as it concerns spreading. Made for one pass. */
 final class SpreadNodes {
   private final SpreadInput input;
   private final Set<String> dead;
-  private final boolean ignoreExcludeLabel;
   private final NodeHealth health;
   private final SortedMap<String, SpeakerReport> speakers;
-  private final Set<DataPathStatus.Probe> delivered = new HashSet<>();
+  private final AddressHolders holders;
+  private final EligibleNodes eligible;
 
-  SpreadNodes(SpreadInput input, Set<String> dead, boolean ignoreExcludeLabel) {
+  SpreadNodes(SpreadInput input, Set<String> dead, PlacementSettings settings) {
     this.input = input;
     this.dead = dead;
-    this.ignoreExcludeLabel = ignoreExcludeLabel;
     health = new NodeHealth(input.snapshot().nodes());
     speakers = new TreeMap<>(input.speakers());
     speakers.keySet().retainAll(input.snapshot().nodes().keySet());
-    for (SpeakerReport speaker : speakers.values()) {
-      speaker.dataPath().ifPresent(status -> delivered.addAll(status.probes()));
-    }
+    List<SpeakerReport> alive =
+        speakers.values().stream().filter(speaker -> !dead.contains(speaker.node())).toList();
+    holders = new AddressHolders(input.snapshot().nodes(), alive);
+    eligible = new EligibleNodes(input.snapshot(), alive, settings);
   }
 
   Collection<SpeakerReport> speakers() {
@@ -62,18 +64,32 @@ final class SpreadNodes {
     return status(node).isPresent() && problem(node).isEmpty();
   }
 
-  /** Whether the node has the address's rules, and path probes pass its port in both directions. */
-  boolean isVerified(String node, Link link, IpAddress address, Set<MacAddress> segment) {
-    IpFamily family = address.family();
-    return link.macs().anyMatch(mac -> delivered.contains(new DataPathStatus.Probe(mac, family)))
-        && status(node)
-            .filter(status -> status.settled() && status.installed().contains(address))
-            .filter(
-                status ->
-                    status.probes().stream()
-                        .anyMatch(
-                            probe -> probe.family() == family && segment.contains(probe.from())))
-            .isPresent();
+  /** Whether speakers pass no packets to the node. They stop before the table says so. */
+  boolean isSkipped(String node, IpFamily family) {
+    return input.down().contains(node) || !isUp(node, family);
+  }
+
+  /** A node that has the address on any of its interfaces. */
+  Optional<String> holder(IpAddress address) {
+    return Stream.concat(
+            holders.of(address).stream(),
+            speakers.keySet().stream()
+                .filter(node -> !dead.contains(node))
+                .filter(
+                    node ->
+                        status(node).filter(status -> status.held().contains(address)).isPresent()))
+        .findFirst();
+  }
+
+  Map<String, EligibleNodes.Standing> eligible(Request request) {
+    return eligible.of(request.address(), request.keys(), request.routing());
+  }
+
+  /** Whether the node has the rules of an address for which it is not verified. */
+  boolean hasInstalled(String node, IpAddress address) {
+    return status(node)
+        .filter(status -> status.settled() && status.installed().contains(address))
+        .isPresent();
   }
 
   /** Whether the node has replaced the rules that list it as unverified for the address. */
@@ -83,19 +99,7 @@ final class SpreadNodes {
         .isPresent();
   }
 
-  /** Whether a node that is up should get new connections only if no other node can. */
-  boolean isDraining(String name) {
-    Node node = input.snapshot().nodes().get(name);
-    return node.leaving()
-        || node.isRetiring()
-        || node.networkUnavailable()
-        || (node.isExcluded() && !ignoreExcludeLabel)
-        || health.isNotReady(name)
-        || node.frozenRules().isPresent()
-        || speakers.get(name).leaving();
-  }
-
-  private Optional<DataPathStatus> status(String node) {
+  Optional<DataPathStatus> status(String node) {
     return Optional.ofNullable(speakers.get(node)).flatMap(SpeakerReport::dataPath);
   }
 }

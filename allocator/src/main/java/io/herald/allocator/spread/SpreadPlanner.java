@@ -9,6 +9,7 @@ import io.herald.actors.snapshot.ServiceCondition;
 import io.herald.actors.snapshot.ServiceKey;
 import io.herald.actors.spread.Backend;
 import io.herald.actors.spread.SpreadAddress;
+import io.herald.allocator.placement.PlacementSettings;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -17,6 +18,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -26,26 +28,18 @@ import java.util.stream.Stream;
  * thread-safe; times are those of {@link System#nanoTime}.
  */
 public final class SpreadPlanner {
-  /** How long activation waits for all verified nodes to confirm their rules. */
-  static final Duration LOADING_TIMEOUT = Duration.ofSeconds(10);
-
-  /** After this time a path that is not verified is reported. */
-  static final Duration VERIFICATION_TIMEOUT = Duration.ofSeconds(20);
+  /** How long activation waits for all nodes to be verified and to confirm their rules. */
+  static final Duration LOADING_TIMEOUT = Duration.ofSeconds(5);
 
   /**
    * Speakers skip a dead node by themselves. The table waits this long, to outlast a false alarm.
    */
   static final Duration DOWN_DELAY = Duration.ofSeconds(5);
 
-  /** How long the connections of a node that is down wait for it before they are reset. */
-  static final Duration DOWN_GRACE = Duration.ofSeconds(30);
+  /** A condition explains why at most this many nodes are left out. */
+  private static final int MAX_CAUSES = 3;
 
-  private static final ServiceCondition SPREAD =
-      new ServiceCondition(
-          ServiceCondition.SPREAD,
-          true,
-          "PathVerified",
-          "connections are spread over the nodes that can serve them");
+  private record Absence(IpAddress address, String node) {}
 
   /**
    * The result of one pass.
@@ -56,16 +50,21 @@ public final class SpreadPlanner {
   public record Result(
       List<SpreadAddress> table, Map<ServiceKey, ServiceCondition> conditions, boolean waiting) {}
 
-  private final boolean ignoreExcludeLabel;
+  private final PlacementSettings settings;
+  private final Set<String> pools;
   private final Timers<String> silentTimers = new Timers<>();
-  private final Timers<String> downTimers = new Timers<>();
+  private final Timers<Absence> downTimers = new Timers<>();
   private final Timers<IpAddress> loadingTimers = new Timers<>();
-  private final Timers<IpAddress> unverifiedTimers = new Timers<>();
+  private final SearchWidth widths = new SearchWidth();
   private Map<IpAddress, SpreadAddress> table = new TreeMap<>();
 
-  /** Continues from the table of an earlier term. */
-  public SpreadPlanner(List<SpreadAddress> earlier, boolean ignoreExcludeLabel) {
-    this.ignoreExcludeLabel = ignoreExcludeLabel;
+  /**
+   * Continues from the table of an earlier term. Only {@code pools} are spread, or all if it is
+   * empty.
+   */
+  public SpreadPlanner(List<SpreadAddress> earlier, PlacementSettings settings, Set<String> pools) {
+    this.settings = settings;
+    this.pools = pools;
     earlier.forEach(entry -> table.put(entry.address(), entry));
   }
 
@@ -80,11 +79,12 @@ public final class SpreadPlanner {
     }
     table = pass.next;
     boolean waiting =
-        Stream.of(silentTimers, downTimers, loadingTimers, unverifiedTimers)
+        Stream.of(silentTimers, downTimers, loadingTimers)
             .map(Timers::endPass)
             .toList()
             .contains(true);
-    return new Result(List.copyOf(table.values()), pass.conditions, waiting);
+    boolean settling = widths.endPass(table.keySet(), now);
+    return new Result(List.copyOf(table.values()), pass.conditions, waiting || settling);
   }
 
   private final class Pass {
@@ -104,7 +104,7 @@ public final class SpreadPlanner {
           input.down().stream()
               .filter(node -> silentTimers.hasLasted(node, DOWN_DELAY, now))
               .collect(Collectors.toSet());
-      nodes = new SpreadNodes(input, dead, ignoreExcludeLabel);
+      nodes = new SpreadNodes(input, dead, settings);
       segments = new Segments(nodes.speakers(), snapshot.nodes());
       notEnabled = nodes.withoutDataPath().map(Fallback::notEnabled);
       routers =
@@ -136,72 +136,134 @@ public final class SpreadPlanner {
         report(request, obstacle.map(Fallback::condition));
         return;
       }
+      Set<String> announcing = announcers.keySet();
+      Proofs proofs = new Proofs(request, announcing, ports, nodes, previous, obstacle.isEmpty());
       Division division =
           new Division(
               request,
-              announcers.keySet(),
-              ports,
+              announcing,
+              proofs,
               nodes,
               snapshot,
               previous,
-              recentlyDown(previous));
-      Optional<String> pending = division.unverifiedAnnouncer();
+              node -> !downTimers.hasLasted(new Absence(address, node), Backend.DOWN_GRACE, now));
+      Optional<Fallback> fallback =
+          obstacle.or(
+              () ->
+                  announcing.stream()
+                      .filter(proofs::hasFailed)
+                      .findFirst()
+                      .map(node -> proofs.objection(node).orElse(Fallback.verifying(node))));
+      Optional<String> pending =
+          announcing.stream().filter(node -> !proofs.isVerified(node)).findFirst();
       boolean active =
-          obstacle.isEmpty()
+          fallback.isEmpty()
               && (previous.filter(SpreadAddress::active).isPresent()
                   || (pending.isEmpty()
                       && (!division.isAnyLoading()
                           || loadingTimers.hasLasted(address, LOADING_TIMEOUT, now))));
-      SpreadAddress entry = division.entry(active);
+      boolean bypassed = active ? pending.isPresent() : announcing.size() > 1;
+      SpreadAddress entry = widths.apply(division.entry(active), previous, bypassed, now);
       next.put(address, previous.filter(entry::equals).orElse(entry));
-      Optional<Fallback> fallback =
-          obstacle.or(
-              () ->
-                  pending
-                      .filter(
-                          node -> unverifiedTimers.hasLasted(address, VERIFICATION_TIMEOUT, now))
-                      .map(Fallback::unverified));
-      report(
-          request,
-          fallback
-              .map(Fallback::condition)
-              .or(() -> Optional.of(SPREAD).filter(unused -> active && pending.isEmpty())));
+      ServiceCondition condition =
+          active && pending.isEmpty()
+              ? condition(entry, division, proofs)
+              : fallback
+                  .orElseGet(() -> Fallback.verifying(pending.orElse(announcers.firstKey())))
+                  .condition();
+      report(request, Optional.of(condition));
+    }
+
+    /** An active address counts as spread, unless every node but one is left out. */
+    private ServiceCondition condition(SpreadAddress entry, Division division, Proofs proofs) {
+      List<Fallback> causes =
+          division.eligible().stream().flatMap(node -> proofs.objection(node).stream()).toList();
+      if (entry.backends().stream().filter(Backend::isActive).count() < 2) {
+        Optional<Fallback> cause =
+            Stream.concat(
+                    causes.stream(),
+                    division.eligible().stream()
+                        .filter(division::isPending)
+                        .map(Fallback::verifying))
+                .findFirst();
+        if (cause.isPresent()) {
+          return cause.get().condition();
+        }
+      }
+      String leftOut =
+          causes.stream()
+              .limit(MAX_CAUSES)
+              .map(cause -> ServiceCondition.LEFT_OUT + cause.message())
+              .collect(Collectors.joining());
+      String more =
+          causes.size() > MAX_CAUSES ? "; and " + (causes.size() - MAX_CAUSES) + " more" : "";
+      return new ServiceCondition(
+          ServiceCondition.SPREAD,
+          true,
+          "PathVerified",
+          "connections are spread over the nodes that can serve them" + leftOut + more);
     }
 
     private Optional<Fallback> obstacle(
         Request request, Set<String> announcers, Map<String, Segments.Port> ports) {
+      IpAddress address = request.address();
       return notEnabled
+          .or(
+              () ->
+                  isAllowed(address)
+                      ? Optional.empty()
+                      : Optional.of(Fallback.poolNotAllowed(address)))
           .or(
               () ->
                   request.services().stream()
                       .filter(service -> !Request.isWanted(service))
                       .findFirst()
-                      .map(other -> Fallback.shared(request.address(), other)))
+                      .map(other -> Fallback.shared(address, other)))
           .or(
               () ->
-                  announcers.stream()
-                      .flatMap(
-                          node ->
-                              nodes
-                                  .problem(node)
-                                  .map(problem -> Fallback.unsupported(node, problem))
-                                  .stream())
-                      .findFirst())
-          .or(() -> Optional.of(Fallback.NO_SEGMENT).filter(unused -> ports.size() < 2));
+                  first(
+                      announcers,
+                      node ->
+                          nodes.problem(node).map(problem -> Fallback.unsupported(node, problem))))
+          .or(() -> nodes.holder(address).map(node -> Fallback.held(address, node)))
+          .or(
+              () ->
+                  Optional.of(Fallback.NO_PORTS)
+                      .filter(unused -> request.ports().listed().isEmpty()))
+          .or(() -> segmentObstacle(request, announcers, ports));
     }
 
-    private Set<String> recentlyDown(Optional<SpreadAddress> previous) {
-      return previous.stream()
-          .flatMap(
-              entry ->
-                  entry.backends().stream()
-                      .map(Backend::node)
-                      .filter(node -> !nodes.isUp(node, entry.address().family())))
-          .filter(node -> !downTimers.hasLasted(node, DOWN_GRACE, now))
-          .collect(Collectors.toSet());
+    private Optional<Fallback> segmentObstacle(
+        Request request, Set<String> announcers, Map<String, Segments.Port> ports) {
+      if (ports.size() < 2) {
+        return Optional.of(Fallback.noSegment(announcers));
+      }
+      // With BGP, the routers' addresses tell where clients arrive.
+      return request.routing().isEmpty()
+          ? first(
+              announcers,
+              node ->
+                  segments.otherEntrance(
+                      request.address().family(),
+                      node,
+                      request.announcers().get(node),
+                      ports.get(node)))
+          : Optional.empty();
     }
 
-    /** Without a new condition a Service keeps its own. Of several addresses, a fallback wins. */
+    private static Optional<Fallback> first(
+        Set<String> nodes, Function<String, Optional<Fallback>> check) {
+      return nodes.stream().flatMap(node -> check.apply(node).stream()).findFirst();
+    }
+
+    private boolean isAllowed(IpAddress address) {
+      return pools.isEmpty()
+          || pools.stream()
+              .flatMap(name -> snapshot.configuration().flatMap(all -> all.pool(name)).stream())
+              .anyMatch(pool -> pool.contains(address));
+    }
+
+    /** Without a new condition a Service keeps its own. Of several addresses, the worst wins. */
     private void report(Request request, Optional<ServiceCondition> condition) {
       for (Service service : request.services()) {
         if (Request.isWanted(service)) {
@@ -210,9 +272,18 @@ public final class SpreadPlanner {
               .ifPresent(
                   shown ->
                       conditions.merge(
-                          service.key(), shown, (one, other) -> one.holds() ? other : one));
+                          service.key(),
+                          shown,
+                          (one, other) -> severity(other) > severity(one) ? other : one));
         }
       }
     }
+  }
+
+  private static int severity(ServiceCondition condition) {
+    if (!condition.holds()) {
+      return 2;
+    }
+    return condition.message().contains(ServiceCondition.LEFT_OUT) ? 1 : 0;
   }
 }

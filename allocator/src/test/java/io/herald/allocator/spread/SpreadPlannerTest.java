@@ -3,10 +3,15 @@ package io.herald.allocator.spread;
 import static java.util.Map.entry;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.herald.actors.config.AddressPool;
+import io.herald.actors.config.BgpConfiguration;
+import io.herald.actors.config.Configuration;
+import io.herald.actors.config.L2Advertisement;
 import io.herald.actors.config.PendingConfiguration;
 import io.herald.actors.net.Cidr;
 import io.herald.actors.net.IpAddress;
 import io.herald.actors.net.IpFamily;
+import io.herald.actors.net.IpRange;
 import io.herald.actors.net.Link;
 import io.herald.actors.net.MacAddress;
 import io.herald.actors.plan.Assignment;
@@ -14,6 +19,9 @@ import io.herald.actors.plan.Candidate;
 import io.herald.actors.plan.DataPathStatus;
 import io.herald.actors.plan.Lane;
 import io.herald.actors.plan.LinkSelection;
+import io.herald.actors.plan.PathResult;
+import io.herald.actors.plan.PathResult.Delivery;
+import io.herald.actors.plan.PathResult.Exit;
 import io.herald.actors.plan.Plan;
 import io.herald.actors.plan.PlanVersion;
 import io.herald.actors.plan.SpeakerReport;
@@ -21,13 +29,17 @@ import io.herald.actors.routing.Offer;
 import io.herald.actors.routing.RoutedAddress;
 import io.herald.actors.snapshot.ClusterSnapshot;
 import io.herald.actors.snapshot.Endpoints;
+import io.herald.actors.snapshot.LabelSelector;
 import io.herald.actors.snapshot.Node;
 import io.herald.actors.snapshot.NodeFailure;
 import io.herald.actors.snapshot.Service;
+import io.herald.actors.snapshot.ServiceCondition;
+import io.herald.actors.snapshot.ServicePort;
 import io.herald.actors.spread.Backend.Share;
 import io.herald.actors.spread.SpreadAddress;
 import io.herald.allocator.ServiceBuilder;
 import io.herald.allocator.allocation.Annotations;
+import io.herald.allocator.placement.PlacementSettings;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -41,19 +53,24 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class SpreadPlannerTest {
   private static final IpAddress ADDRESS = IpAddress.parse("10.0.0.200");
   private static final List<String> NODES = List.of("a", "b", "c");
 
+  private static final PlacementSettings SETTINGS = new PlacementSettings(false, false, 6, "a");
+  private static final PathResult WORKS = new PathResult(Delivery.WORKS, true, Exit.SAME_LINK);
+
+  private List<LabelSelector> nodeSelectors = List.of();
   private final Map<String, SpeakerReport> speakers = new HashMap<>();
   private final Map<String, Node> nodes = new HashMap<>();
   private final Set<String> down = new HashSet<>();
   private final List<Service> services = new ArrayList<>(List.of(wanting("web", "true")));
   private Endpoints endpoints = new Endpoints(true, new TreeSet<>(NODES));
   private List<RoutedAddress> routed = List.of();
-  private SpreadPlanner planner = new SpreadPlanner(List.of(), false);
+  private SpreadPlanner planner = new SpreadPlanner(List.of(), SETTINGS, Set.of());
   private SpreadPlanner.Result result = new SpreadPlanner.Result(List.of(), Map.of(), false);
   private final Set<String> slow = new HashSet<>();
   private long now;
@@ -62,7 +79,7 @@ class SpreadPlannerTest {
   void addNodes() {
     for (String node : NODES) {
       nodes.put(node, new Node(node, Map.of(), false, false, Set.of()));
-      report(node, Optional.of(working(node)), "10.0.0.");
+      report(node, Optional.of(probed(WORKS)), "10.0.0.");
     }
   }
 
@@ -75,18 +92,22 @@ class SpreadPlannerTest {
   }
 
   private static MacAddress mac(String node) {
-    return new MacAddress(NODES.indexOf(node) + 1);
+    return new MacAddress(node.charAt(0) - 'a' + 1);
   }
 
-  private static DataPathStatus working(String node) {
-    return new DataPathStatus(
-        "",
-        true,
-        Set.of(ADDRESS),
-        NODES.stream()
-            .filter(other -> !other.equals(node))
-            .map(other -> new DataPathStatus.Probe(mac(other), IpFamily.IPV4))
-            .collect(Collectors.toSet()));
+  private static DataPathStatus probed(PathResult result) {
+    var path = new DataPathStatus.Path("eth0", IpFamily.IPV4, new ServicePort("TCP", 80));
+    return new DataPathStatus("", true, Set.of(ADDRESS), Set.of(), Map.of(path, result), false);
+  }
+
+  private Configuration configuration() {
+    var pool =
+        new AddressPool(
+            "lan", Map.of(), List.of(new IpRange(ADDRESS, ADDRESS)), true, false, Optional.empty());
+    var advertisement =
+        new L2Advertisement(
+            "lan", Set.of(), List.of(), nodeSelectors, Set.of(), List.of(), List.of());
+    return new Configuration(List.of(pool), List.of(advertisement), BgpConfiguration.NONE);
   }
 
   /** Every node also has a private bridge, and an address that all nodes share. */
@@ -126,7 +147,9 @@ class SpreadPlannerTest {
                                             status.problem(),
                                             status.settled(),
                                             Set.of(),
-                                            status.probes())))));
+                                            status.held(),
+                                            status.paths(),
+                                            false)))));
   }
 
   private void pass(int seconds) {
@@ -139,7 +162,7 @@ class SpreadPlannerTest {
             Map.of(services.get(0).key(), endpoints),
             nodes,
             Map.of(),
-            Optional.empty(),
+            Optional.of(configuration()),
             List.of(),
             PendingConfiguration.NONE);
     var owned =
@@ -174,7 +197,7 @@ class SpreadPlannerTest {
   void newAddress_isActivatedAfterAllNodesHaveItsRules_andRemembersItsAnnouncer() {
     pass(0);
     assertThat(entry().active()).isFalse();
-    assertThat(result.conditions()).isEmpty();
+    assertThat(reason()).isEqualTo("Verifying");
     assertThat(result.waiting()).isTrue();
 
     pass(1);
@@ -183,6 +206,10 @@ class SpreadPlannerTest {
     assertThat(entry().buckets()).allMatch(list -> list.contains("a"));
     assertThat(entry().backend("b").orElseThrow().nextHop()).hasToString("10.0.0.2");
     assertThat(reason()).isEqualTo("PathVerified");
+    assertThat(entry().wideSearch()).isTrue();
+
+    pass(15);
+    assertThat(entry().wideSearch()).isFalse();
     assertThat(result.waiting()).isFalse();
   }
 
@@ -216,7 +243,7 @@ class SpreadPlannerTest {
     settle();
     var before = result.table();
     report("b", Optional.of(DataPathStatus.STARTING), "10.0.0.");
-    planner = new SpreadPlanner(before, false);
+    planner = new SpreadPlanner(before, SETTINGS, Set.of());
     pass(1);
 
     assertThat(result.table()).isEqualTo(before);
@@ -237,7 +264,7 @@ class SpreadPlannerTest {
     report("c", Optional.of(DataPathStatus.STARTING), "10.0.0.");
     pass(1);
     assertThat(entry().share("c")).isZero();
-    report("c", Optional.of(working("c")), "10.0.0.");
+    report("c", Optional.of(probed(WORKS)), "10.0.0.");
     pass(1);
     assertThat(entry().share("c")).isZero();
     pass(1);
@@ -249,7 +276,7 @@ class SpreadPlannerTest {
   void nodeThatIsSlowToLoadItsVerification_delaysActivation_andGetsNoShareUntilItHas() {
     slow.add("c");
     settle();
-    pass(5);
+    pass(3);
     assertThat(entry().active()).isFalse();
 
     pass(5);
@@ -310,25 +337,104 @@ class SpreadPlannerTest {
         .anyMatch(list -> list.contains("b"));
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "LOST, false, NONE, eth0 of c",
+    "SEARCH_BLOCKED, false, NONE, outgoing firewall of c",
+    "WORKS, true, NONE, c has no default route",
+    "WORKS, false, OTHER_LINK, rp_filter",
+    "WORKS, true, OTHER_LINK, c does not route replies through eth0"
+  })
+  void nodeWithAWorsePath_isLeftOutAndNamed_untilItsProbesWorkAgain(
+      Delivery delivery, boolean accepted, Exit wayBack, String cause) {
+    settle();
+    report("c", Optional.of(probed(new PathResult(delivery, accepted, wayBack))), "10.0.0.");
+    pass(1);
+    assertThat(percentages()).containsExactly(50L, 50L, 0L);
+    assertThat(result.conditions().values())
+        .singleElement()
+        .matches(ServiceCondition::holds)
+        .asString()
+        .contains(cause);
+
+    report("c", Optional.of(probed(WORKS)), "10.0.0.");
+    settle();
+    assertThat(entry().share("c")).isGreaterThan(0.3);
+    assertThat(result.conditions()).asString().doesNotContain(cause);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"a", "bc", "abc"})
+  void probesOfTheAnnouncerOrOfAllOthersFail_theServiceFallsBack(String failing) {
+    settle();
+    NODES.stream()
+        .filter(failing::contains)
+        .forEach(
+            node -> report(node, Optional.of(probed(PathResult.failed(Delivery.LOST))), "10.0.0."));
+    pass(1);
+    assertThat(reason()).isEqualTo("PathNotVerified");
+    assertThat(percentages()).containsExactly(100L, 0L, 0L);
+
+    pass(30);
+    assertThat(entry().buckets()).containsOnly(List.of("a"));
+  }
+
   @Test
-  void probesThatDoNotArrive_areReportedAfterTheTimeout() {
+  void nodesThatAllLackADefaultRoute_areSpreadOver() {
     NODES.forEach(
         node ->
             report(
                 node,
-                Optional.of(new DataPathStatus("", true, Set.of(ADDRESS), Set.of())),
+                Optional.of(probed(new PathResult(Delivery.WORKS, false, Exit.NONE))),
                 "10.0.0."));
     settle();
-    assertThat(result.conditions()).isEmpty();
-    pass(20);
+    assertThat(percentages()).containsExactly(34L, 34L, 33L);
+  }
 
-    assertThat(reason()).isEqualTo("PathNotVerified");
-    assertThat(entry().active()).isFalse();
+  @Test
+  void nodeThatTheAdvertisementDoesNotSelect_getsNoPacket() {
+    nodeSelectors = List.of(new LabelSelector(Map.of("edge", ""), List.of()));
+    List.of("a", "b")
+        .forEach(
+            node -> nodes.put(node, new Node(node, Map.of("edge", ""), false, false, Set.of())));
+    settle();
+    assertThat(percentages()).containsExactly(50L, 50L, 0L);
+    assertThat(entry().backend("c").orElseThrow().share()).isEqualTo(Share.NONE);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"lan, PathVerified", "other, PoolNotAllowed"})
+  void operator_limitsThePools(String pool, String reason) {
+    planner = new SpreadPlanner(List.of(), SETTINGS, Set.of(pool));
+    settle();
+    assertThat(reason()).isEqualTo(reason);
+  }
+
+  @Test
+  void tenNodes_settleWithShortLists_andADeadOwnersReplacementsAreListed() {
+    var all = new TreeSet<>(List.of("abcdefghij".split("")));
+    for (String node : all) {
+      nodes.put(node, new Node(node, Map.of(), false, false, Set.of()));
+      report(node, Optional.of(probed(WORKS)), "10.0.0.");
+    }
+    endpoints = new Endpoints(true, all);
+    settle();
+    pass(15);
+    assertThat(entry().wideSearch()).isFalse();
+    assertThat(entry().buckets()).allMatch(list -> list.size() <= 2);
+
+    SpreadAddress before = entry();
+    down.add("a");
+    pass(1);
+    for (int bucket = 0; bucket < SpreadAddress.BUCKETS; bucket++) {
+      assertThat(entry().buckets().get(bucket)).contains(before.succession(bucket).get(1).node());
+    }
   }
 
   @Test
   void unsupportedNode_isLeftOut_unlessItAnnounces() {
-    var unsupported = Optional.of(new DataPathStatus("no nft", false, Set.of(), Set.of()));
+    var unsupported =
+        Optional.of(new DataPathStatus("no nft", false, Set.of(), Set.of(), Map.of(), false));
     report("c", unsupported, "10.0.0.");
     settle();
     assertThat(percentages()).containsExactly(50L, 50L, 0L);
@@ -350,7 +456,7 @@ class SpreadPlannerTest {
     settle();
     assertThat(reason()).isEqualTo("PathVerified");
 
-    report("c", Optional.of(working("c")), "10.5.0.");
+    report("c", Optional.of(probed(WORKS)), "10.5.0.");
     pass(1);
     assertThat(reason()).isEqualTo("NoSharedSegment");
   }

@@ -1,5 +1,9 @@
 package io.herald.announcer.frame;
 
+import static io.herald.announcer.frame.IpFrames.IPV4_HEADER_LENGTH;
+import static io.herald.announcer.frame.IpFrames.IPV6_HEADER_LENGTH;
+import static io.herald.announcer.frame.IpFrames.TYPE_IPV4;
+
 import io.herald.actors.net.IpAddress;
 import io.herald.actors.net.MacAddress;
 import java.nio.ByteBuffer;
@@ -25,14 +29,12 @@ public record TcpSegment(
   public static final int RST = 0x04;
   public static final int ACK = 0x10;
 
-  private static final int TYPE_IPV4 = 0x0800;
   private static final int TCP = 6;
-  private static final int IPV4_HEADER_LENGTH = 20;
-  private static final int IPV6_HEADER_LENGTH = 40;
+
   private static final int TCP_HEADER_LENGTH = 20;
-  private static final int IPV4_CHECKSUM_OFFSET = 10;
+
   private static final int TCP_CHECKSUM_OFFSET = 16;
-  private static final int DONT_FRAGMENT = 0x4000;
+
   private static final int FRAGMENT_OFFSET = 0x1fff;
   private static final int DEFAULT_HOP_LIMIT = 64;
   private static final int WINDOW = 64240;
@@ -63,45 +65,18 @@ public record TcpSegment(
 
   /** The frame's bytes, with IP and TCP checksums. */
   public byte[] encode() {
-    boolean ipv4 = source.address().isIpv4();
     boolean hasMss = (flags & SYN) != 0;
-    int length = TCP_HEADER_LENGTH + (hasMss ? Integer.BYTES : 0);
-    int ip = EthernetFrame.HEADER_LENGTH;
-    int tcp = ip + (ipv4 ? IPV4_HEADER_LENGTH : IPV6_HEADER_LENGTH);
-    ByteBuffer out = ByteBuffer.allocate(tcp + length);
-    Octets.put(out, destination.mac());
-    Octets.put(out, source.mac());
-    if (ipv4) {
-      out.putShort((short) TYPE_IPV4).putInt(0x45 << 24 | (IPV4_HEADER_LENGTH + length));
-      out.putInt(DONT_FRAGMENT).put((byte) hopLimit).put((byte) TCP).putShort((short) 0);
-    } else {
-      out.putShort((short) EthernetFrame.TYPE_IPV6).putInt(6 << 28);
-      out.putShort((short) length).put((byte) TCP).put((byte) hopLimit);
-    }
-    int addresses = out.position();
-    Octets.put(out, source.address());
-    Octets.put(out, destination.address());
+    ByteBuffer out = ByteBuffer.allocate(TCP_HEADER_LENGTH + (hasMss ? Integer.BYTES : 0));
     out.putShort((short) source.port()).putShort((short) destination.port());
     out.putInt(sequence).putInt(acknowledgment);
-    out.put((byte) ((length / 4) << 4)).put((byte) flags).putShort((short) WINDOW).putInt(0);
+    out.put((byte) ((out.capacity() / 4) << 4))
+        .put((byte) flags)
+        .putShort((short) WINDOW)
+        .putInt(0);
     if (hasMss) {
       out.putInt(MSS_OPTION);
     }
-    if (ipv4) {
-      out.putShort(ip + IPV4_CHECKSUM_OFFSET, checksum(out, ip, tcp, 0));
-    }
-    // The pseudo-header consists of the addresses, the protocol and the length.
-    out.putShort(tcp + TCP_CHECKSUM_OFFSET, checksum(out, addresses, tcp + length, TCP + length));
-    return out.array();
-  }
-
-  private static short checksum(ByteBuffer buffer, int from, int to, int initial) {
-    int sum = initial;
-    for (int i = from; i < to; i += 2) {
-      sum += buffer.getShort(i) & 0xffff;
-    }
-    sum = (sum >>> 16) + (sum & 0xffff);
-    return (short) ~(sum + (sum >>> 16));
+    return IpFrames.encode(source, destination, hopLimit, TCP, out.array(), TCP_CHECKSUM_OFFSET);
   }
 
   /**

@@ -20,6 +20,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.Set;
 
 /** Starts the allocator's actors and connects them to the Kubernetes API. */
 public final class AllocatorWiring {
@@ -72,7 +73,8 @@ public final class AllocatorWiring {
         Optional.of(services.loadBalancerClass()).filter(name -> !name.isEmpty()),
         services.ignoreExcludeLabel(),
         services.honourExcludeLabelStrictly(),
-        QUARANTINE);
+        QUARANTINE,
+        Set.copyOf(settings.spread().pools()));
   }
 
   private static KubernetesApi open(KubernetesSettings settings, ProcessParts parts) {

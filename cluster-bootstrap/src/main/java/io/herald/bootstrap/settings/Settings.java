@@ -113,8 +113,8 @@ public record Settings(
   /** The node's BGP router; {@code frrSockets} is empty if there is none. */
   public record Bgp(String frrSockets, boolean exclusive) {}
 
-  /** Whether this node takes part in spreading addresses. */
-  public record Spread(boolean enabled) {}
+  /** Whether this node takes part in spreading addresses, and of which pools. */
+  public record Spread(boolean enabled, List<String> pools) {}
 
   /** The Lease that fences allocation. */
   public record Allocator(
@@ -151,7 +151,8 @@ public record Settings(
             liveness(herald.child("liveness")),
             announcing(herald.child("announcing")),
             new Bgp(herald.child("bgp").text("frr-sockets"), herald.child("bgp").flag("exclusive")),
-            new Spread(herald.child("spread").flag("enabled")),
+            new Spread(
+                herald.child("spread").flag("enabled"), herald.child("spread").texts("pools")),
             allocator(herald.child("allocator")),
             new Log(
                 herald.child("log").choice("level", List.of(LogLevel.values()), LogLevel::label)),

@@ -11,6 +11,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /** Reads the state of spread addresses from speakers and Services. Pure. */
 public final class SpreadStatus {
@@ -53,6 +54,14 @@ public final class SpreadStatus {
         .findFirst();
   }
 
+  /** Returns why nodes get no share of a Service that is spread. */
+  public static List<String> leftOut(Tree service) {
+    return service.at("status").objects("conditions").stream()
+        .filter(one -> one.text("type").equals(ServiceCondition.SPREAD))
+        .flatMap(one -> Stream.of(one.text("message").split(ServiceCondition.LEFT_OUT)).skip(1))
+        .toList();
+  }
+
   /** Reports nodes that cannot spread, and Services that are not spread, grouped by cause. */
   public static List<Finding> findings(List<Tree> services, Speakers speakers) {
     List<Finding> findings = new ArrayList<>();
@@ -70,8 +79,10 @@ public final class SpreadStatus {
     for (Tree service : services) {
       String name =
           service.at("metadata").text("namespace") + "/" + service.at("metadata").text("name");
-      fallback(service)
-          .ifPresent(cause -> byCause.computeIfAbsent(cause, unused -> new TreeSet<>()).add(name));
+      Stream.concat(
+              fallback(service).stream().map(cause -> "not spread: " + cause),
+              leftOut(service).stream().map(cause -> "a node is left out: " + cause))
+          .forEach(cause -> byCause.computeIfAbsent(cause, unused -> new TreeSet<>()).add(name));
     }
     byCause.forEach(
         (cause, keys) ->
@@ -80,7 +91,7 @@ public final class SpreadStatus {
                     "Service "
                         + keys.first()
                         + (keys.size() > 1 ? " and " + (keys.size() - 1) + " more" : ""),
-                    "not spread: " + cause,
+                    cause,
                     "remove the cause, or the annotation " + Annotations.SPREAD)));
     return findings;
   }

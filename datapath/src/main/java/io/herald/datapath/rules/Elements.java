@@ -2,11 +2,15 @@ package io.herald.datapath.rules;
 
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.StringJoiner;
 import java.util.TreeMap;
 
 /** Collects changes of set elements, and renders them with one command for each set. */
 final class Elements {
+  /** An element of a set in the table of one nftables family. */
+  record Member(String family, String set, String key) {}
+
   private final String table;
   private final Map<String, StringJoiner> deleted = new TreeMap<>();
   private final Map<String, StringJoiner> added = new TreeMap<>();
@@ -20,6 +24,13 @@ final class Elements {
     if (before != after) {
       list(after ? added : deleted, family, set).add(key.toString());
     }
+  }
+
+  /** Replaces some elements by others. */
+  void members(Set<Member> before, Set<Member> after) {
+    before.forEach(old -> member(old.family(), old.set(), old.key(), true, after.contains(old)));
+    after.forEach(
+        next -> member(next.family(), next.set(), next.key(), before.contains(next), true));
   }
 
   /** Replaces the value of a key in a map, if it changes. */

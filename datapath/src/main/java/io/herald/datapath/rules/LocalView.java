@@ -12,6 +12,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * What this speaker adds to the allocator's table from its own observations.
@@ -20,19 +21,23 @@ import java.util.Set;
  * @param balancing false while a live speaker does not take part in spreading. That one may be the
  *     allocator, which would then leave the table stale
  * @param skippedFamilies the IP families for which each dead or failing node is skipped
+ * @param skippedSince when each of these nodes was first skipped
+ * @param abandoned the skipped nodes whose connections are no longer waited for
  * @param verifiedPaths the paths on which the allocator has verified this node at some time
  */
 public record LocalView(
     String self,
     boolean balancing,
     Map<String, Set<IpFamily>> skippedFamilies,
+    Map<String, Long> skippedSince,
+    Set<String> abandoned,
     Set<Path> verifiedPaths) {
   /** An interface of this node, for one IP family. */
   public record Path(String link, IpFamily family) {}
 
   /** The view of a speaker that has just started. */
   public static LocalView of(String self) {
-    return new LocalView(self, false, Map.of(), Set.of());
+    return new LocalView(self, false, Map.of(), Map.of(), Set.of(), Set.of());
   }
 
   boolean skips(String node, IpFamily family) {
@@ -44,7 +49,7 @@ public record LocalView(
    * rules, or is known to have been up all along.
    */
   public LocalView next(
-      List<SpreadAddress> table, Map<String, SpeakerReport> reports, NodeView nodes) {
+      List<SpreadAddress> table, Map<String, SpeakerReport> reports, NodeView nodes, long now) {
     Map<String, Set<IpFamily>> skip = new HashMap<>(skippedFamilies);
     skip.keySet().removeIf(node -> !reports.containsKey(node) || isBack(reports.get(node), nodes));
     nodes.failures().forEach((node, failure) -> skip.putIfAbsent(node, failure.families()));
@@ -59,7 +64,19 @@ public record LocalView(
     boolean allEnabled =
         reports.values().stream()
             .allMatch(report -> report.dataPath().isPresent() || !isRunning(report, nodes));
-    return new LocalView(self, allEnabled, skip, paths);
+    Map<String, Long> since =
+        skip.keySet().stream()
+            .collect(Collectors.toMap(node -> node, node -> skippedSince.getOrDefault(node, now)));
+    return new LocalView(self, allEnabled, skip, since, abandoned, paths).at(now);
+  }
+
+  /** The view at a later time. It ends the wait for a node even if there is no allocator. */
+  public LocalView at(long now) {
+    Set<String> overdue =
+        skippedSince.keySet().stream()
+            .filter(node -> now - skippedSince.get(node) >= Backend.DOWN_GRACE.toNanos())
+            .collect(Collectors.toSet());
+    return new LocalView(self, balancing, skippedFamilies, skippedSince, overdue, verifiedPaths);
   }
 
   private static boolean isRunning(SpeakerReport report, NodeView nodes) {

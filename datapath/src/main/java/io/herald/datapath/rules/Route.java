@@ -1,13 +1,9 @@
 package io.herald.datapath.rules;
 
-import io.herald.actors.net.Hashes;
 import io.herald.actors.net.IpAddress;
 import io.herald.actors.net.IpFamily;
 import io.herald.actors.spread.Backend;
-import io.herald.actors.spread.Backend.Share;
 import io.herald.actors.spread.SpreadAddress;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -23,6 +19,7 @@ import java.util.stream.Stream;
  * death of a node changes only a few set elements.
  *
  * @param active whether new connections are passed to the bucket's owner
+ * @param failed whether this node's path probes fail
  * @param link this node's interface for the address
  * @param owners the bucket's owner and its former owners
  * @param otherBackends further nodes that may have connections; the first replaces a dead owner
@@ -30,11 +27,15 @@ import java.util.stream.Stream;
 record Route(
     IpFamily family,
     boolean active,
+    boolean failed,
     String link,
     List<Backend> owners,
     List<Backend> otherBackends) {
   /** The most nodes that are asked for a TCP connection. */
   static final int MAX_RING = 10;
+
+  /** A narrow search asks at least this many nodes, and so covers the owner's replacement. */
+  private static final int MIN_NARROW_RING = 3;
 
   /** The next node in a search, and how often a packet is passed on if the search starts here. */
   record Search(IpAddress next, int hops) {}
@@ -43,72 +44,84 @@ record Route(
    * What this node does with the packets of a route.
    *
    * @param owner where packets from clients go; empty if they stay here
+   * @param narrow the search for TCP while all nodes have the same table
    * @param incomplete whether a node that may have the connection cannot be asked. An unknown
    *     packet is then dropped, since a reset would break a connection that can still recover
    */
   record Actions(
-      Optional<IpAddress> owner, Optional<Search> tcp, Optional<Search> udp, boolean incomplete) {
+      Optional<IpAddress> owner,
+      Optional<Search> tcp,
+      Optional<Search> narrow,
+      Optional<Search> udp,
+      boolean incomplete) {
     static final Actions NONE =
-        new Actions(Optional.empty(), Optional.empty(), Optional.empty(), false);
+        new Actions(Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), false);
   }
 
   /** The route of each bucket. */
-  static List<Route> of(SpreadAddress entry, String link) {
+  static List<Route> of(SpreadAddress entry, Backend self) {
     record Key(List<String> nodes, int rotation) {}
     Map<Key, Route> routes = new HashMap<>();
-    int active =
-        (int) entry.backends().stream().filter(backend -> backend.share() == Share.ACTIVE).count();
     return IntStream.range(0, SpreadAddress.BUCKETS)
         .mapToObj(
             bucket ->
-                new Key(
-                    entry.buckets().get(bucket),
-                    Math.floorMod(Hashes.spread(bucket), Math.max(1, active - 1))))
-        .map(
-            key ->
-                routes.computeIfAbsent(key, unused -> of(entry, link, key.nodes(), key.rotation())))
+                routes.computeIfAbsent(
+                    new Key(entry.buckets().get(bucket), entry.rotation(bucket)),
+                    unused -> of(entry, self, bucket)))
         .toList();
   }
 
-  /** The rotation divides the buckets of a dead owner evenly among the others. */
-  private static Route of(SpreadAddress entry, String link, List<String> nodes, int rotation) {
-    Map<Boolean, List<Backend>> unlisted =
-        entry.backends().stream()
-            .filter(backend -> backend.mayHaveConnections() && !nodes.contains(backend.node()))
-            .collect(Collectors.partitioningBy(backend -> backend.share() == Share.ACTIVE));
-    List<Backend> otherBackends = new ArrayList<>(unlisted.get(true));
-    Collections.rotate(otherBackends, rotation);
-    otherBackends.addAll(unlisted.get(false));
+  private static Route of(SpreadAddress entry, Backend self, int bucket) {
+    Map<Boolean, List<Backend>> listed =
+        entry.succession(bucket).stream()
+            .collect(
+                Collectors.partitioningBy(
+                    backend -> entry.buckets().get(bucket).contains(backend.node())));
     return new Route(
         entry.address().family(),
         entry.active(),
-        link,
-        nodes.stream().flatMap(node -> entry.backend(node).stream()).toList(),
-        otherBackends.stream().limit(MAX_RING).toList());
+        self.proof() == Backend.Proof.FAILED,
+        self.link(),
+        listed.get(true),
+        listed.get(false).stream().limit(MAX_RING).toList());
   }
 
   Actions actions(LocalView view) {
-    // On a path that may be blocked, only packets that would otherwise be reset are passed on.
-    boolean verified = view.verifiedPaths().contains(new LocalView.Path(link, family));
+    Predicate<Backend> self = backend -> backend.node().equals(view.self());
     Predicate<Backend> reachable =
-        backend ->
-            backend.node().equals(view.self())
-                || (backend.pathVerified() && !view.skips(backend.node(), family));
-    List<Backend> all =
-        Stream.concat(owners.stream(), otherBackends.stream()).filter(reachable).toList();
-    Optional<Backend> owner =
-        all.stream().filter(backend -> backend.share() == Share.ACTIVE).findFirst();
+        self.or(backend -> backend.pathVerified() && !view.skips(backend.node(), family));
+    List<Backend> succession = Stream.concat(owners.stream(), otherBackends.stream()).toList();
+    // On a path that may be blocked, only packets that would otherwise be reset are passed on.
+    boolean verified = !failed && view.verifiedPaths().contains(new LocalView.Path(link, family));
+    List<Backend> all = succession.stream().filter(reachable).toList();
+    Optional<Backend> owner = all.stream().filter(Backend::isActive).findFirst();
     boolean balancing = active && view.balancing();
+    List<Backend> narrow =
+        succession.stream().limit(Math.max(MIN_NARROW_RING, owners.size())).toList();
+    // A steady UDP flow would stay for ever with a node that cannot answer it.
+    Stream<Backend> udp =
+        owners.stream()
+            .filter(reachable)
+            .filter(backend -> backend.proof() != Backend.Proof.ONE_WAY);
     return new Actions(
-        owner
-            .filter(backend -> verified && balancing && !backend.node().equals(view.self()))
-            .map(Backend::nextHop),
+        owner.filter(backend -> verified && balancing && !self.test(backend)).map(Backend::nextHop),
         // One more hop allows for a node whose table has one more backend.
         search(Stream.concat(owner.stream(), all.stream()), view.self(), 1),
+        // The last node can reset the connection, so the packet does not return to the first.
+        search(narrow.stream(), view.self(), -1)
+            .filter(
+                search ->
+                    balancing
+                        && narrow.stream().anyMatch(self)
+                        && narrow.stream().allMatch(reachable)),
         // Every new UDP flow is searched for, so only the listed nodes are asked.
-        search(Stream.concat(owner.stream(), owners.stream().filter(reachable)), view.self(), 0)
-            .filter(search -> verified),
-        balancing && !owners.stream().allMatch(reachable));
+        search(Stream.concat(owner.stream(), udp), view.self(), 0).filter(search -> verified),
+        view.balancing()
+            && owners.stream()
+                .anyMatch(
+                    backend ->
+                        !reachable.test(backend) && !view.abandoned().contains(backend.node()))
+            && (active || failed));
   }
 
   /**

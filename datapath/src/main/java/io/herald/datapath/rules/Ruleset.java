@@ -3,19 +3,22 @@ package io.herald.datapath.rules;
 import io.herald.actors.net.IpAddress;
 import io.herald.actors.net.IpFamily;
 import io.herald.actors.net.MacAddress;
+import io.herald.actors.snapshot.ServicePort;
+import io.herald.actors.spread.Ports;
 import io.herald.actors.spread.SpreadAddress;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -51,6 +54,7 @@ public final class Ruleset {
   private final Map<Route, Numbered> routes = new HashMap<>();
   private final BitSet numbers = new BitSet();
   private Set<MacAddress> nodes = Set.of();
+  private Map<Target.Peer, IpAddress> peers = Map.of();
   private @Nullable LocalView view;
   private boolean hooked;
 
@@ -68,7 +72,9 @@ public final class Ruleset {
 
   /** A script that uses every feature that the rules need, for {@code nft --check}. */
   public static String sample() {
-    Schema schema = new Schema(new TreeMap<>(Map.of("lo", 1)), Set.of(IpFamily.IPV4), true);
+    Schema schema =
+        new Schema(
+            List.of(new Device("lo", 1, new MacAddress(0), Map.of())), Set.of(IpFamily.IPV4), true);
     return schema.declarations(Schema.TABLE_PREFIX + 0) + schema.rules(Schema.TABLE_PREFIX + 0);
   }
 
@@ -121,6 +127,7 @@ public final class Ruleset {
                 elements.member(
                     NETDEV, "nodes", mac, nodes.contains(mac), target.nodes().contains(mac)));
     nodes = target.nodes();
+    loadPeers(elements, target.peers());
     // A change of the view is urgent, so it is not combined with a batch of addresses.
     while (elements.isEmpty() && loadBatch(elements, target)) {
       releaseUnusedRoutes(elements);
@@ -133,6 +140,21 @@ public final class Ruleset {
     }
     hooked = true;
     return Optional.of(deletion(obsolete) + renewal());
+  }
+
+  private void loadPeers(Elements elements, Map<Target.Peer, IpAddress> next) {
+    for (Target.Peer peer :
+        Stream.concat(peers.keySet().stream(), next.keySet().stream()).distinct().toList()) {
+      for (String family : List.of(NETDEV, Schema.tableFamily(peer.family()))) {
+        elements.entry(
+            family,
+            Schema.set("peers", peer.family(), peer.device()),
+            peer.mac().toString(),
+            Optional.ofNullable(peers.get(peer)),
+            Optional.ofNullable(next.get(peer)));
+      }
+    }
+    peers = next;
   }
 
   /** Returns whether any address differed from the target. */
@@ -154,7 +176,7 @@ public final class Ruleset {
                       new Loaded(
                           entry,
                           target.localBackend(entry).link(),
-                          Route.of(entry, target.localBackend(entry).link())));
+                          Route.of(entry, target.localBackend(entry))));
       load(elements, address, Optional.ofNullable(addresses.remove(address)), next, target.view());
       next.ifPresent(loaded -> addresses.put(address, loaded));
     }
@@ -169,24 +191,8 @@ public final class Ruleset {
       LocalView current) {
     IpFamily family = address.family();
     String key = address.toString();
-    for (String device : schema.devices().keySet()) {
-      Predicate<Loaded> arrives = loaded -> loaded.link().equals(device);
-      elements.member(
-          NETDEV,
-          schema.addressSet(device, family),
-          key,
-          before.filter(arrives).isPresent(),
-          after.filter(arrives).isPresent());
-    }
-    Predicate<Loaded> byClient = loaded -> loaded.entry().byClient();
-    elements.member(
-        NETDEV,
-        Schema.set("by_client", family),
-        key,
-        before.filter(byClient).isPresent(),
-        after.filter(byClient).isPresent());
-    elements.member(
-        NETDEV, Schema.set("served", family), key, before.isPresent(), after.isPresent());
+    elements.members(
+        before.map(this::members).orElse(Set.of()), after.map(this::members).orElse(Set.of()));
     List<Optional<String>> oldIds = count(before, -1, elements, current);
     List<Optional<String>> newIds = count(after, 1, elements, current);
     for (int bucket = 0; bucket < SpreadAddress.BUCKETS; bucket++) {
@@ -197,6 +203,41 @@ public final class Ruleset {
           oldIds.get(bucket),
           newIds.get(bucket));
     }
+  }
+
+  /** The set elements of an address, apart from its buckets. */
+  private Set<Elements.Member> members(Loaded loaded) {
+    SpreadAddress entry = loaded.entry();
+    IpFamily family = entry.address().family();
+    String key = entry.address().toString();
+    Set<Elements.Member> members = new LinkedHashSet<>();
+    BiConsumer<String, String> ingress =
+        (set, element) ->
+            members.add(new Elements.Member(NETDEV, Schema.set(set, family), element));
+    for (Device device : schema.devices()) {
+      if (device.name().equals(loaded.link())) {
+        String set = Schema.set("addresses", family, device);
+        members.add(new Elements.Member(NETDEV, set, key));
+        members.add(new Elements.Member(Schema.tableFamily(family), set, key));
+      }
+    }
+    ingress.accept("served", key);
+    for (ServicePort port : entry.ports().listed()) {
+      // The image has no /etc/protocols in which nft could look up a name.
+      String protocol = key + " . " + (port.protocol().equals(Ports.TCP) ? 6 : 17);
+      ingress.accept("protocols", protocol);
+      ingress.accept("ports", protocol + " . " + port.port());
+    }
+    if (!entry.ports().complete()) {
+      ingress.accept("all_ports", key);
+    }
+    if (entry.byClient()) {
+      ingress.accept("by_client", key);
+    }
+    if (!entry.wideSearch()) {
+      members.add(new Elements.Member(Schema.tableFamily(family), "narrow_addresses", key));
+    }
+    return members;
   }
 
   /** Counts the buckets of an address for their routes, and returns the route ID of each. */
@@ -245,24 +286,24 @@ public final class Ruleset {
     String family = Schema.tableFamily(route.family());
     elements.entry(NETDEV, Schema.set("owners", route.family()), id, before.owner(), after.owner());
     elements.member(family, "incomplete", id, before.incomplete(), after.incomplete());
-    search(elements, family, "tcp", id, before.tcp(), after.tcp());
-    search(elements, family, "udp", id, before.udp(), after.udp());
+    elements.member(
+        family, "narrow_routes", id, before.narrow().isPresent(), after.narrow().isPresent());
+    search(elements, family, "narrow", SearchRules.NARROW_END, id, before.narrow(), after.narrow());
+    search(elements, family, "tcp", SearchRules.WIDE_END, id, before.tcp(), after.tcp());
+    search(elements, family, "udp", SearchRules.WIDE_END, id, before.udp(), after.udp());
   }
 
   private static void search(
       Elements elements,
       String family,
-      String protocol,
+      String maps,
+      int finalTtl,
       String id,
       Optional<Route.Search> before,
       Optional<Route.Search> after) {
-    Function<Route.Search, String> jump = search -> "jump hops" + search.hops();
+    Function<Route.Search, String> jump = search -> SearchRules.setTtl(finalTtl + search.hops());
     elements.entry(
-        family,
-        protocol + "_next",
-        id,
-        before.map(Route.Search::next),
-        after.map(Route.Search::next));
-    elements.entry(family, protocol + "_hops", id, before.map(jump), after.map(jump));
+        family, maps + "_next", id, before.map(Route.Search::next), after.map(Route.Search::next));
+    elements.entry(family, maps + "_hops", id, before.map(jump), after.map(jump));
   }
 }

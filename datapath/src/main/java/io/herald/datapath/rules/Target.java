@@ -1,13 +1,16 @@
 package io.herald.datapath.rules;
 
 import io.herald.actors.net.IpAddress;
+import io.herald.actors.net.IpFamily;
 import io.herald.actors.net.Link;
 import io.herald.actors.net.MacAddress;
 import io.herald.actors.plan.SpeakerReport;
 import io.herald.actors.spread.Backend;
 import io.herald.actors.spread.SpreadAddress;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -18,46 +21,57 @@ import java.util.stream.Stream;
  * The state that this node's ruleset should have.
  *
  * @param nodes the MAC addresses of all nodes. A frame from one of them is not balanced again
+ * @param peers the next hop of each backend, to which its path probes are returned
  * @param addresses the spread addresses of which this node is a backend
  */
 public record Target(
     Schema schema,
     Set<MacAddress> nodes,
+    Map<Peer, IpAddress> peers,
     SortedMap<IpAddress, SpreadAddress> addresses,
     LocalView view) {
+  /** A node that sends path probes to an interface of this one. */
+  record Peer(Device device, IpFamily family, MacAddress mac) {}
+
   /** The target for the node {@code view.self()}. */
   public static Target of(
       List<SpreadAddress> table,
       Map<String, SpeakerReport> reports,
       LocalView view,
-      boolean tcpLoose) {
-    Map<String, Integer> own =
-        Stream.ofNullable(reports.get(view.self()))
-            .flatMap(report -> report.links().stream())
-            .filter(link -> Schema.canName(link.name()))
-            .collect(Collectors.toMap(Link::name, Link::index, (one, other) -> one));
-    SortedMap<String, Integer> devices = new TreeMap<>();
+      HostState host) {
+    Map<String, Device> own =
+        host.devices(
+            Stream.ofNullable(reports.get(view.self()))
+                .flatMap(report -> report.links().stream())
+                .toList());
+    SortedMap<String, Device> devices = new TreeMap<>();
     SortedMap<IpAddress, SpreadAddress> addresses = new TreeMap<>();
+    Map<Peer, IpAddress> peers = new HashMap<>();
     for (SpreadAddress entry : table) {
-      entry
-          .backend(view.self())
-          .map(Backend::link)
-          .filter(own::containsKey)
-          .ifPresent(
-              link -> {
-                devices.put(link, own.get(link));
-                addresses.put(entry.address(), entry);
-              });
+      Device device = entry.backend(view.self()).map(Backend::link).map(own::get).orElse(null);
+      if (device != null) {
+        devices.put(device.name(), device);
+        addresses.put(entry.address(), entry);
+        for (Backend backend : entry.backends()) {
+          linkOf(backend, reports).stream()
+              .flatMap(Link::macs)
+              .forEach(
+                  mac ->
+                      peers.put(
+                          new Peer(device, entry.address().family(), mac), backend.nextHop()));
+        }
+      }
     }
     return new Target(
         new Schema(
-            devices,
+            List.copyOf(devices.values()),
             addresses.keySet().stream().map(IpAddress::family).collect(Collectors.toSet()),
-            tcpLoose),
+            host.tcpLoose()),
         reports.values().stream()
             .flatMap(report -> report.links().stream())
             .flatMap(Link::macs)
             .collect(Collectors.toSet()),
+        peers,
         addresses,
         view);
   }
@@ -72,5 +86,12 @@ public record Target(
 
   Backend localBackend(SpreadAddress entry) {
     return entry.backend(view.self()).orElseThrow();
+  }
+
+  static Optional<Link> linkOf(Backend backend, Map<String, SpeakerReport> reports) {
+    return Stream.ofNullable(reports.get(backend.node()))
+        .flatMap(report -> report.links().stream())
+        .filter(link -> link.name().equals(backend.link()))
+        .findFirst();
   }
 }

@@ -6,6 +6,7 @@ import io.herald.actors.net.IpAddress;
 import io.herald.actors.net.IpFamily;
 import io.herald.actors.spread.Backend;
 import io.herald.actors.spread.Backend.Share;
+import io.herald.actors.spread.Ports;
 import io.herald.actors.spread.SpreadAddress;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -25,7 +26,7 @@ class RouteTest {
                       node,
                       "eth0",
                       IpAddress.parse("10.0.0." + (NODES.indexOf(node) + 1)),
-                      true,
+                      Backend.Proof.VERIFIED,
                       Share.ACTIVE))
           .toList();
 
@@ -51,10 +52,22 @@ class RouteTest {
             true,
             false,
             80,
+            Ports.UNKNOWN,
+            true,
             BACKENDS,
             Collections.nCopies(SpreadAddress.BUCKETS, owners));
     var view =
-        new LocalView(node, true, Map.of(), Set.of(new LocalView.Path("eth0", IpFamily.IPV4)));
-    return Route.of(entry, "eth0").get(bucket).actions(view).tcp().orElseThrow();
+        new LocalView(
+            node,
+            true,
+            Map.of(),
+            Map.of(),
+            Set.of(),
+            Set.of(new LocalView.Path("eth0", IpFamily.IPV4)));
+    return Route.of(entry, entry.backend(node).orElseThrow())
+        .get(bucket)
+        .actions(view)
+        .tcp()
+        .orElseThrow();
   }
 }

@@ -1,78 +1,40 @@
 package io.herald.datapath.rules;
 
+import static io.herald.datapath.ThreeNodes.SETTLED;
+import static io.herald.datapath.ThreeNodes.addresses;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.herald.actors.net.IpAddress;
-import io.herald.actors.net.Link;
 import io.herald.actors.net.MacAddress;
-import io.herald.actors.nodes.HelloStatus;
 import io.herald.actors.nodes.NodeStatus;
-import io.herald.actors.nodes.NodeView;
 import io.herald.actors.plan.DataPathStatus;
-import io.herald.actors.plan.Lane;
 import io.herald.actors.plan.SpeakerReport;
 import io.herald.actors.spread.Backend;
-import io.herald.actors.spread.Backend.Share;
 import io.herald.actors.spread.SpreadAddress;
-import java.util.HashMap;
+import io.herald.datapath.ThreeNodes;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** The scripts as text. DataPathIT in the lab runs them in a kernel. */
 class RulesetTest {
-  private static final List<String> NODES = List.of("a", "b", "c");
-  private static final DataPathStatus SETTLED = new DataPathStatus("", true, Set.of(), Set.of());
-
-  private final Map<String, SpeakerReport> reports = new HashMap<>();
+  private final Map<String, SpeakerReport> reports = ThreeNodes.reports();
   private LocalView view = LocalView.of("a");
   private List<SpreadAddress> table = addresses(1, true);
   private @Nullable Ruleset ruleset;
-
-  @BeforeEach
-  void addNodes() {
-    NODES.forEach(node -> report(node, Optional.of(SETTLED)));
-  }
+  private long now;
 
   private void report(String node, Optional<DataPathStatus> status) {
-    Link link = new Link("eth0", 2, new MacAddress(NODES.indexOf(node) + 1), true, true, List.of());
-    reports.put(
-        node,
-        new SpeakerReport(node, new Lane(node + ":1#1"), List.of(link), false)
-            .withDataPath(status));
-  }
-
-  private static List<SpreadAddress> addresses(int count, boolean verified) {
-    List<Backend> backends =
-        NODES.stream()
-            .map(
-                node ->
-                    new Backend(
-                        node,
-                        "eth0",
-                        IpAddress.parse("10.0.0." + (NODES.indexOf(node) + 1)),
-                        verified,
-                        Share.ACTIVE))
-            .toList();
-    List<List<String>> buckets =
-        IntStream.range(0, SpreadAddress.BUCKETS).mapToObj(i -> List.of(NODES.get(i % 3))).toList();
-    return Stream.iterate(IpAddress.parse("10.9.0.1"), IpAddress::next)
-        .limit(count)
-        .map(address -> new SpreadAddress(address, true, false, 80, backends, buckets))
-        .toList();
+    reports.put(node, reports.get(node).withDataPath(status));
   }
 
   /** The transactions that follow when node b has this status. */
   private List<String> scripts(NodeStatus status) {
-    var entry = new NodeView.Entry(status, 0, HelloStatus.UNKNOWN, false, false, "");
-    view = view.next(table, reports, new NodeView(Map.of("b", entry), Set.of("b"), Map.of()));
-    Target target = Target.of(table, reports, view, true);
+    view = view.next(table, reports, ThreeNodes.view(status), now);
+    Target target = Target.of(table, reports, view, HostState.PLAIN);
     Ruleset current =
         ruleset == null ? new Ruleset(target.schema(), Set.of("netdev herald-spread-1")) : ruleset;
     ruleset = current;
@@ -137,19 +99,45 @@ class RulesetTest {
     assertThat(scripts(NodeStatus.UP))
         .singleElement()
         .asString()
-        .startsWith("delete element netdev herald-spread-2 owners4")
+        .contains("delete element netdev herald-spread-2 owners4")
         .doesNotContain("add");
   }
 
   @Test
   void unverifiedNode_passesNothingOn_andProbesThePeersThatHaveTheRules() {
     table = addresses(2, false);
-    report(
-        "b", Optional.of(new DataPathStatus("", true, Set.of(table.get(1).address()), Set.of())));
+    report("b", Optional.of(ThreeNodes.settled(Set.of(table.get(1).address()))));
 
-    assertThat(scripts(NodeStatus.UP)).noneMatch(script -> script.contains("10.0.0."));
-    assertThat(PathProbe.due(table, reports, view))
-        .containsExactly(new PathProbe("eth0", new MacAddress(2), table.get(1).address(), 80));
-    assertThat(PathProbe.due(addresses(2, true), reports, view)).isEmpty();
+    assertThat(scripts(NodeStatus.UP).stream().flatMap(String::lines))
+        .filteredOn(line -> line.contains("10.0.0."))
+        .allMatch(line -> line.contains(" peers4"));
+    assertThat(
+            ProbePlan.of(Target.of(table, reports, view, HostState.PLAIN), reports, Set.of())
+                .paths()
+                .values())
+        .containsExactly(
+            List.of(
+                new PathProbe(
+                    "eth0",
+                    new MacAddress(2),
+                    table.get(1).address(),
+                    ThreeNodes.WEB,
+                    ProbeRules.PATH_TTL)));
+  }
+
+  @Test
+  void deadNodesConnections_areResetAfterTheGracePeriod_evenWithoutANewTable() {
+    scripts(NodeStatus.UP);
+    assertThat(scripts(NodeStatus.NODE_DOWN))
+        .singleElement()
+        .asString()
+        .contains("add element ip herald-spread-2 incomplete");
+
+    now += Backend.DOWN_GRACE.toNanos();
+
+    assertThat(scripts(NodeStatus.NODE_DOWN))
+        .singleElement()
+        .asString()
+        .startsWith("delete element ip herald-spread-2 incomplete");
   }
 }

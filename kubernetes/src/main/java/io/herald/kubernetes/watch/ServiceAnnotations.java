@@ -14,14 +14,13 @@ public final class ServiceAnnotations {
   /** Requests announcements for addresses that Herald did not allocate, on any type of Service. */
   static final String ANNOUNCE_FOREIGN = "herald.io/announce-foreign";
 
+  static final String SPREAD = "herald.io/spread";
+
   /** Their full names. MetalLB's have two prefixes. */
   public static final List<String> ALL =
       Stream.concat(
               Stream.of(
-                  "herald.io/preferred-node",
-                  "herald.io/addresses",
-                  "herald.io/spread",
-                  ANNOUNCE_FOREIGN),
+                  "herald.io/preferred-node", "herald.io/addresses", SPREAD, ANNOUNCE_FOREIGN),
               Stream.of("address-pool", "loadBalancerIPs", ALLOW_SHARED_IP, ALLOCATED_FROM)
                   .flatMap(name -> Stream.of("metallb.io/" + name, "metallb.universe.tf/" + name)))
           .toList();

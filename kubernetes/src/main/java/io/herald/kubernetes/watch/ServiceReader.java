@@ -102,7 +102,9 @@ final class ServiceReader {
         policy(Json.text(spec, "ipFamilyPolicy")),
         families(spec),
         addresses(clusterIps(spec)),
-        shares ? ServicePort.bounded(ports(spec)) : List.of(),
+        shares || annotations.containsKey(ServiceAnnotations.SPREAD)
+            ? ServicePort.bounded(ports(spec))
+            : List.of(),
         shares && local ? Truncation.shorten(Json.map(spec, "selector")) : Map.of(),
         addresses,
         addresses.size() != entries.size()

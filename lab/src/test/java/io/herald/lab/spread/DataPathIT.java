@@ -16,10 +16,13 @@ import io.herald.actors.nodes.NodeView;
 import io.herald.actors.plan.DataPathStatus;
 import io.herald.actors.plan.Lane;
 import io.herald.actors.plan.SpeakerReport;
+import io.herald.actors.snapshot.ServicePort;
 import io.herald.actors.spread.Backend;
 import io.herald.actors.spread.Backend.Share;
+import io.herald.actors.spread.Ports;
 import io.herald.actors.spread.SpreadAddress;
 import io.herald.actors.testing.NeedsRoot;
+import io.herald.announcer.frame.TcpSegment;
 import io.herald.datapath.DataPath;
 import io.herald.datapath.Nft;
 import java.io.IOException;
@@ -66,18 +69,20 @@ class DataPathIT {
   private void startSpeaker(String node) {
     DataPath path =
         DataPath.start(node, new Nft(network.node(node).inside(List.of("nft"))), probe -> {});
-    path.reports(NODES.stream().collect(Collectors.toMap(name -> name, DataPathIT::report)));
+    path.reports(
+        network.names().stream().collect(Collectors.toMap(name -> name, DataPathIT::report)));
     paths.put(node, path);
   }
 
   private static SpeakerReport report(String node) {
     Link link = new Link("eth0", 2, SpreadNetwork.mac(node), true, true, List.of());
     return new SpeakerReport(node, new Lane(node + ":7946#1"), List.of(link), false)
-        .withDataPath(Optional.of(new DataPathStatus("", true, Set.of(), Set.of())));
+        .withDataPath(
+            Optional.of(new DataPathStatus("", true, Set.of(), Set.of(), Map.of(), false)));
   }
 
   /** Each text, such as "ba", is the list of an equal part of the buckets. */
-  private static SpreadAddress entry(IpAddress address, boolean byClient, String... lists) {
+  private SpreadAddress entry(IpAddress address, boolean byClient, String... lists) {
     List<List<String>> buckets =
         IntStream.range(0, SpreadAddress.BUCKETS)
             .mapToObj(
@@ -85,24 +90,32 @@ class DataPathIT {
                     lists[bucket % lists.length].chars().mapToObj(Character::toString).toList())
             .toList();
     List<Backend> backends =
-        NODES.stream()
+        network.names().stream()
             .map(
                 node ->
                     new Backend(
                         node,
                         "eth0",
                         SpreadNetwork.nextHop(node, address.family()),
-                        true,
+                        Backend.Proof.VERIFIED,
                         Stream.of(lists).anyMatch(list -> list.startsWith(node))
                             ? Share.ACTIVE
                             : Share.DRAINING))
             .toList();
-    return new SpreadAddress(address, true, byClient, 80, backends, buckets);
+    return new SpreadAddress(
+        address,
+        true,
+        byClient,
+        80,
+        Ports.of(List.of(new ServicePort("TCP", 80), new ServicePort("UDP", 53))),
+        false,
+        backends,
+        buckets);
   }
 
   private void spread(IpFamily family, String... lists) {
     table = List.of(entry(SpreadNetwork.address(family), false, lists));
-    load(NODES);
+    load(network.names());
   }
 
   /** A new address at the end of the table shows when the nodes have loaded all of it. */
@@ -245,6 +258,58 @@ class DataPathIT {
 
     paths.get("a").leave();
     assertThat(tables()).doesNotContain("herald");
+  }
+
+  private void growToTenNodes() {
+    List.of("defghij".split("")).forEach(network::addNode);
+    paths.values().forEach(DataPath::close);
+    network.names().forEach(this::startSpeaker);
+  }
+
+  @ParameterizedTest
+  @EnumSource(IpFamily.class)
+  void strayPacket_causesAtMostFourFrames_andOneIfItsPortIsClosed(IpFamily family) {
+    growToTenNodes();
+    spread(family, "a", "ba", "ca", "da", "ea", "fa", "ga", "ha", "ia", "ja");
+    assertThat(Set.copyOf(servers(network.connect(family, 200)))).hasSize(10);
+
+    for (int flags : List.of(TcpSegment.ACK, TcpSegment.RST, TcpSegment.SYN | TcpSegment.ACK)) {
+      assertThat(network.framesPerSegment(family, 80, flags))
+          .as("flags %d", flags)
+          .isBetween(2L, 4L);
+    }
+    assertThat(network.framesPerSegment(family, 81, TcpSegment.SYN)).isEqualTo(1);
+    assertThat(network.framesPerSegment(family, 81, TcpSegment.ACK)).isEqualTo(1);
+  }
+
+  @Test
+  void tenNodes_loadAChangeOneByOne_andNoConnectionBreaks() {
+    growToTenNodes();
+    spread(IpFamily.IPV4, "abcdefghij".split(""));
+    List<Socket> connections = new ArrayList<>(network.connect(IpFamily.IPV4, 100));
+    List<String> before = new ArrayList<>(servers(connections));
+    var changed =
+        entry(
+            SpreadNetwork.address(IpFamily.IPV4),
+            false,
+            "ca",
+            "db",
+            "ec",
+            "fd",
+            "ge",
+            "hf",
+            "ig",
+            "jh",
+            "ai",
+            "bj");
+
+    for (boolean wide : List.of(true, false)) {
+      table = List.of(changed.withWideSearch(wide));
+      for (String node : "ehabjcgdif".split("")) {
+        load(List.of(node));
+        assertThat(servers(connections)).as("after %s", node).isEqualTo(before);
+      }
+    }
   }
 
   private String tables() {

@@ -4,6 +4,7 @@ import io.herald.actors.net.IpAddress;
 import io.herald.actors.net.IpFamily;
 import io.herald.actors.net.MacAddress;
 import io.herald.actors.watchdog.Threads;
+import io.herald.announcer.frame.TcpSegment;
 import io.herald.lab.network.LabDirectory;
 import io.herald.lab.network.Namespace;
 import io.herald.lab.network.Namespaces;
@@ -16,20 +17,32 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /**
- * Three nodes behind a router, and a client beyond it. Each node translates the Service's addresses
- * to a server of its own, as kube-proxy does, and the server answers with the node's name.
+ * Nodes behind a router, and a client beyond it. Each node translates the Service's addresses to a
+ * server of its own, as kube-proxy does, and the server answers with the node's name.
  */
 final class SpreadNetwork implements AutoCloseable {
   static final List<String> NODES = List.of("a", "b", "c");
   static final int DOWNLOAD = 300_000;
   private static final int TIMEOUT_MILLIS = 10_000;
+
+  /** Sends each line of its input as a frame on the router's bridge. */
+  private static final String SEND_FRAMES =
+      """
+      socket(my $raw, 17, 3, 0) or die $!;
+      my $bridge = pack 'S n i x12', 17, 0, `cat /sys/class/net/br0/ifindex`;
+      send($raw, pack('H*', $_), 0, $bridge) or die $! for map { split } <STDIN>;
+      """;
 
   private final LabDirectory directory = LabDirectory.create();
   private final Namespaces namespaces = new Namespaces(directory.prefix());
@@ -76,14 +89,18 @@ final class SpreadNetwork implements AutoCloseable {
   }
 
   static MacAddress mac(String node) {
-    return MacAddress.parse("02:00:00:00:00:0" + number(node));
+    return MacAddress.parse("02:00:00:00:00:%02d".formatted(number(node)));
   }
 
   private static int number(String node) {
-    return NODES.indexOf(node) + 1;
+    return node.charAt(0) - 'a' + 1;
   }
 
-  private void addNode(String name) {
+  List<String> names() {
+    return List.copyOf(nodes.keySet());
+  }
+
+  void addNode(String name) {
     Namespace node = namespaces.create(name);
     nodes.put(name, node);
     int number = number(name);
@@ -111,8 +128,8 @@ final class SpreadNetwork implements AutoCloseable {
         table inet proxy {
           chain services {
             type nat hook prerouting priority dstnat;
-            ip daddr 10.9.0.1 dnat to 10.0.0.%1$d
-            ip6 daddr fd09::1 dnat to fd00::%1$d
+            ip daddr 10.9.0.1 th dport { 53, 80 } dnat to 10.0.0.%1$d
+            ip6 daddr fd09::1 th dport { 53, 80 } dnat to fd00::%1$d
           }
         }
         """
@@ -204,6 +221,44 @@ final class SpreadNetwork implements AutoCloseable {
           }
           return connections;
         });
+  }
+
+  /**
+   * Sends single TCP segments from the client, and counts the frames in which they reach the nodes.
+   *
+   * @return the highest count for one segment
+   */
+  long framesPerSegment(IpFamily family, int port, int flags) {
+    router
+        .runWithInput(
+            """
+     flush ruleset
+     table bridge frames {
+       set ports { type inet_service; flags dynamic; }
+       chain out { type filter hook postrouting priority 0; tcp dport %d add @ports { tcp sport counter }; }
+     }
+     """
+                .formatted(port),
+            "nft",
+            "-f",
+            "-")
+        .orThrow("nft");
+    IpAddress source = IpAddress.parse(family == IpFamily.IPV4 ? "10.1.0.1" : "fd01::1");
+    var to = new TcpSegment.Endpoint(mac("a"), address(family), port);
+    String frames =
+        IntStream.range(20_000, 20_100)
+            .mapToObj(from -> new TcpSegment.Endpoint(mac("z"), source, from))
+            .map(
+                from ->
+                    HexFormat.of().formatHex(new TcpSegment(from, to, 1, 1, flags, 64).encode()))
+            .collect(Collectors.joining("\n"));
+    router.runWithInput(frames, "perl", "-e", SEND_FRAMES).orThrow("perl");
+    return Pattern.compile("packets (\\d+)")
+        .matcher(router.run("nft", "list", "ruleset").output())
+        .results()
+        .mapToLong(match -> Long.parseLong(match.group(1)))
+        .max()
+        .orElseThrow();
   }
 
   /** The node that serves each connection, or the error that broke it. */

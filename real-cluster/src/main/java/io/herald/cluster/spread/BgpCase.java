@@ -5,6 +5,7 @@ import io.herald.lab.node.Node;
 import io.herald.lab.router.BgpRouter;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Collectors;
 
 /** A router gets a third next hop for the addresses of {@link Target#ROUTED}. */
 record BgpCase(Workload workload, ChangeCases changes) {
@@ -52,9 +53,16 @@ record BgpCase(Workload workload, ChangeCases changes) {
             PEER.formatted("ipv6", BgpRouter.NODES_ASN, BgpRouter.ASN, host.addresses().ipv6())));
     workload.createServices(Target.ROUTED);
     advertiseFrom(cluster.nodes().subList(0, 2), router);
-    workload.awaitServing(Target.ROUTED, workload.nodeNames());
+    workload.awaitServing(
+        Target.ROUTED,
+        cluster.nodes().stream().limit(2).map(Node::name).collect(Collectors.toSet()));
     changes.countBroken(
-        "a BGP next hop is added", Target.ROUTED, () -> advertiseFrom(cluster.nodes(), router));
+        "a BGP next hop is added",
+        Target.ROUTED,
+        () -> {
+          advertiseFrom(cluster.nodes(), router);
+          workload.awaitServing(Target.ROUTED, workload.nodeNames());
+        });
     Target.ROUTED.forEach(
         target -> workload.api().delete(Workload.SERVICES + "/" + target.service()));
     workload.kubectl("-n herald-system delete bgppeers,bgpadvertisements --all");

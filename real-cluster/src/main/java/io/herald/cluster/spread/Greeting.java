@@ -38,7 +38,7 @@ public record Greeting(String pod, String node, String client) {
   }
 
   /** Whether the connection has state on this node, which is lost with it. */
-  boolean dependsOn(Node failed) {
+  public boolean dependsOn(Node failed) {
     return node.equals(failed.name()) || isFrom(failed.host());
   }
 }

@@ -121,7 +121,7 @@ public record Workload(RealCluster cluster, ClusterApi api) {
   }
 
   /** Waits until any node may fail. */
-  void awaitStandbys(List<Target> targets) {
+  public void awaitStandbys(List<Target> targets) {
     speakers().awaitStandbys(targets.stream().map(Target::address).toList());
   }
 
@@ -133,7 +133,7 @@ public record Workload(RealCluster cluster, ClusterApi api) {
    * Waits until all targets answer, and new connections to the spread ones enter through just these
    * nodes.
    */
-  void awaitServing(List<Target> targets, Set<String> entries) {
+  public void awaitServing(List<Target> targets, Set<String> entries) {
     for (var target : targets) {
       if (target.spread()) {
         awaitCondition(target);
@@ -236,7 +236,7 @@ public record Workload(RealCluster cluster, ClusterApi api) {
         .toList();
   }
 
-  Set<String> nodeNames() {
+  public Set<String> nodeNames() {
     return cluster.nodes().stream().map(Node::name).collect(Collectors.toSet());
   }
 

@@ -1,0 +1,54 @@
+package io.herald.allocator.placement;
+
+import io.herald.actors.net.IpAddress;
+import io.herald.actors.plan.LinkSelection;
+import io.herald.actors.plan.Plan;
+import io.herald.actors.plan.SpeakerReport;
+import io.herald.actors.snapshot.ClusterSnapshot;
+import io.herald.actors.snapshot.ServiceKey;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedSet;
+
+/** Applies placement's rules to spreading, so that only a node that may announce gets a share. */
+public final class EligibleNodes {
+  /**
+   * An eligible node.
+   *
+   * @param links the interfaces on which it would announce
+   * @param preferred whether no node ranks higher, apart from the operator's preferences
+   */
+  public record Standing(LinkSelection links, boolean preferred) {}
+
+  private final Optional<Eligibility> eligibility;
+
+  /**
+   * It is valid for one snapshot. No node counts as an owner, since shares are for new connections.
+   */
+  public EligibleNodes(
+      ClusterSnapshot snapshot, List<SpeakerReport> speakers, PlacementSettings settings) {
+    var input = new PlacementInput(snapshot, Map.of(), speakers, Plan.EMPTY, Set.of());
+    eligibility =
+        snapshot
+            .configuration()
+            .map(configuration -> new Eligibility(input, configuration, settings));
+  }
+
+  /** The eligible nodes of an address, which the {@code routing} nodes announce over BGP. */
+  public Map<String, Standing> of(
+      IpAddress address, SortedSet<ServiceKey> services, Set<String> routing) {
+    List<Contender> all =
+        eligibility
+            .map(rules -> rules.contenders(address, services, routing).all())
+            .orElse(List.of());
+    Map<String, Standing> nodes = new HashMap<>();
+    for (Contender each : all) {
+      LinkSelection links = routing.contains(each.node()) ? LinkSelection.ALL : each.links();
+      nodes.putIfAbsent(each.node(), new Standing(links, each.isAsFitAs(all.get(0))));
+    }
+    return nodes;
+  }
+}

@@ -1,0 +1,225 @@
+package io.herald.datapath;
+
+import io.herald.actors.net.IpAddress;
+import io.herald.actors.nodes.NodeView;
+import io.herald.actors.plan.DataPathStatus;
+import io.herald.actors.plan.SpeakerReport;
+import io.herald.actors.spread.SpreadAddress;
+import io.herald.datapath.rules.HostState;
+import io.herald.datapath.rules.LocalView;
+import io.herald.datapath.rules.PathProbe;
+import io.herald.datapath.rules.ProbePlan;
+import io.herald.datapath.rules.Ruleset;
+import io.herald.datapath.rules.Target;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Brings the kernel's rules to the table, one transaction in each round. Not thread-safe. */
+final class Reconciler {
+  private static final Logger log = LoggerFactory.getLogger(Reconciler.class);
+
+  /** The time that the forwarding check needs to find a failure of a node that has just joined. */
+  static final Duration SETTLING_TIME = Duration.ofSeconds(8);
+
+  /** The time after which a node with a problem is checked again. */
+  static final Duration RETRY_INTERVAL = Duration.ofMinutes(1);
+
+  private static final Duration HOST_INTERVAL = Duration.ofSeconds(2);
+
+  /** A transaction also fails if the ruleset was just flushed, which is a transient problem. */
+  static final int MAX_FAILURES = 3;
+
+  /** What the rules are made from. The table is empty until the allocator's has been read. */
+  record Inputs(
+      Optional<List<SpreadAddress>> table, Map<String, SpeakerReport> reports, NodeView nodes) {}
+
+  enum State {
+    /** The kernel has not been checked yet. */
+    UNCHECKED,
+    /** The node cannot run the rules. Those that are still there expire with their leases. */
+    UNSUPPORTED,
+    /** There is no table yet, so the rules of an earlier speaker stay as they are. */
+    WAITING,
+    /** A new generation of rules is being filled, and no packet passes it yet. */
+    LOADING,
+    /** Packets pass the rules, and some changes are not applied yet. */
+    UPDATING,
+    /** The rules are those of the table. There are none if no address is spread here. */
+    CURRENT
+  }
+
+  private final Nft nft;
+  private final Supplier<HostState> kernel;
+  private final LongSupplier clock;
+  private final Installer installer;
+  private final PathProber prober;
+
+  private State state = State.UNCHECKED;
+  private String problem = "";
+  private long checkedAt;
+  private int failures;
+  private OptionalLong joinedAt = OptionalLong.empty();
+  private HostState host = HostState.PLAIN;
+  private OptionalLong hostReadAt = OptionalLong.empty();
+  private @Nullable Inputs inputs;
+  private LocalView view;
+  private @Nullable Target target;
+  private ProbePlan probes = ProbePlan.NONE;
+  private Set<IpAddress> held = Set.of();
+  private Set<IpAddress> installed = Set.of();
+
+  Reconciler(
+      String node,
+      Nft nft,
+      Supplier<HostState> kernel,
+      Consumer<List<PathProbe>> wire,
+      LongSupplier clock) {
+    this.nft = nft;
+    this.kernel = kernel;
+    this.clock = clock;
+    installer = new Installer(nft);
+    prober = new PathProber(nft, wire, clock);
+    view = LocalView.of(node);
+  }
+
+  State state() {
+    return state;
+  }
+
+  Optional<Ruleset> activeRuleset() {
+    return installer.activeRuleset();
+  }
+
+  /** A settled status confirms the rules, so it never comes before the installed addresses. */
+  DataPathStatus status() {
+    boolean loaded = state == State.WAITING || state == State.UPDATING || state == State.CURRENT;
+    boolean hasRunLongEnough =
+        joinedAt.isPresent() && clock.getAsLong() - joinedAt.getAsLong() >= SETTLING_TIME.toNanos();
+    return new DataPathStatus(
+        problem, loaded && hasRunLongEnough, installed, held, prober.results(), false);
+  }
+
+  /** Makes one round, and returns whether the next one should follow at once. */
+  boolean reconcile(Inputs next) throws InterruptedException {
+    long now = clock.getAsLong();
+    if (state == State.UNCHECKED
+        || (state == State.UNSUPPORTED && now - checkedAt >= RETRY_INTERVAL.toNanos())) {
+      setProblem(Kernel.problem(nft), now);
+    }
+    observe(next, now);
+    if (state == State.UNSUPPORTED || target == null) {
+      return false;
+    }
+    try {
+      install(target, now);
+      failures = 0;
+      return state != State.CURRENT;
+    } catch (IOException e) {
+      log.atDebug().setCause(e).log("cannot change the rules for spread addresses");
+      // The tables, or a port of a bridge, may have vanished.
+      installer.checkSoon();
+      hostReadAt = OptionalLong.empty();
+      if (installer.activeRuleset().isEmpty()) {
+        state = State.LOADING;
+        installed = Set.of();
+      }
+      if (++failures >= MAX_FAILURES) {
+        setProblem(Kernel.explain(e), now);
+      }
+      return false;
+    }
+  }
+
+  void removeRules() throws IOException, InterruptedException {
+    installer.remove();
+  }
+
+  private void observe(Inputs next, long now) {
+    SpeakerReport own = next.reports().get(view.self());
+    if (own == null || own.dataPath().isEmpty()) {
+      return;
+    }
+    List<SpreadAddress> table = next.table().orElse(List.of());
+    HostState nextHost = table.isEmpty() ? host : readHost(now);
+    if (next.equals(inputs) && nextHost.equals(host) && view.at(now).equals(view)) {
+      return;
+    }
+    inputs = next;
+    host = nextHost;
+    view = view.next(table, next.reports(), next.nodes(), now);
+    held =
+        table.stream()
+            .map(SpreadAddress::address)
+            .filter(host.addresses()::contains)
+            .collect(Collectors.toSet());
+    if (next.table().isPresent()) {
+      target = Target.of(table, next.reports(), view, host);
+      probes = ProbePlan.of(target, next.reports(), held);
+    }
+    // The hello is watched only between members of one cluster.
+    if (joinedAt.isEmpty() && !next.nodes().watched().isEmpty()) {
+      joinedAt = OptionalLong.of(now);
+    }
+  }
+
+  private HostState readHost(long now) {
+    if (hostReadAt.isPresent() && now - hostReadAt.getAsLong() < HOST_INTERVAL.toNanos()) {
+      return host;
+    }
+    try {
+      HostState read = kernel.get();
+      hostReadAt = OptionalLong.of(now);
+      return read;
+    } catch (UncheckedIOException e) {
+      log.debug("an interface changed while it was read", e);
+      return host;
+    }
+  }
+
+  private void install(Target next, long now) throws IOException, InterruptedException {
+    boolean reached = installer.step(next, now);
+    Optional<Ruleset> active = installer.activeRuleset();
+    if (reached) {
+      state = State.CURRENT;
+      installed = next.unverified();
+      if (active.isPresent()) {
+        prober.probe(probes, active.get());
+      } else {
+        prober.reset();
+      }
+    } else if (active.isEmpty() || state == State.LOADING) {
+      state = State.LOADING;
+      installed = Set.of();
+    } else {
+      state = State.UPDATING;
+    }
+  }
+
+  private void setProblem(String next, long now) {
+    if (!next.isEmpty() && !next.equals(problem)) {
+      log.atWarn().addKeyValue("reason", next).log("this node cannot spread addresses");
+    }
+    problem = next;
+    checkedAt = now;
+    if (next.isEmpty()) {
+      state = State.WAITING;
+    } else {
+      state = State.UNSUPPORTED;
+      installed = Set.of();
+      prober.reset();
+    }
+  }
+}

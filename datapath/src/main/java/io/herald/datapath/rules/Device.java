@@ -1,0 +1,47 @@
+package io.herald.datapath.rules;
+
+import io.herald.actors.net.MacAddress;
+import java.util.Collections;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/**
+ * An interface on which spread addresses arrive.
+ *
+ * @param bridgePorts the index of each port by its name, if the interface is a bridge
+ */
+public record Device(String name, int index, MacAddress mac, Map<String, Integer> bridgePorts) {
+  public Device {
+    bridgePorts = Collections.unmodifiableSortedMap(new TreeMap<>(bridgePorts));
+  }
+
+  boolean isBridge() {
+    return !bridgePorts.isEmpty();
+  }
+
+  /**
+   * A script that puts rules into the ingress hook. With {@code br_netfilter}, kube-proxy
+   * translates a packet before the bridge's own hook sees it, so the ports are hooked instead.
+   */
+  String chains(String table, int priority, String rules) {
+    Map<String, Integer> hooked = isBridge() ? bridgePorts : Map.of(name, index);
+    return hooked.entrySet().stream()
+        .map(
+            port ->
+                Template.chain(
+                    table + " ingress_" + port.getValue(),
+                    "ingress device \"%s\" priority %d".formatted(port.getKey(), priority),
+                    rules))
+        .collect(Collectors.joining());
+  }
+
+  boolean canBeNamed() {
+    return canName(name) && bridgePorts.keySet().stream().allMatch(Device::canName);
+  }
+
+  /** nft's syntax has no escape for a quotation mark. */
+  private static boolean canName(String device) {
+    return device.chars().allMatch(c -> c > ' ' && c < 0x7f && c != '"');
+  }
+}

@@ -1,0 +1,125 @@
+package io.herald.datapath.rules;
+
+import io.herald.actors.net.IpAddress;
+import io.herald.actors.plan.DataPathStatus.Path;
+import io.herald.actors.plan.PathResult;
+import io.herald.actors.plan.PathResult.Delivery;
+import io.herald.actors.plan.PathResult.Exit;
+import io.herald.datapath.rules.Sighting.Stage;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/**
+ * Draws the result of each path from the probes that were sent and the kernel's sightings. A result
+ * changes only on evidence: a probe that arrived, or several that should have. Not thread-safe;
+ * times are those of {@link System#nanoTime}.
+ */
+public final class PathProof {
+  /** A path fails if this many rounds of probes within a sighting's lifetime left no sighting. */
+  private static final int MIN_ROUNDS = 3;
+
+  /** A probe that is younger may still be on its way. */
+  private static final Duration TRAVEL_TIME = Duration.ofMillis(400);
+
+  private record Round(long at, Map<Path, List<PathProbe>> probes) {}
+
+  private final Deque<Round> rounds = new ArrayDeque<>();
+  private final Map<Path, PathResult> results = new HashMap<>();
+  private final Map<LocalView.Path, PathProbe> replyProbes = new HashMap<>();
+  private Set<Sighting> sightings = Set.of();
+
+  /** The results so far. */
+  public Map<Path, PathResult> results() {
+    return Map.copyOf(results);
+  }
+
+  /** Forgets the probes that were sent, because the set of their sightings was replaced. */
+  public void forgetProbes() {
+    rounds.clear();
+  }
+
+  /** Forgets everything, because the node has no rules. */
+  public void reset() {
+    rounds.clear();
+    results.clear();
+  }
+
+  /** Begins a round, and returns the probes to send. */
+  public List<PathProbe> startRound(ProbePlan plan, long now) {
+    rounds.add(new Round(now, plan.paths()));
+    replyProbes.keySet().retainAll(plan.replies().keySet());
+    // Any Service's reply shows the node's routing, so one that answers is kept.
+    plan.replies()
+        .forEach(
+            (path, candidates) -> {
+              int last = candidates.indexOf(replyProbes.get(path));
+              boolean answered = last >= 0 && exitOfReplies(path) != Exit.NONE;
+              replyProbes.put(
+                  path, candidates.get(answered ? last : (last + 1) % candidates.size()));
+            });
+    List<PathProbe> probes = new ArrayList<>(replyProbes.values());
+    plan.paths().values().forEach(probes::addAll);
+    return probes;
+  }
+
+  /** Takes the kernel's sightings, which were read between {@code readAt} and {@code now}. */
+  public void evaluate(ProbePlan plan, Set<Sighting> seen, long readAt, long now) {
+    sightings = seen;
+    rounds.removeIf(round -> now - round.at() >= Sighting.LIFETIME.toNanos());
+    results.keySet().retainAll(plan.paths().keySet());
+    for (Path path : plan.paths().keySet()) {
+      List<List<PathProbe>> sent =
+          rounds.stream()
+              .filter(round -> readAt - round.at() >= TRAVEL_TIME.toNanos())
+              .map(round -> round.probes().getOrDefault(path, List.of()))
+              .filter(probes -> !probes.isEmpty())
+              .toList();
+      Set<IpAddress> addresses =
+          sent.stream().map(probes -> probes.get(0).address()).collect(Collectors.toSet());
+      Predicate<Stage> reached =
+          stage ->
+              addresses.stream()
+                  .anyMatch(address -> seen.contains(new Sighting(address, path.port(), stage)));
+      if (reached.test(Stage.SEARCHED) && reached.test(Stage.ARRIVED)) {
+        results.put(path, working(path, reached));
+      } else if (sent.size() >= MIN_ROUNDS) {
+        results.put(
+            path,
+            PathResult.failed(
+                reached.test(Stage.ARRIVED) ? Delivery.SEARCH_BLOCKED : Delivery.LOST));
+      }
+    }
+  }
+
+  private PathResult working(Path path, Predicate<Stage> reached) {
+    Exit elsewhere = reached.test(Stage.HAS_ROUTE) ? Exit.OTHER_LINK : Exit.NONE;
+    Exit route = reached.test(Stage.HAS_ROUTE_ON_LINK) ? Exit.SAME_LINK : elsewhere;
+    // Policy routing can treat replies differently. A Service's pods and policies can suppress
+    // them.
+    Exit replies = exitOfReplies(new LocalView.Path(path.link(), path.family()));
+    return new PathResult(
+        Delivery.WORKS, reached.test(Stage.ACCEPTED), replies == Exit.NONE ? route : replies);
+  }
+
+  private Exit exitOfReplies(LocalView.Path path) {
+    PathProbe probe = replyProbes.get(path);
+    Predicate<Stage> reached =
+        stage ->
+            probe != null
+                && sightings.stream()
+                    .anyMatch(
+                        seen -> seen.stage() == stage && seen.address().equals(probe.address()));
+    if (reached.test(Stage.REPLIED_ELSEWHERE)) {
+      return Exit.OTHER_LINK;
+    }
+    return reached.test(Stage.REPLIED_ON_LINK) ? Exit.SAME_LINK : Exit.NONE;
+  }
+}

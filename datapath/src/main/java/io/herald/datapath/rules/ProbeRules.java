@@ -1,0 +1,97 @@
+package io.herald.datapath.rules;
+
+import static io.herald.datapath.rules.Template.chain;
+
+import io.herald.datapath.rules.Sighting.Stage;
+import java.util.List;
+
+/**
+ * The rules that return other nodes' path probes, and record how far this node's own get. The TTL
+ * tells the steps apart: a node returns the even values, and receives the odd ones.
+ *
+ * <ol>
+ *   <li>The speaker sends a probe with TTL 44 to a peer, whose rules return it with 43.
+ *   <li>It passes this node's hooks like a client's packet, and is copied to the peer like a packet
+ *       in a search, with 42. The original is routed, and dropped in the forward hook.
+ *   <li>The peer returns the copy with 41.
+ * </ol>
+ *
+ * <p>These probes bypass conntrack, so no Service, pod or policy affects them. A probe for a reply
+ * starts with 40, and goes on to a pod.
+ */
+final class ProbeRules {
+  static final int PATH_TTL = 44;
+  static final int REPLY_TTL = 40;
+
+  static final String SET =
+      """
+      add set $ip $table probes { type $type . inet_proto . inet_service . classid; \
+      flags dynamic, timeout; timeout %ds; size 16384; }
+      """
+          .formatted(Sighting.LIFETIME.toSeconds());
+
+  static final String DEVICE_SETS =
+      """
+      add map netdev $table peers$d { type ether_addr : $type; }
+      add map $ip $table peers$d { type ether_addr : $type; }
+      add set $ip $table addresses$d { type $type; }
+      """;
+
+  /**
+   * The priority is in the range of the routes, so that the prerouting hook needs only one rule.
+   */
+  static final String INGRESS =
+      """
+      ether saddr != @nodes drop
+      $ttl { 44, 42, 40 } fwd $ip to ether saddr map @peers$d device $device
+      $ttl { 43, 41 } notrack meta priority set 48ff:fff0 accept
+      $ttl 39 accept
+      drop
+      """;
+
+  private ProbeRules() {}
+
+  /** Ends a probe that the kernel has routed. It belongs into the forward hook. */
+  static String forwarded() {
+    return "$ip saddr $prober ct state untracked " + note(Stage.ACCEPTED) + " drop\n";
+  }
+
+  /** The chains of the IP table. Nothing that is sent to the probes' source leaves the node. */
+  static String chains(Template template, List<Device> devices) {
+    String arrival =
+        template.expand(
+                String.join(
+                    "\n",
+                    "$ttl 41 " + note(Stage.SEARCHED) + " drop",
+                    note(Stage.ARRIVED),
+                    "fib saddr oif exists " + note(Stage.HAS_ROUTE),
+                    "fib saddr . iif oif exists " + note(Stage.HAS_ROUTE_ON_LINK),
+                    "meta priority set none\n"))
+            + template.expand(
+                "iifname $device dup to ether saddr map @peers$d device meta iif\n", devices);
+    String reply =
+        "meta priority set "
+            + Stage.REPLIED_ELSEWHERE.code()
+            + "\n"
+            + template.expand(
+                "oifname $device ct original $ip daddr @addresses$d meta priority set "
+                    + Stage.REPLIED_ON_LINK.code()
+                    + "\n",
+                devices)
+            + template.expand(
+                "ct status dnat update @probes { ct original $ip daddr . meta l4proto . tcp sport . meta priority }\ndrop");
+    return chain(template.expand("$ip $table probe"), arrival)
+        + chain(template.expand("$ip $table reply"), reply)
+        + template.expand(
+            chain(
+                "$ip $table postrouting",
+                "postrouting priority 0",
+                "$ip daddr $prober goto reply"));
+  }
+
+  private static String note(Stage stage) {
+    return "meta priority set "
+        + stage.code()
+        + " update @probes { $ip daddr . meta l4proto . th dport . meta priority }";
+  }
+}

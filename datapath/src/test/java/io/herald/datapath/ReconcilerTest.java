@@ -1,0 +1,150 @@
+package io.herald.datapath;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.herald.actors.nodes.NodeStatus;
+import io.herald.actors.plan.PathResult;
+import io.herald.actors.plan.PathResult.Delivery;
+import io.herald.actors.spread.SpreadAddress;
+import io.herald.datapath.Reconciler.State;
+import io.herald.datapath.rules.HostState;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
+
+/** The data path's states, with a clock and an nft that the test controls. */
+class ReconcilerTest {
+  private static final Pattern TABLE = Pattern.compile("(?m)^(add|delete) table (.*)$");
+  private static final String ARRIVED = "10.9.0.1 . tcp . 80 . 1:1 expires 3s, ";
+  private static final String SEARCHED = "10.9.0.1 . 6 . 80 . 1:2 expires 3s";
+
+  private final Set<String> tables = new TreeSet<>();
+  private final List<String> scripts = new ArrayList<>();
+  private long now;
+  private int failuresToCome;
+  private Duration latency = Duration.ZERO;
+  private String sightings = ARRIVED + SEARCHED;
+  private Optional<List<SpreadAddress>> table = Optional.of(ThreeNodes.addresses(120, true));
+  private NodeStatus statusOfB = NodeStatus.UP;
+  private final Reconciler reconciler =
+      new Reconciler("a", new Nft(this::nft), () -> HostState.PLAIN, probes -> {}, () -> now);
+
+  private String nft(String script, String... arguments) throws IOException {
+    now += latency.toNanos();
+    if (arguments[0].equals("--file")) {
+      if (failuresToCome > 0) {
+        failuresToCome--;
+        throw new IOException("out of memory");
+      }
+      scripts.add(script);
+      TABLE
+          .matcher(script)
+          .results()
+          .forEach(
+              command -> {
+                if (command.group(1).equals("add")) {
+                  tables.add(command.group(2));
+                } else {
+                  tables.remove(command.group(2));
+                }
+              });
+    }
+    return arguments[1].equals("flowtables")
+        ? tables.stream().map(name -> "table " + name + " {\n}\n").collect(Collectors.joining())
+        : sightings;
+  }
+
+  private State rounds(int count) throws InterruptedException {
+    for (int i = 0; i < count; i++) {
+      now += Duration.ofSeconds(1).toNanos();
+      reconciler.reconcile(
+          new Reconciler.Inputs(table, ThreeNodes.reports(), ThreeNodes.view(statusOfB)));
+    }
+    return reconciler.state();
+  }
+
+  private List<Delivery> deliveries() {
+    return reconciler.status().paths().values().stream().map(PathResult::delivery).toList();
+  }
+
+  @Test
+  void withoutATable_theRulesOfAnEarlierSpeakerStay() throws InterruptedException {
+    table = Optional.empty();
+    tables.add("netdev herald-spread-1");
+
+    assertThat(rounds(5)).isEqualTo(State.WAITING);
+    assertThat(scripts).isEmpty();
+  }
+
+  @Test
+  void transactionFailsMidway_aNewGenerationReplacesThePartialOne() throws InterruptedException {
+    assertThat(rounds(2)).isEqualTo(State.LOADING);
+    failuresToCome = 1;
+
+    assertThat(rounds(10)).isEqualTo(State.CURRENT);
+    assertThat(tables).containsExactly("ip herald-spread-2", "netdev herald-spread-2");
+    assertThat(reconciler.status().problem()).isEmpty();
+  }
+
+  @Test
+  void repeatedFailures_areReported_andTheNodeRecoversLater() throws InterruptedException {
+    failuresToCome = Reconciler.MAX_FAILURES;
+    assertThat(rounds(20)).isEqualTo(State.UNSUPPORTED);
+    assertThat(reconciler.status())
+        .extracting("problem", "settled")
+        .containsExactly("out of memory", false);
+
+    now += Reconciler.RETRY_INTERVAL.toNanos();
+    assertThat(rounds(10)).isEqualTo(State.CURRENT);
+    assertThat(reconciler.status()).extracting("problem", "settled").containsExactly("", true);
+  }
+
+  @Test
+  void slowTransactions_confirmNothingEarly_andADeadNodeOvertakesTheBatches()
+      throws InterruptedException {
+    latency = Duration.ofSeconds(10);
+    assertThat(rounds(3)).isEqualTo(State.LOADING);
+    assertThat(reconciler.status().settled()).isFalse();
+    assertThat(rounds(5)).isEqualTo(State.CURRENT);
+
+    table = Optional.of(ThreeNodes.addresses(400, true));
+    assertThat(rounds(1)).isEqualTo(State.UPDATING);
+    scripts.clear();
+    statusOfB = NodeStatus.NODE_DOWN;
+    rounds(1);
+    assertThat(scripts.get(0)).contains("owners4").doesNotContain("routes4");
+    assertThat(scripts.get(1)).contains("balancing_lease");
+  }
+
+  @Test
+  void pathResult_followsTheCurrentSightings() throws InterruptedException {
+    rounds(10);
+    assertThat(deliveries()).containsExactly(Delivery.WORKS);
+    sightings = ARRIVED;
+    rounds(1);
+    assertThat(deliveries()).containsExactly(Delivery.SEARCH_BLOCKED);
+    sightings = "";
+    rounds(1);
+    assertThat(deliveries()).containsExactly(Delivery.LOST);
+    sightings = ARRIVED + SEARCHED;
+    rounds(1);
+    assertThat(deliveries()).containsExactly(Delivery.WORKS);
+  }
+
+  @Test
+  void sightingsThatExpireWhileNftIsSlow_failNoPath() throws InterruptedException {
+    rounds(10);
+    latency = Duration.ofSeconds(5);
+    sightings = "";
+    rounds(10);
+
+    assertThat(deliveries()).containsExactly(Delivery.WORKS);
+  }
+}

@@ -1,0 +1,78 @@
+package io.herald.datapath;
+
+import io.herald.actors.net.IpAddress;
+import io.herald.actors.net.Link;
+import io.herald.actors.net.MacAddress;
+import io.herald.actors.nodes.HelloStatus;
+import io.herald.actors.nodes.NodeStatus;
+import io.herald.actors.nodes.NodeView;
+import io.herald.actors.plan.DataPathStatus;
+import io.herald.actors.plan.Lane;
+import io.herald.actors.plan.SpeakerReport;
+import io.herald.actors.snapshot.ServicePort;
+import io.herald.actors.spread.Backend;
+import io.herald.actors.spread.Ports;
+import io.herald.actors.spread.SpreadAddress;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/** The reports and table entries of the nodes a, b and c. */
+public final class ThreeNodes {
+  public static final List<String> NODES = List.of("a", "b", "c");
+  public static final ServicePort WEB = new ServicePort("TCP", 80);
+  public static final DataPathStatus SETTLED = settled(Set.of());
+
+  private ThreeNodes() {}
+
+  public static DataPathStatus settled(Set<IpAddress> installed) {
+    return new DataPathStatus("", true, installed, Set.of(), Map.of(), false);
+  }
+
+  public static Map<String, SpeakerReport> reports() {
+    Map<String, SpeakerReport> reports = new HashMap<>();
+    for (String node : NODES) {
+      Link link =
+          new Link("eth0", 2, new MacAddress(NODES.indexOf(node) + 1), true, true, List.of());
+      reports.put(
+          node,
+          new SpeakerReport(node, new Lane(node + ":1#1"), List.of(link), false)
+              .withDataPath(Optional.of(SETTLED)));
+    }
+    return reports;
+  }
+
+  /** The view in which node b has this status. */
+  public static NodeView view(NodeStatus status) {
+    var entry = new NodeView.Entry(status, 0, HelloStatus.UNKNOWN, false, false, "");
+    return new NodeView(Map.of("b", entry), Set.of("b"), Map.of());
+  }
+
+  public static List<SpreadAddress> addresses(int count, boolean verified) {
+    var proof = verified ? Backend.Proof.VERIFIED : Backend.Proof.PENDING;
+    List<Backend> backends =
+        NODES.stream()
+            .map(
+                node ->
+                    new Backend(
+                        node,
+                        "eth0",
+                        IpAddress.parse("10.0.0." + (NODES.indexOf(node) + 1)),
+                        proof,
+                        Backend.Share.ACTIVE))
+            .toList();
+    List<List<String>> buckets =
+        IntStream.range(0, SpreadAddress.BUCKETS).mapToObj(i -> List.of(NODES.get(i % 3))).toList();
+    return Stream.iterate(IpAddress.parse("10.9.0.1"), IpAddress::next)
+        .limit(count)
+        .map(
+            address ->
+                new SpreadAddress(
+                    address, true, false, 80, Ports.of(List.of(WEB)), false, backends, buckets))
+        .toList();
+  }
+}
