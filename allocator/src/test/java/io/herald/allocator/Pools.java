@@ -2,8 +2,8 @@ package io.herald.allocator;
 
 import io.herald.actors.config.AddressPool;
 import io.herald.actors.config.ServiceAllocation;
+import io.herald.actors.meta.LabelSelector;
 import io.herald.actors.net.IpRange;
-import io.herald.actors.snapshot.LabelSelector;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;

@@ -1,5 +1,7 @@
 package io.herald.bootstrap;
 
+import io.herald.bootstrap.lifecycle.ExitCode;
+import io.herald.bootstrap.lifecycle.StartException;
 import io.herald.bootstrap.settings.Settings;
 import java.io.IOException;
 import java.net.BindException;

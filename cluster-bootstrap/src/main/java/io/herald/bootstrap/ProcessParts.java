@@ -14,6 +14,8 @@ import io.herald.announcer.wire.WireProblem;
 import io.herald.announcer.wire.WireSettings;
 import io.herald.bgp.node.NodeBgp;
 import io.herald.bootstrap.http.StateSections;
+import io.herald.bootstrap.lifecycle.ExitCode;
+import io.herald.bootstrap.lifecycle.StartException;
 import io.herald.bootstrap.logs.ErrorCount;
 import io.herald.bootstrap.metrics.AllocatorMetrics;
 import io.herald.bootstrap.metrics.AnnouncementMetrics;

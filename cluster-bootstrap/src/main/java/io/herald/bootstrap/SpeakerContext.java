@@ -1,13 +1,14 @@
 package io.herald.bootstrap;
 
 import io.herald.actors.api.Event;
-import io.herald.actors.snapshot.ObjectRef;
+import io.herald.actors.meta.ObjectRef;
 import io.herald.actors.watchdog.Threads;
 import io.herald.bootstrap.allocation.AllocatorWiring;
 import io.herald.bootstrap.forming.KnownSpeakers;
 import io.herald.bootstrap.forming.QueuePlace;
 import io.herald.bootstrap.http.StateRegistry;
 import io.herald.bootstrap.keys.SpeakerKeys;
+import io.herald.bootstrap.lifecycle.SpeakerControl;
 import io.herald.bootstrap.merge.ClusterView;
 import io.herald.bootstrap.settings.Settings;
 import io.herald.kubernetes.KubernetesConnection;

@@ -44,6 +44,7 @@ import io.herald.announcer.wire.WireListener;
 import io.herald.bgp.node.RoutingFollower;
 import io.herald.bootstrap.allocation.AllocatorWiring;
 import io.herald.bootstrap.deadnodes.DeadNodes;
+import io.herald.bootstrap.kubelet.KubeletClient;
 import io.herald.bootstrap.merge.ClusterMerge;
 import io.herald.bootstrap.merge.OutsiderWatch;
 import io.herald.datapath.DataPath;

@@ -10,6 +10,8 @@ import akka.actor.typed.ActorSystem;
 import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.cluster.Cluster;
+import io.herald.bootstrap.lifecycle.ExitCode;
+import io.herald.bootstrap.lifecycle.StartException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.util.Map;

@@ -1,8 +1,8 @@
 package io.herald.commands;
 
 import io.herald.actors.config.ConfigurationProblem;
+import io.herald.actors.meta.ObjectRef;
 import io.herald.actors.snapshot.ClusterSnapshot;
-import io.herald.actors.snapshot.ObjectRef;
 import io.herald.actors.snapshot.ServiceKey;
 import io.herald.commands.preview.AllocatorDecisions;
 import io.herald.commands.preview.Preview;

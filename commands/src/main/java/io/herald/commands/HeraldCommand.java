@@ -1,6 +1,6 @@
 package io.herald.commands;
 
-import io.herald.bootstrap.ExitCode;
+import io.herald.bootstrap.lifecycle.ExitCode;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.concurrent.Callable;

@@ -2,10 +2,10 @@ package io.herald.commands;
 
 import io.herald.actors.config.ConfigurationProblem;
 import io.herald.actors.config.ServiceAllocation;
+import io.herald.actors.meta.LabelSelector;
+import io.herald.actors.meta.ObjectRef;
 import io.herald.actors.snapshot.ClusterSnapshot;
-import io.herald.actors.snapshot.LabelSelector;
 import io.herald.actors.snapshot.Labels;
-import io.herald.actors.snapshot.ObjectRef;
 import io.herald.actors.snapshot.Service;
 import java.util.ArrayList;
 import java.util.List;

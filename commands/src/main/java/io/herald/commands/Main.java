@@ -1,6 +1,6 @@
 package io.herald.commands;
 
-import io.herald.bootstrap.ExitCode;
+import io.herald.bootstrap.lifecycle.ExitCode;
 
 /** Entry point of {@code herald}. */
 public final class Main {

@@ -3,7 +3,7 @@ package io.herald.commands;
 import io.herald.actors.config.BgpConfiguration;
 import io.herald.actors.config.BgpPeer;
 import io.herald.actors.config.ConfigurationProblem;
-import io.herald.actors.snapshot.ObjectRef;
+import io.herald.actors.meta.ObjectRef;
 import io.herald.bgp.PeerRules;
 import io.herald.kubernetes.configuration.ConfigMapReader;
 import io.herald.kubernetes.configuration.ConfigMapSource;

@@ -1,9 +1,9 @@
 package io.herald.commands;
 
 import io.herald.bootstrap.DefaultTls;
-import io.herald.bootstrap.ExitCode;
 import io.herald.bootstrap.SpeakerProcess;
-import io.herald.bootstrap.StartException;
+import io.herald.bootstrap.lifecycle.ExitCode;
+import io.herald.bootstrap.lifecycle.StartException;
 import io.herald.bootstrap.logs.Logs;
 import io.herald.bootstrap.settings.LogLevel;
 import io.herald.bootstrap.settings.Settings;

@@ -1,9 +1,9 @@
 package io.herald.commands;
 
 import io.herald.actors.config.ConfigurationProblem;
+import io.herald.actors.meta.ObjectRef;
 import io.herald.actors.net.IpAddress;
 import io.herald.actors.snapshot.ClusterSnapshot;
-import io.herald.actors.snapshot.ObjectRef;
 import io.herald.actors.snapshot.Service;
 import io.herald.allocator.allocation.Annotations;
 import io.herald.commands.preview.AllocatorDecisions;

@@ -6,6 +6,7 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import io.herald.actors.api.ClusterListener;
 import io.herald.actors.snapshot.ClusterSnapshot;
+import io.herald.kubernetes.client.KubernetesSettings;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.herald.lab;
 
 import io.herald.lab.apiserver.ApiServer;
-import io.herald.lab.apiserver.Json;
+import io.herald.lab.apiserver.json.Json;
 
 /** The Service {@code default/kubernetes}, which a real API server creates for itself. */
 final class ApiServerService {

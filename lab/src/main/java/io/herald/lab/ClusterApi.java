@@ -7,7 +7,7 @@ import com.google.gson.JsonParser;
 import io.herald.kubernetes.client.ApiConnection;
 import io.herald.kubernetes.client.Kubeconfig;
 import io.herald.kubernetes.client.Selection;
-import io.herald.lab.apiserver.Json;
+import io.herald.lab.apiserver.json.Json;
 import io.herald.lab.network.LabException;
 import io.kubernetes.client.openapi.ApiException;
 import java.io.IOException;

@@ -2,8 +2,8 @@ package io.herald.lab;
 
 import io.herald.lab.apiserver.ApiServer;
 import io.herald.lab.apiserver.ApiServerOptions;
+import io.herald.lab.apiserver.faults.Gate;
 import io.herald.lab.apiserver.net.Credentials;
-import io.herald.lab.apiserver.net.Gate;
 import io.herald.lab.apiserver.net.Relay;
 import io.herald.lab.network.Host;
 import io.herald.lab.network.LabException;

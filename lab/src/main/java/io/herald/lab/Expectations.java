@@ -1,7 +1,7 @@
 package io.herald.lab;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.herald.lab.apiserver.Json;
+import io.herald.lab.apiserver.json.Json;
 import java.time.Duration;
 
 /** Conditions of a lab that the demo and the tests wait for. */

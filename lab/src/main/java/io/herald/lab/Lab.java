@@ -1,7 +1,7 @@
 package io.herald.lab;
 
 import io.herald.lab.apiserver.ApiServer;
-import io.herald.lab.apiserver.Json;
+import io.herald.lab.apiserver.json.Json;
 import io.herald.lab.control.Controllers;
 import io.herald.lab.fault.NodeSoftware;
 import io.herald.lab.fault.Rig;

@@ -1,7 +1,7 @@
 package io.herald.lab;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.herald.lab.apiserver.Json;
+import io.herald.lab.apiserver.json.Json;
 import io.herald.lab.network.Addresses;
 import io.herald.lab.network.Host;
 import io.herald.lab.network.LabException;

@@ -2,7 +2,7 @@ package io.herald.lab;
 
 import io.herald.bootstrap.keys.KeytoolGenerator;
 import io.herald.lab.apiserver.ApiServer;
-import io.herald.lab.apiserver.Json;
+import io.herald.lab.apiserver.json.Json;
 import io.herald.lab.network.Daemon;
 import io.herald.lab.network.Host;
 import io.herald.lab.node.Node;

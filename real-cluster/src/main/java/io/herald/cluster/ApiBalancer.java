@@ -1,6 +1,6 @@
 package io.herald.cluster;
 
-import io.herald.lab.apiserver.net.Gate;
+import io.herald.lab.apiserver.faults.Gate;
 import io.herald.lab.apiserver.net.Relay;
 import io.herald.lab.network.Namespace;
 import java.io.IOException;

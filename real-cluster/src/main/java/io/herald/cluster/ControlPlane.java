@@ -6,7 +6,7 @@ import static io.herald.cluster.ControlPlaneConfig.PORT;
 import static io.herald.cluster.ControlPlaneConfig.SCHEDULER;
 
 import io.herald.lab.Opened;
-import io.herald.lab.apiserver.net.Gate;
+import io.herald.lab.apiserver.faults.Gate;
 import io.herald.lab.apiserver.net.Relay;
 import io.herald.lab.network.Daemon;
 import io.herald.lab.network.Host;

@@ -1,6 +1,6 @@
 package io.herald.cluster;
 
-import io.herald.lab.apiserver.Json;
+import io.herald.lab.apiserver.json.Json;
 import io.herald.lab.apiserver.net.Authority;
 import java.io.IOException;
 import java.io.UncheckedIOException;

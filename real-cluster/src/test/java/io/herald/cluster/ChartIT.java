@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.herald.lab.Checkout;
 import io.herald.lab.Kubectl;
-import io.herald.lab.apiserver.Json;
+import io.herald.lab.apiserver.json.Json;
 import io.herald.lab.probe.ProbeSpec;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.herald.lab.Lab;
 import io.herald.lab.ServiceUsers;
-import io.herald.lab.apiserver.Json;
+import io.herald.lab.apiserver.json.Json;
 import io.herald.lab.network.ProgramResult;
 import io.herald.lab.node.Node;
 import io.herald.lab.probe.HeldConnections;

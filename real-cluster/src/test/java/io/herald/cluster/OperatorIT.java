@@ -6,7 +6,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.herald.commands.HeraldCommand;
 import io.herald.lab.Checkout;
 import io.herald.lab.Lab;
-import io.herald.lab.apiserver.Json;
+import io.herald.lab.apiserver.json.Json;
 import io.herald.lab.network.ProgramResult;
 import io.herald.lab.probe.HeldConnections;
 import java.io.IOException;

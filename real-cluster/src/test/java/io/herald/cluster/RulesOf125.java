@@ -9,7 +9,7 @@ import dev.cel.common.types.SimpleType;
 import dev.cel.compiler.CelCompilerFactory;
 import dev.cel.extensions.CelExtensions;
 import dev.cel.parser.CelStandardMacro;
-import io.herald.lab.apiserver.Json;
+import io.herald.lab.apiserver.json.Json;
 
 /**
  * Compiles the {@code x-kubernetes-validations} of a schema with what Kubernetes 1.25, the oldest

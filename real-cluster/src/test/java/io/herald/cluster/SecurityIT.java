@@ -3,7 +3,7 @@ package io.herald.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.herald.lab.Checkout;
-import io.herald.lab.apiserver.Json;
+import io.herald.lab.apiserver.json.Json;
 import io.herald.lab.network.Pages;
 import io.herald.lab.node.Node;
 import io.herald.lab.probe.ProbeSpec;

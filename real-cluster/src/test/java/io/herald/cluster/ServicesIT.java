@@ -3,7 +3,7 @@ package io.herald.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.herald.lab.Lab;
-import io.herald.lab.apiserver.Json;
+import io.herald.lab.apiserver.json.Json;
 import io.herald.lab.probe.ProbeSpec;
 import java.util.List;
 import java.util.Optional;

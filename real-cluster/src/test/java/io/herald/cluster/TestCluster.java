@@ -5,7 +5,7 @@ import io.herald.lab.Checkout;
 import io.herald.lab.ClusterApi;
 import io.herald.lab.Lab;
 import io.herald.lab.SpeakerExpectations;
-import io.herald.lab.apiserver.Json;
+import io.herald.lab.apiserver.json.Json;
 import io.herald.lab.network.Addresses;
 import io.herald.lab.network.Pages;
 import io.herald.lab.node.Node;

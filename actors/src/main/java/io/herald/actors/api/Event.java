@@ -1,6 +1,6 @@
 package io.herald.actors.api;
 
-import io.herald.actors.snapshot.ObjectRef;
+import io.herald.actors.meta.ObjectRef;
 
 /**
  * An event of the Kubernetes API.

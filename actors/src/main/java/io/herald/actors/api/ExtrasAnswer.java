@@ -1,7 +1,7 @@
 package io.herald.actors.api;
 
 import io.herald.actors.config.ConfigurationProblem;
-import io.herald.actors.snapshot.ObjectRef;
+import io.herald.actors.meta.ObjectRef;
 import java.util.Optional;
 
 /**

@@ -1,9 +1,9 @@
 package io.herald.actors.config;
 
+import io.herald.actors.meta.LabelSelector;
 import io.herald.actors.net.IpAddress;
 import io.herald.actors.net.IpFamily;
 import io.herald.actors.net.IpRange;
-import io.herald.actors.snapshot.LabelSelector;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -1,7 +1,7 @@
 package io.herald.actors.config;
 
+import io.herald.actors.meta.LabelSelector;
 import io.herald.actors.net.IpFamily;
-import io.herald.actors.snapshot.LabelSelector;
 import java.util.List;
 import java.util.Set;
 

@@ -1,6 +1,6 @@
 package io.herald.actors.config;
 
-import io.herald.actors.snapshot.ObjectRef;
+import io.herald.actors.meta.ObjectRef;
 import java.util.List;
 import java.util.Map;
 

@@ -1,8 +1,8 @@
 package io.herald.actors.config;
 
+import io.herald.actors.meta.LabelSelector;
 import io.herald.actors.net.IpAddress;
 import io.herald.actors.net.IpFamily;
-import io.herald.actors.snapshot.LabelSelector;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -1,6 +1,6 @@
 package io.herald.actors.config;
 
-import io.herald.actors.snapshot.ObjectRef;
+import io.herald.actors.meta.ObjectRef;
 
 /**
  * A problem with the configuration, in words for the operator.

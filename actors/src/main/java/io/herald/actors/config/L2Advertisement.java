@@ -1,6 +1,6 @@
 package io.herald.actors.config;
 
-import io.herald.actors.snapshot.LabelSelector;
+import io.herald.actors.meta.LabelSelector;
 import java.util.List;
 import java.util.Set;
 

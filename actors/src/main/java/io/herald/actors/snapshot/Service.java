@@ -1,5 +1,7 @@
 package io.herald.actors.snapshot;
 
+import io.herald.actors.meta.LabelSelector;
+import io.herald.actors.meta.ObjectRef;
 import io.herald.actors.net.IpAddress;
 import io.herald.actors.net.IpFamily;
 import java.time.Instant;

@@ -1,7 +1,7 @@
 package io.herald.allocator.allocation;
 
 import io.herald.actors.api.Event;
-import io.herald.actors.snapshot.ObjectRef;
+import io.herald.actors.meta.ObjectRef;
 import io.herald.actors.snapshot.Service;
 import io.herald.allocator.allocation.Ledger.PublishedEvent;
 import java.util.ArrayList;

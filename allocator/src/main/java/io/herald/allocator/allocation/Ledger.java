@@ -2,10 +2,10 @@ package io.herald.allocator.allocation;
 
 import io.herald.actors.api.StatusResult;
 import io.herald.actors.api.StatusUpdate;
+import io.herald.actors.meta.ObjectRef;
 import io.herald.actors.net.IpAddress;
 import io.herald.actors.plan.Plan;
 import io.herald.actors.snapshot.ClusterSnapshot;
-import io.herald.actors.snapshot.ObjectRef;
 import io.herald.actors.snapshot.ServiceKey;
 import java.util.ArrayList;
 import java.util.HashMap;

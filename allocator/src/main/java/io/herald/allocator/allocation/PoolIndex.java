@@ -2,9 +2,9 @@ package io.herald.allocator.allocation;
 
 import io.herald.actors.config.AddressPool;
 import io.herald.actors.config.ServiceAllocation;
+import io.herald.actors.meta.LabelSelector;
 import io.herald.actors.net.IpAddress;
 import io.herald.actors.net.IpRange;
-import io.herald.actors.snapshot.LabelSelector;
 import io.herald.actors.snapshot.Labels;
 import io.herald.actors.snapshot.Service;
 import java.util.ArrayList;

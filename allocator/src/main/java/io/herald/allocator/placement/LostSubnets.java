@@ -1,9 +1,9 @@
 package io.herald.allocator.placement;
 
 import io.herald.actors.config.L2Advertisement;
+import io.herald.actors.meta.LabelSelector;
 import io.herald.actors.net.IpAddress;
 import io.herald.actors.net.Link;
-import io.herald.actors.snapshot.LabelSelector;
 import io.herald.actors.snapshot.Node;
 import java.util.Comparator;
 import java.util.List;

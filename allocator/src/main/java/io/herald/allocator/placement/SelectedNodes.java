@@ -2,7 +2,7 @@ package io.herald.allocator.placement;
 
 import io.herald.actors.config.L2Advertisement;
 import io.herald.actors.config.L2Advertisement.PreferredNode;
-import io.herald.actors.snapshot.LabelSelector;
+import io.herald.actors.meta.LabelSelector;
 import java.util.HashMap;
 import java.util.Map;
 

@@ -2,11 +2,11 @@ package io.herald.allocator.routing;
 
 import io.herald.actors.config.BgpAdvertisement;
 import io.herald.actors.config.BgpPeer;
+import io.herald.actors.meta.LabelSelector;
 import io.herald.actors.net.IpAddress;
 import io.herald.actors.net.IpFamily;
 import io.herald.actors.routing.Offer;
 import io.herald.actors.snapshot.Endpoints;
-import io.herald.actors.snapshot.LabelSelector;
 import io.herald.actors.snapshot.Node;
 import io.herald.allocator.placement.AddressHolders;
 import io.herald.allocator.placement.NodeHealth;

@@ -1,10 +1,10 @@
 package io.herald.allocator.placement;
 
 import io.herald.actors.config.L2Advertisement;
+import io.herald.actors.meta.LabelSelector;
 import io.herald.actors.net.IpAddress;
 import io.herald.actors.net.Link;
 import io.herald.actors.plan.SpeakerReport;
-import io.herald.actors.snapshot.LabelSelector;
 import io.herald.actors.snapshot.Node;
 import io.herald.actors.snapshot.Service;
 import io.herald.actors.snapshot.ServiceKey;

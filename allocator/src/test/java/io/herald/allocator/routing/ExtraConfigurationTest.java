@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.herald.actors.api.ExtrasAnswer;
 import io.herald.actors.config.ConfigurationProblem;
+import io.herald.actors.meta.ObjectRef;
 import io.herald.actors.routing.Neighbours;
 import io.herald.actors.routing.RouterReport;
-import io.herald.actors.snapshot.ObjectRef;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.herald.actors.config.BgpConfiguration;
 import io.herald.actors.config.BgpPeer;
-import io.herald.actors.snapshot.ObjectRef;
+import io.herald.actors.meta.ObjectRef;
 import io.herald.allocator.Pools;
 import java.util.List;
 import java.util.Map;

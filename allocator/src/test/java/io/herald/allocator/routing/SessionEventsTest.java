@@ -3,9 +3,9 @@ package io.herald.allocator.routing;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.herald.actors.api.Event;
+import io.herald.actors.meta.ObjectRef;
 import io.herald.actors.routing.RouterReport;
 import io.herald.actors.routing.RouterReport.SessionState;
-import io.herald.actors.snapshot.ObjectRef;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;

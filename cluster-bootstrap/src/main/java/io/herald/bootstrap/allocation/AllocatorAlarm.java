@@ -3,7 +3,7 @@ package io.herald.bootstrap.allocation;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.Behaviors;
 import io.herald.actors.api.Event;
-import io.herald.actors.snapshot.ObjectRef;
+import io.herald.actors.meta.ObjectRef;
 import io.herald.allocator.AllocatorHealth;
 import io.herald.bootstrap.SpeakerContext;
 import io.herald.bootstrap.settings.Settings;

@@ -14,7 +14,7 @@ import io.herald.bootstrap.ProcessParts;
 import io.herald.bootstrap.SpeakerContext;
 import io.herald.bootstrap.settings.Settings;
 import io.herald.kubernetes.KubernetesConnection;
-import io.herald.kubernetes.KubernetesSettings;
+import io.herald.kubernetes.client.KubernetesSettings;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;

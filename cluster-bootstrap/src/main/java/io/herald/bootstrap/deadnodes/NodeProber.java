@@ -9,7 +9,7 @@ import io.herald.announcer.neighbor.NeighborChecks.Result;
 import io.herald.announcer.neighbor.NeighborPath;
 import io.herald.announcer.neighbor.NodeIdentity;
 import io.herald.announcer.wire.Wire;
-import io.herald.bootstrap.KubeletClient;
+import io.herald.bootstrap.kubelet.KubeletClient;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;

@@ -1,8 +1,8 @@
 package io.herald.bootstrap.deadnodes;
 
 import akka.actor.typed.javadsl.ActorContext;
+import io.herald.actors.meta.ObjectRef;
 import io.herald.actors.protocol.DeadNodeCommand;
-import io.herald.actors.snapshot.ObjectRef;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;

@@ -1,9 +1,9 @@
 package io.herald.bootstrap.deadnodes;
 
 import io.herald.actors.api.Event;
-import io.herald.actors.snapshot.ObjectRef;
+import io.herald.actors.meta.ObjectRef;
 import io.herald.actors.snapshot.ServiceKey;
-import io.herald.kubernetes.KubernetesSettings;
+import io.herald.kubernetes.client.KubernetesSettings;
 import io.herald.kubernetes.endpoints.DeadEndpoints;
 import io.herald.kubernetes.endpoints.DeadEndpoints.Outcome;
 import java.util.Collection;

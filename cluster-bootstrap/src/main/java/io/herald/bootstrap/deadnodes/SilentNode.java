@@ -1,7 +1,7 @@
 package io.herald.bootstrap.deadnodes;
 
 import io.herald.actors.api.Event;
-import io.herald.actors.snapshot.ObjectRef;
+import io.herald.actors.meta.ObjectRef;
 import io.herald.kubernetes.endpoints.DeadEndpoints.Outcome;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -3,7 +3,7 @@ package io.herald.bootstrap.settings;
 import com.typesafe.config.Config;
 import io.herald.announcer.hello.HelloSettings;
 import io.herald.announcer.wire.WireSettings;
-import io.herald.kubernetes.KubernetesSettings.LeaseSettings;
+import io.herald.kubernetes.client.KubernetesSettings.LeaseSettings;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

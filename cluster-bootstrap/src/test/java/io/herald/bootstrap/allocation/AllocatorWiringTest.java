@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.herald.bootstrap.settings.Settings;
 import io.herald.bootstrap.settings.SettingsLoader;
-import io.herald.kubernetes.KubernetesSettings.LeaseSettings;
+import io.herald.kubernetes.client.KubernetesSettings.LeaseSettings;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;

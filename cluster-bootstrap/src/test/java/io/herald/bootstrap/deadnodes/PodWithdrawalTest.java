@@ -2,7 +2,7 @@ package io.herald.bootstrap.deadnodes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.herald.kubernetes.KubernetesSettings;
+import io.herald.kubernetes.client.KubernetesSettings;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;

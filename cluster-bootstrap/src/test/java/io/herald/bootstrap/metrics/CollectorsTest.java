@@ -3,6 +3,7 @@ package io.herald.bootstrap.metrics;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.herald.actors.config.ConfigurationProblem;
+import io.herald.actors.meta.ObjectRef;
 import io.herald.actors.net.IpAddress;
 import io.herald.actors.net.MacAddress;
 import io.herald.actors.nodes.NodeView;
@@ -13,7 +14,6 @@ import io.herald.actors.plan.LinkSelection;
 import io.herald.actors.plan.Plan;
 import io.herald.actors.plan.PlanVersion;
 import io.herald.actors.snapshot.NodeFailure;
-import io.herald.actors.snapshot.ObjectRef;
 import io.herald.actors.snapshot.ServiceKey;
 import io.herald.allocator.AllocatorStatus;
 import io.herald.allocator.allocation.Occupant;

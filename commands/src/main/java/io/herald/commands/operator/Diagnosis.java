@@ -1,12 +1,12 @@
 package io.herald.commands.operator;
 
 import io.herald.actors.config.ConfigurationProblem;
+import io.herald.actors.meta.ObjectRef;
 import io.herald.actors.net.IpAddress;
 import io.herald.actors.plan.Assignment;
 import io.herald.actors.plan.Candidate;
 import io.herald.actors.plan.Plan;
 import io.herald.actors.snapshot.ClusterSnapshot;
-import io.herald.actors.snapshot.ObjectRef;
 import io.herald.actors.snapshot.Service;
 import io.herald.allocator.allocation.Annotations;
 import io.herald.allocator.allocation.Unassigned;

@@ -4,7 +4,7 @@ import io.herald.actors.config.AddressPool;
 import io.herald.actors.config.Configuration;
 import io.herald.actors.config.ConfigurationProblem;
 import io.herald.actors.config.PendingConfiguration;
-import io.herald.actors.snapshot.ObjectRef;
+import io.herald.actors.meta.ObjectRef;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

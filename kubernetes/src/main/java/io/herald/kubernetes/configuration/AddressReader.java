@@ -1,10 +1,10 @@
 package io.herald.kubernetes.configuration;
 
 import io.herald.actors.config.ConfigurationProblem.Severity;
+import io.herald.actors.meta.ObjectRef;
 import io.herald.actors.net.IpAddress;
 import io.herald.actors.net.IpRange;
 import io.herald.actors.net.SpecialAddresses;
-import io.herald.actors.snapshot.ObjectRef;
 import io.herald.kubernetes.configuration.ConfigurationRules.Entry;
 import java.util.ArrayList;
 import java.util.List;

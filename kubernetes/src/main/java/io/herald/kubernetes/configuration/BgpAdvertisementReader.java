@@ -3,7 +3,7 @@ package io.herald.kubernetes.configuration;
 import io.herald.actors.config.BfdProfile;
 import io.herald.actors.config.BgpAdvertisement;
 import io.herald.actors.config.BgpCommunity;
-import io.herald.actors.snapshot.LabelSelector;
+import io.herald.actors.meta.LabelSelector;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;

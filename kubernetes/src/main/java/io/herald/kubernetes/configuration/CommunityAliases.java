@@ -1,7 +1,7 @@
 package io.herald.kubernetes.configuration;
 
 import io.herald.actors.config.BgpCommunity;
-import io.herald.actors.snapshot.ObjectRef;
+import io.herald.actors.meta.ObjectRef;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;

@@ -1,6 +1,6 @@
 package io.herald.kubernetes.configuration;
 
-import io.herald.actors.snapshot.ObjectRef;
+import io.herald.actors.meta.ObjectRef;
 import io.herald.kubernetes.configuration.TextDecoder.NoTextException;
 import java.util.Base64;
 import java.util.Optional;

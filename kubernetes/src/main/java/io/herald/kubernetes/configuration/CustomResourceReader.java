@@ -8,7 +8,7 @@ import io.herald.actors.config.BgpPeer;
 import io.herald.actors.config.Configuration;
 import io.herald.actors.config.ConfigurationProblem;
 import io.herald.actors.config.L2Advertisement;
-import io.herald.actors.snapshot.ObjectRef;
+import io.herald.actors.meta.ObjectRef;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;

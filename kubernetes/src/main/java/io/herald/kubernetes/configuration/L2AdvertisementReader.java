@@ -2,7 +2,7 @@ package io.herald.kubernetes.configuration;
 
 import io.herald.actors.config.L2Advertisement;
 import io.herald.actors.config.L2Advertisement.PreferredNode;
-import io.herald.actors.snapshot.LabelSelector;
+import io.herald.actors.meta.LabelSelector;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

@@ -2,7 +2,7 @@ package io.herald.kubernetes.configuration;
 
 import io.herald.actors.config.AddressPool;
 import io.herald.actors.config.ServiceAllocation;
-import io.herald.actors.snapshot.LabelSelector;
+import io.herald.actors.meta.LabelSelector;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;

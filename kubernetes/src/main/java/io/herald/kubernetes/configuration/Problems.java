@@ -2,7 +2,7 @@ package io.herald.kubernetes.configuration;
 
 import io.herald.actors.config.ConfigurationProblem;
 import io.herald.actors.config.ConfigurationProblem.Severity;
-import io.herald.actors.snapshot.ObjectRef;
+import io.herald.actors.meta.ObjectRef;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -1,7 +1,7 @@
 package io.herald.kubernetes.configuration;
 
 import com.google.gson.JsonObject;
-import io.herald.actors.snapshot.ObjectRef;
+import io.herald.actors.meta.ObjectRef;
 import java.util.Map;
 
 /**

@@ -1,8 +1,8 @@
 package io.herald.kubernetes.configuration;
 
-import io.herald.actors.snapshot.LabelSelector;
-import io.herald.actors.snapshot.LabelSelector.Operator;
-import io.herald.actors.snapshot.LabelSelector.Requirement;
+import io.herald.actors.meta.LabelSelector;
+import io.herald.actors.meta.LabelSelector.Operator;
+import io.herald.actors.meta.LabelSelector.Requirement;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

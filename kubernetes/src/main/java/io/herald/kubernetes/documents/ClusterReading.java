@@ -2,8 +2,8 @@ package io.herald.kubernetes.documents;
 
 import com.google.gson.JsonObject;
 import io.herald.actors.json.Json;
+import io.herald.actors.meta.ObjectRef;
 import io.herald.actors.snapshot.ClusterSnapshot;
-import io.herald.actors.snapshot.ObjectRef;
 import io.herald.actors.snapshot.ServiceKey;
 import io.herald.kubernetes.configuration.ActiveConfiguration;
 import io.herald.kubernetes.watch.StoredCluster;

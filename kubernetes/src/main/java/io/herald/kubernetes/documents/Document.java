@@ -5,7 +5,7 @@ import static io.herald.actors.json.Json.object;
 
 import com.google.gson.JsonObject;
 import io.herald.actors.json.Json;
-import io.herald.actors.snapshot.ObjectRef;
+import io.herald.actors.meta.ObjectRef;
 import io.herald.kubernetes.configuration.ConfigMapSource;
 import java.util.Map;
 import java.util.Optional;

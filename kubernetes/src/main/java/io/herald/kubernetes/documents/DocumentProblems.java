@@ -3,7 +3,7 @@ package io.herald.kubernetes.documents;
 import com.google.gson.JsonPrimitive;
 import io.herald.actors.config.ConfigurationProblem;
 import io.herald.actors.json.Json;
-import io.herald.actors.snapshot.ObjectRef;
+import io.herald.actors.meta.ObjectRef;
 import io.herald.kubernetes.configuration.CustomResourceReader;
 import io.herald.kubernetes.configuration.LabelSyntax;
 import io.herald.kubernetes.configuration.Spelling;

@@ -1,7 +1,7 @@
 package io.herald.kubernetes.documents;
 
 import io.herald.actors.json.Json;
-import io.herald.actors.snapshot.ObjectRef;
+import io.herald.actors.meta.ObjectRef;
 import io.herald.kubernetes.configuration.ConfigMapSource;
 import io.herald.kubernetes.configuration.CustomResourceReader;
 import io.herald.kubernetes.configuration.ResourceSource;

@@ -2,12 +2,12 @@ package io.herald.kubernetes.endpoints;
 
 import com.google.gson.JsonObject;
 import io.herald.actors.api.Event;
-import io.herald.actors.snapshot.ObjectRef;
+import io.herald.actors.meta.ObjectRef;
 import io.herald.actors.snapshot.ServiceKey;
 import io.herald.actors.watchdog.Threads;
-import io.herald.kubernetes.KubernetesSettings;
 import io.herald.kubernetes.client.ApiConnection;
 import io.herald.kubernetes.client.ApiProblem;
+import io.herald.kubernetes.client.KubernetesSettings;
 import io.herald.kubernetes.client.Selection;
 import io.herald.kubernetes.objects.EventWriter;
 import io.kubernetes.client.openapi.ApiException;

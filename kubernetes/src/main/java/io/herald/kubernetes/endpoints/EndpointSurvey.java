@@ -2,7 +2,7 @@ package io.herald.kubernetes.endpoints;
 
 import com.google.gson.JsonObject;
 import io.herald.actors.json.Json;
-import io.herald.actors.snapshot.ObjectRef;
+import io.herald.actors.meta.ObjectRef;
 import io.herald.actors.snapshot.ServiceKey;
 import io.herald.kubernetes.client.Selection;
 import java.util.Collections;

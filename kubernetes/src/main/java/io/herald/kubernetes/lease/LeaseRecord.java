@@ -5,7 +5,7 @@ import static io.herald.actors.json.Json.field;
 import com.google.gson.JsonObject;
 import io.herald.actors.json.Json;
 import io.herald.actors.plan.PlanVersion;
-import io.herald.kubernetes.KubernetesSettings.LeaseSettings;
+import io.herald.kubernetes.client.KubernetesSettings.LeaseSettings;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;

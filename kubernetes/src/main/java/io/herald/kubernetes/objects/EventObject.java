@@ -5,7 +5,7 @@ import static io.herald.actors.json.Json.object;
 
 import com.google.gson.JsonObject;
 import io.herald.actors.api.Event;
-import io.herald.actors.snapshot.ObjectRef;
+import io.herald.actors.meta.ObjectRef;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 

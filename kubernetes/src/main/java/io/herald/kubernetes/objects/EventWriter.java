@@ -5,7 +5,7 @@ import static io.herald.actors.json.Json.object;
 
 import com.google.gson.JsonObject;
 import io.herald.actors.api.Event;
-import io.herald.actors.snapshot.ObjectRef;
+import io.herald.actors.meta.ObjectRef;
 import io.herald.actors.watchdog.Threads;
 import io.herald.kubernetes.client.ApiConnection;
 import io.herald.kubernetes.client.ApiProblem;

@@ -2,9 +2,9 @@ package io.herald.kubernetes.pods;
 
 import com.google.gson.JsonObject;
 import io.herald.actors.json.Json;
-import io.herald.actors.snapshot.LabelSelector;
-import io.herald.actors.snapshot.LabelSelector.Operator;
-import io.herald.actors.snapshot.LabelSelector.Requirement;
+import io.herald.actors.meta.LabelSelector;
+import io.herald.actors.meta.LabelSelector.Operator;
+import io.herald.actors.meta.LabelSelector.Requirement;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.net.URLEncoder;

@@ -4,7 +4,7 @@ import com.google.gson.JsonObject;
 import io.herald.actors.api.ExtrasAnswer;
 import io.herald.actors.config.ConfigurationProblem;
 import io.herald.actors.json.Json;
-import io.herald.actors.snapshot.ObjectRef;
+import io.herald.actors.meta.ObjectRef;
 import io.herald.actors.watchdog.Threads;
 import io.herald.kubernetes.client.ApiConnection;
 import io.herald.kubernetes.client.ApiProblem;

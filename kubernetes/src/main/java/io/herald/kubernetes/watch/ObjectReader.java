@@ -2,10 +2,10 @@ package io.herald.kubernetes.watch;
 
 import com.google.gson.JsonObject;
 import io.herald.actors.json.Json;
+import io.herald.actors.meta.ObjectRef;
 import io.herald.actors.net.IpAddress;
 import io.herald.actors.snapshot.Labels;
 import io.herald.actors.snapshot.Node;
-import io.herald.actors.snapshot.ObjectRef;
 import io.herald.actors.snapshot.ServiceKey;
 import io.herald.kubernetes.client.Selection;
 import io.herald.kubernetes.configuration.ConfigMapSource;

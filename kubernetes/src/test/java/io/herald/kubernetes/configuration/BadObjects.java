@@ -2,7 +2,7 @@ package io.herald.kubernetes.configuration;
 
 import com.google.gson.Gson;
 import com.google.gson.JsonObject;
-import io.herald.actors.snapshot.ObjectRef;
+import io.herald.actors.meta.ObjectRef;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;

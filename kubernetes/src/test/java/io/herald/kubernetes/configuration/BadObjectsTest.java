@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.herald.actors.config.Configuration;
 import io.herald.actors.config.ConfigurationProblem;
-import io.herald.actors.snapshot.ObjectRef;
+import io.herald.actors.meta.ObjectRef;
 import io.herald.kubernetes.configuration.BadObjects.Case;
 import java.util.List;
 import java.util.Map;

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.herald.actors.config.Configuration;
 import io.herald.actors.config.ConfigurationProblem;
+import io.herald.actors.meta.ObjectRef;
 import io.herald.actors.net.IpAddress;
 import io.herald.actors.net.IpRange;
-import io.herald.actors.snapshot.ObjectRef;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

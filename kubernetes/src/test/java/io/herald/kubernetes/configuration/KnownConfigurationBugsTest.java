@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.herald.actors.config.Configuration;
 import io.herald.actors.config.ConfigurationProblem;
-import io.herald.actors.snapshot.ObjectRef;
+import io.herald.actors.meta.ObjectRef;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;

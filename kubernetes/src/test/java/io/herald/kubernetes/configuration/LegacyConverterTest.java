@@ -3,7 +3,7 @@ package io.herald.kubernetes.configuration;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.herald.actors.config.ConfigurationProblem;
-import io.herald.actors.snapshot.ObjectRef;
+import io.herald.actors.meta.ObjectRef;
 import io.herald.kubernetes.configuration.LegacyConverter.Conversion;
 import io.herald.kubernetes.documents.TreeWriter;
 import java.util.Optional;

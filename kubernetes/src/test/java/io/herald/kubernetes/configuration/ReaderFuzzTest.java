@@ -11,7 +11,7 @@ import com.google.gson.JsonParser;
 import com.google.gson.JsonPrimitive;
 import io.herald.actors.config.BgpCommunity;
 import io.herald.actors.config.ConfigurationProblem;
-import io.herald.actors.snapshot.ObjectRef;
+import io.herald.actors.meta.ObjectRef;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -3,7 +3,7 @@ package io.herald.kubernetes.configuration;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.herald.actors.snapshot.ObjectRef;
+import io.herald.actors.meta.ObjectRef;
 import io.herald.kubernetes.configuration.TextDecoder.NoTextException;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;

@@ -3,7 +3,7 @@ package io.herald.kubernetes.endpoints;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonParser;
-import io.herald.actors.snapshot.ObjectRef;
+import io.herald.actors.meta.ObjectRef;
 import io.herald.actors.snapshot.ServiceKey;
 import java.util.Arrays;
 import java.util.List;

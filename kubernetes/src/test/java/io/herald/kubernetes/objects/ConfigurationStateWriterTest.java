@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 import com.google.gson.JsonObject;
 import io.herald.actors.api.ConfigurationReport;
 import io.herald.actors.config.ConfigurationProblem;
-import io.herald.actors.snapshot.ObjectRef;
+import io.herald.actors.meta.ObjectRef;
 import io.herald.kubernetes.FakeApiServer;
 import io.herald.kubernetes.FakeApiServer.Answer;
 import io.herald.kubernetes.client.ApiConnection;

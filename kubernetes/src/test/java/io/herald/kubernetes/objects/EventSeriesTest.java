@@ -3,7 +3,7 @@ package io.herald.kubernetes.objects;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.herald.actors.api.Event;
-import io.herald.actors.snapshot.ObjectRef;
+import io.herald.actors.meta.ObjectRef;
 import org.junit.jupiter.api.Test;
 
 class EventSeriesTest {

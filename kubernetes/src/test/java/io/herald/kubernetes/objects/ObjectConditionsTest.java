@@ -9,7 +9,7 @@ import com.google.gson.JsonParser;
 import io.herald.actors.api.ConfigurationReport;
 import io.herald.actors.config.ConfigurationProblem;
 import io.herald.actors.json.Json;
-import io.herald.actors.snapshot.ObjectRef;
+import io.herald.actors.meta.ObjectRef;
 import io.herald.kubernetes.FakeApiServer;
 import io.herald.kubernetes.FakeApiServer.Answer;
 import io.herald.kubernetes.Logs;

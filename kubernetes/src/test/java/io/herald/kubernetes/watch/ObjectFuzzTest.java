@@ -8,7 +8,7 @@ import com.google.gson.JsonNull;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import com.google.gson.JsonPrimitive;
-import io.herald.actors.snapshot.ObjectRef;
+import io.herald.actors.meta.ObjectRef;
 import io.herald.kubernetes.Objects;
 import io.herald.kubernetes.configuration.ActiveConfiguration;
 import io.herald.kubernetes.configuration.ResourceKind;

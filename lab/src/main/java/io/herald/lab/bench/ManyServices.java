@@ -2,7 +2,7 @@ package io.herald.lab.bench;
 
 import io.herald.lab.Lab;
 import io.herald.lab.SpeakerExpectations;
-import io.herald.lab.apiserver.Json;
+import io.herald.lab.apiserver.json.Json;
 import io.herald.lab.node.Node;
 import io.herald.lab.probe.Claim;
 import java.time.Duration;

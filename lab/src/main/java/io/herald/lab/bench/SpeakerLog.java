@@ -2,7 +2,7 @@ package io.herald.lab.bench;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
-import io.herald.lab.apiserver.Json;
+import io.herald.lab.apiserver.json.Json;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

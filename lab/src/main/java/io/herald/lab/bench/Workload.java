@@ -2,7 +2,7 @@ package io.herald.lab.bench;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.herald.lab.Lab;
-import io.herald.lab.apiserver.Json;
+import io.herald.lab.apiserver.json.Json;
 import io.herald.lab.network.LabException;
 import io.herald.lab.node.Node;
 import java.io.IOException;

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.herald.lab.Lab;
 import io.herald.lab.LabOptions;
 import io.herald.lab.SpeakerExpectations;
-import io.herald.lab.apiserver.Json;
+import io.herald.lab.apiserver.json.Json;
 import io.herald.lab.node.Node;
 import io.herald.lab.router.BgpRouter;
 import io.herald.lab.router.Frr;

@@ -1,7 +1,7 @@
 package io.herald.lab.cli;
 
 import io.herald.lab.Lab;
-import io.herald.lab.apiserver.Json;
+import io.herald.lab.apiserver.json.Json;
 import java.util.ArrayList;
 
 /** The state of a lab as text. */

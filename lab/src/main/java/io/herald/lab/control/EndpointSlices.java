@@ -3,7 +3,7 @@ package io.herald.lab.control;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.herald.lab.apiserver.ApiServer;
-import io.herald.lab.apiserver.Json;
+import io.herald.lab.apiserver.json.Json;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;

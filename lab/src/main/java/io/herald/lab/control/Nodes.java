@@ -2,7 +2,7 @@ package io.herald.lab.control;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.herald.lab.apiserver.ApiServer;
-import io.herald.lab.apiserver.Json;
+import io.herald.lab.apiserver.json.Json;
 import io.herald.lab.network.AddressPlan;
 import io.herald.lab.node.Node;
 

@@ -1,7 +1,7 @@
 package io.herald.lab.image;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.herald.lab.apiserver.Json;
+import io.herald.lab.apiserver.json.Json;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

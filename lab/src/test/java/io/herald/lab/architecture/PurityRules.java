@@ -30,6 +30,7 @@ final class PurityRules {
 
   private static final String[] DECISIONS = {
     "io.herald.actors.config..",
+    "io.herald.actors.meta..",
     "io.herald.actors.net..",
     "io.herald.actors.snapshot..",
     "io.herald.allocator.allocation..",

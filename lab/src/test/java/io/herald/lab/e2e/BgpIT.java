@@ -9,7 +9,7 @@ import io.herald.lab.Expectations;
 import io.herald.lab.KeptLogs;
 import io.herald.lab.Lab;
 import io.herald.lab.LabOptions;
-import io.herald.lab.apiserver.Json;
+import io.herald.lab.apiserver.json.Json;
 import io.herald.lab.bgp.RoutedLab;
 import io.herald.lab.fault.Fault;
 import io.herald.lab.node.Node;

@@ -3,7 +3,7 @@ package io.herald.lab.e2e;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.herald.lab.apiserver.Json;
+import io.herald.lab.apiserver.json.Json;
 import io.herald.lab.node.Node;
 import io.herald.lab.probe.ProbeSpec;
 import java.net.InetAddress;

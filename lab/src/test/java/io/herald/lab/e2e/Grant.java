@@ -3,7 +3,7 @@ package io.herald.lab.e2e;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.herald.lab.Checkout;
 import io.herald.lab.Lab;
-import io.herald.lab.apiserver.Json;
+import io.herald.lab.apiserver.json.Json;
 import io.herald.lab.apiserver.rest.CallRecord.Call;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;

@@ -10,7 +10,7 @@ import io.herald.lab.Expectations;
 import io.herald.lab.KeptLogs;
 import io.herald.lab.Lab;
 import io.herald.lab.LabOptions;
-import io.herald.lab.apiserver.Json;
+import io.herald.lab.apiserver.json.Json;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;

@@ -7,7 +7,7 @@ import io.herald.lab.Lab;
 import io.herald.lab.LabOptions;
 import io.herald.lab.ServiceUsers;
 import io.herald.lab.SpeakerExpectations;
-import io.herald.lab.apiserver.Json;
+import io.herald.lab.apiserver.json.Json;
 import io.herald.lab.fault.Fault;
 import io.herald.lab.fault.NetworkPolicies;
 import io.herald.lab.fault.NodeSoftware;

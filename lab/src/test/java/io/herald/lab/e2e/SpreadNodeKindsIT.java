@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.herald.actors.testing.NeedsRoot;
 import io.herald.lab.LabOptions;
-import io.herald.lab.apiserver.Json;
+import io.herald.lab.apiserver.json.Json;
 import io.herald.lab.bench.Workload;
 import io.herald.lab.kubeproxy.Protocol;
 import io.herald.lab.network.Namespace;

@@ -11,7 +11,7 @@ import io.herald.actors.api.StatusReport.PoolStatus;
 import io.herald.actors.plan.LinkSelection;
 import io.herald.actors.snapshot.ServiceKey;
 import io.herald.kubernetes.KubernetesConnection;
-import io.herald.kubernetes.KubernetesSettings;
+import io.herald.kubernetes.client.KubernetesSettings;
 import io.herald.lab.apiserver.ApiServer;
 import io.herald.lab.apiserver.ApiServerOptions;
 import java.nio.file.Files;

@@ -6,7 +6,7 @@ import io.herald.cluster.RealCluster;
 import io.herald.lab.Checkout;
 import io.herald.lab.ClusterApi;
 import io.herald.lab.Lab;
-import io.herald.lab.apiserver.Json;
+import io.herald.lab.apiserver.json.Json;
 import io.herald.lab.bench.Machine;
 import io.herald.lab.bench.Report;
 import io.herald.lab.cli.LabCommand;

@@ -4,7 +4,7 @@ import io.herald.cluster.RealCluster;
 import io.herald.cluster.updates.Conversations;
 import io.herald.lab.Lab;
 import io.herald.lab.SpeakerExpectations;
-import io.herald.lab.apiserver.Json;
+import io.herald.lab.apiserver.json.Json;
 import io.herald.lab.fault.Fault;
 import io.herald.lab.network.LabException;
 import io.herald.lab.node.Node;

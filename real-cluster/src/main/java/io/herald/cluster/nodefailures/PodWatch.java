@@ -3,7 +3,7 @@ package io.herald.cluster.nodefailures;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.herald.kubernetes.client.Selection;
 import io.herald.lab.ClusterApi;
-import io.herald.lab.apiserver.Json;
+import io.herald.lab.apiserver.json.Json;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.herald.cluster.RealCluster;
 import io.herald.lab.Lab;
 import io.herald.lab.SpeakerExpectations;
-import io.herald.lab.apiserver.Json;
+import io.herald.lab.apiserver.json.Json;
 import io.herald.lab.node.Node;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

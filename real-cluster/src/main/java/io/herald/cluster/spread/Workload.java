@@ -8,7 +8,7 @@ import io.herald.cluster.spread.Target.Policy;
 import io.herald.lab.ClusterApi;
 import io.herald.lab.Lab;
 import io.herald.lab.SpeakerExpectations;
-import io.herald.lab.apiserver.Json;
+import io.herald.lab.apiserver.json.Json;
 import io.herald.lab.network.Addresses;
 import io.herald.lab.network.LabException;
 import io.herald.lab.node.Node;

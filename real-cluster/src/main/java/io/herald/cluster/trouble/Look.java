@@ -3,7 +3,7 @@ package io.herald.cluster.trouble;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.herald.lab.ClusterApi;
-import io.herald.lab.apiserver.Json;
+import io.herald.lab.apiserver.json.Json;
 import io.herald.lab.network.Addresses;
 import io.herald.lab.network.LabException;
 import io.herald.lab.network.Pages;

@@ -2,7 +2,7 @@ package io.herald.cluster.trouble;
 
 import io.herald.cluster.ClusterOptions;
 import io.herald.cluster.RealCluster;
-import io.herald.lab.apiserver.Json;
+import io.herald.lab.apiserver.json.Json;
 import io.herald.lab.fault.Rig;
 import io.herald.lab.network.Host;
 import io.herald.lab.network.LabException;

@@ -1,7 +1,7 @@
 package io.herald.lab.apiserver.custom;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.herald.lab.apiserver.Json;
+import io.herald.lab.apiserver.json.Json;
 import io.herald.lab.apiserver.kinds.Strategy;
 import org.jspecify.annotations.Nullable;
 

@@ -1,7 +1,7 @@
 package io.herald.lab.apiserver.kinds;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.herald.lab.apiserver.Json;
+import io.herald.lab.apiserver.json.Json;
 import io.herald.lab.apiserver.store.ObjectStore;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;

@@ -8,7 +8,7 @@ import com.jayway.jsonpath.JsonPath;
 import com.jayway.jsonpath.Option;
 import com.jayway.jsonpath.spi.json.JacksonJsonNodeJsonProvider;
 import com.jayway.jsonpath.spi.mapper.JacksonMappingProvider;
-import io.herald.lab.apiserver.Json;
+import io.herald.lab.apiserver.json.Json;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.function.Function;

@@ -5,7 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.herald.actors.net.Cidr;
 import io.herald.actors.net.IpAddress;
 import io.herald.actors.net.IpRange;
-import io.herald.lab.apiserver.Json;
+import io.herald.lab.apiserver.json.Json;
 import io.herald.lab.apiserver.store.Change;
 import java.util.ArrayList;
 import java.util.HashSet;

@@ -1,7 +1,7 @@
 package io.herald.lab.apiserver.net;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.herald.lab.apiserver.Json;
+import io.herald.lab.apiserver.json.Json;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -15,7 +15,7 @@ import akka.http.scaladsl.model.http2.PeerClosedStreamException;
 import akka.japi.function.Function;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-import io.herald.lab.apiserver.Faults;
+import io.herald.lab.apiserver.faults.Faults;
 import io.herald.lab.apiserver.rest.ApiRequest;
 import io.herald.lab.apiserver.rest.Reply;
 import io.herald.lab.apiserver.rest.Router;

@@ -1,5 +1,6 @@
 package io.herald.lab.apiserver.net;
 
+import io.herald.lab.apiserver.faults.Gate;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;

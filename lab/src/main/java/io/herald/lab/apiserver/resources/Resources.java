@@ -2,8 +2,8 @@ package io.herald.lab.apiserver.resources;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.herald.lab.apiserver.Json;
 import io.herald.lab.apiserver.custom.CustomTypes;
+import io.herald.lab.apiserver.json.Json;
 import io.herald.lab.apiserver.kinds.ApiException;
 import io.herald.lab.apiserver.kinds.ResourceRegistry;
 import io.herald.lab.apiserver.kinds.ResourceType;

@@ -2,7 +2,7 @@ package io.herald.lab.apiserver.resources;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.herald.lab.apiserver.Json;
+import io.herald.lab.apiserver.json.Json;
 import io.herald.lab.apiserver.kinds.ApiException;
 import java.util.Arrays;
 import java.util.Set;

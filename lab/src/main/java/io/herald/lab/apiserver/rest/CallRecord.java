@@ -2,7 +2,7 @@ package io.herald.lab.apiserver.rest;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.herald.lab.apiserver.Json;
+import io.herald.lab.apiserver.json.Json;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

@@ -2,7 +2,7 @@ package io.herald.lab.apiserver.rest;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.herald.lab.apiserver.Json;
+import io.herald.lab.apiserver.json.Json;
 import io.herald.lab.apiserver.kinds.ApiException;
 import io.herald.lab.apiserver.kinds.ResourceRegistry;
 import io.herald.lab.apiserver.kinds.ResourceType;

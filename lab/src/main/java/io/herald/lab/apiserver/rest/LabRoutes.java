@@ -2,8 +2,8 @@ package io.herald.lab.apiserver.rest;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.herald.lab.apiserver.Faults;
-import io.herald.lab.apiserver.Json;
+import io.herald.lab.apiserver.faults.Faults;
+import io.herald.lab.apiserver.json.Json;
 import io.herald.lab.apiserver.kinds.ApiException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;

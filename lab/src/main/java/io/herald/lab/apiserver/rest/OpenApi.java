@@ -1,7 +1,7 @@
 package io.herald.lab.apiserver.rest;
 
 import com.google.protobuf.CodedOutputStream;
-import io.herald.lab.apiserver.Json;
+import io.herald.lab.apiserver.json.Json;
 import io.herald.lab.apiserver.kinds.ResourceType;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

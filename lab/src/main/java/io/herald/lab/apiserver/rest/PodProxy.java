@@ -1,6 +1,6 @@
 package io.herald.lab.apiserver.rest;
 
-import io.herald.lab.apiserver.Json;
+import io.herald.lab.apiserver.json.Json;
 import io.herald.lab.apiserver.kinds.ApiException;
 import io.herald.lab.apiserver.resources.Resources;
 import java.io.IOException;

@@ -12,7 +12,7 @@ import com.google.protobuf.Descriptors.FileDescriptor;
 import com.google.protobuf.DynamicMessage;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
-import io.herald.lab.apiserver.Json;
+import io.herald.lab.apiserver.json.Json;
 import io.herald.lab.apiserver.kinds.ApiException;
 import io.kubernetes.client.proto.Runtime;
 import io.kubernetes.client.proto.V1;

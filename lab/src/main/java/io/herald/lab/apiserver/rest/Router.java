@@ -2,8 +2,8 @@ package io.herald.lab.apiserver.rest;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import io.herald.lab.apiserver.Faults;
-import io.herald.lab.apiserver.Json;
+import io.herald.lab.apiserver.faults.Faults;
+import io.herald.lab.apiserver.json.Json;
 import io.herald.lab.apiserver.kinds.ApiException;
 import io.herald.lab.apiserver.resources.Resources;
 import java.util.Locale;

@@ -1,7 +1,7 @@
 package io.herald.lab.apiserver.rest;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.herald.lab.apiserver.Json;
+import io.herald.lab.apiserver.json.Json;
 import io.herald.lab.apiserver.kinds.Column;
 import io.herald.lab.apiserver.kinds.ResourceType;
 import java.util.List;

@@ -5,7 +5,7 @@ import akka.japi.Pair;
 import akka.stream.javadsl.Source;
 import akka.util.ByteString;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.herald.lab.apiserver.Json;
+import io.herald.lab.apiserver.json.Json;
 import io.herald.lab.apiserver.kinds.ApiException;
 import io.herald.lab.apiserver.kinds.ResourceType;
 import io.herald.lab.apiserver.resources.Resources;

@@ -1,7 +1,7 @@
 package io.herald.lab.bench.allocator;
 
 import io.herald.lab.apiserver.ApiServer;
-import io.herald.lab.apiserver.Json;
+import io.herald.lab.apiserver.json.Json;
 import io.herald.lab.apiserver.rest.CallRecord.Call;
 import io.herald.lab.apiserver.store.Change;
 import java.util.Map;

@@ -3,7 +3,7 @@ package io.herald.lab.bench.allocator;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.herald.lab.apiserver.ApiServer;
-import io.herald.lab.apiserver.Json;
+import io.herald.lab.apiserver.json.Json;
 import java.util.Map;
 import java.util.TreeMap;
 

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.herald.lab.Checkout;
 import io.herald.lab.Expectations;
 import io.herald.lab.Lab;
-import io.herald.lab.apiserver.Json;
+import io.herald.lab.apiserver.json.Json;
 import io.herald.lab.bench.ProcessSample;
 import io.herald.lab.bgp.RoutedLab;
 import io.herald.lab.node.Node;

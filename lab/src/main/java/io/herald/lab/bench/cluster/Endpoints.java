@@ -1,7 +1,7 @@
 package io.herald.lab.bench.cluster;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.herald.lab.apiserver.Json;
+import io.herald.lab.apiserver.json.Json;
 import java.util.Collection;
 
 /** EndpointSlices written by hand, for ports that Kubernetes finds no endpoints for. */

@@ -1,7 +1,7 @@
 package io.herald.lab.bench.cluster;
 
 import io.herald.lab.ClusterApi;
-import io.herald.lab.apiserver.Json;
+import io.herald.lab.apiserver.json.Json;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;

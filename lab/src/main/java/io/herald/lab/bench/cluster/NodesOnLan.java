@@ -1,7 +1,7 @@
 package io.herald.lab.bench.cluster;
 
 import io.herald.lab.ClusterApi;
-import io.herald.lab.apiserver.Json;
+import io.herald.lab.apiserver.json.Json;
 import io.herald.lab.network.Addresses;
 import io.herald.lab.network.LabException;
 import io.herald.lab.probe.Client;

@@ -5,7 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.herald.kubernetes.client.Selection;
 import io.herald.lab.ClusterApi;
 import io.herald.lab.Lab;
-import io.herald.lab.apiserver.Json;
+import io.herald.lab.apiserver.json.Json;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.LinkedHashMap;

@@ -2,7 +2,7 @@ package io.herald.lab.bench.failover;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
-import io.herald.lab.apiserver.Json;
+import io.herald.lab.apiserver.json.Json;
 import io.herald.lab.network.LabException;
 import java.util.ArrayList;
 import java.util.List;

@@ -4,7 +4,7 @@ import io.herald.lab.DaemonSetPods;
 import io.herald.lab.Lab;
 import io.herald.lab.LabOptions;
 import io.herald.lab.SpeakerExpectations;
-import io.herald.lab.apiserver.Json;
+import io.herald.lab.apiserver.json.Json;
 import io.herald.lab.bench.Workload;
 import io.herald.lab.fault.NodeSoftware;
 import io.herald.lab.network.AddressPlan;

@@ -2,7 +2,7 @@ package io.herald.lab.bench.latency;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.herald.lab.Lab;
-import io.herald.lab.apiserver.Json;
+import io.herald.lab.apiserver.json.Json;
 import io.herald.lab.apiserver.store.Change;
 import io.herald.lab.bench.SpeakerLog;
 import io.herald.lab.bench.Workload;

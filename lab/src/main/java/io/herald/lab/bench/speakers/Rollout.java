@@ -2,7 +2,7 @@ package io.herald.lab.bench.speakers;
 
 import io.herald.lab.DaemonSetPods;
 import io.herald.lab.Lab;
-import io.herald.lab.apiserver.Json;
+import io.herald.lab.apiserver.json.Json;
 import io.herald.lab.bench.MarkdownTable;
 import io.herald.lab.bench.Workload;
 import io.herald.lab.node.Node;

@@ -2,7 +2,7 @@ package io.herald.lab.bench.failover;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.herald.lab.apiserver.Json;
+import io.herald.lab.apiserver.json.Json;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;

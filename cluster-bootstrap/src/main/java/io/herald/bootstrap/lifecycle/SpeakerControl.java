@@ -1,4 +1,4 @@
-package io.herald.bootstrap;
+package io.herald.bootstrap.lifecycle;
 
 import akka.actor.Address;
 import java.util.Set;
@@ -7,8 +7,8 @@ import java.util.Set;
 public interface SpeakerControl {
 
   /**
-   * Leaves the current cluster and joins another one with a new actor system, while the {@link
-   * ProcessParts} keep running. The call is ignored during another rejoin or a stop.
+   * Leaves the current cluster and joins another one with a new actor system, while the speaker
+   * keeps announcing. The call is ignored during another rejoin or a stop.
    *
    * @param seeds at least one member of the other cluster, excluding this speaker
    */

@@ -1,4 +1,4 @@
-package io.herald.lab.apiserver.net;
+package io.herald.lab.apiserver.faults;
 
 import java.io.IOException;
 import java.nio.channels.Channel;
@@ -45,7 +45,7 @@ public final class Gate {
   }
 
   /** Takes a connection in; false if it must be closed at once. */
-  boolean admit(Channel connection) {
+  public boolean admit(Channel connection) {
     synchronized (this) {
       if (down) {
         return false;
@@ -56,18 +56,18 @@ public final class Gate {
   }
 
   /** A connection is over. */
-  void forget(Channel connection) {
+  public void forget(Channel connection) {
     connections.remove(connection);
   }
 
   /** Waits as long as the gate is frozen. */
-  synchronized void pass() throws InterruptedException {
+  public synchronized void pass() throws InterruptedException {
     while (frozen) {
       wait();
     }
   }
 
-  static void close(Channel channel) {
+  public static void close(Channel channel) {
     try {
       channel.close();
     } catch (IOException e) {

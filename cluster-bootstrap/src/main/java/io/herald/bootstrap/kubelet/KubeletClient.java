@@ -1,4 +1,4 @@
-package io.herald.bootstrap;
+package io.herald.bootstrap.kubelet;
 
 import io.herald.actors.plan.SpeakerReport;
 import io.herald.actors.watchdog.Threads;

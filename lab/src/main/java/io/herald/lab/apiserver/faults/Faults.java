@@ -1,6 +1,5 @@
-package io.herald.lab.apiserver;
+package io.herald.lab.apiserver.faults;
 
-import io.herald.lab.apiserver.net.Gate;
 import io.herald.lab.apiserver.store.ObjectStore;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -13,7 +12,7 @@ public final class Faults {
   private final AtomicInteger conflicts = new AtomicInteger();
   private volatile Duration delay = Duration.ZERO;
 
-  Faults(ObjectStore store, Gate gate) {
+  public Faults(ObjectStore store, Gate gate) {
     this.store = store;
     this.gate = gate;
   }

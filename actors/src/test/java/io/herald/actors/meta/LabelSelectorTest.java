@@ -1,9 +1,9 @@
-package io.herald.actors.snapshot;
+package io.herald.actors.meta;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.herald.actors.snapshot.LabelSelector.Operator;
-import io.herald.actors.snapshot.LabelSelector.Requirement;
+import io.herald.actors.meta.LabelSelector.Operator;
+import io.herald.actors.meta.LabelSelector.Requirement;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;

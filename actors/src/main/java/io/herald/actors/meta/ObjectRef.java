@@ -1,4 +1,4 @@
-package io.herald.actors.snapshot;
+package io.herald.actors.meta;
 
 /**
  * Names one object of the Kubernetes API, as an event's {@code involvedObject} does.

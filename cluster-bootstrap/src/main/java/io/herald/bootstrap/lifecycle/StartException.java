@@ -1,4 +1,4 @@
-package io.herald.bootstrap;
+package io.herald.bootstrap.lifecycle;
 
 /** The speaker cannot start. The message names the problem and the fix. */
 public final class StartException extends RuntimeException {

@@ -1,4 +1,4 @@
-package io.herald.bootstrap;
+package io.herald.bootstrap.lifecycle;
 
 /** Exit statuses of {@code herald}; numbers above 2 are those of sysexits.h. */
 public enum ExitCode {

@@ -1,4 +1,4 @@
-package io.herald.actors.snapshot;
+package io.herald.actors.meta;
 
 import java.util.List;
 import java.util.Map;

@@ -1,6 +1,5 @@
-package io.herald.kubernetes;
+package io.herald.kubernetes.client;
 
-import io.herald.kubernetes.client.Kubeconfig;
 import java.nio.file.Path;
 import java.time.Duration;
 

@@ -1,4 +1,4 @@
-package io.herald.lab.apiserver;
+package io.herald.lab.apiserver.json;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.type.TypeReference;
