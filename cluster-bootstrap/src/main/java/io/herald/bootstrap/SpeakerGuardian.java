@@ -22,6 +22,7 @@ import io.herald.actors.plan.Plan;
 import io.herald.actors.plan.PlanVersion;
 import io.herald.actors.plan.SpeakerReport;
 import io.herald.actors.protocol.AllocatorCommand;
+import io.herald.actors.protocol.DeadNodeCommand;
 import io.herald.actors.replication.LiveMembers;
 import io.herald.actors.replication.MeshSecret;
 import io.herald.actors.replication.PlanParts;
@@ -44,6 +45,7 @@ import io.herald.announcer.wire.WireListener;
 import io.herald.bgp.node.RoutingFollower;
 import io.herald.bootstrap.allocation.AllocatorWiring;
 import io.herald.bootstrap.deadnodes.DeadNodes;
+import io.herald.bootstrap.deadnodes.verdict.Verdicts;
 import io.herald.bootstrap.kubelet.KubeletClient;
 import io.herald.bootstrap.merge.ClusterMerge;
 import io.herald.bootstrap.merge.OutsiderWatch;
@@ -154,7 +156,7 @@ public final class SpeakerGuardian {
                         "node-checks"))
             .orElseGet(system::ignoreRef);
     NodeFeed.of(system).subscribe(context.messageAdapter(NodeView.class, NodesChanged::new));
-    spawn(DeadNodes.create(speaker, parts), "dead-nodes");
+    spawn(deadNodes(speaker, parts), "dead-nodes");
     liveness =
         spawn(
             PeerLiveness.create(
@@ -433,5 +435,22 @@ public final class SpeakerGuardian {
                 address, speaker.settings().node().name(), conflict.link(), conflict.mac(), true));
       }
     }
+  }
+
+  private static Behavior<DeadNodeCommand> deadNodes(SpeakerContext speaker, ProcessParts parts) {
+    var settings = speaker.settings();
+    boolean marks =
+        settings.kubernetes().enabled() && settings.kubernetes().withdrawDeadEndpoints();
+    return DeadNodes.create(
+        new DeadNodes.Setup(
+            settings.node().name(),
+            marks ? Verdicts.Role.INITIATOR : Verdicts.Role.WITNESS,
+            parts.clusterState(),
+            parts.deadNodes(),
+            condemned -> {}),
+        parts.hello().local(),
+        parts.wire(),
+        new KubeletClient(parts.hello().local().getAddress())::probe,
+        marks ? Optional.of(AllocatorWiring.kubernetesSettings(settings)) : Optional.empty());
   }
 }

@@ -5,6 +5,7 @@ import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Extension;
 import akka.actor.typed.ExtensionId;
 import akka.actor.typed.javadsl.Adapter;
+import java.util.Map;
 
 /** Distributes the {@link NodeView} within one actor system. Thread-safe. */
 public final class NodeFeed implements Extension {
@@ -39,8 +40,17 @@ public final class NodeFeed implements Extension {
     subscriber.tell(current);
   }
 
+  /** Publishes the state of the nodes that run a speaker, and keeps that of the others. */
   public synchronized void publish(NodeView next) {
-    current = next;
-    stream.publish(next);
+    current = next.withSpeakerless(current.speakerless());
+    stream.publish(current);
+  }
+
+  /** Publishes the state of the nodes without a speaker, if it has changed. */
+  public synchronized void publishSpeakerless(Map<String, SpeakerlessNode> next) {
+    if (!next.equals(current.speakerless())) {
+      current = current.withSpeakerless(next);
+      stream.publish(current);
+    }
   }
 }

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
@@ -18,9 +19,14 @@ import java.util.stream.Collectors;
  *
  * @param watched the nodes whose hello is watched; failures of others are detected late or never
  * @param failures the failed check of each node that has one, this node included
+ * @param speakerless the nodes that run no speaker. They can neither announce nor be members, so
+ *     only {@link #speakerless(Predicate)} considers them
  */
 public record NodeView(
-    Map<String, Entry> nodes, Set<String> watched, Map<String, NodeFailure> failures) {
+    Map<String, Entry> nodes,
+    Set<String> watched,
+    Map<String, NodeFailure> failures,
+    Map<String, SpeakerlessNode> speakerless) {
 
   public static final NodeView EMPTY = new NodeView(Map.of(), Set.of(), Map.of());
 
@@ -51,6 +57,24 @@ public record NodeView(
     nodes = Map.copyOf(nodes);
     watched = Set.copyOf(watched);
     failures = Map.copyOf(failures);
+    speakerless = Map.copyOf(speakerless);
+  }
+
+  /** Creates a view of the nodes that run a speaker. */
+  public NodeView(
+      Map<String, Entry> nodes, Set<String> watched, Map<String, NodeFailure> failures) {
+    this(nodes, watched, failures, Map.of());
+  }
+
+  public NodeView withSpeakerless(Map<String, SpeakerlessNode> next) {
+    return new NodeView(nodes, watched, failures, next);
+  }
+
+  /** Returns the sorted names of the matching nodes without a speaker. */
+  public Set<String> speakerless(Predicate<SpeakerlessNode> wanted) {
+    return speakerless.keySet().stream()
+        .filter(node -> wanted.test(speakerless.get(node)))
+        .collect(Collectors.toCollection(TreeSet::new));
   }
 
   public Entry entry(String node) {

@@ -31,8 +31,12 @@ public record NodeIdentity(IpAddress host, List<Link> links, Set<IpAddress> shar
 
   /** The identity of {@code node} among {@code all} nodes. */
   public static NodeIdentity of(SpeakerReport node, Collection<SpeakerReport> all) {
-    return new NodeIdentity(
-        IpAddress.parse(node.lane().host()), node.links(), sharedAddresses(all));
+    return of(node.lane().host(), node.links(), all);
+  }
+
+  /** The identity of a node that may have no report. */
+  public static NodeIdentity of(String host, List<Link> links, Collection<SpeakerReport> all) {
+    return new NodeIdentity(IpAddress.parse(host), links, sharedAddresses(all));
   }
 
   /** Reports with the same host are of one machine, which was renamed. */

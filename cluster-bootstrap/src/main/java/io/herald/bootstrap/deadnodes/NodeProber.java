@@ -9,7 +9,7 @@ import io.herald.announcer.neighbor.NeighborChecks.Result;
 import io.herald.announcer.neighbor.NeighborPath;
 import io.herald.announcer.neighbor.NodeIdentity;
 import io.herald.announcer.wire.Wire;
-import io.herald.bootstrap.kubelet.KubeletClient;
+import io.herald.bootstrap.deadnodes.verdict.ProbeTarget;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -24,15 +24,13 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
  * Probes whether a node's kernel is alive. It is if it accepts or refuses a connection, or if one
  * of its own MAC addresses answers ARP or NDP, which a firewall does not block. ARP comes second,
  * because switches limit the replies that the node may send.
- *
- * <p>A report without interfaces describes a node without a speaker. Any answer for its host
- * address counts.
  */
 class NodeProber {
   /** If only the speaker has crashed, the kernel refuses at once. */
@@ -77,6 +75,7 @@ class NodeProber {
 
   private final InetSocketAddress local;
   private final Network network;
+  private final Function<String, CompletionStage<Kubelet>> kubelets;
   private final Supplier<Collection<SpeakerReport>> reports;
   private final Map<String, Long> cooldownUntil = new ConcurrentHashMap<>();
   private final Executor executor;
@@ -86,24 +85,27 @@ class NodeProber {
   NodeProber(
       InetSocketAddress local,
       Optional<Wire> wire,
+      Function<String, CompletionStage<Kubelet>> kubelets,
       Supplier<Collection<SpeakerReport>> reports,
       Executor executor) {
-    this(local, new Sockets(local, wire), reports, executor);
+    this(local, new Sockets(local, wire), kubelets, reports, executor);
   }
 
   NodeProber(
       InetSocketAddress local,
       Network network,
+      Function<String, CompletionStage<Kubelet>> kubelets,
       Supplier<Collection<SpeakerReport>> reports,
       Executor executor) {
     this.reports = reports;
     this.local = local;
     this.network = network;
+    this.kubelets = kubelets;
     this.executor = executor;
   }
 
   /** Returns whether the node's kernel responds immediately. */
-  CompletionStage<Boolean> respondsQuickly(SpeakerReport node) {
+  CompletionStage<Boolean> respondsQuickly(ProbeTarget node) {
     return connect(node, QUICK_TIMEOUT)
         .thenCompose(
             alive ->
@@ -113,7 +115,7 @@ class NodeProber {
   }
 
   /** Probes the node by all means, for a quarter of a second. */
-  CompletionStage<Result> of(SpeakerReport node) {
+  CompletionStage<Result> of(ProbeTarget node) {
     CompletionStage<Boolean> byTcp = connect(node, TIMEOUT);
     CompletionStage<Result> byLan =
         byTcp
@@ -130,23 +132,23 @@ class NodeProber {
   }
 
   /** Returns whether the node's kubelet responds to a TLS handshake. */
-  CompletionStage<Boolean> kubeletResponds(SpeakerReport node) {
-    return new KubeletClient(local.getAddress()).probe(node).thenApply(Kubelet.ANSWERS::equals);
+  CompletionStage<Boolean> kubeletResponds(ProbeTarget node) {
+    return kubelets.apply(node.host()).thenApply(Kubelet.ANSWERS::equals);
   }
 
   /** Returns whether another host responds on the network that leads to the node. */
-  CompletionStage<Boolean> otherHostResponds(SpeakerReport node) {
+  CompletionStage<Boolean> otherHostResponds(ProbeTarget node) {
     List<NeighborPath> paths =
         LanReference.paths(
-            NodeIdentity.of(node, reports.get()),
+            NodeIdentity.of(node.host(), node.links(), reports.get()),
             IpAddress.of(local.getAddress()),
             network.links(),
             neighbours.neighbors());
     return network.check(paths, TIMEOUT).thenApply(Result.ANSWERED::equals);
   }
 
-  private CompletionStage<Boolean> connect(SpeakerReport node, Duration timeout) {
-    String host = node.lane().host();
+  private CompletionStage<Boolean> connect(ProbeTarget node, Duration timeout) {
+    String host = node.host();
     List<InetSocketAddress> ports =
         List.of(
             new InetSocketAddress(host, local.getPort()),
@@ -168,7 +170,7 @@ class NodeProber {
   }
 
   /** Probes the node's own interfaces by ARP or NDP. */
-  private CompletionStage<Result> probeLan(SpeakerReport node, Duration timeout) {
+  private CompletionStage<Result> probeLan(ProbeTarget node, Duration timeout) {
     long now = System.nanoTime();
     cooldownUntil.values().removeIf(end -> now - end >= 0);
     if (cooldownUntil.containsKey(node.node())) {
@@ -176,7 +178,7 @@ class NodeProber {
     }
     Collection<SpeakerReport> all = reports.get();
     return network
-        .check(NodeIdentity.of(node, all).paths(network.links()), timeout)
+        .check(NodeIdentity.of(node.host(), node.links(), all).paths(network.links()), timeout)
         .thenApply(
             result -> {
               if (result == Result.ANSWERED) {

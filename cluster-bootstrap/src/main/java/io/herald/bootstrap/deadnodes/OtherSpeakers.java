@@ -1,6 +1,9 @@
 package io.herald.bootstrap.deadnodes;
 
 import akka.actor.typed.ActorRef;
+import akka.actor.typed.javadsl.ActorContext;
+import akka.actor.typed.receptionist.Receptionist;
+import akka.actor.typed.receptionist.ServiceKey;
 import io.herald.actors.protocol.DeadNodeCommand;
 import io.herald.actors.replication.Members;
 import java.util.HashSet;
@@ -9,10 +12,20 @@ import java.util.stream.Collectors;
 
 /** The {@link DeadNodes} actors of the other speakers. */
 final class OtherSpeakers {
+  private static final ServiceKey<DeadNodeCommand> KEY =
+      ServiceKey.create(DeadNodeCommand.class, "dead-nodes");
+
   private Set<ActorRef<DeadNodeCommand>> actors = Set.of();
 
-  void update(Set<ActorRef<DeadNodeCommand>> all, ActorRef<DeadNodeCommand> own) {
-    actors = new HashSet<>(all);
+  /** Registers this speaker, and subscribes to the list of speakers. */
+  void join(ActorContext<DeadNodeCommand> context, ActorRef<Receptionist.Listing> subscriber) {
+    var receptionist = context.getSystem().receptionist();
+    receptionist.tell(Receptionist.register(KEY, context.getSelf()));
+    receptionist.tell(Receptionist.subscribe(KEY, subscriber));
+  }
+
+  void update(Receptionist.Listing listing, ActorRef<DeadNodeCommand> own) {
+    actors = new HashSet<>(listing.getServiceInstances(KEY));
     actors.remove(own);
   }
 

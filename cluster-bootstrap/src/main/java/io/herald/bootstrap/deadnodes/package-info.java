@@ -10,7 +10,7 @@
  *
  * <ol>
  *   <li>The nodes form a ring. The silent node's nearest live predecessor acts first ({@link
- *       io.herald.bootstrap.deadnodes.Voters#turn}), and others follow if it does not succeed.
+ *       io.herald.bootstrap.deadnodes.verdict.Voters}), and others follow if it does not succeed.
  *   <li>It probes the node by TCP, ARP and NDP ({@link io.herald.bootstrap.deadnodes.NodeProber}).
  *       If the kernel answers, only the speaker is down, unless the node fails the kubelet check.
  *   <li>The other speakers probe the kernel, or in that case the kubelet, and vote. The node is
@@ -19,12 +19,16 @@
  * </ol>
  *
  * <p>A node without a speaker sends no heartbeats. Speakers learn of it from the allocator's list
- * and probe it instead ({@link io.herald.bootstrap.deadnodes.SpeakerlessNodes}). Two missed probes
+ * and probe it instead ({@link io.herald.announcer.liveness.SpeakerlessNodes}). Two missed probes
  * start the same decision.
  *
  * <p>A node's pods are marked only once until its speaker is heard again. If they become ready
  * before that, a kubelet has written their status, so the node is alive. If the same process is
  * heard again, the node has not rebooted, and its pods are marked ready again immediately.
+ *
+ * <p>{@link io.herald.bootstrap.deadnodes.verdict.Verdicts} decides, {@link
+ * io.herald.bootstrap.deadnodes.PodMarker} acts through the API server, and the actor {@link
+ * io.herald.bootstrap.deadnodes.DeadNodes} connects them to timers, probes and the other speakers.
  */
 @NullMarked
 package io.herald.bootstrap.deadnodes;

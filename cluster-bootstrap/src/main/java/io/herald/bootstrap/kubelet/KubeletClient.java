@@ -33,13 +33,20 @@ public final class KubeletClient implements KubeletProbes {
 
   @Override
   public CompletionStage<Boolean> listens(SpeakerReport node) {
-    return run(node, kubelet -> TcpProbe.connect(local, List.of(kubelet), CONNECT_TIMEOUT))
+    return run(
+            node.lane().host(),
+            kubelet -> TcpProbe.connect(local, List.of(kubelet), CONNECT_TIMEOUT))
         .thenApply(TcpProbe.Result.ACCEPTED::equals);
   }
 
   @Override
   public CompletionStage<Kubelet> probe(SpeakerReport node) {
-    return run(node, kubelet -> TcpProbe.tls(local, kubelet, TLS_TIMEOUT))
+    return probe(node.lane().host());
+  }
+
+  /** Probes the kubelet at an address, whose node need not run a speaker. */
+  public CompletionStage<Kubelet> probe(String host) {
+    return run(host, kubelet -> TcpProbe.tls(local, kubelet, TLS_TIMEOUT))
         .thenApply(
             result ->
                 switch (result) {
@@ -50,11 +57,11 @@ public final class KubeletClient implements KubeletProbes {
                 });
   }
 
-  private static CompletionStage<TcpProbe.Result> run(SpeakerReport node, Probe probe) {
+  private static CompletionStage<TcpProbe.Result> run(String host, Probe probe) {
     return CompletableFuture.supplyAsync(
         () -> {
           try {
-            return probe.of(new InetSocketAddress(node.lane().host(), TcpProbe.KUBELET_PORT));
+            return probe.of(new InetSocketAddress(host, TcpProbe.KUBELET_PORT));
           } catch (IOException e) {
             throw new UncheckedIOException(e);
           }

@@ -16,6 +16,7 @@ import io.herald.actors.nodes.NodeFeed;
 import io.herald.actors.nodes.NodeList;
 import io.herald.actors.nodes.NodeStatus;
 import io.herald.actors.nodes.NodeView;
+import io.herald.actors.nodes.SpeakerlessNode;
 import io.herald.actors.plan.Lane;
 import io.herald.actors.plan.Plan;
 import io.herald.actors.plan.PlanVersion;
@@ -28,6 +29,8 @@ import io.herald.actors.snapshot.NodeFailure;
 import io.herald.announcer.hello.PendingProbe;
 import io.herald.announcer.hello.TcpProbe;
 import io.herald.announcer.neighbor.NeighborChecks.Result;
+import io.herald.bootstrap.deadnodes.verdict.ProbeTarget;
+import io.herald.bootstrap.deadnodes.verdict.Verdicts;
 import io.herald.bootstrap.metrics.WithdrawnPods;
 import io.herald.bootstrap.state.ClusterState;
 import io.herald.kubernetes.endpoints.DeadEndpoints.Outcome;
@@ -73,6 +76,9 @@ class DeadNodesTest {
   private volatile boolean alive;
   private volatile Result unanswered = Result.SILENT;
   private volatile boolean othersHeard = true;
+  private final List<Set<String>> condemned = new CopyOnWriteArrayList<>();
+  private Verdicts.Role role = Verdicts.Role.INITIATOR;
+  private Optional<PodWithdrawal> api = Optional.of(kubernetes);
 
   /** Says what was asked of it. */
   private static final class Kubernetes implements PodWithdrawal, PodWithdrawal.Case {
@@ -119,27 +125,32 @@ class DeadNodesTest {
 
   private final class Signs extends NodeProber {
     Signs() {
-      super(new InetSocketAddress("127.0.0.1", 1), Optional.empty(), List::of, Runnable::run);
+      super(
+          new InetSocketAddress("127.0.0.1", 1),
+          Optional.empty(),
+          host -> new CompletableFuture<>(),
+          List::of,
+          Runnable::run);
     }
 
     @Override
-    CompletionStage<Boolean> respondsQuickly(SpeakerReport node) {
+    CompletionStage<Boolean> respondsQuickly(ProbeTarget node) {
       return CompletableFuture.completedFuture(alive);
     }
 
     @Override
-    CompletionStage<Result> of(SpeakerReport node) {
+    CompletionStage<Result> of(ProbeTarget node) {
       probed.add(node.node());
       return CompletableFuture.completedFuture(alive ? Result.ANSWERED : unanswered);
     }
 
     @Override
-    CompletionStage<Boolean> kubeletResponds(SpeakerReport node) {
+    CompletionStage<Boolean> kubeletResponds(ProbeTarget node) {
       return CompletableFuture.completedFuture(kubeletAnswers);
     }
 
     @Override
-    CompletionStage<Boolean> otherHostResponds(SpeakerReport node) {
+    CompletionStage<Boolean> otherHostResponds(ProbeTarget node) {
       return CompletableFuture.completedFuture(othersHeard);
     }
   }
@@ -159,12 +170,10 @@ class DeadNodesTest {
     speakers.speakers(reports);
     return kit.spawn(
         DeadNodes.create(
-            nodes[0],
-            speakers,
+            new DeadNodes.Setup(nodes[0], role, speakers, withdrawnPods, condemned::add),
             new Signs(),
             new Heartbeats(this::heartbeat),
-            Optional.of(kubernetes),
-            withdrawnPods));
+            api));
   }
 
   private void hello(HelloStatus status) {
@@ -535,5 +544,63 @@ class DeadNodesTest {
   void takeBack_triesThisNodesPods() {
     start("self", "other").tell(DeadNodeCommand.TakeBack.MARKS);
     await().until(() -> kubernetes.takenBack == 1);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"true", "false"})
+  void apiServerHangsOrIsNotUsed_verdictsBeginAndEndAnyway(boolean used) {
+    kubernetes.pending = Optional.of(new CompletableFuture<>());
+    api = used ? api : Optional.empty();
+    start("self", "dead");
+
+    hello(HelloStatus.SILENT);
+    await().until(() -> condemned.size() == 2);
+    hello(HelloStatus.HEARD);
+    hello(HelloStatus.SILENT);
+    await().until(() -> condemned.size() == 4);
+
+    assertThat(condemned).containsExactly(Set.of(), Set.of("dead"), Set.of(), Set.of("dead"));
+  }
+
+  @Test
+  void nodeDiesAgainBeforeItsMarksAreTakenBack_isMarkedAgainAfterwards() {
+    CompletableFuture<Outcome> written = new CompletableFuture<>();
+    kubernetes.pending = Optional.of(written);
+    start("self", "dead");
+    hello(HelloStatus.SILENT);
+    await().until(() -> condemned.size() == 2);
+    hello(HelloStatus.HEARD);
+    hello(HelloStatus.SILENT);
+    await().until(() -> condemned.size() == 4);
+    assertThat(kubernetes.withdrawn).hasSize(1);
+
+    written.complete(ONE_POD);
+
+    awaitWithdrawal();
+    assertThat(kubernetes.released).hasSize(1);
+    assertThat(kubernetes.withdrawn).hasSize(2);
+  }
+
+  @Test
+  void witness_startsNoVote_andProbesNoNodeWithoutSpeaker() {
+    role = Verdicts.Role.WITNESS;
+    start("self", "dead").tell(listed("self", "dead", "worker"));
+    hello(HelloStatus.SILENT);
+
+    expectNothingWritten(SHORT);
+    assertThat(answered).isEmpty();
+  }
+
+  @Test
+  void nodeWithoutSpeaker_isInTheView_butNotAmongTheSpeakersThatAreDown() {
+    startWithWorkers();
+    poweredOff.add(address(2));
+    awaitWithdrawal();
+
+    silent("speaker");
+
+    NodeView view = NodeFeed.of(kit.system()).current();
+    assertThat(view.speakerless(SpeakerlessNode::isSilent)).containsExactly("dead");
+    assertThat(view.down()).containsExactly("speaker");
   }
 }

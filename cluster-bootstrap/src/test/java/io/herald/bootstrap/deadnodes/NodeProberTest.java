@@ -10,6 +10,7 @@ import io.herald.actors.plan.SpeakerReport;
 import io.herald.announcer.hello.TcpProbe;
 import io.herald.announcer.neighbor.NeighborChecks.Result;
 import io.herald.announcer.neighbor.NeighborPath;
+import io.herald.bootstrap.deadnodes.verdict.ProbeTarget;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -30,7 +31,7 @@ class NodeProberTest {
   private static final List<SpeakerReport> NODES =
       IntStream.rangeClosed(1, 200).mapToObj(NodeProberTest::report).toList();
 
-  private static final SpeakerReport NODE = NODES.get(1);
+  private static final ProbeTarget NODE = ProbeTarget.of(NODES.get(1));
 
   private final List<String> sent = new CopyOnWriteArrayList<>();
   private TcpProbe.Result tcp = TcpProbe.Result.NONE;
@@ -71,7 +72,11 @@ class NodeProberTest {
 
   private NodeProber signs(Executor executor) {
     return new NodeProber(
-        new InetSocketAddress("192.0.2.1", 7946), new FakeNetwork(), () -> NODES, executor);
+        new InetSocketAddress("192.0.2.1", 7946),
+        new FakeNetwork(),
+        host -> new CompletableFuture<>(),
+        () -> NODES,
+        executor);
   }
 
   private static <T> T result(CompletionStage<T> probe) {

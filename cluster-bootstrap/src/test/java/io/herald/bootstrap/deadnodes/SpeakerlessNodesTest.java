@@ -4,13 +4,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.herald.actors.net.IpAddress;
 import io.herald.actors.nodes.NodeList;
+import io.herald.actors.nodes.NodeView;
+import io.herald.actors.nodes.SpeakerlessNode;
 import io.herald.actors.plan.Lane;
 import io.herald.actors.plan.SpeakerReport;
+import io.herald.announcer.liveness.SpeakerlessNodes;
+import io.herald.bootstrap.deadnodes.verdict.Voters;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -40,12 +45,16 @@ class SpeakerlessNodesTest {
     Set<String> run(int rounds) {
       Set<String> due = Set.of();
       for (int i = 0; i < rounds; i++) {
-        nodes.update(found, name -> hadSpeakers, voters, now);
+        nodes.update(found, name -> hadSpeakers, voters::watches, voters.rank(), now);
         due = nodes.due(now).keySet();
         now += SpeakerlessNodes.INTERVAL.toNanos();
-        due.forEach(name -> nodes.probed(name, !off.contains(name), now));
+        due.forEach(name -> nodes.recordProbe(name, !off.contains(name), now));
       }
       return due;
+    }
+
+    Set<String> names(Predicate<SpeakerlessNode> wanted) {
+      return NodeView.EMPTY.withSpeakerless(nodes.states()).speakerless(wanted);
     }
 
     void powerOff(int count) {
@@ -81,7 +90,7 @@ class SpeakerlessNodesTest {
       Speaker speaker = new Speaker(self, speakers, others);
       Set<String> watched = speaker.run(100);
       watched.forEach(name -> watchers.merge(name, 1, Integer::sum));
-      assertThat(speaker.nodes.reached()).hasSize(others);
+      assertThat(speaker.names(SpeakerlessNode::wasReached)).hasSize(others);
       assertThat(watched.size()).isLessThanOrEqualTo(4 * others / speakers + 1);
     }
     assertThat(watchers).hasSize(others);
@@ -94,9 +103,9 @@ class SpeakerlessNodesTest {
     speaker.run(5);
     speaker.powerOff(1);
     speaker.run(1);
-    assertThat(speaker.nodes.silent()).isEmpty();
+    assertThat(speaker.names(SpeakerlessNode::isSilent)).isEmpty();
     speaker.run(1);
-    assertThat(speaker.nodes.silent()).containsExactly("node-0");
+    assertThat(speaker.names(SpeakerlessNode::isSilent)).containsExactly("node-0");
   }
 
   @Test
@@ -109,7 +118,7 @@ class SpeakerlessNodesTest {
 
     speaker.off.clear();
     speaker.run(50);
-    assertThat(speaker.nodes.answering()).hasSize(50);
+    assertThat(speaker.names(SpeakerlessNode::answers)).hasSize(50);
   }
 
   @Test
@@ -128,9 +137,10 @@ class SpeakerlessNodesTest {
     speaker.run(2);
     Map<String, IpAddress> moved = Map.of("node-0", IpAddress.parse("10.0.2.1"));
 
-    assertThat(speaker.nodes.update(moved, name -> false, speaker.voters, speaker.now))
-        .containsExactly("node-0");
-    assertThat(speaker.nodes.silent()).isEmpty();
+    speaker.nodes.update(moved, name -> false, name -> true, 0, speaker.now);
+
+    assertThat(speaker.names(SpeakerlessNode::wasReached)).isEmpty();
+    assertThat(speaker.names(SpeakerlessNode::isSilent)).isEmpty();
   }
 
   @ParameterizedTest
@@ -153,6 +163,7 @@ class SpeakerlessNodesTest {
     speaker.run(50);
     speaker.powerOff(silent);
     speaker.run(1);
-    assertThat(speaker.nodes.hearsMajority(speaker.voters, speaker.now)).isEqualTo(expected);
+    assertThat(speaker.voters.hearsMajority(speaker.nodes.states().values(), speaker.now))
+        .isEqualTo(expected);
   }
 }

@@ -39,6 +39,7 @@ final class PurityRules {
     "io.herald.announcer.forwarding..",
     "io.herald.announcer.frame..",
     "io.herald.announcer.liveness..",
+    "io.herald.bootstrap.deadnodes.verdict..",
     "io.herald.announcer.takeover..",
     "io.herald.datapath.rules..",
   };

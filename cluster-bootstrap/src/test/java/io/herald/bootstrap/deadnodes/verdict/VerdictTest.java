@@ -1,9 +1,9 @@
-package io.herald.bootstrap.deadnodes;
+package io.herald.bootstrap.deadnodes.verdict;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.time.Duration;
-import java.util.Optional;
+import java.util.List;
+import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -37,17 +37,14 @@ class VerdictTest {
 
   @Test
   void undecidedVotes_becomeRare_andEndAfterAMinute() {
-    SilentNode node = new SilentNode("dead", 0, 0);
-    Duration time = Duration.ZERO;
-    int votes = 0;
-    Optional<Duration> pause;
-    do {
-      node.ask(3, 1, time.toNanos());
-      pause = node.pause(Duration.ofSeconds(1), time.toNanos());
-      time = time.plus(pause.orElse(Duration.ZERO));
-    } while (pause.isPresent() && ++votes < 1000);
+    SimulatedCluster cluster = new SimulatedCluster(new Random(0), 3, 0, 0);
+    String isolated = SimulatedCluster.name(0);
 
-    assertThat(votes).isLessThan(25);
-    assertThat(time).isBetween(Duration.ofSeconds(60), Duration.ofSeconds(75));
+    cluster.split(node -> node.equals(isolated) ? 1 : 0);
+    cluster.run(300_000);
+
+    List<Long> attempts = cluster.probeTimes(isolated, SimulatedCluster.name(1));
+    assertThat(attempts).hasSizeLessThan(25);
+    assertThat(attempts.get(attempts.size() - 1)).isBetween(60_000L, 75_000L);
   }
 }

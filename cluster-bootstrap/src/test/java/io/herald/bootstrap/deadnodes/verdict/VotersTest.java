@@ -1,4 +1,4 @@
-package io.herald.bootstrap.deadnodes;
+package io.herald.bootstrap.deadnodes.verdict;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,7 +1,7 @@
-package io.herald.bootstrap.deadnodes;
+package io.herald.bootstrap.deadnodes.verdict;
 
 /** The outcome of the speakers' vote on a silent node. */
-enum Verdict {
+public enum Verdict {
   /** The node's pods cannot serve traffic. */
   DEAD,
   /** At least one speaker got an answer. */

@@ -1,10 +1,13 @@
-package io.herald.bootstrap.deadnodes;
+package io.herald.bootstrap.deadnodes.verdict;
 
 import io.herald.actors.net.IpAddress;
 import io.herald.actors.nodes.NodeList;
 import io.herald.actors.nodes.NodeView;
+import io.herald.actors.nodes.SpeakerlessNode;
 import io.herald.actors.plan.SpeakerReport;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
@@ -19,13 +22,16 @@ import java.util.TreeSet;
  * @param ring all voters, in the same order on every speaker
  * @param silent the voters that do not respond to this speaker
  */
-record Voters(String self, List<String> ring, Set<String> silent) {
+public record Voters(String self, List<String> ring, Set<String> silent) {
 
   /** A large cluster counts only this many nodes, the silent one and the initiator included. */
   static final int MAX_VOTERS = 16;
 
   /** This many speakers watch a node that has no speaker. */
   static final int WATCHERS = 3;
+
+  /** After this time Kubernetes has given up on a silent node. */
+  static final Duration MAX_SILENCE = Duration.ofMinutes(1);
 
   /**
    * Finds the voters in the speakers' reports, which outlive their nodes by ten minutes. A renamed
@@ -117,5 +123,35 @@ record Voters(String self, List<String> ring, Set<String> silent) {
     }
     chosen.removeAll(silent);
     return chosen;
+  }
+
+  /** Returns whether this speaker keeps probing a node that has no speaker. */
+  public boolean watches(String node) {
+    return turnWithoutSpeaker(node) < WATCHERS;
+  }
+
+  /** Returns this speaker's position in the ring. */
+  public int rank() {
+    return Math.max(0, ring.indexOf(self));
+  }
+
+  /**
+   * Returns whether this speaker reaches more than half of all nodes. A majority of the speakers is
+   * not enough, since they may all be in one isolated rack. The nodes that this speaker watches
+   * serve as a sample of all nodes without a speaker.
+   *
+   * @param at nodes that Kubernetes had given up on by this time are not counted
+   */
+  public boolean hearsMajority(Collection<SpeakerlessNode> speakerless, long at) {
+    List<SpeakerlessNode> counted =
+        speakerless.stream().filter(node -> node.answeredWithin(MAX_SILENCE, at)).toList();
+    List<SpeakerlessNode> sample = counted.stream().filter(SpeakerlessNode::watched).toList();
+    int all = ring.size() + counted.size();
+    if (sample.isEmpty() || all <= 2) {
+      return true;
+    }
+    double share =
+        sample.stream().filter(SpeakerlessNode::answers).count() / (double) sample.size();
+    return 2 * (ring.size() - silent.size() + share * counted.size()) > all;
   }
 }
