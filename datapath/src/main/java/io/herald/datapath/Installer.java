@@ -48,12 +48,13 @@ final class Installer {
       current = new Ruleset(target.schema(), existing());
       renewedAt = now;
     }
+    String declarations = current.redeclaration();
     Optional<String> script = current.next(target);
     if (script.isPresent()) {
-      nft.apply(script.get());
+      nft.apply(declarations, script.get());
     }
     if (current.isHooked() && now - renewedAt >= RENEWAL_INTERVAL.toNanos()) {
-      nft.apply(current.renewal());
+      nft.apply(declarations, current.renewal());
       renewedAt = now;
     }
     ruleset = current;

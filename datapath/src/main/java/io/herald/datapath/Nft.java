@@ -39,7 +39,26 @@ public final class Nft {
     String run(String input, String... arguments) throws IOException, InterruptedException;
   }
 
+  /**
+   * nft 1.0.6 reads all of the node's sets before it changes anything, and crashes on those that
+   * nft 1.1.2 or later wrote. If a script ends by listing a set, it reads only that one. The kernel
+   * deletes this table when nft exits, which needs Linux 5.12, so this is used only after a crash.
+   */
+  private static final String ISOLATION =
+      """
+      add table ip herald-scratch-%1$d { flags owner; }
+      add set ip herald-scratch-%1$d nothing { type mark; }
+      list set ip herald-scratch-%1$d nothing
+      """;
+
+  private static final class CrashException extends IOException {
+    CrashException() {
+      super(message(CRASHED, ""));
+    }
+  }
+
   private final Program program;
+  private volatile boolean isolated;
 
   /** {@code command} starts nft; it is a list so that tests can enter a network namespace. */
   public Nft(List<String> command) {
@@ -54,14 +73,33 @@ public final class Nft {
     this.program = program;
   }
 
-  /** Applies a script in one transaction. */
-  void apply(String script) throws IOException, InterruptedException {
-    program.run(script, "--file", "-");
+  /** Applies a script in one transaction. It must declare every table and set that it uses. */
+  public void apply(String script) throws IOException, InterruptedException {
+    apply("", script);
+  }
+
+  /** The same for a script that uses existing sets, which {@code declarations} would create. */
+  public void apply(String declarations, String script) throws IOException, InterruptedException {
+    load(declarations, script, "--file", "-");
   }
 
   /** Has the kernel check a script without applying it. */
   void check(String script) throws IOException, InterruptedException {
-    program.run(script, "--check", "--file", "-");
+    load("", script, "--check", "--file", "-");
+  }
+
+  private void load(String declarations, String script, String... arguments)
+      throws IOException, InterruptedException {
+    if (!isolated) {
+      try {
+        program.run(script, arguments);
+        return;
+      } catch (CrashException e) {
+        isolated = true;
+      }
+    }
+    program.run(
+        declarations + script + ISOLATION.formatted(Thread.currentThread().getId()), arguments);
   }
 
   /** Herald's tables, each as its family and its name. */
@@ -94,7 +132,8 @@ public final class Nft {
                     new Traffic(Long.parseLong(match.group(2)), Long.parseLong(match.group(3)))));
   }
 
-  private String list(String table, String set) throws IOException, InterruptedException {
+  /** Prints a set of a netdev table. */
+  public String list(String table, String set) throws IOException, InterruptedException {
     return program.run("", "list", "set", "netdev", table, set);
   }
 
@@ -125,7 +164,9 @@ public final class Nft {
       }
       String text = new String(output.readAllBytes(), StandardCharsets.UTF_8);
       int status = process.waitFor();
-      if (status != 0) {
+      if (status == CRASHED) {
+        throw new CrashException();
+      } else if (status != 0) {
         boolean late = System.nanoTime() - startedAt >= timeout.toNanos();
         throw new IOException(
             late

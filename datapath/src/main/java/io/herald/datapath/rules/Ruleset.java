@@ -49,6 +49,7 @@ public final class Ruleset {
 
   private final String table;
   private final Schema schema;
+  private final String redeclaration;
   private final Set<String> obsolete;
   private final Map<IpAddress, Loaded> addresses = new TreeMap<>();
   private final Map<Route, Numbered> routes = new HashMap<>();
@@ -68,6 +69,7 @@ public final class Ruleset {
             .filter(name -> existing.stream().noneMatch(other -> other.endsWith(" " + name)))
             .findFirst()
             .orElseThrow();
+    redeclaration = schema.redeclaration(table);
   }
 
   /** A script that uses every feature that the rules need, for {@code nft --check}. */
@@ -105,6 +107,11 @@ public final class Ruleset {
     return view == null || existing.containsAll(schema.tables(table));
   }
 
+  /** A script that declares the sets again. It fails if the tables were deleted meanwhile. */
+  public String redeclaration() {
+    return view == null ? "" : redeclaration;
+  }
+
   /** A script that writes the rules again and renews their leases. */
   public String renewal() {
     return schema.rules(table);
@@ -112,7 +119,7 @@ public final class Ruleset {
 
   /** The next transaction toward the target, which has this schema; empty when it is reached. */
   public Optional<String> next(Target target) {
-    String declarations = view == null ? schema.declarations(table) : "";
+    String declarations = view == null ? schema.declarations(table) + schema.markers(table) : "";
     Elements elements = new Elements(table);
     if (!target.view().equals(view)) {
       view = target.view();

@@ -85,6 +85,20 @@ public record Schema(List<Device> devices, Set<IpFamily> families, boolean tcpLo
     return script.toString();
   }
 
+  /** Declares the sets again, and fails instead of replacing a deleted table by an empty one. */
+  String redeclaration(String table) {
+    return tables(table).stream()
+        .map(name -> "flush chain " + name + " present\n")
+        .collect(Collectors.joining("", declarations(table), ""));
+  }
+
+  /** Creates the empty chains by which {@link #redeclaration} recognizes the tables. */
+  String markers(String table) {
+    return tables(table).stream()
+        .map(name -> "add chain " + name + " present\n")
+        .collect(Collectors.joining());
+  }
+
   /** Writes all rules again and renews the leases. */
   String rules(String table) {
     StringBuilder script = new StringBuilder();

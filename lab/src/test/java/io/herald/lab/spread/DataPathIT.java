@@ -25,6 +25,7 @@ import io.herald.actors.testing.NeedsRoot;
 import io.herald.announcer.frame.TcpSegment;
 import io.herald.datapath.DataPath;
 import io.herald.datapath.Nft;
+import io.herald.datapath.rules.Ruleset;
 import java.io.IOException;
 import java.net.DatagramSocket;
 import java.net.Socket;
@@ -43,6 +44,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The nftables rules in a real kernel, with tables written by the test. */
 @NeedsRoot
@@ -237,8 +239,14 @@ class DataPathIT {
     assertThat(servers(connections)).allMatch(result -> result.contains("reset"));
   }
 
-  @Test
-  void rules_outliveTheSpeaker_returnAfterDeletion_andAreRemovedOnLeaving() {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void rules_outliveTheSpeaker_returnAfterDeletion_andAreRemovedOnLeaving(boolean newerNft)
+      throws Exception {
+    if (newerNft) {
+      NODES.forEach(network::addSetOfANewerNft);
+      assertThat(tables()).contains("inet host");
+    }
     spread(IpFamily.IPV4, "b", "c");
     List<Socket> connections = network.connect(IpFamily.IPV4, 20);
     List<String> before = servers(connections);
@@ -250,7 +258,8 @@ class DataPathIT {
     assertThat(servers(connections)).isEqualTo(before);
     assertThat(tables()).contains("herald-spread-2").doesNotContain("herald-spread-1");
 
-    network.nft("a", "delete table netdev herald-spread-2\ndelete table ip herald-spread-2");
+    new Nft(network.node("a").inside(List.of("nft")))
+        .apply(Ruleset.deletion(Set.of("netdev herald-spread-2", "ip herald-spread-2")));
     await()
         .atMost(TIMEOUT)
         .until(() -> !paths.get("a").traffic().isEmpty() && tables().contains("herald-spread-1"));
@@ -313,7 +322,7 @@ class DataPathIT {
   }
 
   private String tables() {
-    return network.node("a").run("nft", "list", "tables").output();
+    return network.node("a").run("nft", "list", "flowtables").output();
   }
 
   @Test

@@ -44,6 +44,14 @@ final class SpreadNetwork implements AutoCloseable {
       send($raw, pack('H*', $_), 0, $bridge) or die $! for map { split } <STDIN>;
       """;
 
+  /** The netlink messages of nft 1.1.3 for a table "inet host" with an empty set of addresses. */
+  private static final String NEWER_SET =
+      """
+      140000001000010000000000000000000000000a28000000000a010001000000000000000100000009000100686f7374\
+      00000000080002000000000060000000090a010402000000000000000100000009000100686f7374000000000c000200\
+      616c6c6f7765640008000300000000000800040000000007080005000000000408000a000000000114000d0000040200\
+      000003080004040000000100140000001100010003000000000000000000000a""";
+
   private final LabDirectory directory = LabDirectory.create();
   private final Namespaces namespaces = new Namespaces(directory.prefix());
   private final Map<String, Namespace> nodes = new TreeMap<>();
@@ -192,6 +200,17 @@ final class SpreadNetwork implements AutoCloseable {
 
   String nft(String node, String script) {
     return node(node).runWithInput(script, "nft", "-f", "-").output();
+  }
+
+  /** Gives the node a set as the nft of Debian 13 writes it. */
+  void addSetOfANewerNft(String name) {
+    node(name)
+        .run(
+            "perl",
+            "-e",
+            "socket(my $s, 16, 3, 12) or die; syswrite($s, pack 'H*', shift) or die",
+            NEWER_SET)
+        .orThrow("perl");
   }
 
   /** Makes the router send the Service's traffic to this node. */
