@@ -20,11 +20,11 @@ final class WriteBacklog {
 
   private int writes;
 
-  void begun() {
+  void beginWrite() {
     writes++;
   }
 
-  void writeFinished() {
+  void finishWrite() {
     writes--;
   }
 

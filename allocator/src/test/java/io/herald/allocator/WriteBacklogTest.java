@@ -21,8 +21,8 @@ class WriteBacklogTest {
   })
   void passWaitsOnlyBehindManyWrites_andASecondAtMost(int begun, int ended, int rest, int waits) {
     var backlog = new WriteBacklog();
-    IntStream.range(0, begun).forEach(i -> backlog.begun());
-    IntStream.range(0, ended).forEach(i -> backlog.writeFinished());
+    IntStream.range(0, begun).forEach(i -> backlog.beginWrite());
+    IntStream.range(0, ended).forEach(i -> backlog.finishWrite());
     assertThat(backlog.delay(Duration.ofMillis(rest))).hasMillis(waits);
   }
 }

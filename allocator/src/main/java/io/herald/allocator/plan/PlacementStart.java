@@ -12,24 +12,33 @@ public final class PlacementStart {
   /** How long the first plan waits for further speakers after the first one. */
   public static final Duration WAIT = Duration.ofSeconds(3);
 
-  private boolean started;
-  private boolean waited;
+  private enum State {
+    WAITING,
+    WAIT_OVER,
+    STARTED
+  }
 
-  public void waitIsOver() {
-    waited = true;
+  private State state = State.WAITING;
+
+  public void endWait() {
+    if (state == State.WAITING) {
+      state = State.WAIT_OVER;
+    }
   }
 
   /** Whether this term has made plans. */
   public boolean hasStarted() {
-    return started;
+    return state == State.STARTED;
   }
 
   /** Whether a plan may be made; {@code complete} is true once all expected speakers reported. */
-  public boolean mayPlace(int speakers, boolean complete) {
+  public boolean tryStart(int speakers, boolean complete) {
     if (speakers == 0) {
       return false;
     }
-    started = started || waited || complete;
-    return started;
+    if (complete || state == State.WAIT_OVER) {
+      state = State.STARTED;
+    }
+    return hasStarted();
   }
 }

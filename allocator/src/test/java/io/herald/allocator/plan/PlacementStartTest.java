@@ -10,25 +10,25 @@ class PlacementStartTest {
 
   @Test
   void everybodyHasReported_beginsAtOnceAndGoesOn() {
-    assertThat(start.mayPlace(3, true)).isTrue();
-    assertThat(start.mayPlace(2, false)).as("who is lost later holds up nothing").isTrue();
+    assertThat(start.tryStart(3, true)).isTrue();
+    assertThat(start.tryStart(2, false)).as("who is lost later holds up nothing").isTrue();
     assertThat(start.hasStarted()).isTrue();
   }
 
   @Test
   void somebodyIsMissing_waits() {
-    assertThat(start.mayPlace(1, false)).isFalse();
+    assertThat(start.tryStart(1, false)).isFalse();
     assertThat(start.hasStarted()).isFalse();
-    start.waitIsOver();
-    assertThat(start.mayPlace(1, false)).isTrue();
+    start.endWait();
+    assertThat(start.tryStart(1, false)).isTrue();
   }
 
   @Test
   void nobodyHasReported_thereIsNothingToPlanWith() {
-    start.waitIsOver();
-    assertThat(start.mayPlace(0, true)).isFalse();
+    start.endWait();
+    assertThat(start.tryStart(0, true)).isFalse();
     assertThat(start.hasStarted()).isFalse();
-    assertThat(start.mayPlace(1, true)).isTrue();
-    assertThat(start.mayPlace(0, true)).as("nor later").isFalse();
+    assertThat(start.tryStart(1, true)).isTrue();
+    assertThat(start.tryStart(0, true)).as("nor later").isFalse();
   }
 }

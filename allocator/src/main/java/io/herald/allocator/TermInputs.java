@@ -1,0 +1,137 @@
+package io.herald.allocator;
+
+import io.herald.actors.net.MacAddress;
+import io.herald.actors.nodes.NodeView;
+import io.herald.actors.plan.SpeakerReport;
+import io.herald.actors.snapshot.ClusterSnapshot;
+import io.herald.allocator.observation.LocalTraffic;
+import io.herald.allocator.observation.ObservedNodes;
+import io.herald.allocator.observation.SpeakerWatch;
+import io.herald.allocator.routing.RoutingTerm;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The latest state of the cluster, the speakers and the routers that one term has seen. */
+final class TermInputs {
+
+  private static final Logger log = LoggerFactory.getLogger(TermInputs.class);
+
+  /** What a change of the nodes' health requires. */
+  enum Urgency {
+    NO_PASS,
+    THROTTLED_PASS,
+    /**
+     * A node has started or stopped failing a check. Clients lose requests until the plan changes.
+     */
+    IMMEDIATE_PASS
+  }
+
+  private final LocalTraffic localTraffic = new LocalTraffic();
+  private final ObservedNodes observedNodes = new ObservedNodes();
+  private Optional<ClusterSnapshot> snapshot = Optional.empty();
+  private Map<String, SpeakerReport> speakers = Map.of();
+  private SpeakerWatch.Live live = SpeakerWatch.Live.NONE;
+  private RoutingTerm.State routing = RoutingTerm.State.NONE;
+  private NodeView view;
+
+  TermInputs(NodeView view) {
+    this.view = view;
+  }
+
+  /** Returns the kube-proxies that have to be asked about new pods. */
+  Collection<LocalTraffic.ProxyCheck> updateSnapshot(ClusterSnapshot next) {
+    snapshot = Optional.of(next);
+    return localTraffic.update(next, speakers, System.nanoTime());
+  }
+
+  /** Returns whether the check is over. */
+  boolean recordProxyAnswer(LocalTraffic.ProxyCheck check, boolean serves) {
+    return localTraffic.answered(check, serves, System.nanoTime());
+  }
+
+  void updateSpeakers(SpeakerWatch.Live next) {
+    if (!next.missingSpeakers().keySet().equals(missingSpeakers())) {
+      log.atInfo()
+          .addKeyValue("nodes", next.missingSpeakers().keySet())
+          .log("unreachable speakers keep their addresses until a standby takes over");
+    }
+    speakers = Map.copyOf(next.reports());
+    live = next;
+  }
+
+  Urgency updateNodes(NodeView next) {
+    NodeView before = view;
+    view = next;
+    if (!next.failures().equals(before.failures())) {
+      return Urgency.IMMEDIATE_PASS;
+    }
+    boolean unchanged =
+        live.missingOnLiveNodes(next).equals(live.missingOnLiveNodes(before))
+            && next.down().equals(before.down());
+    return unchanged ? Urgency.NO_PASS : Urgency.THROTTLED_PASS;
+  }
+
+  /** Returns whether the nodes that have a router have changed. */
+  boolean updateRouting(RoutingTerm.State next) {
+    boolean changed = !next.routers().equals(routing.routers());
+    routing = next;
+    return changed;
+  }
+
+  /** Corrects the API server's picture with what the speakers and kube-proxies have shown. */
+  ClusterSnapshot addObservations(ClusterSnapshot read) {
+    return observedNodes.addTo(
+        localTraffic.withoutUnverified(read), live.links(), view.failures(), speakers.values());
+  }
+
+  /** Empty until the term's watch has read the cluster. */
+  Optional<ClusterSnapshot> snapshot() {
+    return snapshot;
+  }
+
+  boolean isConfigured() {
+    return snapshot.flatMap(ClusterSnapshot::configuration).isPresent();
+  }
+
+  NodeView view() {
+    return view;
+  }
+
+  RoutingTerm.State routing() {
+    return routing;
+  }
+
+  Map<String, SpeakerReport> speakers() {
+    return speakers;
+  }
+
+  Map<String, SpeakerReport> speakersIncludingMissing() {
+    Map<String, SpeakerReport> all = new HashMap<>(live.missingSpeakers());
+    all.putAll(speakers);
+    return all;
+  }
+
+  Set<String> missingSpeakers() {
+    return live.missingSpeakers().keySet();
+  }
+
+  List<SpeakerReport> missingOnLiveNodes() {
+    return live.missingOnLiveNodes(view);
+  }
+
+  boolean haveAllReported() {
+    return live.allReported();
+  }
+
+  boolean isSpeaker(MacAddress mac) {
+    return speakers.values().stream()
+        .flatMap(report -> report.links().stream())
+        .anyMatch(link -> link.macs().anyMatch(mac::equals));
+  }
+}

@@ -1,0 +1,253 @@
+package io.herald.allocator;
+
+import akka.cluster.Member;
+import akka.cluster.MemberStatus;
+import akka.cluster.typed.Cluster;
+import io.herald.actors.api.KubernetesApi;
+import io.herald.actors.api.StatusResult;
+import io.herald.actors.api.StatusUpdate;
+import io.herald.actors.net.IpAddress;
+import io.herald.actors.plan.Claim;
+import io.herald.actors.plan.Plan;
+import io.herald.actors.plan.PlanVersion;
+import io.herald.actors.plan.SpeakerReport;
+import io.herald.actors.protocol.AllocatorCommand.Conflict;
+import io.herald.actors.replication.Members;
+import io.herald.actors.snapshot.ClusterSnapshot;
+import io.herald.actors.snapshot.ServiceCondition;
+import io.herald.actors.snapshot.ServiceKey;
+import io.herald.allocator.allocation.MultiAddressGate;
+import io.herald.allocator.allocation.Occupant;
+import io.herald.allocator.allocation.PoolUsage;
+import io.herald.allocator.observation.Quarantine;
+import io.herald.allocator.plan.PlacementStart;
+import io.herald.allocator.plan.Planner;
+import io.herald.allocator.report.ReportedClaims;
+import io.herald.allocator.routing.RoutingTerm;
+import io.herald.allocator.spread.SpreadInput;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Carries the plan through one term: it adopts the previous plan, and feeds {@link Decisions} with
+ * the inputs, claims and conflicts that lead to the next.
+ */
+final class TermPlanning {
+
+  private static final Logger log = LoggerFactory.getLogger(TermPlanning.class);
+
+  /** Where the results of a pass go. */
+  record Outputs(
+      Consumer<StatusUpdate> statuses,
+      Consumer<Plan> plans,
+      Consumer<RoutingTerm.Decided> routes,
+      Consumer<SpreadInput> spreading) {}
+
+  private final long term;
+  private final AllocatorSettings settings;
+  private final KubernetesApi api;
+  private final TermInputs inputs;
+  private final Outputs outputs;
+  private final PassSchedule schedule;
+  private final Quarantine quarantine;
+  private final ReportedClaims claims;
+  private final Decisions decisions;
+  private final PlacementStart start = new PlacementStart();
+  private Optional<Planner> planner = Optional.empty();
+  private Decisions.Outcome outcome = Decisions.Outcome.NOTHING;
+
+  TermPlanning(
+      long term,
+      AllocatorSettings settings,
+      KubernetesApi api,
+      Cluster cluster,
+      TermInputs inputs,
+      Outputs outputs,
+      PassSchedule schedule) {
+    this.term = term;
+    this.settings = settings;
+    this.api = api;
+    this.inputs = inputs;
+    this.outputs = outputs;
+    this.schedule = schedule;
+    quarantine = new Quarantine(System::nanoTime, settings.quarantine());
+    claims = new ReportedClaims(api::publish);
+    decisions =
+        new Decisions(
+            settings,
+            outputs.statuses(),
+            api::publish,
+            outputs.routes(),
+            () -> multiAddressGate(cluster),
+            claims);
+  }
+
+  /** Called at the start, and when a speaker from another cluster has brought a newer plan. */
+  void adopt(Plan plan) {
+    if (planner.isPresent() && !plan.version().isAfter(planner.get().plan().version())) {
+      return;
+    }
+    if (plan.version().term() >= term && plan.version().term() < PlanVersion.LAST_TERM) {
+      // Otherwise two allocators could publish the same version, and the old plan might win.
+      log.atWarn()
+          .addKeyValue("version", plan.version())
+          .addKeyValue("term", term)
+          .log("the plan is not of an earlier term: reacquiring the Lease with a higher term");
+      api.lease().restartAbove(plan.version().term());
+      return;
+    }
+    log.atInfo()
+        .addKeyValue("version", plan.version())
+        .addKeyValue("addresses", plan.assignments().size())
+        .log("took over the plan");
+
+    planner =
+        Optional.of(
+            new Planner(
+                term,
+                plan,
+                settings.placement(),
+                inputs::missingSpeakers,
+                inputs::missingOnLiveNodes,
+                outputs.plans(),
+                api::publish));
+    schedule.request();
+  }
+
+  void recordClaims(List<Claim> announced) {
+    if (!hasReadClusterAndPlan()) {
+      return;
+    }
+    for (Claim claim : announced) {
+      claims.onAnnounced(claim, planner.orElseThrow().plan(), inputs.snapshot().orElseThrow());
+    }
+    if (announced.stream().anyMatch(Claim::provisional)) {
+      schedule.requestAfterTakeover();
+    }
+  }
+
+  void forgetClaimsOfDepartedSpeakers() {
+    claims.retainNodes(inputs.speakers().keySet());
+  }
+
+  void recordConflict(Conflict conflict) {
+    // A speaker that has just joined may lack another's report, and mistake it for a foreign host.
+    if (!conflict.announced() && inputs.isSpeaker(conflict.mac())) {
+      return;
+    }
+    if (hasReadClusterAndPlan()) {
+      claims.onConflict(conflict, planner.orElseThrow().plan(), inputs.snapshot().orElseThrow());
+    }
+    if (!conflict.announced()) {
+      quarantine.add(conflict.address(), new Occupant(conflict.mac(), Optional.empty()));
+      schedule.request();
+    }
+  }
+
+  void recordWrite(StatusUpdate update, StatusResult result) {
+    if (decisions.onWriteResult(update, result, System.nanoTime())) {
+      schedule.request();
+    }
+  }
+
+  void recordSpreadConditions(Map<ServiceKey, ServiceCondition> conditions) {
+    if (decisions.recordSpreadConditions(conditions)) {
+      schedule.request();
+    }
+  }
+
+  void stopWaitingForSpeakers() {
+    start.endWait();
+  }
+
+  void clearOutcome() {
+    outcome = Decisions.Outcome.NOTHING;
+  }
+
+  /** Allocates and places addresses. Call it only with the Lease, and if {@link #canDecide}. */
+  void decide(ClusterSnapshot now) {
+    Planner plans = planner.orElseThrow();
+    Collection<SpeakerReport> speakers = inputs.speakers().values();
+    quarantine.update(now, speakers);
+    outcome =
+        decisions.decide(
+            now,
+            plans,
+            speakers,
+            tryStartPlacing(now, plans),
+            inputs.routing().routers(),
+            quarantine.addresses(),
+            System.nanoTime());
+    if (start.hasStarted()) {
+      outputs
+          .spreading()
+          .accept(
+              new SpreadInput(
+                  now,
+                  inputs.speakersIncludingMissing(),
+                  inputs.view().down(),
+                  plans.observedPlan(),
+                  outcome.routed()));
+    }
+  }
+
+  /** Returns whether a plan may be made. If not yet, starts the timer that ends the wait. */
+  private boolean tryStartPlacing(ClusterSnapshot now, Planner plans) {
+    int speakers = inputs.speakers().size();
+    boolean complete =
+        inputs.haveAllReported() && (!plans.isFirst() || speakers >= now.nodes().size());
+    boolean places = start.tryStart(speakers, complete);
+    if (!places && speakers > 0) {
+      schedule.awaitFurtherSpeakers();
+    }
+    return places;
+  }
+
+  boolean canDecide() {
+    return hasReadClusterAndPlan() && inputs.isConfigured();
+  }
+
+  private boolean hasReadClusterAndPlan() {
+    return inputs.snapshot().isPresent() && planner.isPresent();
+  }
+
+  /** Empty until the plan of earlier terms has been read. */
+  Optional<Planner> planner() {
+    return planner;
+  }
+
+  /**
+   * Empty until this term has made a plan, since the previous one may name speakers that are gone.
+   */
+  Optional<Plan> ownPlan() {
+    return start.hasStarted() ? planner.map(Planner::observedPlan) : Optional.empty();
+  }
+
+  Decisions.Outcome outcome() {
+    return outcome;
+  }
+
+  Map<IpAddress, Occupant> quarantined() {
+    return quarantine.addresses();
+  }
+
+  List<PoolUsage> pools(ClusterSnapshot now) {
+    return decisions.pools(now.configuration(), quarantined().keySet());
+  }
+
+  /** Determines whether the members' releases support Services with several addresses. */
+  private static MultiAddressGate multiAddressGate(Cluster cluster) {
+    List<Member> members =
+        Members.byAge(cluster.state()).stream()
+            .filter(member -> member.status().equals(MemberStatus.up()))
+            .toList();
+    return MultiAddressGate.with(
+        members.size(),
+        members.stream().filter(member -> member.hasRole(MultiAddressGate.ROLE)).count());
+  }
+}

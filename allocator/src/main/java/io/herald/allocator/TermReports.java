@@ -1,0 +1,135 @@
+package io.herald.allocator;
+
+import io.herald.actors.api.ConfigurationReport;
+import io.herald.actors.api.KubernetesApi;
+import io.herald.actors.config.ConfigurationProblem;
+import io.herald.actors.plan.Plan;
+import io.herald.actors.snapshot.ClusterSnapshot;
+import io.herald.allocator.allocation.Allocation;
+import io.herald.allocator.plan.Planner;
+import io.herald.allocator.report.NodeReports;
+import io.herald.allocator.report.ProblemReports;
+import io.herald.allocator.report.StatusReports;
+import io.herald.allocator.report.Unconfigured;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Tells operators about one term, through events, status resources and {@link AllocatorStatus}. */
+final class TermReports {
+
+  private static final Logger log = LoggerFactory.getLogger(TermReports.class);
+
+  private final long term;
+  private final AllocatorSettings settings;
+  private final KubernetesApi api;
+  private final TermInputs inputs;
+  private final TermPlanning planning;
+  private final Consumer<AllocatorStatus> listener;
+  private final StatusReports resources;
+  private final NodeReports nodes;
+  private final ProblemReports problems;
+  private final Unconfigured unconfigured;
+  private boolean apiReachable;
+  private double planMessageShare;
+  private AllocatorStatus status;
+
+  TermReports(
+      long term,
+      AllocatorSettings settings,
+      KubernetesApi api,
+      TermInputs inputs,
+      TermPlanning planning,
+      Consumer<AllocatorStatus> listener) {
+    this.term = term;
+    this.settings = settings;
+    this.api = api;
+    this.inputs = inputs;
+    this.planning = planning;
+    this.listener = listener;
+    resources = new StatusReports(api::report, System.nanoTime());
+    nodes = new NodeReports(api::publish);
+    problems = new ProblemReports(api::publish, settings.node());
+    unconfigured = new Unconfigured(api::publish, settings.node());
+    status = AllocatorStatus.waiting(term);
+  }
+
+  void recordPlanMessageShare(double share) {
+    planMessageShare = share;
+  }
+
+  void reportApiServer(boolean reachable) {
+    if (reachable != apiReachable) {
+      apiReachable = reachable;
+      log.info(
+          reachable
+              ? "API server answers"
+              : "API server does not answer: continuing with the last known state");
+      publishStatus();
+    }
+  }
+
+  void reportProblems() {
+    inputs.snapshot().ifPresent(now -> problems.report(allProblems(now), inputs.isConfigured()));
+  }
+
+  void reportSpeakers() {
+    nodes.report(inputs.speakers().values());
+  }
+
+  void reportKubeProxies(ClusterSnapshot observed) {
+    nodes.reportKubeProxies(observed.nodes().values());
+  }
+
+  /** Reports each node's failed checks and the state of its configuration. */
+  void reportNodes(ClusterSnapshot now) {
+    Set<String> speakers = inputs.speakers().keySet();
+    nodes.reportChecks(inputs.view(), now.nodes().keySet(), speakers);
+    api.reportConfiguration(
+        new ConfigurationReport(speakers, now.nodes().keySet(), allProblems(now)));
+  }
+
+  void reportUnconfigured(ClusterSnapshot now) {
+    unconfigured.update(now, service -> Allocation.isOurs(service, settings.loadBalancerClass()));
+  }
+
+  /** Updates the status resources, or runs {@code ifDelayed} if the rate limit prevents it. */
+  void reportPlan(Runnable ifDelayed) {
+    Optional<Plan> plan = planning.ownPlan();
+    if (plan.isPresent()
+        && resources.update(plan.get(), inputs.routing(), status.pools(), System.nanoTime())) {
+      ifDelayed.run();
+    }
+  }
+
+  void publishStatus() {
+    AllocatorStatus next =
+        new AllocatorStatus(
+            true,
+            api.lease().isHeld(),
+            term,
+            apiReachable,
+            inputs.isConfigured(),
+            planning.planner().map(Planner::plan).orElse(Plan.EMPTY),
+            inputs.snapshot().map(ClusterSnapshot::problems).orElse(List.of()),
+            planning.outcome().unassigned(),
+            planning.outcome().unannounced(),
+            inputs.snapshot().map(planning::pools).orElse(List.of()),
+            planning.quarantined(),
+            planning.planner().map(Planner::moves).orElse(Map.of()),
+            planMessageShare);
+    if (!next.equals(status)) {
+      status = next;
+      listener.accept(next);
+    }
+  }
+
+  private List<ConfigurationProblem> allProblems(ClusterSnapshot now) {
+    return Stream.concat(now.problems().stream(), inputs.routing().problems().stream()).toList();
+  }
+}
