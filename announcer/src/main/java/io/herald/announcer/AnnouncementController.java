@@ -10,63 +10,45 @@ import akka.actor.typed.javadsl.TimerScheduler;
 import akka.actor.typed.receptionist.Receptionist;
 import akka.cluster.typed.Cluster;
 import io.herald.actors.net.IpAddress;
-import io.herald.actors.net.IpFamily;
 import io.herald.actors.net.Link;
 import io.herald.actors.net.MacAddress;
-import io.herald.actors.nodes.HelloStatus;
 import io.herald.actors.nodes.NodeFeed;
-import io.herald.actors.nodes.NodeStatus;
-import io.herald.actors.nodes.NodeView;
 import io.herald.actors.plan.Claim;
 import io.herald.actors.plan.Lane;
 import io.herald.actors.plan.Plan;
 import io.herald.actors.plan.SpeakerReport;
 import io.herald.actors.protocol.AllocatorCommand;
 import io.herald.actors.protocol.AnnouncerCommand.HandOverRequest;
-import io.herald.actors.snapshot.NodeFailure;
-import io.herald.announcer.lane.LaneEntityId;
-import io.herald.announcer.liveness.Forwarding;
-import io.herald.announcer.liveness.Kubelet;
 import io.herald.announcer.liveness.NodeStates;
-import io.herald.announcer.standin.StandInTargets;
-import io.herald.announcer.takeover.Knowledge;
 import io.herald.announcer.takeover.OwnLinks;
-import io.herald.announcer.takeover.Takeover;
+import io.herald.announcer.takeover.SituationTracker;
 import io.herald.announcer.takeover.TakeoverWarmUp;
 import io.herald.announcer.wire.AddressWire;
 import io.herald.announcer.wire.ProbeResult;
 import java.time.Duration;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The actor, one per speaker, that makes this node announce the right addresses. It collects facts
- * about the plan and the other nodes, lets {@link Takeover} decide for each affected address, and
- * instructs the address's {@link Announcer}. Pending addresses are reconciled every half second.
+ * The actor, one per speaker, that makes this node announce the right addresses. Its mailbox puts
+ * plans, claims and evidence about other nodes in order. Each updates the {@link SituationTracker},
+ * and {@link Reconciliation} then acts on the affected addresses. Pending addresses are reconciled
+ * every half second.
  */
-public final class Announcers {
+public final class AnnouncementController {
 
-  private static final Logger log = LoggerFactory.getLogger(Announcers.class);
-
-  /** The address of a dummy entity, whose only purpose is to start this speaker's lane (shard). */
-  private static final IpAddress NO_ADDRESS = IpAddress.first(IpFamily.IPV4);
+  private static final Logger log = LoggerFactory.getLogger(AnnouncementController.class);
 
   private static final Duration TICK = Duration.ofMillis(500);
 
   /** By then a returning node has received the claims, and the lower epoch has yielded. */
   private static final Duration REANNOUNCE_AFTER = Duration.ofMillis(200);
-
-  /** How long claims are repeated to speakers that have just joined, in case the first is lost. */
-  private static final Duration NEW_MEMBER_PERIOD = Duration.ofSeconds(5);
 
   /** Messages to this node's announcers actor. */
   public interface Command {}
@@ -79,21 +61,6 @@ public final class Announcers {
 
   /** The reports of all speakers, this one included, by node name. */
   public record ReportsChanged(Map<String, SpeakerReport> reports) implements Command {}
-
-  /** The hello status of another speaker has changed. {@code process} is its incarnation. */
-  public record HelloChanged(String node, HelloStatus status, long process) implements Command {}
-
-  /** The candidates that the cluster's failure detector does not reach. */
-  public record UnreachableChanged(Set<String> nodes) implements Command {}
-
-  /** The results of this speaker's forwarding probes, by node. */
-  public record ForwardingChanged(Map<String, Forwarding> results) implements Command {}
-
-  /** The kernel of a node whose speaker is down has started or stopped answering probes. */
-  public record NodeAnswers(String node, boolean answers) implements Command {}
-
-  /** The nodes whose hello is watched. A failure of other nodes is noticed late or never. */
-  public record WatchChanged(Set<String> nodes) implements Command {}
 
   /** This node's usable interfaces. */
   public record LinksChanged(List<Link> links) implements Command {}
@@ -141,10 +108,6 @@ public final class Announcers {
   /** The set of speakers that the cluster reaches has changed. */
   record SpeakersListed(Receptionist.Listing listing) implements Command {}
 
-  private record KubeletListens(String node, boolean isUp) implements Command {}
-
-  private record KubeletProbed(String node, Kubelet result) implements Command {}
-
   private record Probed(IpAddress address, ProbeResult result) implements Command {}
 
   private enum Event implements Command {
@@ -158,29 +121,21 @@ public final class Announcers {
   }
 
   private final ActorContext<Command> context;
-  private final TimerScheduler<Command> timers;
   private final AnnouncerContext speaker;
   private final OtherSpeakers otherSpeakers;
   private final AtomicReference<OwnLinks> links;
-  private final Runnable onReady;
-  private final KubeletProbes kubelets;
-  private final Knowledge knowledge;
-  private final Reconciliation reconcile;
-  private final Claims claims;
-  private final NodeShutdown nodeShutdown;
+  private final OwnLane lane;
+  private final SituationTracker tracker;
   private final NodeStates nodes;
-  private final NodeFeed feed;
-  private final StandInTargets standInTargets;
+  private final Reconciliation reconciliation;
+  private final Claims claims;
+  private final PeerChanges peers;
+  private final KubeletWatch kubeletWatch;
+  private final StandInDuty standIn;
+  private final NodeShutdown nodeShutdown;
   private final PodShutdown podShutdown;
 
-  /** Whether a rival's announcement has been recorded since the stand-in targets were updated. */
-  private boolean rivalSeen;
-
-  private long membersChangedAt;
-  private Map<String, SpeakerReport> reports = Map.of();
-  private boolean ready;
-
-  private Announcers(
+  private AnnouncementController(
       ActorContext<Command> context,
       TimerScheduler<Command> timers,
       AnnouncerContext speaker,
@@ -189,22 +144,22 @@ public final class Announcers {
       KubeletProbes kubelets,
       Runnable onReady) {
     this.context = context;
-    this.timers = timers;
     this.speaker = speaker;
     this.otherSpeakers = otherSpeakers;
     this.links = links;
-    this.onReady = onReady;
-    this.kubelets = kubelets;
-    knowledge = new Knowledge(speaker.node(), speaker.wire().announced(), System::nanoTime);
-    reconcile = new Reconciliation(speaker, knowledge, this::awaitAnswer, () -> ready);
-    nodeShutdown = new NodeShutdown(knowledge, System::nanoTime);
-    AddressWire wire = speaker.wire();
-    nodes = new NodeStates(speaker.node(), wire.canStandIn(), System::nanoTime);
-    feed = NodeFeed.of(context.getSystem());
-    standInTargets = new StandInTargets(speaker.node(), nodes, System::nanoTime, wire::standIn);
+    lane = new OwnLane(speaker, onReady);
+    tracker = new SituationTracker(speaker.node(), speaker.wire().announced(), System::nanoTime);
+    nodes = new NodeStates(speaker.node(), speaker.wire().canStandIn(), System::nanoTime);
+    reconciliation = new Reconciliation(speaker, tracker, this::awaitAnswer, lane::hasStarted);
+    claims = new Claims(speaker, tracker, reconciliation, otherSpeakers::tell);
+    NodeFeed feed = NodeFeed.of(context.getSystem());
+    Runnable reannounce = () -> timers.startSingleTimer(Event.REANNOUNCE, REANNOUNCE_AFTER);
+    peers = new PeerChanges(speaker, tracker, nodes, feed, reconciliation, claims, reannounce);
+    kubeletWatch = new KubeletWatch(nodes, kubelets, context.getSelf()::tell);
+    standIn = new StandInDuty(speaker, tracker, nodes);
+    nodeShutdown = new NodeShutdown(tracker, System::nanoTime);
     podShutdown = new PodShutdown(speaker.node(), nodes);
     timers.startTimerWithFixedDelay(Event.TICK, Duration.ZERO, TICK);
-    claims = new Claims(speaker, knowledge, reconcile, otherSpeakers::tell);
     otherSpeakers.join(context);
   }
 
@@ -243,18 +198,13 @@ public final class Announcers {
                   self,
                   listener,
                   links::get,
-                  (id, message) ->
-                      otherSpeakers
-                          .at(id.lane())
-                          .filter(other -> !id.lane().equals(lane))
-                          .ifPresentOrElse(
-                              other -> other.tell(message),
-                              () -> AnnouncerSharding.tell(system, id, message)));
+                  (id, message) -> otherSpeakers.send(system, lane, id, message));
           AnnouncerSharding.start(system, speaker);
           TakeoverWarmUp.run();
           return Behaviors.withTimers(
               timers ->
-                  new Announcers(context, timers, speaker, otherSpeakers, links, kubelets, onReady)
+                  new AnnouncementController(
+                          context, timers, speaker, otherSpeakers, links, kubelets, onReady)
                       .receive());
         });
   }
@@ -264,21 +214,7 @@ public final class Announcers {
         .onMessage(Resume.class, this::onResume)
         .onMessage(PlanChanged.class, this::onPlan)
         .onMessage(ReportsChanged.class, this::onReports)
-        .onMessage(WatchChanged.class, event -> evidence(() -> nodes.watch(event.nodes())))
-        .onMessage(
-            HelloChanged.class,
-            event -> evidence(() -> nodes.hello(event.node(), event.status(), event.process())))
-        .onMessage(
-            UnreachableChanged.class, event -> evidence(() -> nodes.unreachable(event.nodes())))
-        .onMessage(
-            NodeAnswers.class,
-            event -> evidence(() -> nodes.neighborProbe(event.node(), event.answers())))
-        .onMessage(
-            ForwardingChanged.class, event -> evidence(() -> nodes.forwarding(event.results())))
-        .onMessage(
-            KubeletProbed.class,
-            event -> evidence(() -> nodes.kubelet(event.node(), event.result())))
-        .onMessage(KubeletListens.class, this::onKubeletListens)
+        .onMessage(NodeEvidence.class, this::onEvidence)
         .onMessage(LinksChanged.class, this::onLinks)
         .onMessage(Probed.class, this::onProbed)
         .onMessage(ClaimChanged.class, this::onClaimChanged)
@@ -296,149 +232,66 @@ public final class Announcers {
         .build();
   }
 
-  // ---- facts
-
   private Behavior<Command> onResume(Resume earlier) {
-    knowledge.resume(earlier.plan());
+    tracker.resume(earlier.plan());
     return Behaviors.same();
   }
 
   private Behavior<Command> onPlan(PlanChanged changed) {
-    knowledge
-        .plan(changed.plan())
+    tracker
+        .applyPlan(changed.plan())
         .ifPresent(
             addresses -> {
-              speaker.wire().updatePools(knowledge.plan().pools());
-              speaker.wire().standBy(knowledge.candidacies());
-              addresses.forEach(reconcile::of);
-              standIn();
+              speaker.wire().updatePools(tracker.plan().pools());
+              speaker.wire().standBy(tracker.candidacies());
+              addresses.forEach(reconciliation::reconcile);
+              standIn.update();
             });
     return Behaviors.same();
   }
 
   private Behavior<Command> onReports(ReportsChanged changed) {
-    reports = changed.reports();
-    Set<MacAddress> macs =
-        changed.reports().values().stream()
-            .flatMap(report -> report.links().stream())
-            .flatMap(Link::macs)
-            .collect(Collectors.toUnmodifiableSet());
-    speaker.wire().updateSpeakers(macs);
-    Set<IpAddress> affected = new HashSet<>();
-    if (!knowledge.hasReports()) {
-      affected.addAll(knowledge.candidacies());
-    }
-    knowledge
-        .reports(changed.reports())
-        .forEach(node -> affected.addAll(knowledge.sharedWith(node)));
-    nodes.reports(reports);
-    updateNodes();
-    affected.forEach(reconcile::of);
-    standIn();
+    peers.applyReports(changed.reports());
+    standIn.update(changed.reports());
     return Behaviors.same();
   }
 
-  private Behavior<Command> evidence(Runnable update) {
-    update.run();
-    updateNodes();
-    standIn();
+  private Behavior<Command> onEvidence(NodeEvidence evidence) {
+    evidence.addTo(nodes);
+    peers.refreshView();
+    standIn.update();
     return Behaviors.same();
-  }
-
-  private void probeKubelets() {
-    for (SpeakerReport report : nodes.awaitingConfirmation()) {
-      context.pipeToSelf(
-          kubelets.listens(report),
-          (listens, failure) -> new KubeletListens(report.node(), failure == null && listens));
-    }
-    for (SpeakerReport report : nodes.kubeletsToProbe()) {
-      // A probe that could not be sent proves nothing against the node.
-      context.pipeToSelf(
-          kubelets.probe(report),
-          (result, failure) ->
-              new KubeletProbed(report.node(), failure == null ? result : Kubelet.ANSWERS));
-    }
-  }
-
-  private Behavior<Command> onKubeletListens(KubeletListens event) {
-    return event.isUp() ? evidence(() -> nodes.confirmed(event.node())) : Behaviors.same();
-  }
-
-  /**
-   * Updates what this node answers for without a claim: the addresses of nodes whose speakers are
-   * down, and new clients of nodes that retire.
-   */
-  private void standIn() {
-    rivalSeen = false;
-    if (speaker.wire().canStandIn()) {
-      standInTargets.update(knowledge.plan(), reports, knowledge::isWithItsOwner);
-    }
-    speaker.wire().answerNewClients(knowledge.newClientAddresses());
-  }
-
-  /** Decides again for the nodes that have changed, and publishes the new view. */
-  private void updateNodes() {
-    NodeView before = knowledge.nodes();
-    NodeView now = nodes.view();
-    if (!now.equals(before)) {
-      feed.publish(now);
-      knowledge.nodes(now).forEach(node -> nodeChanged(node, before.status(node), now));
-    }
-  }
-
-  private void nodeChanged(String node, NodeStatus before, NodeView now) {
-    NodeStatus status = now.status(node);
-    log.atInfo()
-        .addKeyValue("node", node)
-        .addKeyValue("status", status)
-        .addKeyValue("before", before)
-        .addKeyValue(
-            "failure",
-            Optional.ofNullable(now.failures().get(node)).map(NodeFailure::describe).orElse("none"))
-        .log("peer changed");
-    if (status == NodeStatus.NODE_DOWN) {
-      speaker.listener().lost(node);
-    }
-    knowledge.sharedWith(node).forEach(reconcile::of);
-    if (status.isHeard()) {
-      // It may answer for the same addresses: the node with the lower epoch yields at once.
-      claims.tellAll(node);
-      if (before == NodeStatus.NODE_DOWN) {
-        timers.startSingleTimer(Event.REANNOUNCE, REANNOUNCE_AFTER);
-      }
-    }
   }
 
   private Behavior<Command> onReannounce() {
-    knowledge.claims().forEach(claim -> speaker.wire().reannounce(claim.address()));
+    tracker.own().claims().forEach(claim -> speaker.wire().reannounce(claim.address()));
     return Behaviors.same();
   }
 
   private Behavior<Command> onLinks(LinksChanged changed) {
     updateLinks(links.get().with(changed.links()));
-    knowledge.candidacies().forEach(reconcile::of);
+    tracker.candidacies().forEach(reconciliation::reconcile);
     return Behaviors.same();
   }
 
   private void updateLinks(OwnLinks now) {
     links.set(now);
-    knowledge.links(now);
+    tracker.updateLinks(now);
   }
 
   private Behavior<Command> onClaimChanged(ClaimChanged changed) {
     IpAddress address = changed.claim().address();
-    knowledge.claimed(changed.claim());
-    if (claims.changed(address)) {
+    tracker.recordOwnClaim(changed.claim());
+    if (claims.recordChange(address)) {
       context.getSelf().tell(Event.TELL_CHANGED);
     }
-    reconcile.of(address);
-    nodeShutdown.check();
+    reconciliation.reconcile(address);
+    nodeShutdown.advance();
     return Behaviors.same();
   }
 
   private Behavior<Command> onTellChanged() {
-    // This scans the whole plan, so it runs once per batch and not for each of thousands of claims.
-    standIn();
+    standIn.update();
     claims.tellChanged();
     return Behaviors.same();
   }
@@ -447,22 +300,18 @@ public final class Announcers {
     log.atWarn()
         .addKeyValue("addresses", silenced.addresses().size())
         .log("not answering until the LAN has been probed");
-    silenced.addresses().forEach(reconcile::of);
+    silenced.addresses().forEach(reconciliation::reconcile);
     return Behaviors.same();
   }
 
   private Behavior<Command> onClaimsHeard(ClaimsHeard heard) {
-    boolean repeated = heard.claims().stream().allMatch(knowledge::isRepeated);
+    boolean repeated = heard.claims().stream().allMatch(tracker::isRepeated);
     heard.claims().forEach(claim -> claims.onClaim(claim, heard.viaHello()));
-    heard.claims().stream()
-        .map(Claim::node)
-        .filter(node -> !node.equals(speaker.node()))
-        .distinct()
-        .forEach(nodes::confirmed);
+    peers.confirmClaimants(heard.claims());
     // Around a partition, every speaker repeats its claims to all others twice a second.
-    if (!repeated || rivalSeen) {
-      updateNodes();
-      standIn();
+    if (!repeated || standIn.isOutdated()) {
+      peers.refreshView();
+      standIn.update();
     }
     return Behaviors.same();
   }
@@ -470,40 +319,29 @@ public final class Announcers {
   private Behavior<Command> onRivalSeen(RivalSeen seen) {
     // The stand-in targets are updated on the next tick, as thousands of these can arrive at once.
     claims.onRivalSeen(seen.address(), seen.mac());
-    rivalSeen = true;
+    standIn.markOutdated();
     return Behaviors.same();
   }
 
   private Behavior<Command> onHandOverRequested(HandOverRequested received) {
-    HandOverRequest hand = received.hand();
-    IpAddress address = hand.assignment().address();
-    String sender = OtherSpeakers.hostPort(hand.replyTo()).orElse("");
-    if (knowledge.isOutdatedHandOver(address, sender)) {
-      log.atInfo()
-          .addKeyValue("address", address)
-          .addKeyValue("sender", sender)
-          .log("ignoring an outdated hand-over: another node announces the address");
-    } else {
-      speaker.send().accept(new LaneEntityId(speaker.lane(), address), hand);
-    }
+    reconciliation.acceptHandOver(received.hand());
     return Behaviors.same();
   }
 
   private Behavior<Command> onSpeakersListed(SpeakersListed changed) {
     otherSpeakers.update(changed.listing());
-    knowledge.connected(otherSpeakers.hostPorts());
-    membersChangedAt = System.nanoTime();
-    claims.tellNewcomers(standInTargets.claims(knowledge.plan()));
+    tracker.peers().updateConnected(otherSpeakers.hostPorts());
+    claims.recordMembersChanged();
+    claims.tellNewcomers(standIn::absentClaims);
     return Behaviors.same();
   }
 
   private Behavior<Command> onLaneStarted() {
-    if (!ready) {
-      ready = true;
-      onReady.run();
-      knowledge.candidacies().forEach(reconcile::of);
+    if (!lane.hasStarted()) {
+      lane.markStarted();
+      tracker.candidacies().forEach(reconciliation::reconcile);
       // The allocator may have forgotten what an earlier actor system left on the wire.
-      knowledge.claims().forEach(claim -> context.getSelf().tell(new ClaimChanged(claim)));
+      tracker.own().claims().forEach(claim -> context.getSelf().tell(new ClaimChanged(claim)));
     }
     return Behaviors.same();
   }
@@ -518,39 +356,25 @@ public final class Announcers {
   }
 
   private Behavior<Command> onProbed(Probed probed) {
-    reconcile.answered(probed.address(), probed.result());
+    reconciliation.applyProbeResult(probed.address(), probed.result());
     return Behaviors.same();
   }
-
-  // ---- periodic work
 
   private Behavior<Command> onTick() {
-    if (!ready) {
+    if (!lane.hasStarted()) {
       ActorRef<Command> self = context.getSelf();
-      speaker
-          .send()
-          .accept(
-              new LaneEntityId(speaker.lane(), NO_ADDRESS),
-              new Announcer.StandBy(
-                  announcer -> {
-                    announcer.tell(Announcer.Stop.INSTANCE);
-                    self.tell(Event.LANE_STARTED);
-                  }));
+      lane.requestStart(() -> self.tell(Event.LANE_STARTED));
     }
-    updateNodes();
-    probeKubelets();
-    standIn();
-    reconcile.retryPending();
+    peers.refreshView();
+    kubeletWatch.sendDueProbes();
+    standIn.update();
+    reconciliation.retryPending();
     claims.repeat();
-    if (System.nanoTime() - membersChangedAt < NEW_MEMBER_PERIOD.toNanos()) {
-      claims.tellNewcomers(standInTargets.claims(knowledge.plan()));
-    }
-    podShutdown.check();
-    nodeShutdown.check();
+    claims.tellNewcomers(standIn::absentClaims);
+    podShutdown.advance();
+    nodeShutdown.advance();
     return Behaviors.same();
   }
-
-  // ---- shutdown
 
   private Behavior<Command> onStepAside(StepAside command) {
     podShutdown.begin(command);
@@ -558,11 +382,11 @@ public final class Announcers {
   }
 
   private Behavior<Command> onDrain(Drain drain) {
-    log.atInfo().addKeyValue("addresses", knowledge.claims().size()).log("draining");
+    log.atInfo().addKeyValue("addresses", tracker.own().claims().size()).log("draining");
     updateLinks(links.get().asLeaving());
     nodeShutdown.begin(() -> drain.replyTo().tell(Done.getInstance()));
-    knowledge.claims().forEach(claim -> reconcile.of(claim.address()));
-    nodeShutdown.check();
+    tracker.own().claims().forEach(claim -> reconciliation.reconcile(claim.address()));
+    nodeShutdown.advance();
     return Behaviors.same();
   }
 }

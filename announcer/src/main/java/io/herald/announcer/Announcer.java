@@ -163,7 +163,7 @@ public final class Announcer {
         .addKeyValue("services", assignment.services())
         .addKeyValue("reason", reason)
         .log("announcing");
-    speaker.announcers().tell(new Announcers.ClaimChanged(claim));
+    speaker.announcers().tell(new AnnouncementController.ClaimChanged(claim));
     return claim;
   }
 

@@ -36,7 +36,7 @@ record AnnouncerContext(
     AddressWire wire,
     ClaimCourier courier,
     ActorRef<AllocatorCommand> allocator,
-    ActorRef<Announcers.Command> announcers,
+    ActorRef<AnnouncementController.Command> announcers,
     AnnouncerListener listener,
     Supplier<OwnLinks> links,
     BiConsumer<LaneEntityId, AnnouncerCommand> send) {
@@ -55,7 +55,7 @@ record AnnouncerContext(
         .addKeyValue("address", own.address())
         .addKeyValue("reason", reason)
         .log("not announcing");
-    announcers.tell(new Announcers.ClaimChanged(own));
+    announcers.tell(new AnnouncementController.ClaimChanged(own));
     listener.stopped(own.address());
   }
 

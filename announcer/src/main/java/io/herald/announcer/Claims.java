@@ -5,34 +5,41 @@ import io.herald.actors.net.MacAddress;
 import io.herald.actors.plan.Claim;
 import io.herald.actors.protocol.AllocatorCommand.Announced;
 import io.herald.announcer.takeover.ClaimOrder;
-import io.herald.announcer.takeover.Knowledge;
+import io.herald.announcer.takeover.SituationTracker;
+import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * Sends this node's claims (see {@link Claim}) to the other speakers and the allocator, and
  * compares their claims with its own. Speakers that the cluster does not reach get them through the
- * heartbeat sockets. This class is part of {@link Announcers} and runs on its thread.
+ * heartbeat sockets. This class is part of {@link AnnouncementController} and runs on its thread.
  */
 final class Claims {
 
+  /** How long claims are repeated to speakers that have just joined, in case the first is lost. */
+  private static final Duration NEW_MEMBER_PERIOD = Duration.ofSeconds(5);
+
   private final AnnouncerContext speaker;
-  private final Knowledge knowledge;
-  private final Reconciliation reconcile;
+  private final SituationTracker tracker;
+  private final Reconciliation reconciliation;
   private final Consumer<List<Claim>> cluster;
   private final Set<IpAddress> changedAddresses = new HashSet<>();
+  private OptionalLong membersChangedAt = OptionalLong.empty();
 
   Claims(
       AnnouncerContext speaker,
-      Knowledge knowledge,
-      Reconciliation reconcile,
+      SituationTracker tracker,
+      Reconciliation reconciliation,
       Consumer<List<Claim>> cluster) {
     this.speaker = speaker;
-    this.knowledge = knowledge;
-    this.reconcile = reconcile;
+    this.tracker = tracker;
+    this.reconciliation = reconciliation;
     this.cluster = cluster;
   }
 
@@ -42,20 +49,20 @@ final class Claims {
    * @return whether this starts a new batch, so that the caller has to schedule {@link
    *     #tellChanged}
    */
-  boolean changed(IpAddress address) {
+  boolean recordChange(IpAddress address) {
     return changedAddresses.add(address) && changedAddresses.size() == 1;
   }
 
   /** Holds back doubtful claims, since the plan would follow them even if the owner is alive. */
   private void tellAllocator(List<Claim> claims) {
-    OtherSpeakers.messages(claims.stream().filter(knowledge::isCertain).toList())
+    OtherSpeakers.messages(claims.stream().filter(tracker.own()::isCertain).toList())
         .forEach(message -> speaker.allocator().tell(new Announced(message)));
   }
 
   /** Sends the changed claims. Other speakers learn the confirmed ones from the plan. */
   void tellChanged() {
     List<Claim> started =
-        changedAddresses.stream().flatMap(one -> knowledge.claim(one).stream()).toList();
+        changedAddresses.stream().flatMap(one -> tracker.own().claim(one).stream()).toList();
     List<Claim> provisional = started.stream().filter(Claim::provisional).toList();
     tellCluster(provisional);
     tellDisconnected(provisional);
@@ -73,11 +80,12 @@ final class Claims {
     if (claim.node().equals(speaker.node())) {
       return;
     }
-    knowledge.recordClaim(claim);
-    if (knowledge.announcedAddress(address).isPresent()) {
-      reconcile.of(address);
+    tracker.recordClaim(claim);
+    if (tracker.own().announcedAddress(address).isPresent()) {
+      reconciliation.reconcile(address);
     }
-    knowledge
+    tracker
+        .own()
         .claim(address)
         .filter(mine -> ClaimOrder.outranks(mine, claim))
         .ifPresent(mine -> reassert(mine, claim.node(), viaHello));
@@ -90,38 +98,45 @@ final class Claims {
 
   private void answer(String node, Claim claim, boolean viaHello) {
     tellCluster(List.of(claim));
-    if (viaHello || knowledge.disconnected().contains(node)) {
+    if (viaHello || tracker.peers().disconnected().contains(node)) {
       speaker.courier().tell(node, List.of(claim));
     }
   }
 
   /** Sends all claims to a node that is back, since it may answer for the same addresses. */
   void tellAll(String node) {
-    speaker.courier().tell(node, knowledge.claims());
+    speaker.courier().tell(node, tracker.own().claims());
   }
 
   /** Handles a speaker that was seen announcing one of this node's addresses. */
   void onRivalSeen(IpAddress address, MacAddress mac) {
-    knowledge.nodeOf(mac).ifPresent(node -> onRivalSeen(address, node));
+    tracker.peers().nodeOf(mac).ifPresent(node -> onRivalSeen(address, node));
   }
 
   private void onRivalSeen(IpAddress address, String node) {
-    Optional<Claim> unheard = knowledge.recordRival(address, node);
+    Optional<Claim> unheard = tracker.recordRival(address, node);
     if (unheard.isPresent()) {
       onClaim(unheard.get(), true);
     } else {
-      speaker.courier().tell(node, knowledge.claim(address).stream().toList());
+      speaker.courier().tell(node, tracker.own().claim(address).stream().toList());
     }
   }
 
+  void recordMembersChanged() {
+    membersChangedAt = OptionalLong.of(System.nanoTime());
+  }
+
   /**
-   * Sends the claims to speakers that have just joined the cluster.
+   * Sends the claims if speakers may just have joined the cluster.
    *
    * @param downClaims the claims of speakers that are down
    */
-  void tellNewcomers(List<Claim> downClaims) {
-    tellCluster(knowledge.provisional());
-    tellCluster(downClaims);
+  void tellNewcomers(Supplier<List<Claim>> downClaims) {
+    if (membersChangedAt.isPresent()
+        && System.nanoTime() - membersChangedAt.getAsLong() < NEW_MEMBER_PERIOD.toNanos()) {
+      tellCluster(tracker.own().provisional());
+      tellCluster(downClaims.get());
+    }
   }
 
   /**
@@ -129,9 +144,9 @@ final class Claims {
    * speaker that returns after a partition has not received it yet.
    */
   void repeat() {
-    List<Claim> provisional = knowledge.provisional();
+    List<Claim> provisional = tracker.own().provisional();
     tellCluster(provisional);
-    tellDisconnected(knowledge.claims());
+    tellDisconnected(tracker.own().claims());
     tellAllocator(provisional);
   }
 
@@ -143,7 +158,7 @@ final class Claims {
 
   private void tellDisconnected(List<Claim> claims) {
     if (!claims.isEmpty()) {
-      knowledge.disconnected().forEach(node -> speaker.courier().tell(node, claims));
+      tracker.peers().disconnected().forEach(node -> speaker.courier().tell(node, claims));
     }
   }
 }

@@ -59,7 +59,7 @@ public final class NodeChecks {
   private final ActorContext<Command> context;
   private final TimerScheduler<Command> timers;
   private final Supplier<CompletionStage<Boolean>> kubeProxyHealth;
-  private final ActorRef<Announcers.Command> announcers;
+  private final ActorRef<AnnouncementController.Command> announcers;
   private final Consumer<Outcome> report;
   private final ForwardingCheck check;
 
@@ -77,7 +77,7 @@ public final class NodeChecks {
       String node,
       ProbeWire wire,
       Supplier<CompletionStage<Boolean>> kubeProxyHealth,
-      ActorRef<Announcers.Command> announcers,
+      ActorRef<AnnouncementController.Command> announcers,
       Consumer<Outcome> report) {
     this.context = context;
     this.timers = timers;
@@ -109,7 +109,7 @@ public final class NodeChecks {
       String node,
       ProbeWire wire,
       Supplier<CompletionStage<Boolean>> kubeProxyHealth,
-      ActorRef<Announcers.Command> announcers,
+      ActorRef<AnnouncementController.Command> announcers,
       Consumer<Outcome> report) {
     return Behaviors.setup(
         context ->
@@ -158,7 +158,7 @@ public final class NodeChecks {
     Map<String, Forwarding> next = check.results(now);
     if (!next.equals(results)) {
       results = next;
-      announcers.tell(new Announcers.ForwardingChanged(next));
+      announcers.tell(new NodeEvidence.ForwardingChanged(next));
     }
     return publish();
   }

@@ -1,7 +1,7 @@
 package io.herald.announcer;
 
 import io.herald.announcer.takeover.Decision;
-import io.herald.announcer.takeover.Knowledge;
+import io.herald.announcer.takeover.SituationTracker;
 import io.herald.announcer.takeover.Takeover;
 import java.time.Duration;
 import java.util.Optional;
@@ -9,7 +9,7 @@ import java.util.function.LongSupplier;
 
 /**
  * Decides when a speaker that hands over its addresses may stop: once it has none left that another
- * node can take. This class is part of {@link Announcers} and runs on its thread.
+ * node can take. This class is part of {@link AnnouncementController} and runs on its thread.
  */
 final class NodeShutdown {
 
@@ -19,36 +19,36 @@ final class NodeShutdown {
    */
   private static final Duration HANDOVER_TIMEOUT = Duration.ofSeconds(2);
 
-  private final Knowledge knowledge;
-  private final LongSupplier nanoTime;
-  private Optional<Runnable> whenDone = Optional.empty();
-  private long startedAt;
+  private record Draining(long since, Runnable whenDone) {}
 
-  NodeShutdown(Knowledge knowledge, LongSupplier nanoTime) {
-    this.knowledge = knowledge;
+  private final SituationTracker tracker;
+  private final LongSupplier nanoTime;
+  private Optional<Draining> draining = Optional.empty();
+
+  NodeShutdown(SituationTracker tracker, LongSupplier nanoTime) {
+    this.tracker = tracker;
     this.nanoTime = nanoTime;
   }
 
   /** Starts the shutdown. {@code whenDone} runs when the speaker may stop. */
   void begin(Runnable whenDone) {
-    this.whenDone = Optional.of(whenDone);
-    startedAt = nanoTime.getAsLong();
+    draining = Optional.of(new Draining(nanoTime.getAsLong(), whenDone));
   }
 
-  /** Checks whether the speaker may stop. Call it regularly and after each withdrawal. */
-  void check() {
-    if (whenDone.isPresent() && isDone()) {
-      Runnable done = whenDone.get();
-      whenDone = Optional.empty();
+  /** Lets the speaker stop if it may. Call it regularly and after each withdrawal. */
+  void advance() {
+    if (draining.filter(this::isDone).isPresent()) {
+      Runnable done = draining.get().whenDone();
+      draining = Optional.empty();
       done.run();
     }
   }
 
-  private boolean isDone() {
+  private boolean isDone(Draining drain) {
     long now = nanoTime.getAsLong();
-    boolean withinTimeout = now - startedAt < HANDOVER_TIMEOUT.toNanos();
-    return knowledge.claims().stream()
-        .map(claim -> knowledge.situation(claim.address()))
+    boolean withinTimeout = now - drain.since() < HANDOVER_TIMEOUT.toNanos();
+    return tracker.own().claims().stream()
+        .map(claim -> tracker.situation(claim.address()))
         .noneMatch(
             situation ->
                 Takeover.decide(situation) instanceof Decision.HandOver

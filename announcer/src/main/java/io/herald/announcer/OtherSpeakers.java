@@ -2,6 +2,7 @@ package io.herald.announcer;
 
 import akka.actor.Address;
 import akka.actor.typed.ActorRef;
+import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.receptionist.Receptionist;
@@ -10,6 +11,7 @@ import io.herald.actors.plan.Claim;
 import io.herald.actors.plan.Lane;
 import io.herald.actors.protocol.AnnouncerCommand;
 import io.herald.actors.protocol.TakeoverCommand;
+import io.herald.announcer.lane.LaneEntityId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -37,15 +39,15 @@ final class OtherSpeakers {
   private volatile Set<ActorRef<TakeoverCommand>> takeovers = Set.of();
 
   /** Registers this speaker, and subscribes the actor to the list of speakers. */
-  void join(ActorContext<Announcers.Command> context) {
+  void join(ActorContext<AnnouncementController.Command> context) {
     ActorRef<Receptionist.Command> receptionist = context.getSystem().receptionist();
-    ActorRef<Announcers.Command> self = context.getSelf();
+    ActorRef<AnnouncementController.Command> self = context.getSelf();
     // The receptionist refuses a subscriber that is registered itself.
     ActorRef<Receptionist.Listing> listings =
         context.spawn(
             Behaviors.receiveMessage(
                 listing -> {
-                  self.tell(new Announcers.SpeakersListed(listing));
+                  self.tell(new AnnouncementController.SpeakersListed(listing));
                   return Behaviors.same();
                 }),
             "listings");
@@ -54,7 +56,8 @@ final class OtherSpeakers {
             ANNOUNCERS,
             context
                 .messageAdapter(
-                    AnnouncerCommand.HandOverRequest.class, Announcers.HandOverRequested::new)
+                    AnnouncerCommand.HandOverRequest.class,
+                    AnnouncementController.HandOverRequested::new)
                 .unsafeUpcast()));
     receptionist.tell(
         Receptionist.register(
@@ -62,7 +65,7 @@ final class OtherSpeakers {
             context
                 .messageAdapter(
                     TakeoverCommand.Claims.class,
-                    heard -> new Announcers.ClaimsHeard(heard.claims(), false))
+                    heard -> new AnnouncementController.ClaimsHeard(heard.claims(), false))
                 .unsafeUpcast()));
     receptionist.tell(Receptionist.subscribe(ANNOUNCERS, listings));
     receptionist.tell(Receptionist.subscribe(TAKEOVERS, listings));
@@ -97,8 +100,16 @@ final class OtherSpeakers {
     }
   }
 
+  /** Sends a message from the speaker of {@code own} to an announcer on any node. */
+  void send(ActorSystem<?> system, Lane own, LaneEntityId id, AnnouncerCommand message) {
+    at(id.lane())
+        .filter(other -> !id.lane().equals(own))
+        .ifPresentOrElse(
+            other -> other.tell(message), () -> AnnouncerSharding.tell(system, id, message));
+  }
+
   /** The speaker that runs this lane. */
-  Optional<ActorRef<AnnouncerCommand>> at(Lane lane) {
+  private Optional<ActorRef<AnnouncerCommand>> at(Lane lane) {
     return announcers.stream()
         .filter(speaker -> hostPort(speaker).filter(lane.hostPort()::equals).isPresent())
         .findAny();

@@ -9,9 +9,9 @@ import io.herald.actors.protocol.AllocatorCommand.Conflict;
 import io.herald.actors.protocol.AnnouncerCommand;
 import io.herald.announcer.lane.LaneEntityId;
 import io.herald.announcer.takeover.Decision;
-import io.herald.announcer.takeover.Knowledge;
 import io.herald.announcer.takeover.Retirement;
 import io.herald.announcer.takeover.Situation;
+import io.herald.announcer.takeover.SituationTracker;
 import io.herald.announcer.takeover.Takeover;
 import io.herald.announcer.takeover.WireProbe;
 import io.herald.announcer.wire.Evidence;
@@ -31,14 +31,14 @@ import org.slf4j.event.Level;
 
 /**
  * Carries out the decisions of {@link Takeover}, by instructing the address's announcer or by
- * probing the LAN. This class is part of {@link Announcers} and runs on its thread.
+ * probing the LAN. This class is part of {@link AnnouncementController} and runs on its thread.
  */
 final class Reconciliation {
 
   private static final Logger log = LoggerFactory.getLogger(Reconciliation.class);
 
   private final AnnouncerContext speaker;
-  private final Knowledge knowledge;
+  private final SituationTracker tracker;
   private final BiConsumer<IpAddress, CompletionStage<ProbeResult>> onProbeStarted;
   private final BooleanSupplier laneStarted;
 
@@ -52,22 +52,22 @@ final class Reconciliation {
   /** {@code onProbeStarted} receives the future result of each probe. */
   Reconciliation(
       AnnouncerContext speaker,
-      Knowledge knowledge,
+      SituationTracker tracker,
       BiConsumer<IpAddress, CompletionStage<ProbeResult>> onProbeStarted,
       BooleanSupplier laneStarted) {
     this.speaker = speaker;
-    this.knowledge = knowledge;
+    this.tracker = tracker;
     this.onProbeStarted = onProbeStarted;
     this.laneStarted = laneStarted;
   }
 
   void retryPending() {
-    List.copyOf(pendingAddresses).forEach(this::of);
+    List.copyOf(pendingAddresses).forEach(this::reconcile);
   }
 
   /** Decides what to do about one address, and does it. */
-  void of(IpAddress address) {
-    Situation situation = knowledge.situation(address);
+  void reconcile(IpAddress address) {
+    Situation situation = tracker.situation(address);
     Decision decision = Takeover.decide(situation);
     boolean steady = false;
     if (decision instanceof Decision.Announce now) {
@@ -129,9 +129,24 @@ final class Reconciliation {
         new Assignment(
             planned.address(), planned.services(), planned.candidates(), decided.epoch());
     // A speaker without a report cannot be asked yet; the next decision tries again.
-    knowledge
+    tracker
+        .peers()
         .laneOf(decided.to())
         .ifPresent(lane -> send(planned.address(), new Announcer.HandOver(handed, lane)));
+  }
+
+  /** Passes another speaker's hand-over to the address's announcer, unless it is outdated. */
+  void acceptHandOver(AnnouncerCommand.HandOverRequest hand) {
+    IpAddress address = hand.assignment().address();
+    String sender = OtherSpeakers.hostPort(hand.replyTo()).orElse("");
+    if (tracker.isOutdatedHandOver(address, sender)) {
+      log.atInfo()
+          .addKeyValue("address", address)
+          .addKeyValue("sender", sender)
+          .log("ignoring an outdated hand-over: another node announces the address");
+    } else {
+      speaker.send().accept(new LaneEntityId(speaker.lane(), address), hand);
+    }
   }
 
   /** Bypasses the announcer, since a node that cannot carry traffic may be out of the cluster. */
@@ -154,13 +169,13 @@ final class Reconciliation {
 
   /** Does nothing before the first reports, as other speakers would look like foreign hosts. */
   private void probe(IpAddress address, Situation now, String reason) {
-    if (!knowledge.hasReports()) {
+    if (!tracker.peers().hasReports()) {
       return;
     }
     LinkSelection links = now.assignment().map(speaker::linksIn).orElse(LinkSelection.ALL);
-    ProbePlan plan = plan(address, now).withUnicastTo(knowledge.ownersMacs(address));
+    ProbePlan plan = plan(address, now).withUnicastTo(tracker.ownersMacs(address));
     boolean urgent = now.betterCandidates().isEmpty() && !now.isUnheard();
-    if (knowledge.recordProbeStart(address)) {
+    if (tracker.recordProbeStart(address)) {
       // A takeover logs at DEBUG: a dead node may leave thousands of addresses, and each is logged
       // when it is announced.
       log.atLevel(urgent ? Level.DEBUG : Level.INFO)
@@ -177,7 +192,7 @@ final class Reconciliation {
     if (!now.betterCandidates().isEmpty()) {
       return ProbePlan.LAST_RESORT;
     }
-    if (knowledge.ownerMayLive(address)) {
+    if (tracker.ownerMayLive(address)) {
       return ProbePlan.RECHECK;
     }
     // A process that has just started has time for two probes, and may be too busy to read a reply
@@ -186,9 +201,9 @@ final class Reconciliation {
   }
 
   /** Handles the result of a probe. */
-  void answered(IpAddress address, ProbeResult result) {
-    knowledge.probed(address, classify(address, result));
-    of(address);
+  void applyProbeResult(IpAddress address, ProbeResult result) {
+    tracker.recordProbeResult(address, classify(address, result));
+    reconcile(address);
   }
 
   private WireProbe classify(IpAddress address, ProbeResult result) {
@@ -201,9 +216,10 @@ final class Reconciliation {
     if (!(result instanceof ProbeResult.Held held)) {
       return WireProbe.NOBODY;
     }
-    if (knowledge
+    if (tracker
+        .peers()
         .nodeOf(held.mac())
-        .filter(node -> knowledge.hasFailed(node, address))
+        .filter(node -> tracker.hasFailed(node, address))
         .isPresent()) {
       // A node that fails a check has to give way, but may be cut off and not know it.
       return WireProbe.NOBODY;
@@ -211,11 +227,11 @@ final class Reconciliation {
     if (held.speaker()) {
       return held.evidence() == Evidence.ANSWER ? WireProbe.PROXY : WireProbe.SPEAKER;
     }
-    if (knowledge.nodeOf(held.mac()).isPresent()) {
+    if (tracker.peers().nodeOf(held.mac()).isPresent()) {
       // The wire may not know a new speaker's MAC address yet.
       return WireProbe.SPEAKER;
     }
-    boolean inUse = !knowledge.situation(address).isNew();
+    boolean inUse = !tracker.situation(address).isNew();
     log.atWarn()
         .addKeyValue("address", address)
         .addKeyValue("mac", held.mac())

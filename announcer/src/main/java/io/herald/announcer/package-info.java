@@ -1,6 +1,6 @@
 /**
- * Decides which node answers for an address. {@link io.herald.announcer.Announcers}, one actor on
- * each node, follows the plan and the other speakers, and starts an {@link
+ * Decides which node answers for an address. {@link io.herald.announcer.AnnouncementController},
+ * one actor on each node, follows the plan and the other speakers, and starts an {@link
  * io.herald.announcer.Announcer} for each address that this node announces. {@code DESIGN.md}
  * explains the design.
  */

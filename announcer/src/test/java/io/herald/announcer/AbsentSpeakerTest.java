@@ -3,8 +3,17 @@ package io.herald.announcer;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import akka.Done;
+import akka.actor.testkit.typed.javadsl.TestProbe;
+import io.herald.actors.net.Link;
+import io.herald.actors.net.MacAddress;
 import io.herald.actors.nodes.HelloStatus;
+import io.herald.actors.plan.Claim;
+import io.herald.actors.plan.SpeakerReport;
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -28,8 +37,8 @@ class AbsentSpeakerTest extends ThreeSpeakers {
   void ownerAway_othersStandIn_untilItsNodeIsSilent_thenTheFirstTakesOver() {
     ownerIsKilled();
 
-    tellAll(new Announcers.HelloChanged("a", HelloStatus.NO_PROCESS, 0));
-    tellAll(new Announcers.NodeAnswers("a", true));
+    tellAll(new NodeEvidence.HelloChanged("a", HelloStatus.NO_PROCESS, 0));
+    tellAll(new NodeEvidence.NodeAnswers("a", true));
 
     awaitNews("b stands in for a: [192.0.2.10]", "c stands in for a: [192.0.2.10]");
     await()
@@ -38,7 +47,7 @@ class AbsentSpeakerTest extends ThreeSpeakers {
         .untilAsserted(() -> assertThat(answerers()).isEmpty());
     assertThat(timeline).noneMatch(line -> line.contains("announce"));
 
-    tellAll(new Announcers.NodeAnswers("a", false));
+    tellAll(new NodeEvidence.NodeAnswers("a", false));
     awaitAnswerers("b");
   }
 
@@ -48,8 +57,8 @@ class AbsentSpeakerTest extends ThreeSpeakers {
     ownerIsKilled();
     up.add("a");
 
-    tellAll(new Announcers.HelloChanged("a", HelloStatus.UNKNOWN, 0));
-    tellAll(new Announcers.HelloChanged("a", HelloStatus.NO_PROCESS, 0));
+    tellAll(new NodeEvidence.HelloChanged("a", HelloStatus.UNKNOWN, 0));
+    tellAll(new NodeEvidence.HelloChanged("a", HelloStatus.NO_PROCESS, 0));
 
     awaitNews("b stands in for a: [192.0.2.10]", "c stands in for a: [192.0.2.10]");
     assertThat(answerers()).isEmpty();
@@ -59,8 +68,8 @@ class AbsentSpeakerTest extends ThreeSpeakers {
   void ownerAwayAndNeverHeard_nobodyKnowsItsNode_firstStandbyTakesOver() {
     ownerIsKilled();
 
-    tellAll(new Announcers.HelloChanged("a", HelloStatus.UNKNOWN, 0));
-    tellAll(new Announcers.HelloChanged("a", HelloStatus.NO_PROCESS, 0));
+    tellAll(new NodeEvidence.HelloChanged("a", HelloStatus.UNKNOWN, 0));
+    tellAll(new NodeEvidence.HelloChanged("a", HelloStatus.NO_PROCESS, 0));
 
     awaitAnswerers("b");
   }
@@ -71,13 +80,37 @@ class AbsentSpeakerTest extends ThreeSpeakers {
     speakers
         .get("c")
         .announcers()
-        .tell(new Announcers.HelloChanged("a", HelloStatus.NO_PROCESS, 0));
+        .tell(new NodeEvidence.HelloChanged("a", HelloStatus.NO_PROCESS, 0));
     awaitNews("c stands in for a: [192.0.2.10]");
 
     // Of an older release, perhaps, or it has not watched the node.
-    speakers.get("b").announcers().tell(new Announcers.HelloChanged("a", HelloStatus.SILENT, 0));
+    speakers.get("b").announcers().tell(new NodeEvidence.HelloChanged("a", HelloStatus.SILENT, 0));
     awaitAnswerers("b");
 
     awaitNews("c stands in for a: []");
+  }
+
+  @Test
+  void claimConfirmsAnAnnouncementSeenOnTheWire_standInStopsBeforeTheNextTick() {
+    ownerIsKilled();
+    Speaker standIn = speakers.get("c");
+    MacAddress rival = MacAddress.parse("02:00:00:00:00:0b");
+    Link link = new Link("eth0", 2, rival, true, true, List.of());
+    Map<String, SpeakerReport> next = new TreeMap<>(reports);
+    next.put("b", new SpeakerReport("b", reports.get("b").lane(), List.of(link), false));
+    standIn.announcers().tell(new AnnouncementController.ReportsChanged(next));
+    standIn.announcers().tell(new NodeEvidence.HelloChanged("a", HelloStatus.NO_PROCESS, 0));
+    awaitNews("c stands in for a: [192.0.2.10]");
+    TestProbe<Done> handled = standIn.kit().createTestProbe();
+
+    // The claim equals the one that is assumed from the announcement, so it looks repeated.
+    List<Claim> claims = List.of(new Claim(VIP, "b", 5, true));
+    standIn.announcers().tell(new AnnouncementController.RivalSeen(VIP, rival));
+    standIn.announcers().tell(new AnnouncementController.ClaimsHeard(claims, false));
+    // A node without addresses replies at once, and leaves its stand-in targets alone.
+    standIn.announcers().tell(new AnnouncementController.Drain(handled.ref()));
+    handled.receiveMessage(Duration.ofSeconds(10));
+
+    assertThat(timeline).contains("c stands in for a: []");
   }
 }

@@ -97,7 +97,7 @@ class AnnouncerListenerTest {
             wire,
             ClaimCourier.NONE,
             KIT.createTestProbe(AllocatorCommand.class).ref(),
-            KIT.createTestProbe(Announcers.Command.class).ref(),
+            KIT.createTestProbe(AnnouncementController.Command.class).ref(),
             listener,
             () -> OwnLinks.UNKNOWN,
             (id, message) -> {});

@@ -26,7 +26,7 @@ class AnnouncersTakeoverTest extends ThreeSpeakers {
     Speaker dead = speakers.remove("a");
     dead.wire().withdraw(VIP);
 
-    tellAll(new Announcers.HelloChanged("a", HelloStatus.SILENT, 0));
+    tellAll(new NodeEvidence.HelloChanged("a", HelloStatus.SILENT, 0));
 
     awaitAnswerers("b");
     assertThat(speakers.get("b").allocator().receiveMessage())
@@ -41,7 +41,7 @@ class AnnouncersTakeoverTest extends ThreeSpeakers {
     Speaker standby = speakers.get("b");
     standby.wire().putOtherHost(VIP, otherHost);
 
-    standby.announcers().tell(new Announcers.HelloChanged("a", HelloStatus.SILENT, 0));
+    standby.announcers().tell(new NodeEvidence.HelloChanged("a", HelloStatus.SILENT, 0));
 
     awaitAnswerers("b");
     assertThat(standby.allocator().receiveMessage())
@@ -56,7 +56,7 @@ class AnnouncersTakeoverTest extends ThreeSpeakers {
     speakers
         .get("a")
         .announcers()
-        .tell(new Announcers.ClaimsHeard(List.of(new Claim(VIP, "b", 5, false)), true));
+        .tell(new AnnouncementController.ClaimsHeard(List.of(new Claim(VIP, "b", 5, false)), true));
 
     awaitAnswerers();
   }
@@ -67,12 +67,12 @@ class AnnouncersTakeoverTest extends ThreeSpeakers {
     awaitAnswerers("a");
     timeline.clear();
 
-    speakers.get("a").announcers().tell(new Announcers.HelloChanged("b", HelloStatus.SILENT, 0));
+    speakers.get("a").announcers().tell(new NodeEvidence.HelloChanged("b", HelloStatus.SILENT, 0));
     speakers
         .get("a")
         .announcers()
-        .tell(new Announcers.ClaimsHeard(List.of(new Claim(VIP, "b", 5, false)), true));
-    tellAll(new Announcers.HelloChanged("c", HelloStatus.LEAVING, 0));
+        .tell(new AnnouncementController.ClaimsHeard(List.of(new Claim(VIP, "b", 5, false)), true));
+    tellAll(new NodeEvidence.HelloChanged("c", HelloStatus.LEAVING, 0));
 
     await()
         .atMost(Duration.ofSeconds(10))
@@ -88,10 +88,10 @@ class AnnouncersTakeoverTest extends ThreeSpeakers {
   void peerIsBack_isToldEveryClaim() {
     plan(4, "a", "b", "c");
     awaitAnswerers("a");
-    speakers.get("a").announcers().tell(new Announcers.HelloChanged("b", HelloStatus.SILENT, 0));
+    speakers.get("a").announcers().tell(new NodeEvidence.HelloChanged("b", HelloStatus.SILENT, 0));
     timeline.clear();
 
-    speakers.get("a").announcers().tell(new Announcers.HelloChanged("b", HelloStatus.HEARD, 0));
+    speakers.get("a").announcers().tell(new NodeEvidence.HelloChanged("b", HelloStatus.HEARD, 0));
 
     await()
         .atMost(Duration.ofSeconds(10))
@@ -105,7 +105,7 @@ class AnnouncersTakeoverTest extends ThreeSpeakers {
     timeline.clear();
 
     speakers.get("a").wire().withdraw(VIP);
-    speakers.get("a").announcers().tell(new Announcers.Silenced(Set.of(VIP)));
+    speakers.get("a").announcers().tell(new AnnouncementController.Silenced(Set.of(VIP)));
 
     awaitAnswerers("a");
     assertThat(timeline)
@@ -117,7 +117,7 @@ class AnnouncersTakeoverTest extends ThreeSpeakers {
   void takeoverConfirmedByPlan_staysWhereItIs() {
     plan(4, "a", "b", "c");
     awaitAnswerers("a");
-    speakers.get("b").announcers().tell(new Announcers.HelloChanged("a", HelloStatus.SILENT, 0));
+    speakers.get("b").announcers().tell(new NodeEvidence.HelloChanged("a", HelloStatus.SILENT, 0));
     awaitAnswerers("b");
 
     plan(5, "b", "a", "c");
@@ -134,10 +134,13 @@ class AnnouncersTakeoverTest extends ThreeSpeakers {
     plan(4, "a", "b", "c");
     awaitAnswerers("a");
 
-    speakers.get("a").announcers().tell(new Announcers.LinksChanged(List.of(link(false))));
+    speakers
+        .get("a")
+        .announcers()
+        .tell(new AnnouncementController.LinksChanged(List.of(link(false))));
     SpeakerReport before = reports.get("a");
     reports.put("a", new SpeakerReport("a", before.lane(), List.of(link(false)), false));
-    tellAll(new Announcers.ReportsChanged(Map.copyOf(reports)));
+    tellAll(new AnnouncementController.ReportsChanged(Map.copyOf(reports)));
 
     awaitAnswerers("b");
   }

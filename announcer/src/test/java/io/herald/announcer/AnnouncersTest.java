@@ -74,10 +74,10 @@ class AnnouncersTest extends ThreeSpeakers {
     assertThat(answerers()).containsExactly("a");
     assertThat(speakers.get("a").wire().announced().get(VIP).retiring()).isTrue();
 
-    tellAll(new Announcers.HelloChanged("b", HelloStatus.SILENT, 0));
+    tellAll(new NodeEvidence.HelloChanged("b", HelloStatus.SILENT, 0));
     await("who knows b alone is told")
         .until(() -> !speakers.get("a").wire().announced().get(VIP).retiring());
-    tellAll(new Announcers.HelloChanged("b", HelloStatus.HEARD, 0));
+    tellAll(new NodeEvidence.HelloChanged("b", HelloStatus.HEARD, 0));
     await().until(() -> speakers.get("a").wire().announced().get(VIP).retiring());
 
     plan(2, "b", "a", "c");
@@ -90,7 +90,7 @@ class AnnouncersTest extends ThreeSpeakers {
     planRetiring(1, "a", "b", "c");
     await().until(() -> timeline.contains("b welcomes [" + VIP + "]"));
 
-    speakers.get("b").announcers().tell(new Announcers.HelloChanged("a", HelloStatus.SILENT, 0));
+    speakers.get("b").announcers().tell(new NodeEvidence.HelloChanged("a", HelloStatus.SILENT, 0));
 
     await().until(() -> answerers().contains("b"));
     assertThat(speakers.get("b").wire().announced().get(VIP).retiring()).isFalse();
@@ -99,7 +99,9 @@ class AnnouncersTest extends ThreeSpeakers {
   private void planRetiring(long epoch, String... candidates) {
     Plan lasting = planOf(1, epoch, candidates);
     Assignment retiring = lasting.assignment(VIP).orElseThrow().retiring(true);
-    tellAll(new Announcers.PlanChanged(Plan.of(lasting.version(), List.of(retiring), List.of())));
+    tellAll(
+        new AnnouncementController.PlanChanged(
+            Plan.of(lasting.version(), List.of(retiring), List.of())));
   }
 
   @Test
@@ -107,7 +109,10 @@ class AnnouncersTest extends ThreeSpeakers {
     plan(1, "a", "b", "c");
     awaitAnswerers("a");
 
-    speakers.get("a").announcers().tell(new Announcers.PlanChanged(planOf(1, 2, "b", "a")));
+    speakers
+        .get("a")
+        .announcers()
+        .tell(new AnnouncementController.PlanChanged(planOf(1, 2, "b", "a")));
 
     awaitAnswerers("b");
   }
@@ -117,9 +122,9 @@ class AnnouncersTest extends ThreeSpeakers {
     plan(4, "a", "b", "c");
     awaitAnswerers("a");
 
-    speakers.get("b").announcers().tell(new Announcers.HelloChanged("a", HelloStatus.SILENT, 0));
+    speakers.get("b").announcers().tell(new NodeEvidence.HelloChanged("a", HelloStatus.SILENT, 0));
     awaitAnswerers("b");
-    speakers.get("b").announcers().tell(new Announcers.HelloChanged("a", HelloStatus.HEARD, 0));
+    speakers.get("b").announcers().tell(new NodeEvidence.HelloChanged("a", HelloStatus.HEARD, 0));
 
     await()
         .during(Duration.ofMillis(1200))
@@ -133,7 +138,8 @@ class AnnouncersTest extends ThreeSpeakers {
     awaitAnswerers("a");
 
     tellAll(
-        new Announcers.PlanChanged(Plan.of(new PlanVersion(1, ++sequence), List.of(), List.of())));
+        new AnnouncementController.PlanChanged(
+            Plan.of(new PlanVersion(1, ++sequence), List.of(), List.of())));
 
     awaitAnswerers();
   }
@@ -144,7 +150,7 @@ class AnnouncersTest extends ThreeSpeakers {
     awaitAnswerers("a");
     TestProbe<Done> drained = speakers.get("a").kit().createTestProbe(Done.class);
 
-    speakers.get("a").announcers().tell(new Announcers.Drain(drained.ref()));
+    speakers.get("a").announcers().tell(new AnnouncementController.Drain(drained.ref()));
 
     drained.expectMessage(Duration.ofSeconds(10), Done.getInstance());
     awaitAnswerers("b");
@@ -154,13 +160,13 @@ class AnnouncersTest extends ThreeSpeakers {
   void drain_onlyStandbySuspectedForAMoment_isWaitedFor() {
     plan(1, "a", "b");
     awaitAnswerers("a");
-    ActorRef<Announcers.Command> owner = speakers.get("a").announcers();
+    ActorRef<AnnouncementController.Command> owner = speakers.get("a").announcers();
     TestProbe<Done> drained = speakers.get("a").kit().createTestProbe(Done.class);
 
-    owner.tell(new Announcers.HelloChanged("b", HelloStatus.SILENT, 0));
-    owner.tell(new Announcers.Drain(drained.ref()));
+    owner.tell(new NodeEvidence.HelloChanged("b", HelloStatus.SILENT, 0));
+    owner.tell(new AnnouncementController.Drain(drained.ref()));
     drained.expectNoMessage(Duration.ofMillis(100));
-    owner.tell(new Announcers.HelloChanged("b", HelloStatus.HEARD, 0));
+    owner.tell(new NodeEvidence.HelloChanged("b", HelloStatus.HEARD, 0));
 
     drained.expectMessage(Duration.ofSeconds(10), Done.getInstance());
     assertThat(answerers()).containsExactly("b");
@@ -171,16 +177,19 @@ class AnnouncersTest extends ThreeSpeakers {
     plan(1, "a", "b", "c");
     awaitAnswerers("a");
     // The others do not know of it yet.
-    speakers.get("b").announcers().tell(new Announcers.LinksChanged(List.of(link(false))));
+    speakers
+        .get("b")
+        .announcers()
+        .tell(new AnnouncementController.LinksChanged(List.of(link(false))));
     SpeakerReport before = reports.get("b");
     TestProbe<Done> drained = speakers.get("a").kit().createTestProbe(Done.class);
 
-    speakers.get("a").announcers().tell(new Announcers.Drain(drained.ref()));
+    speakers.get("a").announcers().tell(new AnnouncementController.Drain(drained.ref()));
     await()
         .during(Duration.ofMillis(700))
         .untilAsserted(() -> assertThat(answerers()).as("refused").containsExactly("a"));
     reports.put("b", new SpeakerReport("b", before.lane(), List.of(link(false)), false));
-    tellAll(new Announcers.ReportsChanged(Map.copyOf(reports)));
+    tellAll(new AnnouncementController.ReportsChanged(Map.copyOf(reports)));
 
     drained.expectMessage(Duration.ofSeconds(10), Done.getInstance());
     awaitAnswerers("c");
@@ -188,10 +197,10 @@ class AnnouncersTest extends ThreeSpeakers {
 
   @Test
   void olderPlan_ignored() {
-    tellAll(new Announcers.PlanChanged(planOf(2, 1, "b", "a")));
+    tellAll(new AnnouncementController.PlanChanged(planOf(2, 1, "b", "a")));
     awaitAnswerers("b");
 
-    tellAll(new Announcers.PlanChanged(planOf(1, 9, "a", "b")));
+    tellAll(new AnnouncementController.PlanChanged(planOf(1, 9, "a", "b")));
 
     await()
         .during(Duration.ofMillis(700))

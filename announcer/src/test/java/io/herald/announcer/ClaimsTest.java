@@ -18,8 +18,8 @@ import io.herald.actors.plan.SpeakerReport;
 import io.herald.actors.protocol.AllocatorCommand;
 import io.herald.actors.protocol.AnnouncerCommand;
 import io.herald.announcer.takeover.AnnouncedAddress;
-import io.herald.announcer.takeover.Knowledge;
 import io.herald.announcer.takeover.OwnLinks;
+import io.herald.announcer.takeover.SituationTracker;
 import io.herald.announcer.takeover.Views;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -44,7 +44,7 @@ class ClaimsTest {
   private final List<Claim> told = new ArrayList<>();
   private final List<String> timeline = RecordingWire.newTimeline();
   private final RecordingWire wire = new RecordingWire("b", timeline);
-  private final Knowledge knowledge = new Knowledge("b", wire.announced(), () -> now);
+  private final SituationTracker tracker = new SituationTracker("b", wire.announced(), () -> now);
   private final AnnouncerContext speaker =
       new AnnouncerContext(
           "b",
@@ -52,15 +52,15 @@ class ClaimsTest {
           wire,
           (node, claims) -> told.addAll(claims),
           KIT.createTestProbe(AllocatorCommand.class).ref(),
-          KIT.createTestProbe(Announcers.Command.class).ref(),
+          KIT.createTestProbe(AnnouncementController.Command.class).ref(),
           AnnouncerListener.NONE,
           () -> OwnLinks.UNKNOWN,
           (id, message) -> sent.add(message));
   private final Claims claims =
       new Claims(
           speaker,
-          knowledge,
-          new Reconciliation(speaker, knowledge, (address, answer) -> {}, () -> true),
+          tracker,
+          new Reconciliation(speaker, tracker, (address, answer) -> {}, () -> true),
           all -> {});
 
   @AfterAll
@@ -73,16 +73,16 @@ class ClaimsTest {
     List<Candidate> candidates =
         List.of(new Candidate("a", LinkSelection.ALL), new Candidate("b", LinkSelection.ALL));
     Assignment planned = new Assignment(VIP, new TreeSet<>(), candidates, 4);
-    knowledge.plan(Plan.of(new PlanVersion(1, 1), List.of(planned), List.of()));
+    tracker.applyPlan(Plan.of(new PlanVersion(1, 1), List.of(planned), List.of()));
     Link link = new Link("eth0", 2, OWNERS, true, true, List.of());
     Lane lane = new Lane("127.0.0.1:7946#1");
-    knowledge.reports(Map.of("a", new SpeakerReport("a", lane, List.of(link), false)));
+    tracker.peers().updateReports(Map.of("a", new SpeakerReport("a", lane, List.of(link), false)));
     wire.announce(new AnnouncedAddress(TAKEN, planned, now));
   }
 
   @Test
   void ownerOutOfReach_isToldAllTheSame_thenGivenItsAddressBack() {
-    Views.set(knowledge, "a", NodeStatus.NODE_DOWN, 0);
+    Views.set(tracker, "a", NodeStatus.NODE_DOWN, 0);
 
     claims.onRivalSeen(VIP, OWNERS);
     assertThat(timeline).contains("b announce again " + VIP);
@@ -97,7 +97,7 @@ class ClaimsTest {
 
   @Test
   void ownerInReach_isToldOnly() {
-    Views.set(knowledge, "a", NodeStatus.UP, 0);
+    Views.set(tracker, "a", NodeStatus.UP, 0);
 
     for (int sight = 0; sight < 5; sight++) {
       claims.onRivalSeen(VIP, OWNERS);

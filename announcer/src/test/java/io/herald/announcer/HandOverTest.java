@@ -126,7 +126,7 @@ class HandOverTest {
             wire,
             ClaimCourier.NONE,
             KIT.createTestProbe(AllocatorCommand.class).ref(),
-            KIT.createTestProbe(Announcers.Command.class).ref(),
+            KIT.createTestProbe(AnnouncementController.Command.class).ref(),
             AnnouncerListener.NONE,
             () -> OwnLinks.UNKNOWN,
             (id, message) -> sent.ref().tell(new Sent(id.lane(), message)));

@@ -12,8 +12,8 @@ import io.herald.actors.plan.Plan;
 import io.herald.actors.plan.PlanVersion;
 import io.herald.actors.snapshot.ServiceKey;
 import io.herald.announcer.takeover.AnnouncedAddress;
-import io.herald.announcer.takeover.Knowledge;
 import io.herald.announcer.takeover.OwnLinks;
+import io.herald.announcer.takeover.SituationTracker;
 import io.herald.announcer.takeover.Views;
 import java.time.Duration;
 import java.util.HashMap;
@@ -31,8 +31,8 @@ class NodeShutdownTest {
 
   private long now;
   private final Map<IpAddress, AnnouncedAddress> wire = new HashMap<>();
-  private final Knowledge knowledge = new Knowledge("a", wire, () -> now);
-  private final NodeShutdown draining = new NodeShutdown(knowledge, () -> now);
+  private final SituationTracker tracker = new SituationTracker("a", wire, () -> now);
+  private final NodeShutdown draining = new NodeShutdown(tracker, () -> now);
   private boolean done;
   private int plans;
 
@@ -40,7 +40,7 @@ class NodeShutdownTest {
   private void begin(String... candidates) {
     Assignment assignment = plan(candidates);
     wire.put(VIP, new AnnouncedAddress(new Claim(VIP, "a", 4, false), assignment, now));
-    knowledge.links(OwnLinks.UNKNOWN.asLeaving());
+    tracker.updateLinks(OwnLinks.UNKNOWN.asLeaving());
     draining.begin(() -> done = true);
   }
 
@@ -52,20 +52,20 @@ class NodeShutdownTest {
             Stream.of(candidates).map(node -> new Candidate(node, LinkSelection.ALL)).toList(),
             4);
     PlanVersion version = new PlanVersion(1, ++plans);
-    knowledge.plan(Plan.of(version, List.of(assignment), List.of()));
+    tracker.applyPlan(Plan.of(version, List.of(assignment), List.of()));
     return assignment;
   }
 
   private boolean isDone() {
-    draining.check();
+    draining.advance();
     return done;
   }
 
   @ParameterizedTest
   @EnumSource(names = {"NODE_DOWN", "RESTARTED", "UNKNOWN"})
   void standbyOutOfSight_isWaitedForAMoment(NodeStatus status) {
-    Views.set(knowledge, "b", status, now);
-    Views.set(knowledge, "c", NodeStatus.UP, now);
+    Views.set(tracker, "b", status, now);
+    Views.set(tracker, "c", NodeStatus.UP, now);
     begin("a", "b");
     assertThat(isDone()).isFalse();
 
@@ -75,9 +75,9 @@ class NodeShutdownTest {
 
   @Test
   void standbyIsBack_addressIsHandedOver_howeverLongThatTakes() {
-    Views.set(knowledge, "b", NodeStatus.NODE_DOWN, now);
+    Views.set(tracker, "b", NodeStatus.NODE_DOWN, now);
     begin("a", "b");
-    Views.set(knowledge, "b", NodeStatus.UP, now);
+    Views.set(tracker, "b", NodeStatus.UP, now);
 
     now += Duration.ofSeconds(3).toNanos();
     assertThat(isDone()).isFalse();
@@ -87,8 +87,8 @@ class NodeShutdownTest {
 
   @Test
   void standbyIsLeavingToo_anotherIsThere_standbyIsNotWaitedFor() {
-    Views.set(knowledge, "b", NodeStatus.LEAVING, now);
-    Views.set(knowledge, "c", NodeStatus.UP, now);
+    Views.set(tracker, "b", NodeStatus.LEAVING, now);
+    Views.set(tracker, "c", NodeStatus.UP, now);
     begin("a", "b");
     assertThat(isDone()).isTrue();
   }

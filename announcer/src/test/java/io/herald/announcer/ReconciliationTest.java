@@ -18,8 +18,8 @@ import io.herald.actors.plan.SpeakerReport;
 import io.herald.actors.protocol.AllocatorCommand;
 import io.herald.actors.protocol.AnnouncerCommand;
 import io.herald.announcer.takeover.AnnouncedAddress;
-import io.herald.announcer.takeover.Knowledge;
 import io.herald.announcer.takeover.OwnLinks;
+import io.herald.announcer.takeover.SituationTracker;
 import io.herald.announcer.takeover.Views;
 import io.herald.announcer.wire.Evidence;
 import io.herald.announcer.wire.ProbePlan;
@@ -45,7 +45,7 @@ class ReconciliationTest {
   private final List<MacAddress> otherHosts = new ArrayList<>();
   private final RecordingWire wire = new RecordingWire("a", RecordingWire.newTimeline());
   private long now;
-  private final Knowledge knowledge = new Knowledge("a", wire.announced(), () -> now);
+  private final SituationTracker tracker = new SituationTracker("a", wire.announced(), () -> now);
   private final Reconciliation reconciliation =
       new Reconciliation(
           new AnnouncerContext(
@@ -54,7 +54,7 @@ class ReconciliationTest {
               wire,
               ClaimCourier.NONE,
               KIT.createTestProbe(AllocatorCommand.class).ref(),
-              KIT.createTestProbe(Announcers.Command.class).ref(),
+              KIT.createTestProbe(AnnouncementController.Command.class).ref(),
               new AnnouncerListener() {
                 @Override
                 public void claimed(IpAddress address, MacAddress mac) {
@@ -63,7 +63,7 @@ class ReconciliationTest {
               },
               () -> OwnLinks.UNKNOWN,
               (id, message) -> sent.add(message)),
-          knowledge,
+          tracker,
           (address, answer) -> {},
           () -> true);
 
@@ -78,15 +78,17 @@ class ReconciliationTest {
         List.of(new Candidate("b", LinkSelection.ALL), new Candidate("a", LinkSelection.ALL));
     Assignment planned = new Assignment(VIP, new TreeSet<>(), candidates, 5);
     wire.announce(new AnnouncedAddress(new Claim(VIP, "a", 4, false), planned, 0));
-    knowledge.plan(Plan.of(new PlanVersion(1, 1), List.of(planned), List.of()));
+    tracker.applyPlan(Plan.of(new PlanVersion(1, 1), List.of(planned), List.of()));
     Link link = new Link("eth0", 2, MacAddress.parse("02:00:00:00:00:02"), true, true, List.of());
-    knowledge.reports(Map.of("b", new SpeakerReport("b", OWNERS, List.of(link), false)));
-    Views.set(knowledge, "b", NodeStatus.UP, 0);
+    tracker
+        .peers()
+        .updateReports(Map.of("b", new SpeakerReport("b", OWNERS, List.of(link), false)));
+    Views.set(tracker, "b", NodeStatus.UP, 0);
   }
 
   @Test
   void leftOnTheWire_nobodyElseAnswers_isHandedToTheOwner() {
-    reconciliation.of(VIP);
+    reconciliation.reconcile(VIP);
 
     assertThat(sent)
         .singleElement()
@@ -96,9 +98,9 @@ class ReconciliationTest {
 
   @Test
   void leftOnTheWire_anotherAnswers_isWithdrawnAtOnce() {
-    knowledge.recordClaim(new Claim(VIP, "b", 5, false));
+    tracker.recordClaim(new Claim(VIP, "b", 5, false));
 
-    reconciliation.of(VIP);
+    reconciliation.reconcile(VIP);
 
     assertThat(sent).singleElement().isInstanceOf(Announcer.StopAnswering.class);
   }
@@ -109,16 +111,16 @@ class ReconciliationTest {
         new ProbeResult.Held(
             VIP, MacAddress.parse("02:00:00:00:00:02"), "eth0", true, Evidence.QUESTION);
     wire.withdraw(VIP);
-    Views.set(knowledge, "b", NodeStatus.NODE_DOWN, 0);
-    reconciliation.of(VIP);
+    Views.set(tracker, "b", NodeStatus.NODE_DOWN, 0);
+    reconciliation.reconcile(VIP);
 
-    reconciliation.answered(VIP, owner);
+    reconciliation.applyProbeResult(VIP, owner);
     now += Duration.ofMillis(500).toNanos();
     reconciliation.retryPending();
 
-    reconciliation.answered(VIP, owner);
-    Views.set(knowledge, "c", NodeStatus.NODE_DOWN, 0);
-    reconciliation.of(VIP);
+    reconciliation.applyProbeResult(VIP, owner);
+    Views.set(tracker, "c", NodeStatus.NODE_DOWN, 0);
+    reconciliation.reconcile(VIP);
 
     assertThat(wire.probes).extracting(ProbePlan::probes).containsExactly(1, 3, 1);
   }
@@ -126,9 +128,9 @@ class ReconciliationTest {
   @Test
   void ownerWhoseNewProcessIsHeard_isAskedSeveralTimes() {
     wire.withdraw(VIP);
-    Views.set(knowledge, "b", NodeStatus.RESTARTED, 0);
+    Views.set(tracker, "b", NodeStatus.RESTARTED, 0);
 
-    reconciliation.of(VIP);
+    reconciliation.reconcile(VIP);
 
     assertThat(wire.probes).extracting(ProbePlan::probes).containsExactly(3);
   }
@@ -137,7 +139,7 @@ class ReconciliationTest {
   void addressInUse_otherHostAnswersProbe_listenerHearsWho() {
     MacAddress otherHost = MacAddress.parse("02:00:00:00:00:99");
 
-    reconciliation.answered(
+    reconciliation.applyProbeResult(
         VIP, new ProbeResult.Held(VIP, otherHost, "eth0", false, Evidence.ANSWER));
 
     assertThat(otherHosts).containsExactly(otherHost);

@@ -44,7 +44,7 @@ class ResumedAnnouncersTest {
   private final RecordingWire wire = new RecordingWire("a", timeline);
   private final TestProbe<AllocatorCommand> allocator = kit.createTestProbe(AllocatorCommand.class);
   private final CountDownLatch ready = new CountDownLatch(1);
-  private ActorRef<Announcers.Command> announcers;
+  private ActorRef<AnnouncementController.Command> announcers;
 
   @BeforeEach
   void resume() {
@@ -55,7 +55,7 @@ class ResumedAnnouncersTest {
         (node, claims) -> claims.forEach(claim -> timeline.add("tells " + node + " of " + claim));
     announcers =
         kit.spawn(
-            Announcers.create(
+            AnnouncementController.create(
                 "a",
                 wire,
                 courier,
@@ -63,7 +63,7 @@ class ResumedAnnouncersTest {
                 new FakeKubelets(Set.of()),
                 ready::countDown,
                 AnnouncerListener.NONE));
-    announcers.tell(new Announcers.Resume(last));
+    announcers.tell(new AnnouncementController.Resume(last));
   }
 
   @AfterEach
@@ -73,14 +73,16 @@ class ResumedAnnouncersTest {
 
   @Test
   void higherClaimHeard_beforeThereIsACluster_stopsAnswering() {
-    announcers.tell(new Announcers.ClaimsHeard(List.of(new Claim(VIP, "b", 6, false)), true));
+    announcers.tell(
+        new AnnouncementController.ClaimsHeard(List.of(new Claim(VIP, "b", 6, false)), true));
 
     await().untilAsserted(() -> assertThat(wire.answered()).isEmpty());
   }
 
   @Test
   void lowerClaimHeard_beforeThereIsACluster_announcesAgainAndTellsTheOther() {
-    announcers.tell(new Announcers.ClaimsHeard(List.of(new Claim(VIP, "b", 4, false)), true));
+    announcers.tell(
+        new AnnouncementController.ClaimsHeard(List.of(new Claim(VIP, "b", 4, false)), true));
 
     await()
         .untilAsserted(
@@ -91,7 +93,8 @@ class ResumedAnnouncersTest {
   @Test
   void clusterHasAnOlderPlanWithoutTheAddress_goesOnAnsweringWithItsEpoch() {
     announcers.tell(
-        new Announcers.PlanChanged(Plan.of(new PlanVersion(5, 9), List.of(), List.of())));
+        new AnnouncementController.PlanChanged(
+            Plan.of(new PlanVersion(5, 9), List.of(), List.of())));
     join();
 
     assertThat(allocator.receiveMessage(Duration.ofSeconds(20)))
@@ -101,7 +104,7 @@ class ResumedAnnouncersTest {
 
   @Test
   void planNamesAnother_whoHasNotReported_goesOnAnswering() {
-    announcers.tell(new Announcers.PlanChanged(plan(7, 1, 6, "b")));
+    announcers.tell(new AnnouncementController.PlanChanged(plan(7, 1, 6, "b")));
     join();
 
     await().atMost(Duration.ofSeconds(20)).until(() -> ready.getCount() == 0);

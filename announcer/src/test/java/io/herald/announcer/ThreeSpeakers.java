@@ -78,7 +78,7 @@ abstract class ThreeSpeakers {
       RecordingWire wire,
       TestProbe<AllocatorCommand> allocator,
       CountDownLatch ready,
-      ActorRef<Announcers.Command> announcers) {
+      ActorRef<AnnouncementController.Command> announcers) {
 
     static Speaker start(String node, List<String> timeline, Set<String> up, Cluster first) {
       ActorTestKit kit = ActorTestKit.create("herald", CONFIG);
@@ -94,7 +94,7 @@ abstract class ThreeSpeakers {
           allocator,
           ready,
           kit.spawn(
-              Announcers.create(
+              AnnouncementController.create(
                   node,
                   wire,
                   courier(node, timeline),
@@ -142,9 +142,9 @@ abstract class ThreeSpeakers {
                         Lane.of(speaker.cluster().selfMember().uniqueAddress()),
                         List.of(link(true)),
                         false)));
-    tellAll(new Announcers.ReportsChanged(reports));
+    tellAll(new AnnouncementController.ReportsChanged(reports));
     for (String node : speakers.keySet()) {
-      tellAll(new Announcers.HelloChanged(node, HelloStatus.HEARD, 0));
+      tellAll(new NodeEvidence.HelloChanged(node, HelloStatus.HEARD, 0));
     }
   }
 
@@ -158,12 +158,12 @@ abstract class ThreeSpeakers {
     return new Link("eth0", 2, mac, carrier, true, List.of());
   }
 
-  void tellAll(Announcers.Command command) {
+  void tellAll(AnnouncementController.Command command) {
     speakers.values().forEach(speaker -> speaker.announcers().tell(command));
   }
 
   void plan(long epoch, String... candidates) {
-    tellAll(new Announcers.PlanChanged(planOf(1, epoch, candidates)));
+    tellAll(new AnnouncementController.PlanChanged(planOf(1, epoch, candidates)));
   }
 
   Plan planOf(long term, long epoch, String... candidates) {

@@ -5,7 +5,7 @@ import akka.actor.CoordinatedShutdown;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.AskPattern;
-import io.herald.announcer.Announcers;
+import io.herald.announcer.AnnouncementController;
 import io.herald.kubernetes.pods.StopReason;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -24,7 +24,7 @@ final class Shutdown {
   private final ActorSystem<?> system;
   private final SpeakerContext speaker;
   private final ProcessParts parts;
-  private final ActorRef<Announcers.Command> announcers;
+  private final ActorRef<AnnouncementController.Command> announcers;
   private final Runnable handedOver;
 
   /** Calls {@code handedOver} when the handover has completed or timed out. */
@@ -32,7 +32,7 @@ final class Shutdown {
       ActorSystem<?> system,
       SpeakerContext speaker,
       ProcessParts parts,
-      ActorRef<Announcers.Command> announcers,
+      ActorRef<AnnouncementController.Command> announcers,
       Runnable handedOver) {
     this.system = system;
     this.speaker = speaker;
@@ -67,10 +67,11 @@ final class Shutdown {
 
   private CompletionStage<Done> stepAside(long since) {
     CompletableFuture<Done> uninstalled = StopCause.whenUninstalled(speaker.settings());
-    AskPattern.<Announcers.Command, Done>ask(
+    AskPattern.<AnnouncementController.Command, Done>ask(
             announcers,
             replyTo ->
-                new Announcers.StepAside(since, parts.hello().service()::setLeaving, replyTo),
+                new AnnouncementController.StepAside(
+                    since, parts.hello().service()::setLeaving, replyTo),
             shutdownTimeout(),
             system.scheduler())
         .whenComplete((gone, failure) -> uninstalled.complete(Done.getInstance()));
@@ -79,7 +80,8 @@ final class Shutdown {
 
   private CompletionStage<Done> handOver() {
     Duration timeout = shutdownTimeout();
-    return AskPattern.ask(announcers, Announcers.Drain::new, timeout, system.scheduler())
+    return AskPattern.ask(
+            announcers, AnnouncementController.Drain::new, timeout, system.scheduler())
         .handle(
             (drained, failure) -> {
               if (failure != null) {

@@ -31,8 +31,9 @@ import io.herald.actors.replication.ReplicatedReports;
 import io.herald.actors.replication.ReplicatedTable;
 import io.herald.actors.replication.TableReplica;
 import io.herald.actors.watchdog.FailureInterceptor;
-import io.herald.announcer.Announcers;
+import io.herald.announcer.AnnouncementController;
 import io.herald.announcer.NodeChecks;
+import io.herald.announcer.NodeEvidence;
 import io.herald.announcer.Replicas;
 import io.herald.announcer.peers.HelloCourier;
 import io.herald.announcer.peers.HelloKeys;
@@ -101,7 +102,7 @@ public final class SpeakerGuardian {
   private final SpeakerContext speaker;
   private final ProcessParts parts;
   private final ActorRef<AllocatorCommand> allocator;
-  private final ActorRef<Announcers.Command> announcers;
+  private final ActorRef<AnnouncementController.Command> announcers;
   private final ActorRef<PeerLiveness.Command> liveness;
   private final ActorRef<NodeChecks.Command> checks;
   private final ActorRef<Replicas.ReporterCommand> reporter;
@@ -131,7 +132,7 @@ public final class SpeakerGuardian {
     HelloCourier courier = new HelloCourier(parts.hello());
     announcers =
         spawn(
-            Announcers.create(
+            AnnouncementController.create(
                 speaker.settings().node().name(),
                 parts.addresses(),
                 courier,
@@ -184,7 +185,7 @@ public final class SpeakerGuardian {
 
   /** Restores the state from an earlier actor system of this process. */
   private void resume() {
-    announcers.tell(new Announcers.Resume(parts.clusterState().plan()));
+    announcers.tell(new AnnouncementController.Resume(parts.clusterState().plan()));
     parts.clusterState().listen(this::onPlan, this::onReports);
   }
 
@@ -310,7 +311,7 @@ public final class SpeakerGuardian {
 
   private Behavior<Command> onLinks(LinksChanged changed) {
     links = changed.links();
-    announcers.tell(new Announcers.LinksChanged(links));
+    announcers.tell(new AnnouncementController.LinksChanged(links));
     return report();
   }
 
@@ -370,7 +371,7 @@ public final class SpeakerGuardian {
   }
 
   private void onPlan(Plan newest) {
-    announcers.tell(new Announcers.PlanChanged(newest));
+    announcers.tell(new AnnouncementController.PlanChanged(newest));
     liveness.tell(new PeerLiveness.PlanChanged(newest));
     checks.tell(new NodeChecks.PlanChanged(newest));
   }
@@ -395,7 +396,7 @@ public final class SpeakerGuardian {
         .knownSpeakers()
         .add(reports.values().stream().map(report -> report.lane().host()).toList());
     reporter.tell(new Replicas.Stored(reports));
-    announcers.tell(new Announcers.ReportsChanged(reports));
+    announcers.tell(new AnnouncementController.ReportsChanged(reports));
     liveness.tell(new PeerLiveness.ReportsChanged(reports));
     checks.tell(new NodeChecks.ReportsChanged(reports));
     parts.dataPath().ifPresent(path -> path.reports(reports));
@@ -416,19 +417,19 @@ public final class SpeakerGuardian {
 
     @Override
     public void silenced(Set<IpAddress> addresses) {
-      announcers.tell(new Announcers.Silenced(addresses));
+      announcers.tell(new AnnouncementController.Silenced(addresses));
     }
 
     @Override
     public void nodeAnswers(String node, boolean answers) {
-      announcers.tell(new Announcers.NodeAnswers(node, answers));
+      announcers.tell(new NodeEvidence.NodeAnswers(node, answers));
     }
 
     @Override
     public void conflict(Conflict conflict) {
       IpAddress address = conflict.address();
       if (conflict.speaker()) {
-        announcers.tell(new Announcers.RivalSeen(address, conflict.mac()));
+        announcers.tell(new AnnouncementController.RivalSeen(address, conflict.mac()));
       } else {
         allocator.tell(
             new AllocatorCommand.Conflict(

@@ -16,7 +16,8 @@ import io.herald.actors.plan.Plan;
 import io.herald.actors.plan.SpeakerReport;
 import io.herald.actors.spread.Backend;
 import io.herald.actors.spread.SpreadAddress;
-import io.herald.announcer.Announcers;
+import io.herald.announcer.AnnouncementController;
+import io.herald.announcer.NodeEvidence;
 import io.herald.announcer.hello.MeshKey;
 import io.herald.announcer.hello.MeshKeys;
 import io.herald.announcer.hello.Observation;
@@ -72,7 +73,7 @@ public final class PeerLiveness {
   public record SpreadChanged(List<SpreadAddress> table) implements Command {}
 
   private final HelloPort hello;
-  private final ActorRef<Announcers.Command> announcers;
+  private final ActorRef<AnnouncementController.Command> announcers;
   private final HelloCourier courier;
   private final Consumer<String> onForeignHost;
   private final Membership membership;
@@ -93,7 +94,7 @@ public final class PeerLiveness {
       ActorContext<Command> context,
       HelloPort hello,
       HelloCourier courier,
-      ActorRef<Announcers.Command> announcers,
+      ActorRef<AnnouncementController.Command> announcers,
       HelloKeys keys,
       Consumer<String> onForeignHost) {
     this.hello = hello;
@@ -118,7 +119,7 @@ public final class PeerLiveness {
   public static Behavior<Command> create(
       HelloPort hello,
       HelloCourier courier,
-      ActorRef<Announcers.Command> announcers,
+      ActorRef<AnnouncementController.Command> announcers,
       HelloKeys keys,
       Consumer<String> onForeignHost) {
     return Behaviors.setup(
@@ -210,7 +211,7 @@ public final class PeerLiveness {
     PeerSet peers = watchPlan.peersOf(hello.local(), nodes.keySet(), seniority, candidates);
     hello.service().updatePeers(peers);
     announcers.tell(
-        new Announcers.WatchChanged(
+        new NodeEvidence.WatchChanged(
             peers.watched().stream().map(nodes::get).collect(Collectors.toSet())));
   }
 
@@ -253,7 +254,7 @@ public final class PeerLiveness {
     } else if (observation instanceof Observation.Forgotten forgotten) {
       // Nobody watched the peer, so the cluster's failure detector judges it from now on.
       tell(forgotten.peer(), HelloStatus.UNKNOWN, 0);
-      announcers.tell(new Announcers.UnreachableChanged(unreachable));
+      announcers.tell(new NodeEvidence.UnreachableChanged(unreachable));
     } else if (observation instanceof Observation.Noted noted) {
       onNote(noted);
     } else if (observation instanceof Observation.ForeignCluster) {
@@ -294,7 +295,7 @@ public final class PeerLiveness {
             .collect(Collectors.toSet());
     if (!lost.equals(unreachable)) {
       unreachable = lost;
-      announcers.tell(new Announcers.UnreachableChanged(lost));
+      announcers.tell(new NodeEvidence.UnreachableChanged(lost));
     }
   }
 
@@ -306,7 +307,7 @@ public final class PeerLiveness {
     try {
       List<Claim> claims = ClaimNotes.read(noted.content());
       claims.forEach(claim -> courier.learn(claim.node(), noted.peer()));
-      announcers.tell(new Announcers.ClaimsHeard(claims, true));
+      announcers.tell(new AnnouncementController.ClaimsHeard(claims, true));
     } catch (IllegalArgumentException e) {
       log.atDebug().addKeyValue("peer", noted.peer()).setCause(e).log("ignoring an invalid note");
     }
@@ -329,7 +330,7 @@ public final class PeerLiveness {
   private void tell(InetSocketAddress peer, HelloStatus status, long process) {
     String node = nodes.get(peer);
     if (node != null) {
-      announcers.tell(new Announcers.HelloChanged(node, status, process));
+      announcers.tell(new NodeEvidence.HelloChanged(node, status, process));
     }
   }
 }

@@ -7,13 +7,9 @@ import io.herald.actors.nodes.NodeView;
 import io.herald.actors.plan.Assignment;
 import io.herald.actors.plan.Candidate;
 import io.herald.actors.plan.Claim;
-import io.herald.actors.plan.Fitness;
-import io.herald.actors.plan.Lane;
 import io.herald.actors.plan.LinkSelection;
 import io.herald.actors.plan.Plan;
 import io.herald.actors.plan.PlanVersion;
-import io.herald.actors.plan.SpeakerReport;
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -21,63 +17,33 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.function.LongSupplier;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
- * Collects the facts about which node should answer for which address, and builds each address's
- * {@link Situation} for {@link Takeover}. Not thread-safe.
+ * Keeps each address's {@link Situation}, the input of {@link Takeover}, up to date as plans,
+ * claims, probe results and node states arrive. Not thread-safe.
  */
-public final class Knowledge {
-
-  /**
-   * An owner that has been back for this long gets its address again if the plan still names it. An
-   * allocator that comes back is quicker, and changes the plan instead.
-   */
-  private static final Duration SETTLE_TIME = Duration.ofSeconds(15);
-
-  /** A provisional claim is repeated twice a second, and expires this long after the last. */
-  private static final Duration CLAIM_TTL = Duration.ofSeconds(2);
-
-  /**
-   * A claim is no longer repeated once the plan confirms it. That plan may reach a busy node this
-   * much later, and a stand-in for the previous owner must not answer for the address meanwhile.
-   */
-  private static final Duration MAX_PLAN_DELAY = Duration.ofSeconds(10);
-
-  /** The time that the cluster needs to reconnect to a node that was silent. */
-  private static final Duration RECONNECT_TIME = Duration.ofSeconds(3);
-
-  /** The minimum time after which other nodes can declare an isolated node failed. */
-  private static final Duration MIN_ISOLATION = Duration.ofMillis(1500);
-
-  private record Rival(Claim claim, long at) {}
+public final class SituationTracker {
 
   private final String node;
-  private final Map<IpAddress, AnnouncedAddress> announced;
   private final LongSupplier nanoTime;
-
-  private final Reports reports;
-  private final IsolationTracker isolation = new IsolationTracker();
-  private Plan plan = Plan.EMPTY;
-  private NodeView nodes = NodeView.EMPTY;
-  private Map<String, NodeStatus> statuses = Map.of();
-  private OwnLinks links = OwnLinks.UNKNOWN;
-  private final Map<IpAddress, Rival> rivals = new HashMap<>();
-  private final Map<IpAddress, Long> epochsSeen = new HashMap<>();
+  private final OwnClaims own;
+  private final PeerFacts peers;
+  private final HeardClaims rivals;
+  private final EpochHistory epochs = new EpochHistory();
   private final ProbeResultCache lan = new ProbeResultCache();
   private final UnreachableRivals unreachableRivals = new UnreachableRivals();
-  private final Map<IpAddress, Long> probeFirst = new HashMap<>();
-  private Set<String> connected = Set.of();
+  private Plan plan = Plan.EMPTY;
+  private OwnLinks links = OwnLinks.UNKNOWN;
 
   /** {@code announced} is a live view of the addresses that this node answers for. */
-  public Knowledge(String node, Map<IpAddress, AnnouncedAddress> announced, LongSupplier nanoTime) {
+  public SituationTracker(
+      String node, Map<IpAddress, AnnouncedAddress> announced, LongSupplier nanoTime) {
     this.node = node;
-    this.announced = announced;
     this.nanoTime = nanoTime;
-    this.reports = new Reports(node);
+    own = new OwnClaims(announced, nanoTime);
+    peers = new PeerFacts(node, nanoTime);
+    rivals = new HeardClaims(nanoTime);
   }
 
   // ---- updates
@@ -87,20 +53,18 @@ public final class Knowledge {
    *
    * @return the addresses whose assignments have changed, or empty if the plan was ignored
    */
-  public Optional<Set<IpAddress>> plan(Plan next) {
+  public Optional<Set<IpAddress>> applyPlan(Plan next) {
     if (!next.version().isAfter(plan.version())) {
       return Optional.empty();
     }
     next.assignments().values().stream()
         .filter(assignment -> mayBeAnswered(assignment.address()))
-        .forEach(
-            assignment -> probeFirst.merge(assignment.address(), assignment.epoch(), Math::max));
+        .forEach(assignment -> epochs.requireProbe(assignment.address(), assignment.epoch()));
     Plan before = plan;
     plan = next.sharing(before);
-    rivals.values().removeIf(rival -> isSettled(rival.claim()));
-    epochsSeen.keySet().retainAll(plan.assignments().keySet());
+    rivals.forgetSettled(plan);
+    epochs.retain(plan.assignments().keySet());
     lan.retain(plan.assignments().keySet());
-    probeFirst.keySet().retainAll(plan.assignments().keySet());
     return Optional.of(changes(before));
   }
 
@@ -113,7 +77,7 @@ public final class Knowledge {
         || plan.assignment(address)
             .flatMap(Assignment::owner)
             .map(Candidate::node)
-            .filter(owner -> !owner.equals(node) && isOutOfReach(owner))
+            .filter(owner -> !owner.equals(node) && peers.isOutOfReach(owner))
             .isPresent();
   }
 
@@ -122,9 +86,8 @@ public final class Knowledge {
    * the cluster's next plan may be based on an older one. Call this before any other plan.
    */
   public void resume(Plan last) {
-    plan(last);
-    last.assignments()
-        .forEach((address, planned) -> epochsSeen.merge(address, planned.epoch(), Math::max));
+    applyPlan(last);
+    last.assignments().forEach((address, planned) -> epochs.recordSeen(address, planned.epoch()));
   }
 
   private Set<IpAddress> changes(Plan before) {
@@ -136,23 +99,7 @@ public final class Knowledge {
     return changed;
   }
 
-  /** Whether the plan has the claim's epoch or a higher one. */
-  private boolean isSettled(Claim claim) {
-    return plan.assignment(claim.address())
-        .map(assignment -> assignment.epoch() >= claim.epoch())
-        .orElse(true);
-  }
-
-  /**
-   * Sets the reports of all speakers.
-   *
-   * @return the nodes whose interfaces have changed, this one included
-   */
-  public Set<String> reports(Map<String, SpeakerReport> next) {
-    return reports.update(next, nanoTime.getAsLong());
-  }
-
-  public void links(OwnLinks now) {
+  public void updateLinks(OwnLinks now) {
     links = now;
   }
 
@@ -161,54 +108,32 @@ public final class Knowledge {
    *
    * @return the nodes whose status or failure has changed, this one included
    */
-  public Set<String> nodes(NodeView next) {
-    NodeView before = nodes;
-    nodes = next;
-    statuses = new HashMap<>();
-    next.nodes().forEach((other, entry) -> statuses.put(other, entry.status()));
-    Set<String> changed = new TreeSet<>(statuses.keySet());
-    changed.add(node);
-    changed.removeIf(
-        other ->
-            before.status(other) == next.status(other)
-                && Objects.equals(before.failures().get(other), next.failures().get(other)));
+  public Set<String> updateNodes(NodeView next) {
+    Set<String> changed = peers.updateNodes(next);
     for (String other : changed) {
-      if (isDown(next.status(other))) {
-        rivals.values().removeIf(rival -> rival.claim().node().equals(other));
+      if (peers.isDown(other)) {
+        rivals.forgetNode(other);
       }
-      if (isDown(next.status(other)) || next.failures().containsKey(other)) {
+      if (peers.isDown(other) || next.failures().containsKey(other)) {
         lan.invalidateSpeakers();
       }
     }
-    isolation.isolated(next.isolatedSince().isPresent(), nanoTime.getAsLong());
+    own.updateIsolation(next);
     return changed;
-  }
-
-  public NodeView nodes() {
-    return nodes;
-  }
-
-  private static boolean isDown(NodeStatus status) {
-    return status == NodeStatus.NODE_DOWN || status == NodeStatus.SPEAKER_DOWN;
-  }
-
-  /** Sets the {@code host:port} of the speakers that the cluster reaches. */
-  public void connected(Set<String> hostPorts) {
-    connected = hostPorts;
   }
 
   /**
    * Records that this node has started or stopped answering with this claim. Nothing is kept for an
    * address that has left the plan, as another Service may get it.
    */
-  public void claimed(Claim claim) {
+  public void recordOwnClaim(Claim claim) {
     IpAddress address = claim.address();
     if (plan.version().equals(PlanVersion.NONE) || plan.assignment(address).isPresent()) {
-      probeFirst.merge(address, claim.epoch(), Math::max);
-      epochsSeen.merge(address, claim.epoch(), Math::max);
+      epochs.requireProbe(address, claim.epoch());
+      epochs.recordSeen(address, claim.epoch());
     }
     lan.remove(address);
-    if (!announced.containsKey(address)) {
+    if (own.announcedAddress(address).isEmpty()) {
       unreachableRivals.remove(address);
     }
   }
@@ -216,43 +141,8 @@ public final class Knowledge {
   /** Records another node's claim, unless a known claim outranks it and that node will yield. */
   public void recordClaim(Claim claim) {
     IpAddress address = claim.address();
-    epochsSeen.merge(address, claim.epoch(), Math::max);
-    boolean outranked =
-        Stream.concat(claim(address).stream(), rival(address).stream())
-            .filter(known -> !known.node().equals(claim.node()))
-            .anyMatch(known -> ClaimOrder.outranks(known, claim));
-    if (!outranked) {
-      rivals.put(address, new Rival(claim, nanoTime.getAsLong()));
-    }
-  }
-
-  /** Whether the claim only repeats the last one that was recorded for its address. */
-  public boolean isRepeated(Claim claim) {
-    return rival(claim.address()).filter(claim::equals).isPresent();
-  }
-
-  private Claim markedClaim(AnnouncedAddress own) {
-    boolean doubtful = own.isTakeover() && isolation.isInDoubt(own.since(), nanoTime.getAsLong());
-    return own.claim().markedInDoubt(doubtful);
-  }
-
-  private Optional<Claim> rival(IpAddress address) {
-    return rival(address, CLAIM_TTL);
-  }
-
-  private Optional<Claim> rival(IpAddress address, Duration valid) {
-    return Optional.ofNullable(rivals.get(address))
-        .filter(rival -> nanoTime.getAsLong() - rival.at() < valid.toNanos())
-        .map(Rival::claim);
-  }
-
-  /** Whether no node but the planned owner is known to answer for an address. */
-  public boolean isWithItsOwner(Assignment planned) {
-    IpAddress address = planned.address();
-    return announcedAddress(address).isEmpty()
-        && rival(address, MAX_PLAN_DELAY)
-            .filter(claim -> !planned.isOwnedBy(claim.node()))
-            .isEmpty();
+    epochs.recordSeen(address, claim.epoch());
+    rivals.record(claim, own.claim(address));
   }
 
   /**
@@ -261,64 +151,33 @@ public final class Knowledge {
    * @return the claim to assume for that speaker if it is unreachable or has not sent one yet
    */
   public Optional<Claim> recordRival(IpAddress address, String other) {
-    if (announcedAddress(address).isEmpty()) {
+    if (own.announcedAddress(address).isEmpty()) {
       return plan.assignment(address)
           .filter(planned -> !planned.isOwnedBy(other))
           .map(planned -> new Claim(address, other, Claim.epochAfter(planned.epoch()), true));
     }
     if (hasFailed(other, address)) {
-      return claim(address).map(mine -> new Claim(address, other, 0, true, true));
+      return own.claim(address).map(mine -> new Claim(address, other, 0, true, true));
     }
     if (situation(address).betterCandidates().contains(other) || isReplacedBy(other, address)) {
       // This node cannot carry the traffic and may hear nobody, and the other has taken over.
-      return claim(address)
+      return own.claim(address)
           .map(
               mine ->
                   new Claim(address, other, Claim.epochAfter(mine.epoch()), true, mine.inDoubt()));
     }
     boolean planned =
         plan.assignment(address).filter(assignment -> assignment.isOwnedBy(other)).isPresent();
-    return claim(address)
-        .filter(mine -> isOutOfReach(other))
+    return own.claim(address)
+        .filter(mine -> peers.isOutOfReach(other))
         .map(mine -> unreachableRivals.claimOf(other, mine, planned, nanoTime.getAsLong()));
   }
 
   /** Whether this node is cut off from the others, and one of them has taken its address. */
   private boolean isReplacedBy(String other, IpAddress address) {
-    long now = nanoTime.getAsLong();
-    return isOutOfReach(other)
-        && nodes.isolatedSince().filter(since -> now - since > MIN_ISOLATION.toNanos()).isPresent()
+    return peers.isOutOfReach(other)
+        && peers.areCutOff()
         && plan.assignment(address).filter(planned -> planned.isOwnedBy(node)).isPresent();
-  }
-
-  /** Whether another node has to give up an address because it fails a check. */
-  public boolean hasFailed(String other, IpAddress address) {
-    return nodes.fails(other, address)
-        && plan.assignment(address)
-            .filter(
-                planned -> planned.candidate(other).isEmpty() || failed(planned).contains(other))
-            .isPresent();
-  }
-
-  /** Returns the candidates that fail a check, or none if no other candidate can take over. */
-  private Set<String> failed(Assignment planned) {
-    if (nodes.failures().isEmpty()) {
-      return Set.of();
-    }
-    Set<String> unableCandidates = reports.candidatesWithoutCarrier(planned);
-    Set<String> failed = new HashSet<>();
-    boolean replaceable = false;
-    for (Candidate candidate : planned.candidates()) {
-      String name = candidate.node();
-      if (nodes.fails(name, planned.address())) {
-        failed.add(name);
-      } else {
-        replaceable |=
-            name.equals(node)
-                || (nodes.status(name) == NodeStatus.UP && !unableCandidates.contains(name));
-      }
-    }
-    return replaceable ? failed : Set.of();
   }
 
   /** Records the start of a probe. Returns whether there was no other probe a moment ago. */
@@ -326,24 +185,8 @@ public final class Knowledge {
     return lan.put(address, WireProbe.ASKED, plannedEpoch(address), nanoTime.getAsLong());
   }
 
-  /**
-   * Returns whether the owner may be alive although it counts as down: a speaker answered for the
-   * address a moment ago, or a new process is heard on the owner's node.
-   */
-  public boolean ownerMayLive(IpAddress address) {
-    return plan.assignment(address)
-        .flatMap(Assignment::owner)
-        .map(Candidate::node)
-        .filter(owner -> !owner.equals(node))
-        .filter(
-            owner ->
-                nodes.status(owner) == NodeStatus.RESTARTED
-                    || lan.hadSpeaker(address, nanoTime.getAsLong()))
-        .isPresent();
-  }
-
   /** Records the result of a probe. */
-  public void probed(IpAddress address, WireProbe answer) {
+  public void recordProbeResult(IpAddress address, WireProbe answer) {
     lan.put(address, answer, plannedEpoch(address), nanoTime.getAsLong());
   }
 
@@ -357,74 +200,50 @@ public final class Knowledge {
     return plan;
   }
 
-  /** Whether any speaker, this one at least, has reported. */
-  public boolean hasReports() {
-    return !reports.isEmpty();
+  public OwnClaims own() {
+    return own;
   }
 
-  /** Returns the wire's entry for the address, if this node answers for it. */
-  public Optional<AnnouncedAddress> announcedAddress(IpAddress address) {
-    return Optional.ofNullable(announced.get(address));
+  public PeerFacts peers() {
+    return peers;
   }
 
-  /** Returns this node's claim on {@code address}, marked if it is in doubt. */
-  public Optional<Claim> claim(IpAddress address) {
-    return announcedAddress(address).map(this::markedClaim);
+  /** Whether the claim only repeats the last one that was recorded for its address. */
+  public boolean isRepeated(Claim claim) {
+    return rivals.current(claim.address()).filter(claim::equals).isPresent();
   }
 
-  /**
-   * Returns whether a claim of this node is not in doubt and cannot become so. A recent takeover
-   * can, because an isolated node loses its peers one by one.
-   */
-  public boolean isCertain(Claim claim) {
-    long now = nanoTime.getAsLong();
-    return !claim.inDoubt()
-        && announcedAddress(claim.address())
-            .filter(own -> !own.isTakeover() || !IsolationTracker.isRecent(own.since(), now))
+  /** Whether no node but the planned owner is known to answer for an address. */
+  public boolean isWithItsOwner(Assignment planned) {
+    IpAddress address = planned.address();
+    return own.announcedAddress(address).isEmpty()
+        && rivals.recent(address).filter(claim -> !planned.isOwnedBy(claim.node())).isEmpty();
+  }
+
+  /** Whether another node has to give up an address because it fails a check. */
+  public boolean hasFailed(String other, IpAddress address) {
+    return peers.nodes().fails(other, address)
+        && plan.assignment(address)
+            .filter(
+                planned ->
+                    planned.candidate(other).isEmpty() || peers.failed(planned).contains(other))
             .isPresent();
   }
 
-  /** Returns this node's claims that the plan has not confirmed. */
-  public List<Claim> provisional() {
-    return claims().stream().filter(Claim::provisional).toList();
-  }
-
-  /** Returns all of this node's claims, marked if they are in doubt. */
-  public List<Claim> claims() {
-    return announced.values().stream().map(this::markedClaim).toList();
-  }
-
   /**
-   * The nodes that are heard but that the cluster may not reach: they are in another cluster or in
-   * none yet, or were silent a moment ago.
+   * Returns whether the owner may be alive although it counts as down: a speaker answered for the
+   * address a moment ago, or a new process is heard on the owner's node.
    */
-  public Set<String> disconnected() {
-    Set<String> disconnected = new HashSet<>();
-    nodes
-        .nodes()
-        .forEach(
-            (other, entry) -> {
-              boolean member =
-                  entry.status() != NodeStatus.RESTARTED && isUnchangedFor(other, RECONNECT_TIME);
-              if (entry.status().isHeard() && !(member && isConnected(other))) {
-                disconnected.add(other);
-              }
-            });
-    return disconnected;
-  }
-
-  private boolean isUnchangedFor(String other, Duration time) {
-    return nanoTime.getAsLong() - nodes.entry(other).since() > time.toNanos();
-  }
-
-  /** Returns whether a node is down, or was never heard and is not reachable in the cluster. */
-  private boolean isOutOfReach(String other) {
-    NodeStatus status = nodes.status(other);
-    return isDown(status) || (status == NodeStatus.UNKNOWN && !isConnected(other));
-  }
-
-  private boolean isConnected(String other) {
-    return laneOf(other).map(lane -> connected.contains(lane.hostPort())).orElse(false);
+  public boolean ownerMayLive(IpAddress address) {
+    return plan.assignment(address)
+        .flatMap(Assignment::owner)
+        .map(Candidate::node)
+        .filter(owner -> !owner.equals(node))
+        .filter(
+            owner ->
+                peers.nodes().status(owner) == NodeStatus.RESTARTED
+                    || lan.hadSpeaker(address, nanoTime.getAsLong()))
+        .isPresent();
   }
 
   /** Returns the MAC addresses of the owner of {@code address}, if that is another node. */
@@ -432,23 +251,13 @@ public final class Knowledge {
     return plan.assignment(address)
         .flatMap(Assignment::owner)
         .filter(owner -> !owner.node().equals(node))
-        .map(reports::macsOf)
+        .map(peers::macsOf)
         .orElse(Set.of());
-  }
-
-  /** The other node that has an interface with this hardware address. */
-  public Optional<String> nodeOf(MacAddress mac) {
-    return reports.nodeOf(mac);
-  }
-
-  /** The lane of a node's speaker, once it has reported. */
-  public Optional<Lane> laneOf(String other) {
-    return reports.laneOf(other);
   }
 
   /** Returns whether a hand-over from the speaker at {@code host:port} is outdated. */
   public boolean isOutdatedHandOver(IpAddress address, String hostPort) {
-    return reports
+    return peers
         .nodeAt(hostPort)
         .filter(sender -> Takeover.isOutdatedHandOver(situation(address), sender))
         .isPresent();
@@ -485,75 +294,40 @@ public final class Knowledge {
   /** Collects the inputs of the decision about {@code address}. */
   public Situation situation(IpAddress address) {
     // Read once, as an announcer may change it at any time.
-    Optional<AnnouncedAddress> own = announcedAddress(address);
+    Optional<AnnouncedAddress> announced = own.announcedAddress(address);
     // Without a plan, the assignment that was stored with the address applies.
     Optional<Assignment> assignment =
         plan.version().equals(PlanVersion.NONE)
-            ? own.map(AnnouncedAddress::assignment)
+            ? announced.map(AnnouncedAddress::assignment)
             : plan.assignment(address);
     LinkSelection selection =
         assignment
             .map(planned -> AnnouncedAddress.linksOf(node, planned))
             .orElse(LinkSelection.ALL);
-    Set<String> failed = assignment.map(this::failed).orElse(Set.of());
-    Set<String> unableCandidates =
-        new HashSet<>(assignment.map(reports::candidatesWithoutCarrier).orElse(Set.of()));
-    unableCandidates.addAll(failed);
-    unableCandidates.remove(node);
+    boolean failsCheck =
+        assignment.filter(planned -> peers.failed(planned).contains(node)).isPresent();
     return new Situation(
         node,
         assignment,
-        statuses,
-        unableCandidates,
-        assignment.flatMap(Assignment::owner).filter(this::isSettledOwner).isPresent()
-            && own.filter(this::isFresh).isEmpty(),
-        own.map(this::markedClaim),
-        resuming(assignment),
-        rival(address),
-        epochsSeen.getOrDefault(address, 0L),
+        peers.statuses(),
+        assignment.map(peers::unable).orElse(Set.of()),
+        assignment.flatMap(Assignment::owner).filter(peers::isSettledOwner).isPresent()
+            && announced.filter(this::isFresh).isEmpty(),
+        announced.map(own::markedClaim),
+        assignment.filter(epochs::needsProbe).isPresent(),
+        rivals.current(address),
+        epochs.highestSeen(address),
         lan.of(address, plannedEpoch(address), nanoTime.getAsLong()),
         links.hasCarrier(address, selection),
-        links.mayTake(address, selection) && !failed.contains(node),
-        assignment.map(planned -> betterNodes(planned, selection)).orElse(Set.of()),
-        assignment.filter(this::isOutdone).isPresent());
-  }
-
-  private Set<String> betterNodes(Assignment assignment, LinkSelection selection) {
-    return withoutFailed(
-        reports.betterThan(links.fitness(assignment.address(), selection), assignment), assignment);
-  }
-
-  private Set<String> withoutFailed(Set<String> names, Assignment planned) {
-    return names.stream()
-        .filter(name -> !nodes.fails(name, planned.address()))
-        .collect(Collectors.toSet());
-  }
-
-  /** Uses this node's published report, which ignores short outages. */
-  private boolean isOutdone(Assignment assignment) {
-    return assignment
-        .candidate(node)
-        .map(own -> reports.fitness(own, assignment.address()))
-        .filter(own -> !own.equals(Fitness.NONE))
-        .filter(own -> !reports.betterThan(own, assignment).isEmpty())
-        .isPresent();
+        links.mayTake(address, selection) && !failsCheck,
+        assignment
+            .map(planned -> peers.betterThan(links.fitness(address, selection), planned))
+            .orElse(Set.of()),
+        assignment.filter(peers::isOutdone).isPresent());
   }
 
   /** Whether the claim is new: the previous owner may have read a newer plan than this node. */
-  private boolean isFresh(AnnouncedAddress own) {
-    return nanoTime.getAsLong() - own.since() < CLAIM_TTL.toNanos();
-  }
-
-  private boolean isSettledOwner(Candidate owner) {
-    long now = nanoTime.getAsLong();
-    return nodes.status(owner.node()) == NodeStatus.UP
-        && isUnchangedFor(owner.node(), SETTLE_TIME)
-        && reports.areOlderThan(owner.node(), SETTLE_TIME.toNanos(), now);
-  }
-
-  private boolean resuming(Optional<Assignment> assignment) {
-    return assignment
-        .filter(planned -> probeFirst.getOrDefault(planned.address(), 0L) >= planned.epoch())
-        .isPresent();
+  private boolean isFresh(AnnouncedAddress announced) {
+    return nanoTime.getAsLong() - announced.since() < HeardClaims.CLAIM_TTL.toNanos();
   }
 }

@@ -35,10 +35,10 @@ public final class TakeoverWarmUp {
   /** Runs the simulation, and returns the decision that follows an unanswered probe. */
   public static Decision run() {
     Map<IpAddress, AnnouncedAddress> wire = new HashMap<>();
-    Knowledge knowledge = new Knowledge(STANDBY, wire, System::nanoTime);
+    SituationTracker tracker = new SituationTracker(STANDBY, wire, System::nanoTime);
     SpeakerReport own = report(STANDBY, 1);
-    knowledge.links(OwnLinks.UNKNOWN.with(own.links()));
-    knowledge.reports(Map.of(STANDBY, own, DEAD, report(DEAD, 2)));
+    tracker.updateLinks(OwnLinks.UNKNOWN.with(own.links()));
+    tracker.peers().updateReports(Map.of(STANDBY, own, DEAD, report(DEAD, 2)));
     Assignment assignment =
         new Assignment(
             ADDRESS,
@@ -46,25 +46,25 @@ public final class TakeoverWarmUp {
             List.of(
                 new Candidate(DEAD, LinkSelection.ALL), new Candidate(STANDBY, LinkSelection.ALL)),
             Assignment.FIRST_EPOCH);
-    knowledge.plan(Plan.of(new PlanVersion(1, 1), List.of(assignment), List.of()));
+    tracker.applyPlan(Plan.of(new PlanVersion(1, 1), List.of(assignment), List.of()));
     NodeStates nodes = new NodeStates(STANDBY, false, System::nanoTime);
     nodes.watch(Set.of(DEAD));
     nodes.hello(DEAD, HelloStatus.HEARD, 0);
-    knowledge.nodes(nodes.view());
-    Takeover.decide(knowledge.situation(ADDRESS));
+    tracker.updateNodes(nodes.view());
+    Takeover.decide(tracker.situation(ADDRESS));
 
     nodes.hello(DEAD, HelloStatus.SILENT, 0);
-    knowledge.nodes(nodes.view());
-    knowledge.sharedWith(DEAD);
-    Takeover.decide(knowledge.situation(ADDRESS));
-    knowledge.recordProbeStart(ADDRESS);
-    knowledge.ownersMacs(ADDRESS);
-    knowledge.probed(ADDRESS, WireProbe.NOBODY);
-    Decision decision = Takeover.decide(knowledge.situation(ADDRESS));
+    tracker.updateNodes(nodes.view());
+    tracker.sharedWith(DEAD);
+    Takeover.decide(tracker.situation(ADDRESS));
+    tracker.recordProbeStart(ADDRESS);
+    tracker.ownersMacs(ADDRESS);
+    tracker.recordProbeResult(ADDRESS, WireProbe.NOBODY);
+    Decision decision = Takeover.decide(tracker.situation(ADDRESS));
     Claim claim = new Claim(ADDRESS, STANDBY, Assignment.FIRST_EPOCH + 1, true);
     wire.put(ADDRESS, new AnnouncedAddress(claim, assignment, 0));
-    knowledge.claimed(claim);
-    knowledge.provisional().forEach(knowledge::isCertain);
+    tracker.recordOwnClaim(claim);
+    tracker.own().provisional().forEach(tracker.own()::isCertain);
     return decision;
   }
 

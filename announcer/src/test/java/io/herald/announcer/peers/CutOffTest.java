@@ -12,7 +12,7 @@ import io.herald.actors.plan.Plan;
 import io.herald.actors.plan.PlanVersion;
 import io.herald.announcer.hello.WatchPlan;
 import io.herald.announcer.takeover.AnnouncedAddress;
-import io.herald.announcer.takeover.Knowledge;
+import io.herald.announcer.takeover.SituationTracker;
 import io.herald.announcer.takeover.Views;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
@@ -58,18 +58,18 @@ class CutOffTest {
   /** What node 1 claims when these others fall silent. */
   private static Claim takeover(int nodes, int addresses, Set<String> silent) {
     Map<IpAddress, AnnouncedAddress> wire = new HashMap<>();
-    Knowledge knowledge = new Knowledge("1", wire, () -> 0);
+    SituationTracker tracker = new SituationTracker("1", wire, () -> 0);
     Plan plan = plan(nodes, addresses);
-    knowledge.plan(plan);
-    Views.watch(knowledge, watched(nodes, addresses));
+    tracker.applyPlan(plan);
+    Views.watch(tracker, watched(nodes, addresses));
     IntStream.range(0, nodes)
         .filter(node -> node != 1)
-        .forEach(node -> Views.set(knowledge, "" + node, NodeStatus.UP, 0));
-    silent.forEach(node -> Views.set(knowledge, node, NodeStatus.NODE_DOWN, 0));
+        .forEach(node -> Views.set(tracker, "" + node, NodeStatus.UP, 0));
+    silent.forEach(node -> Views.set(tracker, node, NodeStatus.NODE_DOWN, 0));
     Assignment taken = plan.assignments().get(address(0));
     Claim claim = new Claim(taken.address(), "1", taken.epoch() + 1, true);
     wire.put(taken.address(), new AnnouncedAddress(claim, taken, 0));
-    return knowledge.claim(taken.address()).orElseThrow();
+    return tracker.own().claim(taken.address()).orElseThrow();
   }
 
   private static Set<String> watched(int nodes, int addresses) {

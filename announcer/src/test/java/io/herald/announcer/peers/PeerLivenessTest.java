@@ -11,7 +11,8 @@ import akka.cluster.typed.Join;
 import com.typesafe.config.ConfigFactory;
 import io.herald.actors.plan.Lane;
 import io.herald.actors.plan.SpeakerReport;
-import io.herald.announcer.Announcers;
+import io.herald.announcer.AnnouncementController;
+import io.herald.announcer.NodeEvidence;
 import io.herald.announcer.hello.HelloSettings;
 import io.herald.announcer.hello.MeshKey;
 import java.io.IOException;
@@ -71,16 +72,16 @@ class PeerLivenessTest {
 
   @Test
   void reportsChanged_tellsWhomItWatches() {
-    TestProbe<Announcers.Command> announcers = kit.createTestProbe();
+    TestProbe<AnnouncementController.Command> announcers = kit.createTestProbe();
 
     liveness(announcers).tell(new PeerLiveness.ReportsChanged(reports("1", "2", "3")));
 
-    announcers.expectMessage(new Announcers.WatchChanged(Set.of("2", "3")));
+    announcers.expectMessage(new NodeEvidence.WatchChanged(Set.of("2", "3")));
   }
 
   @Test
   void reportChanges_retellsOnlyThatPeer() throws IOException {
-    TestProbe<Announcers.Command> announcers = kit.createTestProbe();
+    TestProbe<AnnouncementController.Command> announcers = kit.createTestProbe();
     ActorRef<PeerLiveness.Command> liveness = liveness(announcers);
     int port = hello.local().getPort();
 
@@ -115,10 +116,10 @@ class PeerLivenessTest {
     }
   }
 
-  private static String nextHello(TestProbe<Announcers.Command> announcers) {
+  private static String nextHello(TestProbe<AnnouncementController.Command> announcers) {
     while (true) {
       if (announcers.receiveMessage(Duration.ofSeconds(30))
-          instanceof Announcers.HelloChanged news) {
+          instanceof NodeEvidence.HelloChanged news) {
         return news.node();
       }
     }
@@ -149,12 +150,13 @@ class PeerLivenessTest {
     }
   }
 
-  private ActorRef<PeerLiveness.Command> liveness(TestProbe<Announcers.Command> announcers) {
+  private ActorRef<PeerLiveness.Command> liveness(
+      TestProbe<AnnouncementController.Command> announcers) {
     return liveness(hello, announcers);
   }
 
   private ActorRef<PeerLiveness.Command> liveness(
-      HelloPort hello, TestProbe<Announcers.Command> announcers) {
+      HelloPort hello, TestProbe<AnnouncementController.Command> announcers) {
     return kit.spawn(
         PeerLiveness.create(
             hello, new HelloCourier(hello), announcers.ref(), new HelloKeys(List::of), host -> {}));

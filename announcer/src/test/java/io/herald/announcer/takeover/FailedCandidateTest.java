@@ -38,27 +38,27 @@ class FailedCandidateTest {
   private long now;
   private final Map<IpAddress, AnnouncedAddress> wire = new HashMap<>();
 
-  private Knowledge knowledge(String self, String failed, String down) {
-    Knowledge knowledge = new Knowledge(self, wire, () -> now);
-    knowledge.plan(Plan.of(new PlanVersion(1, 1), List.of(PLANNED), List.of()));
+  private SituationTracker tracker(String self, String failed, String down) {
+    SituationTracker tracker = new SituationTracker(self, wire, () -> now);
+    tracker.applyPlan(Plan.of(new PlanVersion(1, 1), List.of(PLANNED), List.of()));
     Set<String> others = new TreeSet<>(Set.of("a", "b", "c"));
     others.remove(self);
-    Views.watch(knowledge, others);
+    Views.watch(tracker, others);
     others.forEach(
         node ->
             Views.set(
-                knowledge, node, down.contains(node) ? NodeStatus.NODE_DOWN : NodeStatus.UP, now));
+                tracker, node, down.contains(node) ? NodeStatus.NODE_DOWN : NodeStatus.UP, now));
     Map<String, NodeFailure> failures =
         Stream.of("a", "b", "c")
             .filter(failed::contains)
             .collect(
                 Collectors.toMap(
                     node -> node, node -> NodeFailure.of(NodeFailure.Check.FORWARDING)));
-    knowledge.nodes(new NodeView(knowledge.nodes().nodes(), others, failures));
+    tracker.updateNodes(new NodeView(tracker.peers().nodes().nodes(), others, failures));
     if (self.equals("a")) {
       wire.put(VIP, new AnnouncedAddress(new Claim(VIP, "a", 4, false), PLANNED, now));
     }
-    return knowledge;
+    return tracker;
   }
 
   @ParameterizedTest(name = "{0}")
@@ -79,7 +79,7 @@ class FailedCandidateTest {
           """)
   void decision_whenCandidatesFailACheck(
       String what, String self, String failed, String down, String expected) {
-    Decision decision = Takeover.decide(knowledge(self, failed, down).situation(VIP));
+    Decision decision = Takeover.decide(tracker(self, failed, down).situation(VIP));
 
     String to = decision instanceof Decision.HandOver over ? " to " + over.to() : "";
     assertThat(decision.getClass().getSimpleName() + to).as(what).isEqualTo(expected);
@@ -87,8 +87,8 @@ class FailedCandidateTest {
 
   @Test
   void ownerIsCutOff_yieldsToTheNodeThatAnnouncesItsAddress() {
-    Knowledge owner = knowledge("a", "-", "bc");
-    Claim own = owner.claim(VIP).orElseThrow();
+    SituationTracker owner = tracker("a", "-", "bc");
+    Claim own = owner.own().claim(VIP).orElseThrow();
     assertThat(ClaimOrder.outranks(own, owner.recordRival(VIP, "b").orElseThrow()))
         .as("a takeover this early is a mistake")
         .isTrue();
@@ -100,10 +100,10 @@ class FailedCandidateTest {
 
   @Test
   void planHasDroppedTheFailedOwner_itsAnswersOnTheLanStillDoNotCount() {
-    Knowledge standby = knowledge("b", "a", "a");
+    SituationTracker standby = tracker("b", "a", "a");
     Assignment next = new Assignment(VIP, new TreeSet<>(), PLANNED.standbys(), 5);
 
-    standby.plan(Plan.of(new PlanVersion(1, 2), List.of(next), List.of()));
+    standby.applyPlan(Plan.of(new PlanVersion(1, 2), List.of(next), List.of()));
 
     assertThat(standby.hasFailed("a", VIP)).isTrue();
     assertThat(standby.hasFailed("c", VIP)).isFalse();
@@ -111,7 +111,7 @@ class FailedCandidateTest {
 
   @Test
   void standbyHasTakenOver_neverYieldsToTheFailedOwner() {
-    Knowledge standby = knowledge("b", "a", "a");
+    SituationTracker standby = tracker("b", "a", "a");
     Claim own = new Claim(VIP, "b", 5, true);
     wire.put(VIP, new AnnouncedAddress(own, PLANNED, now));
 

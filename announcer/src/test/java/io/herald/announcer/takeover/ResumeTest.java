@@ -33,20 +33,20 @@ class ResumeTest {
   private static final IpAddress ANOTHERS = IpAddress.parse("192.0.2.11");
 
   private final Map<IpAddress, AnnouncedAddress> wire = new HashMap<>();
-  private final Knowledge knowledge = new Knowledge("b", wire, () -> 0);
+  private final SituationTracker tracker = new SituationTracker("b", wire, () -> 0);
 
   @BeforeEach
   void resume() {
     Plan last = plan(6, 2, assignment(MINE, 5, "b", "a"), assignment(ANOTHERS, 5, "a", "b"));
     Claim claim = new Claim(MINE, "b", 5, false);
     wire.put(MINE, new AnnouncedAddress(claim, last.assignment(MINE).orElseThrow(), 0));
-    knowledge.resume(last);
+    tracker.resume(last);
   }
 
   @Test
   void nothingHeardYet_answersAsBefore() {
     assertThat(decision(MINE)).isInstanceOf(Announce.class);
-    assertThat(knowledge.claims()).containsExactly(new Claim(MINE, "b", 5, false));
+    assertThat(tracker.own().claims()).containsExactly(new Claim(MINE, "b", 5, false));
   }
 
   @Test
@@ -58,7 +58,7 @@ class ResumeTest {
 
   @Test
   void rivalHasAHigherClaim_yieldsBeforeThereIsAPlan() {
-    knowledge.recordClaim(new Claim(MINE, "a", 6, false));
+    tracker.recordClaim(new Claim(MINE, "a", 6, false));
 
     assertThat(decision(MINE)).isInstanceOf(StopAnswering.class);
   }
@@ -76,7 +76,7 @@ class ResumeTest {
     take(plan(7, 1, assignment(ANOTHERS, 3, "b", "a")));
     assertThat(decision(ANOTHERS)).isInstanceOf(Probe.class);
 
-    knowledge.probed(ANOTHERS, WireProbe.NOBODY);
+    tracker.recordProbeResult(ANOTHERS, WireProbe.NOBODY);
 
     assertThat(decision(ANOTHERS))
         .isInstanceOfSatisfying(Provisional.class, own -> assertThat(own.epoch()).isEqualTo(6));
@@ -84,7 +84,7 @@ class ResumeTest {
 
   @Test
   void ownAddressIsSilent_looksAtTheWireFirst() {
-    Knowledge silent = new Knowledge("b", Map.of(), () -> 0);
+    SituationTracker silent = new SituationTracker("b", Map.of(), () -> 0);
 
     silent.resume(plan(6, 2, assignment(MINE, 5, "b", "a")));
 
@@ -92,11 +92,11 @@ class ResumeTest {
   }
 
   private Decision decision(IpAddress address) {
-    return Takeover.decide(knowledge.situation(address));
+    return Takeover.decide(tracker.situation(address));
   }
 
   private Optional<?> take(Plan plan) {
-    return knowledge.plan(plan);
+    return tracker.applyPlan(plan);
   }
 
   private static Plan plan(long term, long sequence, Assignment... assignments) {

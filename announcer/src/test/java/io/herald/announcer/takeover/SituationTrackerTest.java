@@ -28,7 +28,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Facts of node "b" about one address that the plan gives to "a", then "b", then "c". */
-class KnowledgeTest {
+class SituationTrackerTest {
 
   private static final IpAddress VIP = IpAddress.parse("192.0.2.10");
   private static final Claim OWN = new Claim(VIP, "b", 5, true);
@@ -38,14 +38,14 @@ class KnowledgeTest {
 
   private long now;
   private final Map<IpAddress, AnnouncedAddress> wire = new HashMap<>();
-  private final Knowledge knowledge = new Knowledge("b", wire, () -> now);
+  private final SituationTracker tracker = new SituationTracker("b", wire, () -> now);
 
   @BeforeEach
   void planAndPeers() {
-    knowledge.plan(plan(1, 4, "a", "b", "c"));
-    Views.watch(knowledge, Set.of("a", "c"));
-    Views.set(knowledge, "a", NodeStatus.UP, now);
-    Views.set(knowledge, "c", NodeStatus.UP, now);
+    tracker.applyPlan(plan(1, 4, "a", "b", "c"));
+    Views.watch(tracker, Set.of("a", "c"));
+    Views.set(tracker, "a", NodeStatus.UP, now);
+    Views.set(tracker, "c", NodeStatus.UP, now);
   }
 
   private static Plan plan(long sequence, long epoch, String... nodes) {
@@ -59,17 +59,17 @@ class KnowledgeTest {
   }
 
   private void started(Claim claim) {
-    started(claim, knowledge.plan().assignment(VIP).orElseThrow());
+    started(claim, tracker.plan().assignment(VIP).orElseThrow());
   }
 
   private void started(Claim claim, Assignment assignment) {
     wire.put(VIP, new AnnouncedAddress(claim, assignment, now));
-    knowledge.claimed(claim);
+    tracker.recordOwnClaim(claim);
   }
 
   private void stopped() {
     Claim claim = wire.remove(VIP).claim();
-    knowledge.claimed(claim);
+    tracker.recordOwnClaim(claim);
   }
 
   private void pass(Duration time) {
@@ -77,28 +77,28 @@ class KnowledgeTest {
   }
 
   private Decision decision() {
-    return Takeover.decide(knowledge.situation(VIP));
+    return Takeover.decide(tracker.situation(VIP));
   }
 
   @Test
   void ownerSuspected_asksTheWireThenTakesOver() {
-    Views.set(knowledge, "a", NodeStatus.NODE_DOWN, now);
+    Views.set(tracker, "a", NodeStatus.NODE_DOWN, now);
     assertThat(decision()).isInstanceOf(Decision.Probe.class);
 
-    knowledge.probed(VIP, WireProbe.NOBODY);
+    tracker.recordProbeResult(VIP, WireProbe.NOBODY);
     assertThat(decision()).isInstanceOf(Decision.Provisional.class);
   }
 
   @Test
   void addressFreedAndGivenOutAgain_isNewToTheLan() {
-    knowledge.plan(plan(2, 1, "b", "a"));
+    tracker.applyPlan(plan(2, 1, "b", "a"));
     started(new Claim(VIP, "b", 1, false));
-    knowledge.plan(Plan.of(new PlanVersion(1, 3), List.of(), List.of()));
+    tracker.applyPlan(Plan.of(new PlanVersion(1, 3), List.of(), List.of()));
     stopped();
-    knowledge.plan(plan(4, 1, "b", "a"));
+    tracker.applyPlan(plan(4, 1, "b", "a"));
 
     assertThat(decision()).isInstanceOf(Decision.Probe.class);
-    knowledge.probed(VIP, WireProbe.OTHER_HOST);
+    tracker.recordProbeResult(VIP, WireProbe.OTHER_HOST);
     assertThat(decision())
         .as("somebody took it meanwhile")
         .isInstanceOf(Decision.StopAnswering.class);
@@ -106,32 +106,32 @@ class KnowledgeTest {
 
   @Test
   void addressInUse_isUnheardByItsOwnerThatHasJustStarted_andByNobodyElse() {
-    Knowledge owner = new Knowledge("a", Map.of(), () -> now);
+    SituationTracker owner = new SituationTracker("a", Map.of(), () -> now);
     Plan first = plan(1, 4, "a", "b", "c");
-    owner.plan(first);
+    owner.applyPlan(first);
     assertThat(owner.situation(VIP).isUnheard()).isTrue();
     assertThat(owner.situation(VIP).isNew()).isFalse();
-    assertThat(knowledge.situation(VIP).isUnheard()).isFalse();
+    assertThat(tracker.situation(VIP).isUnheard()).isFalse();
 
-    owner.claimed(new Claim(VIP, "a", 4, false));
+    owner.recordOwnClaim(new Claim(VIP, "a", 4, false));
     assertThat(owner.situation(VIP).isUnheard()).isFalse();
   }
 
   @Test
   void handedOverBeforeThereIsAPlan_isKept() {
-    Knowledge started = new Knowledge("b", wire, () -> now);
+    SituationTracker started = new SituationTracker("b", wire, () -> now);
     started(OWN, plan(2, 5, "b", "a").assignment(VIP).orElseThrow());
 
     assertThat(Takeover.decide(started.situation(VIP))).isInstanceOf(Decision.Announce.class);
 
-    started.plan(Plan.of(new PlanVersion(1, 3), List.of(), List.of()));
+    started.applyPlan(Plan.of(new PlanVersion(1, 3), List.of(), List.of()));
     assertThat(Takeover.decide(started.situation(VIP))).isInstanceOf(Decision.StopAnswering.class);
   }
 
   /** The old owner has read a plan that has not come here yet. */
   @Test
   void handedOverAMomentAgo_ownerAliveForLong_isNotHandedBack() {
-    knowledge.reports(reports(true));
+    tracker.peers().updateReports(reports(true));
     pass(Duration.ofMinutes(1));
     started(OWN, plan(2, 5, "b", "a").assignment(VIP).orElseThrow());
     assertThat(decision()).isInstanceOf(Decision.Provisional.class);
@@ -142,42 +142,38 @@ class KnowledgeTest {
 
   @Test
   void handedOverByWhoAnswers_isNotLate() {
-    knowledge.reports(REPORTS_OF_ALL);
+    tracker.peers().updateReports(REPORTS_OF_ALL);
 
-    assertThat(knowledge.isOutdatedHandOver(VIP, "10.0.0.1:7946")).as("the owner's").isFalse();
-    assertThat(knowledge.isOutdatedHandOver(VIP, "10.0.0.9:7946"))
-        .as("somebody unknown's")
-        .isFalse();
+    assertThat(tracker.isOutdatedHandOver(VIP, "10.0.0.1:7946")).as("the owner's").isFalse();
+    assertThat(tracker.isOutdatedHandOver(VIP, "10.0.0.9:7946")).as("somebody unknown's").isFalse();
   }
 
   /** It waited for the cluster to connect again, and its sender has yielded to another since. */
   @Test
   void handedOverWhileAThirdNodeAnswers_comesLate() {
-    knowledge.reports(REPORTS_OF_ALL);
-    assertThat(knowledge.isOutdatedHandOver(VIP, "10.0.0.3:7946")).as("the owner answers").isTrue();
+    tracker.peers().updateReports(REPORTS_OF_ALL);
+    assertThat(tracker.isOutdatedHandOver(VIP, "10.0.0.3:7946")).as("the owner answers").isTrue();
 
-    knowledge.recordClaim(new Claim(VIP, "c", 7, true));
-    assertThat(knowledge.isOutdatedHandOver(VIP, "10.0.0.3:7946")).as("c took it over").isFalse();
-    assertThat(knowledge.isOutdatedHandOver(VIP, "10.0.0.1:7946")).as("a yielded to c").isTrue();
+    tracker.recordClaim(new Claim(VIP, "c", 7, true));
+    assertThat(tracker.isOutdatedHandOver(VIP, "10.0.0.3:7946")).as("c took it over").isFalse();
+    assertThat(tracker.isOutdatedHandOver(VIP, "10.0.0.1:7946")).as("a yielded to c").isTrue();
 
     started(OWN);
-    assertThat(knowledge.isOutdatedHandOver(VIP, "10.0.0.3:7946"))
-        .as("it is here already")
-        .isFalse();
+    assertThat(tracker.isOutdatedHandOver(VIP, "10.0.0.3:7946")).as("it is here already").isFalse();
   }
 
   @Test
   void handedOverWhileTheOwnerIsDead_isNotLate() {
-    knowledge.reports(REPORTS_OF_ALL);
-    Views.set(knowledge, "a", NodeStatus.NODE_DOWN, now);
+    tracker.peers().updateReports(REPORTS_OF_ALL);
+    Views.set(tracker, "a", NodeStatus.NODE_DOWN, now);
 
-    assertThat(knowledge.isOutdatedHandOver(VIP, "10.0.0.3:7946")).isFalse();
+    assertThat(tracker.isOutdatedHandOver(VIP, "10.0.0.3:7946")).isFalse();
   }
 
   @Test
   void wiresAnswer_isForgottenAfterAWhile() {
-    Views.set(knowledge, "a", NodeStatus.NODE_DOWN, now);
-    knowledge.probed(VIP, WireProbe.SPEAKER);
+    Views.set(tracker, "a", NodeStatus.NODE_DOWN, now);
+    tracker.recordProbeResult(VIP, WireProbe.SPEAKER);
     assertThat(decision()).isInstanceOf(Decision.Hold.class);
 
     pass(Duration.ofSeconds(3));
@@ -186,16 +182,16 @@ class KnowledgeTest {
 
   @Test
   void claimMadeAlone_isDoubtful_andYieldsWhenTheOwnerAnswersAfterAll() {
-    Views.set(knowledge, "a", NodeStatus.NODE_DOWN, now);
-    Views.set(knowledge, "c", NodeStatus.NODE_DOWN, now);
+    Views.set(tracker, "a", NodeStatus.NODE_DOWN, now);
+    Views.set(tracker, "c", NodeStatus.NODE_DOWN, now);
     started(OWN);
-    assertThat(knowledge.provisional()).containsExactly(OWN.markedInDoubt(true));
+    assertThat(tracker.own().provisional()).containsExactly(OWN.markedInDoubt(true));
 
-    Views.set(knowledge, "c", NodeStatus.UP, now);
-    Views.set(knowledge, "a", NodeStatus.UP, now);
+    Views.set(tracker, "c", NodeStatus.UP, now);
+    Views.set(tracker, "a", NodeStatus.UP, now);
     assertThat(decision()).as("it may be silent").isInstanceOf(Decision.Provisional.class);
 
-    knowledge.recordClaim(new Claim(VIP, "a", 4, false));
+    tracker.recordClaim(new Claim(VIP, "a", 4, false));
     assertThat(decision()).isInstanceOf(Decision.StopAnswering.class);
   }
 
@@ -203,69 +199,69 @@ class KnowledgeTest {
   void claimThatWasHandedOver_isNotDoubted_whenTheOthersSeemDeadBeforeOrAfter() {
     Assignment handed = plan(1, 5, "a", "b", "c").assignment(VIP).orElseThrow();
     started(OWN, handed);
-    Views.set(knowledge, "a", NodeStatus.NODE_DOWN, now);
-    Views.set(knowledge, "c", NodeStatus.NODE_DOWN, now);
-    assertThat(knowledge.provisional()).containsExactly(OWN);
+    Views.set(tracker, "a", NodeStatus.NODE_DOWN, now);
+    Views.set(tracker, "c", NodeStatus.NODE_DOWN, now);
+    assertThat(tracker.own().provisional()).containsExactly(OWN);
 
     started(OWN, handed);
-    assertThat(knowledge.provisional()).containsExactly(OWN);
+    assertThat(tracker.own().provisional()).containsExactly(OWN);
   }
 
   @Test
   void claimMadeAlone_isNotDoubtedAnyMore_whenTheOwnerStaysAway() {
-    Views.set(knowledge, "a", NodeStatus.NODE_DOWN, now);
-    Views.set(knowledge, "c", NodeStatus.NODE_DOWN, now);
+    Views.set(tracker, "a", NodeStatus.NODE_DOWN, now);
+    Views.set(tracker, "c", NodeStatus.NODE_DOWN, now);
     started(OWN);
 
-    Views.set(knowledge, "c", NodeStatus.UP, now);
-    assertThat(knowledge.provisional()).containsExactly(OWN.markedInDoubt(true));
+    Views.set(tracker, "c", NodeStatus.UP, now);
+    assertThat(tracker.own().provisional()).containsExactly(OWN.markedInDoubt(true));
     pass(Duration.ofSeconds(2));
 
-    assertThat(knowledge.provisional()).containsExactly(OWN);
+    assertThat(tracker.own().provisional()).containsExactly(OWN);
     assertThat(decision()).isInstanceOf(Decision.Provisional.class);
   }
 
   @Test
   void claimMadeAlone_othersAreHeardForAMomentOnly_isStillDoubted() {
-    Views.set(knowledge, "a", NodeStatus.NODE_DOWN, now);
-    Views.set(knowledge, "c", NodeStatus.NODE_DOWN, now);
+    Views.set(tracker, "a", NodeStatus.NODE_DOWN, now);
+    Views.set(tracker, "c", NodeStatus.NODE_DOWN, now);
     started(OWN);
     pass(Duration.ofSeconds(5));
-    Views.set(knowledge, "c", NodeStatus.UP, now);
+    Views.set(tracker, "c", NodeStatus.UP, now);
     pass(Duration.ofMillis(500));
-    Views.set(knowledge, "c", NodeStatus.NODE_DOWN, now);
+    Views.set(tracker, "c", NodeStatus.NODE_DOWN, now);
 
-    assertThat(knowledge.provisional()).containsExactly(OWN.markedInDoubt(true));
+    assertThat(tracker.own().provisional()).containsExactly(OWN.markedInDoubt(true));
   }
 
   @Test
   void doubtfulClaimOfAnother_standsAgainstADoubtfulOneOnly() {
-    Views.set(knowledge, "a", NodeStatus.NODE_DOWN, now);
+    Views.set(tracker, "a", NodeStatus.NODE_DOWN, now);
     started(OWN);
     Claim doubtful = new Claim(VIP, "c", 9, true, true);
-    knowledge.recordClaim(doubtful);
+    tracker.recordClaim(doubtful);
     assertThat(decision()).isInstanceOf(Decision.Provisional.class);
 
-    Views.set(knowledge, "c", NodeStatus.NODE_DOWN, now);
-    knowledge.recordClaim(doubtful);
+    Views.set(tracker, "c", NodeStatus.NODE_DOWN, now);
+    tracker.recordClaim(doubtful);
     assertThat(decision()).isInstanceOf(Decision.StopAnswering.class);
   }
 
   @Test
   void claim_isRepeatedOnlyWhileTheSameOneIsKnown() {
     Claim claim = new Claim(VIP, "c", 9, true);
-    assertThat(knowledge.isRepeated(claim)).isFalse();
-    knowledge.recordClaim(claim);
-    assertThat(knowledge.isRepeated(claim)).isTrue();
-    assertThat(knowledge.isRepeated(new Claim(VIP, "c", 10, true))).isFalse();
+    assertThat(tracker.isRepeated(claim)).isFalse();
+    tracker.recordClaim(claim);
+    assertThat(tracker.isRepeated(claim)).isTrue();
+    assertThat(tracker.isRepeated(new Claim(VIP, "c", 10, true))).isFalse();
 
     pass(Duration.ofSeconds(3));
-    assertThat(knowledge.isRepeated(claim)).isFalse();
+    assertThat(tracker.isRepeated(claim)).isFalse();
   }
 
   @Test
   void rivalsClaim_notRepeated_isGone() {
-    knowledge.recordClaim(new Claim(VIP, "c", 9, true));
+    tracker.recordClaim(new Claim(VIP, "c", 9, true));
     started(OWN);
     assertThat(decision()).isInstanceOf(Decision.StopAnswering.class);
 
@@ -276,114 +272,114 @@ class KnowledgeTest {
   /** "b" answers in the name of "a", whose speaker is away. */
   @Test
   void anotherTookTheAddressOver_isAnsweredForNoMore_untilThePlanIsHereOrTheOtherIsGone() {
-    Assignment planned = knowledge.plan().assignment(VIP).orElseThrow();
-    Views.set(knowledge, "a", NodeStatus.SPEAKER_DOWN, now);
-    assertThat(knowledge.isWithItsOwner(planned)).isTrue();
+    Assignment planned = tracker.plan().assignment(VIP).orElseThrow();
+    Views.set(tracker, "a", NodeStatus.SPEAKER_DOWN, now);
+    assertThat(tracker.isWithItsOwner(planned)).isTrue();
 
-    knowledge.recordClaim(new Claim(VIP, "c", 5, true));
+    tracker.recordClaim(new Claim(VIP, "c", 5, true));
     pass(Duration.ofSeconds(5));
-    assertThat(knowledge.isWithItsOwner(planned)).as("confirmed, and not repeated").isFalse();
+    assertThat(tracker.isWithItsOwner(planned)).as("confirmed, and not repeated").isFalse();
 
-    Views.set(knowledge, "c", NodeStatus.NODE_DOWN, now);
-    assertThat(knowledge.isWithItsOwner(planned)).isTrue();
+    Views.set(tracker, "c", NodeStatus.NODE_DOWN, now);
+    assertThat(tracker.isWithItsOwner(planned)).isTrue();
   }
 
   @Test
   void anotherIsSeenAnnouncing_beforeItsClaimIsHeard_isTakenForIt() {
-    assertThat(knowledge.recordRival(VIP, "c")).contains(new Claim(VIP, "c", 5, true));
-    assertThat(knowledge.recordRival(VIP, "a")).as("the owner").isEmpty();
+    assertThat(tracker.recordRival(VIP, "c")).contains(new Claim(VIP, "c", 5, true));
+    assertThat(tracker.recordRival(VIP, "a")).as("the owner").isEmpty();
   }
 
   @Test
   void olderPlan_isNotTaken() {
-    assertThat(knowledge.plan(plan(0, 9, "b"))).isEmpty();
-    assertThat(knowledge.plan().assignment(VIP).orElseThrow().epoch()).isEqualTo(4);
+    assertThat(tracker.applyPlan(plan(0, 9, "b"))).isEmpty();
+    assertThat(tracker.plan().assignment(VIP).orElseThrow().epoch()).isEqualTo(4);
   }
 
   @Test
   void carrierLost_ownerGivesUpAtOnce() {
-    knowledge.plan(plan(2, 5, "b", "a"));
+    tracker.applyPlan(plan(2, 5, "b", "a"));
     started(new Claim(VIP, "b", 5, false));
-    knowledge.links(OwnLinks.UNKNOWN.with(List.of(link(true))));
+    tracker.updateLinks(OwnLinks.UNKNOWN.with(List.of(link(true))));
     assertThat(decision()).isInstanceOf(Decision.Announce.class);
 
-    knowledge.links(OwnLinks.UNKNOWN.with(List.of(link(false))));
+    tracker.updateLinks(OwnLinks.UNKNOWN.with(List.of(link(false))));
     assertThat(decision()).isEqualTo(new Decision.StopAnswering("no carrier"));
   }
 
   @Test
   void carrierBack_looksAtTheWireBeforeItAnswersAgain() {
-    knowledge.plan(plan(2, 5, "b", "a"));
+    tracker.applyPlan(plan(2, 5, "b", "a"));
     started(new Claim(VIP, "b", 5, false));
-    knowledge.links(OwnLinks.UNKNOWN.with(List.of(link(false))));
+    tracker.updateLinks(OwnLinks.UNKNOWN.with(List.of(link(false))));
     stopped();
 
-    knowledge.links(OwnLinks.UNKNOWN.with(List.of(link(true))));
+    tracker.updateLinks(OwnLinks.UNKNOWN.with(List.of(link(true))));
     assertThat(decision()).isInstanceOf(Decision.Probe.class);
 
-    knowledge.probed(VIP, WireProbe.SPEAKER);
+    tracker.recordProbeResult(VIP, WireProbe.SPEAKER);
     assertThat(decision()).isInstanceOf(Decision.Hold.class);
   }
 
   @Test
   void stoodStill_looksAtTheWireBeforeItAnswersAgain() {
-    knowledge.plan(plan(2, 5, "b", "a"));
+    tracker.applyPlan(plan(2, 5, "b", "a"));
     started(new Claim(VIP, "b", 5, false));
 
     wire.remove(VIP);
     assertThat(decision()).isInstanceOf(Decision.Probe.class);
 
-    knowledge.probed(VIP, WireProbe.NOBODY);
+    tracker.recordProbeResult(VIP, WireProbe.NOBODY);
     assertThat(decision()).isInstanceOf(Decision.Announce.class);
   }
 
   @Test
   void givenUpEarlier_newPlansWord_isObeyedAtOnce() {
-    knowledge.plan(plan(2, 5, "b", "a"));
+    tracker.applyPlan(plan(2, 5, "b", "a"));
     started(new Claim(VIP, "b", 5, false));
-    knowledge.plan(plan(3, 6, "a", "b"));
+    tracker.applyPlan(plan(3, 6, "a", "b"));
     stopped();
 
-    knowledge.plan(plan(4, 7, "b", "a"));
+    tracker.applyPlan(plan(4, 7, "b", "a"));
 
     assertThat(decision()).isEqualTo(new Decision.Announce(7, "planned"));
   }
 
   @Test
   void firstPlan_ofAnEarlierProcess_isCheckedOnTheWire() {
-    Knowledge started = new Knowledge("b", wire, () -> now);
+    SituationTracker started = new SituationTracker("b", wire, () -> now);
 
-    started.plan(plan(2, 5, "b", "a"));
+    started.applyPlan(plan(2, 5, "b", "a"));
 
     assertThat(Takeover.decide(started.situation(VIP))).isInstanceOf(Decision.Probe.class);
   }
 
   @Test
   void firstPlan_ofWhatTheWireAnswersAlready_isObeyedAtOnce() {
-    Knowledge restarted = new Knowledge("b", wire, () -> now);
+    SituationTracker restarted = new SituationTracker("b", wire, () -> now);
 
     Plan last = plan(2, 5, "b", "a");
     Claim claim = new Claim(VIP, "b", 5, false);
     wire.put(VIP, new AnnouncedAddress(claim, last.assignment(VIP).orElseThrow(), now));
-    restarted.plan(last);
+    restarted.applyPlan(last);
 
     assertThat(Takeover.decide(restarted.situation(VIP))).isInstanceOf(Decision.Announce.class);
   }
 
   @Test
   void speakerThatAnswered_isSuspected_asksTheWireAnew() {
-    Views.set(knowledge, "a", NodeStatus.NODE_DOWN, now);
-    knowledge.probed(VIP, WireProbe.SPEAKER);
+    Views.set(tracker, "a", NodeStatus.NODE_DOWN, now);
+    tracker.recordProbeResult(VIP, WireProbe.SPEAKER);
     assertThat(decision()).isInstanceOf(Decision.Hold.class);
 
-    Views.set(knowledge, "c", NodeStatus.NODE_DOWN, now);
+    Views.set(tracker, "c", NodeStatus.NODE_DOWN, now);
 
     assertThat(decision()).isInstanceOf(Decision.Probe.class);
   }
 
   @Test
   void speakerOnlyAnswers_for2Seconds_isTakenForAProxyOfTheDeadOwner() {
-    Views.set(knowledge, "a", NodeStatus.NODE_DOWN, now);
+    Views.set(tracker, "a", NodeStatus.NODE_DOWN, now);
     for (int millis = 0; millis < 2000; millis += 500) {
       assertThat(asked(WireProbe.PROXY))
           .as("after %d ms", millis)
@@ -396,11 +392,11 @@ class KnowledgeTest {
 
   @Test
   void speakerOnlyAnswers_othersDieMeanwhile_isTakenForAProxyNoLater() {
-    Views.set(knowledge, "a", NodeStatus.NODE_DOWN, now);
+    Views.set(tracker, "a", NodeStatus.NODE_DOWN, now);
     asked(WireProbe.PROXY);
     pass(Duration.ofSeconds(1));
     asked(WireProbe.PROXY);
-    Views.set(knowledge, "c", NodeStatus.NODE_DOWN, now);
+    Views.set(tracker, "c", NodeStatus.NODE_DOWN, now);
     assertThat(decision()).isInstanceOf(Decision.Probe.class);
     pass(Duration.ofSeconds(1));
 
@@ -409,7 +405,7 @@ class KnowledgeTest {
 
   @Test
   void speakerLives_andNothingElseIsHeardOfIt_isLeftAloneForAsLongAsItLasts() {
-    Views.set(knowledge, "a", NodeStatus.NODE_DOWN, now);
+    Views.set(tracker, "a", NodeStatus.NODE_DOWN, now);
     for (int i = 0; i < 200; i++) {
       // Of two signs of life one is lost.
       assertThat(asked(i % 2 == 0 ? WireProbe.SPEAKER : WireProbe.PROXY))
@@ -421,155 +417,157 @@ class KnowledgeTest {
   }
 
   private Decision asked(WireProbe answer) {
-    knowledge.recordProbeStart(VIP);
-    knowledge.probed(VIP, answer);
+    tracker.recordProbeStart(VIP);
+    tracker.recordProbeResult(VIP, answer);
     return decision();
   }
 
   @Test
   void asked_saysWhetherThatIsNews() {
-    assertThat(knowledge.recordProbeStart(VIP)).isTrue();
-    knowledge.probed(VIP, WireProbe.SPEAKER);
+    assertThat(tracker.recordProbeStart(VIP)).isTrue();
+    tracker.recordProbeResult(VIP, WireProbe.SPEAKER);
     pass(Duration.ofMillis(500));
-    assertThat(knowledge.recordProbeStart(VIP)).isFalse();
+    assertThat(tracker.recordProbeStart(VIP)).isFalse();
     pass(Duration.ofSeconds(5));
-    assertThat(knowledge.recordProbeStart(VIP)).isTrue();
+    assertThat(tracker.recordProbeStart(VIP)).isTrue();
   }
 
   /** The allocator has lost the owner, which lives and cannot read the plan. */
   @Test
   void planTakesItFromAnOwnerOutOfReach_looksAtTheWireBeforeItAnswers() {
-    Views.set(knowledge, "a", NodeStatus.NODE_DOWN, now);
-    knowledge.plan(plan(2, 5, "b", "c"));
+    Views.set(tracker, "a", NodeStatus.NODE_DOWN, now);
+    tracker.applyPlan(plan(2, 5, "b", "c"));
     assertThat(decision()).isInstanceOf(Decision.Probe.class);
 
-    knowledge.probed(VIP, WireProbe.SPEAKER);
+    tracker.recordProbeResult(VIP, WireProbe.SPEAKER);
     assertThat(decision()).isInstanceOf(Decision.Hold.class);
 
-    knowledge.probed(VIP, WireProbe.NOBODY);
+    tracker.recordProbeResult(VIP, WireProbe.NOBODY);
     assertThat(decision()).isInstanceOf(Decision.Announce.class);
   }
 
   @Test
   void otherHostAnswers_afterASilence_onlyAnAddressThatWasAnnouncedIsDefended() {
-    knowledge.plan(plan(2, 1, "b", "a"));
-    knowledge.probed(VIP, WireProbe.OTHER_HOST);
+    tracker.applyPlan(plan(2, 1, "b", "a"));
+    tracker.recordProbeResult(VIP, WireProbe.OTHER_HOST);
     assertThat(decision()).isInstanceOf(Decision.StopAnswering.class);
 
     started(new Claim(VIP, "b", 1, false));
     wire.remove(VIP);
-    knowledge.probed(VIP, WireProbe.OTHER_HOST);
+    tracker.recordProbeResult(VIP, WireProbe.OTHER_HOST);
     assertThat(decision()).isInstanceOf(Decision.Announce.class);
   }
 
   @Test
   void apart_whoIsBackOrInAnotherCluster_untilTheClusterReachesIt() {
-    knowledge.reports(
-        Map.of(
-            "a", new SpeakerReport("a", new Lane("10.0.0.1:7946#1"), List.of(), false),
-            "c", new SpeakerReport("c", new Lane("10.0.0.3:7946#3"), List.of(), false)));
+    tracker
+        .peers()
+        .updateReports(
+            Map.of(
+                "a", new SpeakerReport("a", new Lane("10.0.0.1:7946#1"), List.of(), false),
+                "c", new SpeakerReport("c", new Lane("10.0.0.3:7946#3"), List.of(), false)));
     pass(Duration.ofSeconds(10));
-    knowledge.connected(Set.of("10.0.0.1:7946"));
-    assertThat(knowledge.disconnected()).containsExactly("c");
+    tracker.peers().updateConnected(Set.of("10.0.0.1:7946"));
+    assertThat(tracker.peers().disconnected()).containsExactly("c");
 
-    knowledge.connected(Set.of("10.0.0.1:7946", "10.0.0.3:7946"));
-    assertThat(knowledge.disconnected()).isEmpty();
+    tracker.peers().updateConnected(Set.of("10.0.0.1:7946", "10.0.0.3:7946"));
+    assertThat(tracker.peers().disconnected()).isEmpty();
 
-    Views.set(knowledge, "a", NodeStatus.NODE_DOWN, now);
-    assertThat(knowledge.disconnected()).isEmpty();
-    Views.set(knowledge, "a", NodeStatus.UP, now);
-    assertThat(knowledge.disconnected()).containsExactly("a");
+    Views.set(tracker, "a", NodeStatus.NODE_DOWN, now);
+    assertThat(tracker.peers().disconnected()).isEmpty();
+    Views.set(tracker, "a", NodeStatus.UP, now);
+    assertThat(tracker.peers().disconnected()).containsExactly("a");
 
     // Its actor system is being replaced: the wire goes on answering.
     pass(Duration.ofSeconds(10));
-    knowledge.connected(Set.of("10.0.0.3:7946"));
-    Views.set(knowledge, "a", NodeStatus.LEAVING, now);
+    tracker.peers().updateConnected(Set.of("10.0.0.3:7946"));
+    Views.set(tracker, "a", NodeStatus.LEAVING, now);
     pass(Duration.ofSeconds(10));
-    assertThat(knowledge.disconnected()).containsExactly("a");
+    assertThat(tracker.peers().disconnected()).containsExactly("a");
   }
 
   @Test
   void claimMadeJustBeforeTheOthersSeemDead_isDoubtedAsWell() {
-    Views.set(knowledge, "a", NodeStatus.NODE_DOWN, now);
+    Views.set(tracker, "a", NodeStatus.NODE_DOWN, now);
     started(OWN);
-    assertThat(knowledge.provisional()).containsExactly(OWN);
+    assertThat(tracker.own().provisional()).containsExactly(OWN);
 
     pass(Duration.ofMillis(40));
-    Views.set(knowledge, "c", NodeStatus.NODE_DOWN, now);
+    Views.set(tracker, "c", NodeStatus.NODE_DOWN, now);
 
-    assertThat(knowledge.provisional()).containsExactly(OWN.markedInDoubt(true));
+    assertThat(tracker.own().provisional()).containsExactly(OWN.markedInDoubt(true));
   }
 
   @Test
   void newTakeover_isCertainOnlyWhenItCannotComeIntoDoubtAnyMore() {
-    Views.set(knowledge, "a", NodeStatus.NODE_DOWN, now);
+    Views.set(tracker, "a", NodeStatus.NODE_DOWN, now);
     started(OWN);
-    assertThat(knowledge.isCertain(OWN)).isFalse();
+    assertThat(tracker.own().isCertain(OWN)).isFalse();
 
     pass(Duration.ofSeconds(1));
-    assertThat(knowledge.isCertain(OWN)).isTrue();
-    Views.set(knowledge, "c", NodeStatus.NODE_DOWN, now);
-    assertThat(knowledge.provisional()).containsExactly(OWN);
+    assertThat(tracker.own().isCertain(OWN)).isTrue();
+    Views.set(tracker, "c", NodeStatus.NODE_DOWN, now);
+    assertThat(tracker.own().provisional()).containsExactly(OWN);
   }
 
   @Test
   void takeoverInDoubt_orWhatIsNotAnsweredAnyMore_isNotCertain_andThePlansWordIs() {
-    Views.set(knowledge, "a", NodeStatus.NODE_DOWN, now);
-    Views.set(knowledge, "c", NodeStatus.NODE_DOWN, now);
+    Views.set(tracker, "a", NodeStatus.NODE_DOWN, now);
+    Views.set(tracker, "c", NodeStatus.NODE_DOWN, now);
     started(OWN);
     pass(Duration.ofMinutes(1));
-    assertThat(knowledge.provisional()).noneMatch(knowledge::isCertain);
+    assertThat(tracker.own().provisional()).noneMatch(tracker.own()::isCertain);
 
     started(new Claim(VIP, "b", 5, false));
-    assertThat(knowledge.claims()).allMatch(knowledge::isCertain);
+    assertThat(tracker.own().claims()).allMatch(tracker.own()::isCertain);
     stopped();
-    assertThat(knowledge.isCertain(OWN)).isFalse();
+    assertThat(tracker.own().isCertain(OWN)).isFalse();
   }
 
   @Test
   void claimMadeWhenTheLastOfThemDies_longAfterTheOther_isNotDoubted() {
-    Views.set(knowledge, "c", NodeStatus.NODE_DOWN, now);
+    Views.set(tracker, "c", NodeStatus.NODE_DOWN, now);
     pass(Duration.ofMinutes(1));
 
-    Views.set(knowledge, "a", NodeStatus.NODE_DOWN, now);
+    Views.set(tracker, "a", NodeStatus.NODE_DOWN, now);
     started(OWN);
 
-    assertThat(knowledge.provisional()).containsExactly(OWN);
+    assertThat(tracker.own().provisional()).containsExactly(OWN);
   }
 
   @Test
   void claimMadeLongBeforeTheOthersSeemDead_isNotDoubted() {
-    Views.set(knowledge, "a", NodeStatus.NODE_DOWN, now);
+    Views.set(tracker, "a", NodeStatus.NODE_DOWN, now);
     started(OWN);
 
     pass(Duration.ofSeconds(5));
-    Views.set(knowledge, "c", NodeStatus.NODE_DOWN, now);
+    Views.set(tracker, "c", NodeStatus.NODE_DOWN, now);
 
-    assertThat(knowledge.provisional()).containsExactly(OWN);
+    assertThat(tracker.own().provisional()).containsExactly(OWN);
   }
 
   @Test
   void nodesThatAreNotWatched_doNotCount() {
-    Views.set(knowledge, "x", NodeStatus.NODE_DOWN, now);
-    Views.set(knowledge, "y", NodeStatus.NODE_DOWN, now);
-    Views.set(knowledge, "z", NodeStatus.NODE_DOWN, now);
-    Views.set(knowledge, "a", NodeStatus.NODE_DOWN, now);
+    Views.set(tracker, "x", NodeStatus.NODE_DOWN, now);
+    Views.set(tracker, "y", NodeStatus.NODE_DOWN, now);
+    Views.set(tracker, "z", NodeStatus.NODE_DOWN, now);
+    Views.set(tracker, "a", NodeStatus.NODE_DOWN, now);
 
     started(OWN);
 
-    assertThat(knowledge.provisional()).containsExactly(OWN);
+    assertThat(tracker.own().provisional()).containsExactly(OWN);
   }
 
   @Test
   void ownersInterfaceGone_standbyTakesOver_andGivesBackOnlyWhenItHasSettled() {
-    knowledge.reports(reports(true));
+    tracker.peers().updateReports(reports(true));
     assertThat(decision()).isInstanceOf(Decision.StopAnswering.class);
 
-    assertThat(knowledge.reports(reports(false))).containsExactly("a");
+    assertThat(tracker.peers().updateReports(reports(false))).containsExactly("a");
     assertThat(decision()).isInstanceOf(Decision.Probe.class);
     started(OWN);
 
-    knowledge.reports(reports(true));
+    tracker.peers().updateReports(reports(true));
     pass(Duration.ofSeconds(10));
     assertThat(decision()).isInstanceOf(Decision.Provisional.class);
     pass(Duration.ofSeconds(10));
@@ -588,7 +586,7 @@ class KnowledgeTest {
   @Test
   void plan_tellsOfWhichAddressesItSaysSomethingElse() {
     IpAddress other = IpAddress.parse("192.0.2.11");
-    Assignment same = knowledge.plan().assignment(VIP).orElseThrow();
+    Assignment same = tracker.plan().assignment(VIP).orElseThrow();
     Assignment more = new Assignment(other, same.services(), same.candidates(), 1);
 
     assertThat(next(2, same, more)).contains(Set.of(other));
@@ -597,7 +595,8 @@ class KnowledgeTest {
   }
 
   private Optional<Set<IpAddress>> next(long sequence, Assignment... assignments) {
-    return knowledge.plan(Plan.of(new PlanVersion(1, sequence), List.of(assignments), List.of()));
+    return tracker.applyPlan(
+        Plan.of(new PlanVersion(1, sequence), List.of(assignments), List.of()));
   }
 
   private static Link link(boolean carrier) {

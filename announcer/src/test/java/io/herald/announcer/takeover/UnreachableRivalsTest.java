@@ -29,24 +29,24 @@ class UnreachableRivalsTest {
   private long now;
   private final Map<String, Map<IpAddress, AnnouncedAddress>> wires =
       Map.of("a", new HashMap<>(), "b", new HashMap<>());
-  private final Knowledge a = new Knowledge("a", wires.get("a"), () -> now);
-  private final Knowledge b = new Knowledge("b", wires.get("b"), () -> now);
+  private final SituationTracker a = new SituationTracker("a", wires.get("a"), () -> now);
+  private final SituationTracker b = new SituationTracker("b", wires.get("b"), () -> now);
 
-  private void answers(Knowledge node, String name, long epoch, String... candidates) {
+  private void answers(SituationTracker node, String name, long epoch, String... candidates) {
     Assignment assignment =
         new Assignment(
             VIP,
             new TreeSet<>(),
             Stream.of(candidates).map(any -> new Candidate(any, LinkSelection.ALL)).toList(),
             4);
-    node.plan(Plan.of(new PlanVersion(1, 1), List.of(assignment), List.of()));
+    node.applyPlan(Plan.of(new PlanVersion(1, 1), List.of(assignment), List.of()));
     Views.set(node, name.equals("a") ? "b" : "a", NodeStatus.NODE_DOWN, now);
     Claim claim = new Claim(VIP, name, epoch, epoch > 4);
     wires.get(name).put(VIP, new AnnouncedAddress(claim, assignment, now));
   }
 
   /** Returns whether {@code node} goes on answering. */
-  private static boolean standsAgainst(Knowledge node, String other) {
+  private static boolean standsAgainst(SituationTracker node, String other) {
     node.recordRival(VIP, other).ifPresent(node::recordClaim);
     return !(Takeover.decide(node.situation(VIP)) instanceof Decision.StopAnswering);
   }

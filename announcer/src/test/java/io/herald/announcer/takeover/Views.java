@@ -7,7 +7,9 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 
-/** Changes what a {@link Knowledge} believes about other nodes, without the evidence for it. */
+/**
+ * Changes what a {@link SituationTracker} believes about other nodes, without the evidence for it.
+ */
 public final class Views {
 
   private Views() {}
@@ -20,11 +22,13 @@ public final class Views {
     return new NodeView(nodes, view.watched(), view.failures());
   }
 
-  public static Set<String> set(Knowledge knowledge, String node, NodeStatus status, long now) {
-    return knowledge.nodes(with(knowledge.nodes(), node, status, now));
+  public static Set<String> set(
+      SituationTracker tracker, String node, NodeStatus status, long now) {
+    return tracker.updateNodes(with(tracker.peers().nodes(), node, status, now));
   }
 
-  public static void watch(Knowledge knowledge, Set<String> nodes) {
-    knowledge.nodes(new NodeView(knowledge.nodes().nodes(), nodes, knowledge.nodes().failures()));
+  public static void watch(SituationTracker tracker, Set<String> nodes) {
+    tracker.updateNodes(
+        new NodeView(tracker.peers().nodes().nodes(), nodes, tracker.peers().nodes().failures()));
   }
 }

@@ -218,7 +218,7 @@ final class Machine {
   boolean greets(IpAddress address) {
     return awake()
         && carrier
-        && (speaker.knowledge.newClientAddresses().containsKey(address)
+        && (speaker.tracker.newClientAddresses().containsKey(address)
             || (wire.containsKey(address) && !wire.get(address).retiring()));
   }
 

@@ -17,9 +17,9 @@ import io.herald.announcer.standin.StandInTargets;
 import io.herald.announcer.takeover.AnnouncedAddress;
 import io.herald.announcer.takeover.ClaimOrder;
 import io.herald.announcer.takeover.Decision;
-import io.herald.announcer.takeover.Knowledge;
 import io.herald.announcer.takeover.OwnLinks;
 import io.herald.announcer.takeover.Retirement;
+import io.herald.announcer.takeover.SituationTracker;
 import io.herald.announcer.takeover.Takeover;
 import io.herald.announcer.takeover.WireProbe;
 import java.util.ArrayList;
@@ -33,8 +33,8 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
- * One actor system: {@link Knowledge} and {@link Takeover} as they are, and around them, in the
- * place of actors and of the wire, as little as possible.
+ * One actor system: {@link SituationTracker} and {@link Takeover} as they are, and around them, in
+ * the place of actors and of the wire, as little as possible.
  */
 final class Speaker {
   private static final long TICK = 500 * World.MS;
@@ -45,7 +45,7 @@ final class Speaker {
   private static final long SILENCE = 200 * World.MS;
 
   final Machine machine;
-  final Knowledge knowledge;
+  final SituationTracker tracker;
   final Map<String, Long> gossipAt = new HashMap<>();
   boolean leaving;
   private final World world;
@@ -67,7 +67,7 @@ final class Speaker {
     this.world = machine.world;
     this.peers = machine.peers;
     this.wire = machine.wire;
-    this.knowledge = new Knowledge(machine.name, wire, () -> world.now);
+    this.tracker = new SituationTracker(machine.name, wire, () -> world.now);
     this.allocator = new Allocator(this);
     this.nodes = new NodeStates(machine.name, world.standIns, () -> world.now);
     this.targets =
@@ -77,7 +77,7 @@ final class Speaker {
   /** Goes on from what an earlier actor system of this process knew. */
   void resume(Speaker earlier) {
     known.putAll(earlier.known);
-    knowledge.resume(earlier.plan());
+    tracker.resume(earlier.plan());
   }
 
   /** What outlived the process: its reports, and its plan, which is obeyed once it has joined. */
@@ -104,7 +104,7 @@ final class Speaker {
   }
 
   Plan plan() {
-    return knowledge.plan();
+    return tracker.plan();
   }
 
   // ---- facts
@@ -120,10 +120,10 @@ final class Speaker {
 
   private void updateNodes() {
     NodeView view = withBug(nodes.view());
-    for (String node : knowledge.nodes(view)) {
+    for (String node : tracker.updateNodes(view)) {
       note("holds %s to be %s".formatted(node, view.status(node)));
       standIn();
-      knowledge.sharedWith(node).forEach(this::reconcile);
+      tracker.sharedWith(node).forEach(this::reconcile);
       if (view.status(node).isHeard() && world.bug != Bug.TELLS_ONCE) {
         noteTo(world.machine(node), claims());
       }
@@ -151,7 +151,7 @@ final class Speaker {
 
   private void standIn() {
     if (world.standIns) {
-      targets.update(plan(), reports(), knowledge::isWithItsOwner);
+      targets.update(plan(), reports(), tracker::isWithItsOwner);
     }
   }
 
@@ -220,7 +220,7 @@ final class Speaker {
   /** The carrier came or went. */
   void linksChanged() {
     OwnLinks links = OwnLinks.UNKNOWN.with(machine.links());
-    knowledge.links(leaving ? links.asLeaving() : links);
+    tracker.updateLinks(leaving ? links.asLeaving() : links);
     Set<String> watched = new HashSet<>();
     others(peer -> watched.add(peer.name));
     nodes.watch(watched);
@@ -245,9 +245,10 @@ final class Speaker {
   private void report() {
     nodes.reports(reports());
     if (world.bug != Bug.BLIND) {
-      knowledge
-          .reports(reports())
-          .forEach(node -> knowledge.sharedWith(node).forEach(this::reconcile));
+      tracker
+          .peers()
+          .updateReports(reports())
+          .forEach(node -> tracker.sharedWith(node).forEach(this::reconcile));
     }
   }
 
@@ -275,8 +276,8 @@ final class Speaker {
       firstPlan = newer;
       peers.leaving(leaving);
     }
-    knowledge
-        .plan(newer)
+    tracker
+        .applyPlan(newer)
         .ifPresent(
             changed -> {
               changed.stream().sorted().forEach(this::reconcile);
@@ -306,18 +307,19 @@ final class Speaker {
       nodes.confirmed(claim.node());
       updateNodes();
     }
-    Optional<Claim> before = knowledge.claim(claim.address());
-    knowledge.recordClaim(claim);
+    Optional<Claim> before = tracker.own().claim(claim.address());
+    tracker.recordClaim(claim);
     if (!absent.isEmpty()) {
       standIn();
     }
     if (before.isPresent()) {
       reconcile(claim.address());
-      if (knowledge.claim(claim.address()).isEmpty()) {
+      if (tracker.own().claim(claim.address()).isEmpty()) {
         world.epochs.givesWay(before.get(), claim);
       }
     }
-    knowledge
+    tracker
+        .own()
         .claim(claim.address())
         .filter(mine -> ClaimOrder.outranks(mine, claim))
         .ifPresent(mine -> insist(from, mine, beside));
@@ -325,7 +327,7 @@ final class Speaker {
 
   private void insist(Machine from, Claim mine, boolean beside) {
     world.tell(machine, from, new Message.Claims(List.of(told(mine)), false));
-    if (beside || knowledge.disconnected().contains(from.name)) {
+    if (beside || tracker.peers().disconnected().contains(from.name)) {
       noteTo(from, List.of(told(mine)));
     }
   }
@@ -340,14 +342,14 @@ final class Speaker {
     standIn();
     others(peer -> world.tell(machine, peer, gossip()));
     if (world.bug == Bug.NEVER_EXPIRES) {
-      rivals.values().forEach(knowledge::recordClaim);
+      rivals.values().forEach(tracker::recordClaim);
     }
     reconcileAll();
     seeRivals();
     if (world.bug != Bug.TELLS_ONCE) {
       tellCluster(provisional());
       tellCluster(targets.claims(plan()));
-      Set<String> apart = knowledge.disconnected();
+      Set<String> apart = tracker.peers().disconnected();
       others(
           peer -> {
             if (apart.contains(peer.name)) {
@@ -377,7 +379,7 @@ final class Speaker {
   // ---- claims
 
   private List<Claim> claims() {
-    return knowledge.claims().stream().map(this::told).toList();
+    return tracker.own().claims().stream().map(this::told).toList();
   }
 
   private List<Claim> provisional() {
@@ -413,7 +415,7 @@ final class Speaker {
   }
 
   private void reconcile(IpAddress address) {
-    Decision decision = Takeover.decide(knowledge.situation(address));
+    Decision decision = Takeover.decide(tracker.situation(address));
     String line = address + ": " + decision;
     if (!line.equals(said.put(address, line))) {
       note(line);
@@ -434,7 +436,7 @@ final class Speaker {
   }
 
   private Assignment planned(IpAddress address) {
-    return knowledge.situation(address).assignment().orElseThrow();
+    return tracker.situation(address).assignment().orElseThrow();
   }
 
   private void claim(Assignment assignment, long epoch, boolean provisional) {
@@ -445,14 +447,14 @@ final class Speaker {
     Assignment view =
         world.bug == Bug.HEIRLESS
             ? assignment
-            : Retirement.ownersView(knowledge.situation(address), assignment);
+            : Retirement.ownersView(tracker.situation(address), assignment);
     wire.computeIfPresent(
         address, (key, own) -> new AnnouncedAddress(own.claim(), view, own.since()));
     if (!before.equals(Optional.of(claim))) {
       wire.put(address, new AnnouncedAddress(claim, view, world.now));
-      knowledge.claimed(claim);
+      tracker.recordOwnClaim(claim);
       if (provisional) {
-        tellCluster(List.of(told(knowledge.claim(address).orElseThrow())));
+        tellCluster(List.of(told(tracker.own().claim(address).orElseThrow())));
       }
     }
   }
@@ -463,17 +465,17 @@ final class Speaker {
   }
 
   private void giveWay(Claim other, String reason) {
-    knowledge.claim(other.address()).ifPresent(mine -> world.epochs.givesWay(mine, other));
+    tracker.own().claim(other.address()).ifPresent(mine -> world.epochs.givesWay(mine, other));
     stop(other.address(), reason + other.node());
   }
 
   private void stop(IpAddress address, String reason) {
-    knowledge.claimed(wire.remove(address).claim());
+    tracker.recordOwnClaim(wire.remove(address).claim());
     note("stops answering for " + address + ": " + reason);
   }
 
   private void probe(IpAddress address) {
-    knowledge.recordProbeStart(address);
+    tracker.recordProbeStart(address);
     later(
         PROBE,
         () -> {
@@ -482,7 +484,7 @@ final class Speaker {
                   .filter(peer -> peer != machine && world.share(machine, peer))
                   .anyMatch(peer -> peer.answers(address));
           WireProbe holder = world.bug == Bug.MUTE ? WireProbe.PROXY : WireProbe.SPEAKER;
-          knowledge.probed(address, answered ? holder : WireProbe.NOBODY);
+          tracker.recordProbeResult(address, answered ? holder : WireProbe.NOBODY);
           reconcile(address);
         });
   }
@@ -497,7 +499,7 @@ final class Speaker {
         others(
             peer -> {
               if (world.share(machine, peer) && peer.answers(address)) {
-                knowledge
+                tracker
                     .recordRival(address, peer.name)
                     .ifPresent(claim -> onClaim(peer, claim, true));
               }
@@ -540,7 +542,7 @@ final class Speaker {
 
   /** The claims that the allocator hears of from this speaker. */
   List<Claim> toldToTheAllocator() {
-    return claims().stream().filter(knowledge::isCertain).toList();
+    return claims().stream().filter(tracker.own()::isCertain).toList();
   }
 
   void note(String what) {

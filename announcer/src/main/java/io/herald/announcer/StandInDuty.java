@@ -1,0 +1,63 @@
+package io.herald.announcer;
+
+import io.herald.actors.plan.Claim;
+import io.herald.actors.plan.SpeakerReport;
+import io.herald.announcer.liveness.NodeStates;
+import io.herald.announcer.standin.StandInTargets;
+import io.herald.announcer.takeover.SituationTracker;
+import io.herald.announcer.wire.AddressWire;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Tells the wire what to answer for without a claim: the addresses of nodes whose speakers are
+ * down, and new clients of nodes that retire. It runs on the thread of {@link
+ * AnnouncementController}.
+ */
+final class StandInDuty {
+
+  private enum Targets {
+    CURRENT,
+    /** Another speaker was seen announcing an address since the last update. */
+    OUTDATED
+  }
+
+  private final AddressWire wire;
+  private final SituationTracker tracker;
+  private final StandInTargets targets;
+  private Map<String, SpeakerReport> reports = Map.of();
+  private Targets state = Targets.CURRENT;
+
+  StandInDuty(AnnouncerContext speaker, SituationTracker tracker, NodeStates nodes) {
+    this.wire = speaker.wire();
+    this.tracker = tracker;
+    targets = new StandInTargets(speaker.node(), nodes, System::nanoTime, wire::standIn);
+  }
+
+  void update(Map<String, SpeakerReport> next) {
+    reports = next;
+    update();
+  }
+
+  /** Scans the whole plan, so call it once for a batch of changes. */
+  void update() {
+    state = Targets.CURRENT;
+    if (wire.canStandIn()) {
+      targets.update(tracker.plan(), reports, tracker::isWithItsOwner);
+    }
+    wire.answerNewClients(tracker.newClientAddresses());
+  }
+
+  void markOutdated() {
+    state = Targets.OUTDATED;
+  }
+
+  boolean isOutdated() {
+    return state == Targets.OUTDATED;
+  }
+
+  /** Returns one claim on behalf of each speaker that is down. */
+  List<Claim> absentClaims() {
+    return targets.claims(tracker.plan());
+  }
+}
