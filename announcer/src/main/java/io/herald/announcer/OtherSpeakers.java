@@ -32,8 +32,8 @@ final class OtherSpeakers {
   private static final ServiceKey<TakeoverCommand> TAKEOVERS =
       ServiceKey.create(TakeoverCommand.class, "takeover");
 
-  /** A message must fit into a frame of the cluster's connection, 128 KiB. */
-  private static final int MAX_CLAIMS_PER_MESSAGE = 500;
+  /** This many fit into Akka's frame even if the node's name is as long as a name can be. */
+  private static final int MAX_CLAIMS_PER_MESSAGE = 400;
 
   private volatile Set<ActorRef<AnnouncerCommand>> announcers = Set.of();
   private volatile Set<ActorRef<TakeoverCommand>> takeovers = Set.of();

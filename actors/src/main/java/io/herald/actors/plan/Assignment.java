@@ -56,7 +56,7 @@ public record Assignment(
   }
 
   /** Truncates the Services so that their names fit into this many characters, but keeps one. */
-  Assignment withFirstServices(int characters) {
+  public Assignment withFirstServices(int characters) {
     SortedSet<ServiceKey> first = new TreeSet<>();
     int left = characters;
     for (ServiceKey service : services) {

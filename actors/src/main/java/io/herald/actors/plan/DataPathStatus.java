@@ -4,9 +4,11 @@ import io.herald.actors.net.IpAddress;
 import io.herald.actors.net.IpFamily;
 import io.herald.actors.snapshot.ServicePort;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 
 /**
  * What a speaker reports about its nftables rules.
@@ -29,6 +31,12 @@ public record DataPathStatus(
     boolean legacy) {
   /** Beyond this many paths, a node probes only those that resemble no other. */
   public static final int MAX_PATHS = 64;
+
+  /** The space for addresses in a speaker's report, which has to fit into one message. */
+  private static final int MAX_ADDRESS_BYTES = 80_000;
+
+  /** The tag and the length that precede each address there. */
+  private static final int FIELD_BYTES = 2;
 
   public static final DataPathStatus STARTING =
       new DataPathStatus("", false, Set.of(), Set.of(), Map.of(), false);
@@ -60,5 +68,48 @@ public record DataPathStatus(
         .filter(path::resembles)
         .map(paths::get)
         .max(Comparator.comparing(PathResult::delivery));
+  }
+
+  /**
+   * Returns as much as fits into a report. Installed addresses that are left out follow once the
+   * first are verified. A held address must not go unnoticed, so too many of those are a problem.
+   */
+  DataPathStatus shortened() {
+    int space = MAX_ADDRESS_BYTES - bytesOf(held);
+    if (bytesOf(installed) <= space) {
+      return this;
+    }
+    if (space < 0) {
+      String tooMany = "it has thousands of the spread addresses on its own interfaces";
+      return new DataPathStatus(
+          problem.isEmpty() ? tooMany : problem,
+          false,
+          Set.of(),
+          lowest(held, MAX_ADDRESS_BYTES),
+          paths,
+          legacy);
+    }
+    return new DataPathStatus(problem, settled, lowest(installed, space), held, paths, legacy);
+  }
+
+  private static Set<IpAddress> lowest(Set<IpAddress> addresses, int bytes) {
+    Set<IpAddress> lowest = new HashSet<>();
+    int left = bytes;
+    for (IpAddress address : new TreeSet<>(addresses)) {
+      left -= bytesOf(address);
+      if (left < 0) {
+        break;
+      }
+      lowest.add(address);
+    }
+    return lowest;
+  }
+
+  private static int bytesOf(Set<IpAddress> addresses) {
+    return addresses.stream().mapToInt(DataPathStatus::bytesOf).sum();
+  }
+
+  private static int bytesOf(IpAddress address) {
+    return FIELD_BYTES + address.family().bits() / Byte.SIZE;
   }
 }

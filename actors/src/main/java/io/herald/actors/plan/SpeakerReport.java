@@ -50,6 +50,7 @@ public record SpeakerReport(
 
   public SpeakerReport {
     links = List.copyOf(links);
+    dataPath = dataPath.map(DataPathStatus::shortened);
   }
 
   public SpeakerReport thatIsUnreachable() {

@@ -15,7 +15,15 @@ public interface AnnouncerCommand {
    * @param replyTo receives {@link HandOverDone} once the new owner announces the address
    */
   record HandOverRequest(Assignment assignment, ActorRef<AnnouncerCommand> replyTo)
-      implements AnnouncerCommand {}
+      implements AnnouncerCommand {
+
+    /** Thousands of Services may share the address. The new owner finds the others in the plan. */
+    private static final int MAX_NAME_CHARACTERS = 20_000;
+
+    public HandOverRequest {
+      assignment = assignment.withFirstServices(MAX_NAME_CHARACTERS);
+    }
+  }
 
   /** Confirms that the new owner announces the address, so the old one may stop. */
   record HandOverDone(Claim claim) implements AnnouncerCommand {}

@@ -12,6 +12,7 @@ import io.herald.actors.serialization.ReplicatedBytes;
 import io.herald.actors.spread.SpreadAddress;
 import io.herald.actors.table.AddressEntry;
 import io.herald.actors.table.Table;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -19,24 +20,56 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** A {@link Table} in Akka Distributed Data, with a copy on every speaker. */
+/**
+ * A {@link Table} in Akka Distributed Data, with a copy on every speaker.
+ *
+ * @param shorten drops some detail from the entries of a part, if any is left, but no address
+ */
 public record TableReplica<S, E extends AddressEntry>(
-    PartedTable<Table.Head<S>, Table.Part<E>> pieces) {
+    PartedTable<Table.Head<S>, Table.Part<E>> pieces, UnaryOperator<List<E>> shorten) {
   /** The BGP peers and the addresses that are announced to them. */
   public static final TableReplica<Neighbours, RoutedAddress> ROUTING =
-      of("routing-", ReplicatedBytes.ROUTING_HEAD, ReplicatedBytes.ROUTING_PART);
+      of(
+          "routing-",
+          ReplicatedBytes.ROUTING_HEAD,
+          ReplicatedBytes.ROUTING_PART,
+          RoutedAddress::withoutFurtherServices);
 
   /** The addresses that are spread over several nodes. The entries share no data. */
   public static final TableReplica<Done, SpreadAddress> SPREAD =
-      of("spread-", ReplicatedBytes.SPREAD_HEAD, ReplicatedBytes.SPREAD_PART);
+      of(
+          "spread-",
+          ReplicatedBytes.SPREAD_HEAD,
+          ReplicatedBytes.SPREAD_PART,
+          SpreadAddress::withShorterLists);
 
   private static <S, E extends AddressEntry> TableReplica<S, E> of(
-      String prefix, Codec<Table.Head<S>> heads, Codec<Table.Part<E>> parts) {
-    return new TableReplica<>(new PartedTable<>(new ReplicatedTable(prefix), heads, parts));
+      String prefix,
+      Codec<Table.Head<S>> heads,
+      Codec<Table.Part<E>> parts,
+      UnaryOperator<List<E>> shorten) {
+    return new TableReplica<>(
+        new PartedTable<>(new ReplicatedTable(prefix), heads, parts), shorten);
+  }
+
+  /** A part as it is sent, and the entries that readers find in it. */
+  public record Encoded<E>(PartedTable.Piece piece, List<E> entries) {}
+
+  /** Encodes a part, and shortens it until it has at most {@code limit} bytes or cannot shrink. */
+  public Encoded<E> encode(int number, Table.Part<E> part, int limit) {
+    PartedTable.Piece piece = pieces.part(number, part);
+    if (piece.bytes().length > limit) {
+      List<E> shorter = shorten.apply(part.entries());
+      if (!shorter.equals(part.entries())) {
+        return encode(number, new Table.Part<>(part.version(), shorter), limit);
+      }
+    }
+    return new Encoded<>(piece, part.entries());
   }
 
   public String prefix() {

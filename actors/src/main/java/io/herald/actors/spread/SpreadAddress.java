@@ -83,4 +83,26 @@ public record SpreadAddress(
   public SpreadAddress withWideSearch(boolean wide) {
     return new SpreadAddress(address, active, byClient, probePort, ports, wide, backends, buckets);
   }
+
+  /**
+   * Halves the longest lists of the buckets. Each bucket keeps its owner and its most recent former
+   * nodes, and connections on the others are left to the wide search.
+   */
+  public static List<SpreadAddress> withShorterLists(List<SpreadAddress> entries) {
+    int longest =
+        entries.stream()
+            .flatMap(entry -> entry.buckets.stream())
+            .mapToInt(List::size)
+            .max()
+            .orElse(0);
+    return entries.stream().map(entry -> entry.withListsUpTo((longest + 1) / 2)).toList();
+  }
+
+  private SpreadAddress withListsUpTo(int length) {
+    List<List<String>> lists =
+        buckets.stream().map(nodes -> nodes.subList(0, Math.min(length, nodes.size()))).toList();
+    return lists.equals(buckets)
+        ? this
+        : new SpreadAddress(address, active, byClient, probePort, ports, true, backends, lists);
+  }
 }

@@ -15,7 +15,7 @@ import java.util.stream.IntStream;
  * @param shared the data that applies to all entries
  */
 public record Table<S, E extends AddressEntry>(S shared, List<E> entries) {
-  /** Each part fits into a message even with 50,000 addresses. */
+  /** All releases in a cluster must agree on this number. */
   public static final int PARTS = 16;
 
   /** The shared data. Parts older than {@code first} belong to an earlier table. */

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.herald.actors.net.IpAddress;
 import io.herald.actors.serialization.ReplicatedBytes;
 import io.herald.actors.snapshot.ServiceKey;
+import io.herald.actors.testing.FrameSize;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -19,7 +20,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class PartedPlanTest {
   /** Akka's frame as speakers have it. */
-  private static final int FRAME = 128 << 10;
+  private static final int FRAME = FrameSize.BYTES;
 
   private static final List<String> TEAMS = List.of("payments", "search", "web-shop", "logistics");
   private static final List<String> APPS =

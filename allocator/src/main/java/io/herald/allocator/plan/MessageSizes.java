@@ -20,24 +20,35 @@ public final class MessageSizes {
   /** Space for Akka's envelope: addresses, keys and gossip metadata. */
   private static final int ENVELOPE_BYTES = 4096;
 
-  private final long limit;
+  private final int limit;
   private final Map<String, Integer> lengths = new HashMap<>();
   private boolean warned;
 
   MessageSizes(long largestFrame) {
-    limit = largestFrame - ENVELOPE_BYTES;
+    limit = Math.toIntExact(largestFrame - ENVELOPE_BYTES);
   }
 
   public static MessageSizes of(Config config) {
     return new MessageSizes(config.getBytes("akka.remote.artery.advanced.maximum-frame-size"));
   }
 
+  /** The size of the largest value that fits into a message, in bytes. */
+  public int limit() {
+    return limit;
+  }
+
   /** Records a message's size, and returns the largest size as a fraction of the limit. */
-  public double sent(String key, int bytes) {
+  public double record(String key, int bytes) {
     lengths.put(key, bytes);
     int largest = lengths.values().stream().mapToInt(Integer::intValue).max().orElse(0);
     double share = (double) largest / limit;
-    if (share >= WARNING_THRESHOLD && !warned) {
+    if (bytes > limit) {
+      log.atError()
+          .addKeyValue("key", key)
+          .addKeyValue("bytes", bytes)
+          .addKeyValue("limit", limit)
+          .log("a message is too large: other speakers may not receive this change");
+    } else if (share >= WARNING_THRESHOLD && !warned) {
       log.atWarn()
           .addKeyValue("key", key)
           .addKeyValue("bytes", bytes)

@@ -188,7 +188,7 @@ public final class PlanPublisher {
   }
 
   private void write(PartedTable.Piece piece) {
-    onSize.accept(sizes.sent(piece.key(), piece.bytes().length));
+    onSize.accept(sizes.record(piece.key(), piece.bytes().length));
     replicator.tell(
         piece.update(
             self,

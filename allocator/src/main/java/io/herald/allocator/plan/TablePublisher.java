@@ -16,7 +16,9 @@ import io.herald.actors.replication.TableReplica;
 import io.herald.actors.table.AddressEntry;
 import io.herald.actors.table.Table;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -42,7 +44,7 @@ public final class TablePublisher<S, E extends AddressEntry> {
 
   private static final Duration WRITE_TIMEOUT = Duration.ofSeconds(1);
 
-  private final PartedTable<Table.Head<S>, Table.Part<E>> pieces;
+  private final TableReplica<S, E> replica;
   private final long term;
   private final Consumer<S> onEarlierData;
   private final MessageSizes sizes;
@@ -61,6 +63,9 @@ public final class TablePublisher<S, E extends AddressEntry> {
   private List<List<E>> parts = List.of();
   private int pendingWrites;
 
+  /** The parts as they were sent, which differ from {@link #parts} if they had to be shortened. */
+  private final Map<Integer, List<E>> sentParts = new HashMap<>();
+
   @SuppressWarnings("unchecked")
   private TablePublisher(
       ActorContext<Command<S, E>> context,
@@ -69,7 +74,7 @@ public final class TablePublisher<S, E extends AddressEntry> {
       Consumer<S> onEarlierData) {
     this.term = term;
     this.onEarlierData = onEarlierData;
-    pieces = replica.pieces();
+    this.replica = replica;
     sizes = MessageSizes.of(context.getSystem().settings().config());
     DistributedData data = DistributedData.get(context.getSystem());
     replicator = data.replicator();
@@ -87,9 +92,11 @@ public final class TablePublisher<S, E extends AddressEntry> {
     ActorRef<Command<S, E>> me = context.getSelf();
     context.watch(
         context.spawn(
-            pieces.follow(
-                head -> me.tell(new SeenHead<>(head)),
-                (number, part) -> me.tell(new SeenPart<>(number, part))),
+            replica
+                .pieces()
+                .follow(
+                    head -> me.tell(new SeenHead<>(head)),
+                    (number, part) -> me.tell(new SeenPart<>(number, part))),
             "replica"));
   }
 
@@ -115,7 +122,7 @@ public final class TablePublisher<S, E extends AddressEntry> {
     } else if (command instanceof SeenPart<S, E> seen) {
       supersede(
           seen.part().version(),
-          published != null && seen.part().entries().equals(parts.get(seen.number())));
+          published != null && seen.part().entries().equals(sentParts.get(seen.number())));
     } else if (command instanceof Written<S, E> written
         && (!written.acknowledged() || --pendingWrites == 0)) {
       // The first flush may overtake the writes, so a second follows the last acknowledgment.
@@ -142,12 +149,16 @@ public final class TablePublisher<S, E extends AddressEntry> {
     List<List<E>> next = table.split();
     for (int i = 0; i < next.size(); i++) {
       if (published == null || !next.get(i).equals(parts.get(i))) {
-        write(version, pieces.part(i, new Table.Part<>(version, next.get(i))));
+        TableReplica.Encoded<E> part =
+            replica.encode(i, new Table.Part<>(version, next.get(i)), sizes.limit());
+        sentParts.put(i, part.entries());
+        write(version, part.piece());
       }
     }
     firstVersion = published == null ? version : firstVersion;
     if (published == null || !table.shared().equals(published.shared())) {
-      write(version, pieces.head(new Table.Head<>(version, firstVersion, table.shared())));
+      write(
+          version, replica.pieces().head(new Table.Head<>(version, firstVersion, table.shared())));
     }
     published = table;
     parts = next;
@@ -157,7 +168,7 @@ public final class TablePublisher<S, E extends AddressEntry> {
 
   private void write(PlanVersion version, PartedTable.Piece piece) {
     latestVersion = version;
-    sizes.sent(piece.key(), piece.bytes().length);
+    sizes.record(piece.key(), piece.bytes().length);
     pendingWrites++;
     replicator.tell(piece.update(self, version, liveMembers.write(WRITE_TIMEOUT), acknowledged));
   }

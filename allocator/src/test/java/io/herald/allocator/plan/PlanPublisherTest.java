@@ -6,7 +6,6 @@ import static org.awaitility.Awaitility.await;
 import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.actor.typed.ActorRef;
 import com.typesafe.config.Config;
-import com.typesafe.config.ConfigFactory;
 import io.herald.actors.net.IpAddress;
 import io.herald.actors.plan.Assignment;
 import io.herald.actors.plan.Candidate;
@@ -15,6 +14,7 @@ import io.herald.actors.plan.Plan;
 import io.herald.actors.plan.PlanVersion;
 import io.herald.actors.replication.PlanParts;
 import io.herald.actors.snapshot.ServiceKey;
+import io.herald.actors.testing.FrameSize;
 import io.herald.allocator.TestSpeaker;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -30,8 +30,7 @@ import org.junit.jupiter.api.Test;
 @Tag("actors")
 class PlanPublisherTest {
   private static final Duration LONG = Duration.ofSeconds(180);
-  private static final Config FRAME =
-      ConfigFactory.parseString("akka.remote.artery.advanced.maximum-frame-size = 128KiB");
+  private static final Config FRAME = FrameSize.CONFIG;
 
   private static final List<Candidate> CANDIDATES =
       Stream.of("worker-1.example.net", "worker-2.example.net", "worker-3.example.net")

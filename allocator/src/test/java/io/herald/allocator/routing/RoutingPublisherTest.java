@@ -10,12 +10,14 @@ import io.herald.actors.config.BfdProfile;
 import io.herald.actors.config.BgpCommunity;
 import io.herald.actors.config.BgpPeer;
 import io.herald.actors.net.IpAddress;
+import io.herald.actors.plan.PlanVersion;
 import io.herald.actors.replication.TableReplica;
 import io.herald.actors.routing.Neighbours;
 import io.herald.actors.routing.Offer;
 import io.herald.actors.routing.RoutedAddress;
 import io.herald.actors.routing.Routing;
 import io.herald.actors.snapshot.ServiceKey;
+import io.herald.actors.testing.FrameSize;
 import io.herald.allocator.TestSpeaker;
 import io.herald.allocator.plan.TablePublisher;
 import java.time.Duration;
@@ -35,9 +37,8 @@ import org.junit.jupiter.api.Test;
 class RoutingPublisherTest {
   private static final Duration LONG = Duration.ofSeconds(60);
   private static final Config LATER =
-      ConfigFactory.parseString(
-          "akka.cluster.app-version = \"2.0.0\"\n"
-              + "akka.remote.artery.advanced.maximum-frame-size = 128KiB");
+      ConfigFactory.parseString("akka.cluster.app-version = \"2.0.0\"")
+          .withFallback(FrameSize.CONFIG);
 
   private static final Set<String> NODES =
       Set.of("worker-1.example.net", "worker-2.example.net", "worker-3.example.net");
@@ -118,6 +119,35 @@ class RoutingPublisherTest {
       awaitSame(seen, routing(3, "x"));
     } finally {
       Stream.of(one, two, three).filter(speaker -> speaker != null).forEach(TestSpeaker::stop);
+    }
+  }
+
+  @Test
+  void publish_partLargerThanAMessage_itsRouteReachesTheOthers_andIsWrittenOnce() {
+    Routing many = routing(20_000, "secret");
+    RoutedAddress first = many.addresses().get(0);
+    List<RoutedAddress> sharing =
+        many.addresses().stream()
+            .map(each -> new RoutedAddress(first.address(), each.service(), each.offers()))
+            .toList();
+    TestSpeaker one = TestSpeaker.start("n1", null, LATER);
+    TestSpeaker two = TestSpeaker.start("n2", one, LATER);
+    try {
+      AtomicReference<Routing> seen = follow(two);
+      AtomicReference<PlanVersion> version = new AtomicReference<>(PlanVersion.NONE);
+      one.kit.spawn(
+          TableReplica.ROUTING
+              .pieces()
+              .follow(head -> version.set(head.version()), (number, part) -> {}));
+
+      one.kit
+          .spawn(TablePublisher.create(TableReplica.ROUTING, 7, earlier -> {}))
+          .tell(new TablePublisher.Publish<>(new Routing(many.neighbours(), sharing).toTable()));
+
+      awaitSame(seen, new Routing(many.neighbours(), List.of(first)));
+      await().during(Duration.ofSeconds(1)).until(version::get, new PlanVersion(7, 1)::equals);
+    } finally {
+      Stream.of(one, two).forEach(TestSpeaker::stop);
     }
   }
 }

@@ -12,8 +12,10 @@ import io.herald.actors.routing.Routing;
 import io.herald.actors.snapshot.Endpoints;
 import io.herald.actors.snapshot.ServiceKey;
 import io.herald.actors.table.Table;
+import io.herald.actors.testing.FrameSize;
 import io.herald.allocator.Pools;
 import io.herald.allocator.ServiceBuilder;
+import io.herald.allocator.plan.MessageSizes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -110,7 +112,7 @@ class RoutingScaleTest {
     long millis = (CpuThrottle.cpuTime() - begun) / 1_000_000;
     System.out.printf(
         "%d bytes in all, %d at most; a node reads its part in %d ms%n", sum, largest, millis);
-    assertThat(largest).isLessThan(200_000);
+    assertThat(largest).isLessThan(MessageSizes.of(FrameSize.CONFIG).limit());
     assertThat(millis).isLessThan(1000);
     assertThat(neighbours.of("node-499"))
         .extracting(BgpPeer::name)

@@ -1,0 +1,261 @@
+package io.herald.allocator.plan;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.herald.actors.net.Cidr;
+import io.herald.actors.net.IpAddress;
+import io.herald.actors.net.IpFamily;
+import io.herald.actors.net.IpRange;
+import io.herald.actors.net.Link;
+import io.herald.actors.net.MacAddress;
+import io.herald.actors.nodes.NodeList;
+import io.herald.actors.plan.Assignment;
+import io.herald.actors.plan.Candidate;
+import io.herald.actors.plan.CheckReport;
+import io.herald.actors.plan.DataPathStatus;
+import io.herald.actors.plan.Lane;
+import io.herald.actors.plan.LinkSelection;
+import io.herald.actors.plan.PartedPlan;
+import io.herald.actors.plan.PathResult;
+import io.herald.actors.plan.Plan;
+import io.herald.actors.plan.PlanVersion;
+import io.herald.actors.plan.ProbeTarget;
+import io.herald.actors.plan.SilentPath;
+import io.herald.actors.plan.SpeakerReport;
+import io.herald.actors.replication.TableReplica;
+import io.herald.actors.routing.Offer;
+import io.herald.actors.routing.RoutedAddress;
+import io.herald.actors.serialization.ReplicatedBytes;
+import io.herald.actors.snapshot.ServiceKey;
+import io.herald.actors.snapshot.ServicePort;
+import io.herald.actors.spread.Backend;
+import io.herald.actors.spread.Ports;
+import io.herald.actors.spread.SpreadAddress;
+import io.herald.actors.table.AddressEntry;
+import io.herald.actors.table.Table;
+import io.herald.actors.testing.FrameSize;
+import io.herald.allocator.placement.PlacementSettings;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * Replicated values fit into Akka's frame with 24 speakers, 100 nodes and 10,000 Services. The
+ * addresses are IPv6 and the names are long and random, which is the worst for compression.
+ */
+@Tag("scale")
+class LargestMessagesTest {
+
+  private static final int SPEAKERS = 24;
+  private static final int NODES = 100;
+  private static final int SERVICES = 10_000;
+  private static final int LIMIT = MessageSizes.of(FrameSize.CONFIG).limit();
+  private static final PlanVersion VERSION = new PlanVersion(1, 1);
+  private static final List<IpAddress> ADDRESSES =
+      Stream.iterate(IpAddress.parse("2001:db8::"), IpAddress::next).limit(SERVICES).toList();
+
+  private final Random random = new Random(1);
+  private final List<String> speakers = Stream.generate(this::name).limit(SPEAKERS).toList();
+
+  @ParameterizedTest
+  @CsvSource({"1, 63", "250, 6", "256, 63", "2048, 63", "10000, 63"})
+  void plan_fits(int addresses, int nameLength) {
+    List<Assignment> assignments = new ArrayList<>();
+    for (IpAddress address : ADDRESSES.subList(0, addresses)) {
+      var services =
+          new TreeSet<>(
+              Stream.generate(() -> new ServiceKey(name(nameLength), name(nameLength)))
+                  .limit(SERVICES / addresses)
+                  .toList());
+      var candidates =
+          someSpeakers(PlacementSettings.DEFAULT_MAX_CANDIDATES).stream()
+              .map(node -> new Candidate(node, LinkSelection.of(List.of("enp1s0f0"))))
+              .toList();
+      assignments.add(new Assignment(address, services, candidates, random.nextInt(1000)));
+    }
+    var pools = ADDRESSES.stream().limit(512).map(one -> new IpRange(one, one)).toList();
+    var targets =
+        ADDRESSES.stream()
+            .limit(ProbeTargets.MAX_TARGETS)
+            .map(one -> new ProbeTarget(one, 443, Set.copyOf(someSpeakers(12))))
+            .toList();
+
+    PartedPlan plan =
+        PartedPlan.of(
+            Plan.of(VERSION, assignments, pools).withProbeTargets(targets), Optional.empty());
+
+    assertFits("plan head, addresses " + addresses, ReplicatedBytes.PLAN_HEAD.write(plan.head()));
+    assertFits(
+        "plan part, addresses " + addresses,
+        plan.parts().stream()
+            .map(ReplicatedBytes.PLAN_PART::write)
+            .max(Comparator.comparingInt(bytes -> bytes.length))
+            .orElseThrow());
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 100, SERVICES})
+  void routing_fits_andKeepsEveryRoute(int addresses) {
+    List<RoutedAddress> entries = new ArrayList<>();
+    for (IpAddress address : ADDRESSES.subList(0, addresses)) {
+      var offers = List.of(new Offer(128, 0, Set.of(), Set.of(), new TreeSet<>(someSpeakers(12))));
+      for (int i = 0; i < SERVICES / addresses; i++) {
+        entries.add(new RoutedAddress(address, service(), offers));
+      }
+    }
+    List<RoutedAddress> part = largestPart(entries);
+
+    var sent = TableReplica.ROUTING.encode(0, new Table.Part<>(VERSION, part), LIMIT);
+
+    assertFits("routing part, addresses " + addresses, sent.piece().bytes());
+    assertThat(routes(sent.entries())).isEqualTo(routes(part));
+  }
+
+  /** Lists grow as pods move between nodes. */
+  @ParameterizedTest
+  @CsvSource({"300, 8, false", "1000, 8, true", "10000, 1, false", "10000, 8, true"})
+  void spreading_fits_andKeepsEveryOwner(int addresses, int listed, boolean shortened) {
+    record Key(IpAddress address) implements AddressEntry {}
+    List<SpreadAddress> part =
+        largestPart(ADDRESSES.stream().limit(addresses).map(Key::new).toList()).stream()
+            .map(key -> spread(key.address(), listed))
+            .toList();
+
+    var sent = TableReplica.SPREAD.encode(0, new Table.Part<>(VERSION, part), LIMIT);
+
+    assertFits(
+        "spreading part, addresses %d, lists of %d".formatted(addresses, listed),
+        sent.piece().bytes());
+    assertThat(owners(sent.entries())).isEqualTo(owners(part));
+    assertThat(sent.entries()).extracting(SpreadAddress::wideSearch).containsOnly(shortened);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "0, 0, 0, false",
+    "4000, 0, 4000, false",
+    "10000, 0, 4444, false",
+    "10000, 444, 4000, false",
+    "10000, 10000, 0, true"
+  })
+  void speakerReport_fits(int installed, int held, int reported, boolean problem) {
+    Map<DataPathStatus.Path, PathResult> paths = new HashMap<>();
+    for (int port = 1; port <= DataPathStatus.MAX_PATHS; port++) {
+      paths.put(
+          new DataPathStatus.Path("enp1s0f0", IpFamily.IPV6, new ServicePort("TCP", port)),
+          new PathResult(PathResult.Delivery.WORKS, true, PathResult.Exit.SAME_LINK));
+    }
+    var status =
+        new DataPathStatus(
+            "",
+            true,
+            Set.copyOf(ADDRESSES.subList(0, installed)),
+            Set.copyOf(ADDRESSES.subList(0, held)),
+            paths,
+            false);
+    var subnets =
+        Stream.of("10.0.0.1/24", "2001:db8::1/64", "fe80::1/64").map(Cidr::parse).toList();
+    var link =
+        new Link("enp1s0f0.1000", 1000, MacAddress.parse("fe:00:00:00:00:01"), true, true, subnets);
+    var silent =
+        new SilentPath(name(), link.name(), ADDRESSES.get(0), true, Optional.of(name()), Set.of());
+    var checks =
+        new CheckReport(
+            CheckReport.Result.PENDING,
+            CheckReport.KubeProxy.UNKNOWN,
+            Map.of(),
+            Collections.nCopies(2 * ProbeTargets.MAX_TARGETS, silent));
+
+    SpeakerReport report =
+        new SpeakerReport(
+                name(), new Lane("10.0.0.1:7946#1"), Collections.nCopies(100, link), false)
+            .withChecks(Optional.empty(), checks)
+            .withDataPath(Optional.of(status));
+
+    assertFits(
+        "report, installed %d, held %d".formatted(installed, held),
+        ReplicatedBytes.SPEAKER.write(report));
+    assertThat(report.dataPath().orElseThrow().installed()).hasSize(reported);
+    assertThat(!report.dataPath().orElseThrow().problem().isEmpty()).isEqualTo(problem);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {NODES, NodeList.MAX_NODES})
+  void nodeList_fits(int count) {
+    Map<String, NodeList.Entry> nodes = new HashMap<>();
+    ADDRESSES
+        .subList(0, count)
+        .forEach(one -> nodes.put(name(), new NodeList.Entry(List.of(one), false)));
+
+    assertFits(
+        "node list, nodes " + count, ReplicatedBytes.NODE_LIST.write(new NodeList(1, nodes)));
+  }
+
+  private static void assertFits(String what, byte[] message) {
+    System.out.printf("%s: %d bytes%n", what, message.length);
+    assertThat(message.length).as(what).isLessThanOrEqualTo(LIMIT);
+  }
+
+  private static <E extends AddressEntry> List<E> largestPart(List<E> entries) {
+    return Collections.max(new Table<>("", entries).split(), Comparator.comparingInt(List::size));
+  }
+
+  private static Set<Map.Entry<IpAddress, List<Offer>>> routes(List<RoutedAddress> entries) {
+    return entries.stream()
+        .map(entry -> Map.entry(entry.address(), entry.offers()))
+        .collect(Collectors.toSet());
+  }
+
+  private static List<String> owners(List<SpreadAddress> entries) {
+    return entries.stream()
+        .flatMap(entry -> entry.buckets().stream())
+        .map(nodes -> nodes.get(0))
+        .toList();
+  }
+
+  private SpreadAddress spread(IpAddress address, int listed) {
+    List<Backend> backends = new ArrayList<>();
+    for (int i = 0; i < SPEAKERS; i++) {
+      Backend.Share share = random.nextBoolean() ? Backend.Share.ACTIVE : Backend.Share.DRAINING;
+      backends.add(
+          new Backend(
+              speakers.get(i), "enp1s0f0", ADDRESSES.get(i), Backend.Proof.VERIFIED, share));
+    }
+    Ports ports =
+        Ports.of(random.ints(4, 1, 65536).mapToObj(port -> new ServicePort("TCP", port)).toList());
+    var buckets = Stream.generate(() -> someSpeakers(listed)).limit(SpreadAddress.BUCKETS).toList();
+    return new SpreadAddress(address, true, false, 443, ports, false, backends, buckets);
+  }
+
+  private List<String> someSpeakers(int count) {
+    return random.ints(0, SPEAKERS).distinct().limit(count).mapToObj(speakers::get).toList();
+  }
+
+  private ServiceKey service() {
+    return new ServiceKey(name(), name());
+  }
+
+  private String name() {
+    return name(63);
+  }
+
+  private String name(int length) {
+    return random
+        .ints(length, 0, 36)
+        .mapToObj(digit -> Integer.toString(digit, 36))
+        .collect(Collectors.joining());
+  }
+}
