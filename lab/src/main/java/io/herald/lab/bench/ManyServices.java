@@ -3,6 +3,7 @@ package io.herald.lab.bench;
 import io.herald.lab.Lab;
 import io.herald.lab.SpeakerExpectations;
 import io.herald.lab.apiserver.json.Json;
+import io.herald.lab.network.Sleep;
 import io.herald.lab.node.Node;
 import io.herald.lab.probe.Claim;
 import java.time.Duration;
@@ -12,7 +13,6 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 
 /**
@@ -68,7 +68,7 @@ public final class ManyServices {
             () -> {
               var planned = plannedOwners(seenBy);
               if (planned.size() != made) {
-                LockSupport.parkNanos(BETWEEN_LOOKS.toNanos());
+                Sleep.during(BETWEEN_LOOKS);
               }
               return Optional.of(planned).filter(all -> all.size() == made);
             });
@@ -90,7 +90,7 @@ public final class ManyServices {
             () -> {
               var seen = claims(addresses, since, notBy);
               if (seen.size() != addresses.size()) {
-                LockSupport.parkNanos(BETWEEN_LOOKS.toNanos());
+                Sleep.during(BETWEEN_LOOKS);
               }
               return Optional.of(seen).filter(all -> all.size() == addresses.size());
             });

@@ -199,15 +199,6 @@ public final class Workload {
                         lab.nodes().stream().filter(n -> n.name().equals(holder)).findFirst()));
   }
 
-  /** Whether there is an event about a Service of this workload. */
-  public boolean hasEvent(String service, String reason) {
-    return lab.api().list("v1", "Event", NAMESPACE).stream()
-        .anyMatch(
-            event ->
-                Json.text(event, "involvedObject", "name").equals(service)
-                    && Json.text(event, "reason").equals(reason));
-  }
-
   /** The log files of all speakers. */
   public List<Path> speakerLogs() {
     return lab.nodes().stream().map(node -> lab.speaker(node).log()).toList();

@@ -4,6 +4,7 @@ import io.herald.lab.Expectations;
 import io.herald.lab.Lab;
 import io.herald.lab.network.Addresses;
 import io.herald.lab.network.LabException;
+import io.herald.lab.network.Sleep;
 import io.herald.lab.node.Node;
 import io.herald.lab.probe.AnswerReport;
 import io.herald.lab.probe.ProbeResult;
@@ -12,7 +13,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.concurrent.locks.LockSupport;
 
 /** The steps of the demo. A step that fails ends it with an error. */
 final class Demo {
@@ -103,7 +103,7 @@ final class Demo {
             "another node that answers for " + address,
             WAIT_TIMEOUT,
             () -> lab.announcer(address).filter(node -> node != victim));
-    LockSupport.parkNanos(off + AFTERWARDS.toNanos() - System.nanoTime());
+    Sleep.until(off + AFTERWARDS.toNanos());
     report(newOwner, questions.stop(), requests.stop(), off, lab.client().answers(address, since));
     narrator.kubectl(lab, "get", "svc");
 

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.herald.lab.network.Host;
 import io.herald.lab.network.LabException;
 import io.herald.lab.network.Lan;
+import io.herald.lab.network.Sleep;
 import io.herald.lab.probe.ProbeMessages.Awaited;
 import io.herald.lab.probe.ProbeMessages.Operation;
 import io.herald.lab.probe.ProbeMessages.Period;
@@ -29,7 +30,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -176,7 +176,7 @@ public final class Client implements AutoCloseable {
   public Map<String, AnswerReport> whoHas(Collection<String> addresses, Duration duration) {
     long since = System.nanoTime();
     var probes = addresses.stream().map(a -> start(ProbeSpec.neighbor(a).timeout(20))).toList();
-    LockSupport.parkNanos(duration.toNanos());
+    Sleep.during(duration);
     probes.forEach(RunningProbe::stop);
     var reports = new LinkedHashMap<String, AnswerReport>();
     addresses.forEach(address -> reports.put(address, answers(address, since)));

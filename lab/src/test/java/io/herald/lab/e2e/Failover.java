@@ -2,13 +2,14 @@ package io.herald.lab.e2e;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.herald.lab.Lab;
 import io.herald.lab.node.Node;
 import io.herald.lab.probe.AnswerReport;
 import io.herald.lab.probe.Client.RunningProbe;
 import io.herald.lab.probe.ProbeResult;
 import io.herald.lab.probe.ProbeSpec;
+import io.herald.lab.scenario.OwnerFailure;
 import java.time.Duration;
+import java.util.List;
 
 /**
  * Watches one address while something happens to the node that answers for it. The client asks for
@@ -51,10 +52,25 @@ final class Failover {
 
   /** The same for an owner of later. */
   Node awaitNewOwner(Node former) {
-    return Lab.poll(
-        "another node than " + former + " that answers for " + address,
-        Cluster.WAIT_TIMEOUT,
-        () -> cluster.lab().announcer(address).filter(node -> node != former));
+    return OwnerFailure.awaitTakeover(cluster.lab(), address, former);
+  }
+
+  /** Makes the owner fail, and waits for the takeover. */
+  OwnerFailure.Ongoing fail(OwnerFailure failure) {
+    return fail(failure, Duration.ZERO);
+  }
+
+  /** Makes the owner fail, see {@link OwnerFailure#begin}. */
+  OwnerFailure.Ongoing fail(OwnerFailure failure, Duration length) {
+    return failure.begin(cluster.lab(), owner, List.of(address), length);
+  }
+
+  /** Ends the requests, and checks the rules for this failure. */
+  void assertNoViolation(OwnerFailure failure) {
+    var answers = answers();
+    assertThat(failure.violations(answers.moves(), requests().lost(), requests().toString()))
+        .as("%s", answers)
+        .isEmpty();
   }
 
   /** Ends the watching; the address was never without an answer for longer than this. */

@@ -1,15 +1,21 @@
 package io.herald.lab.e2e;
 
+import static io.herald.lab.scenario.OwnerFailure.CABLE_PULLED;
+import static io.herald.lab.scenario.OwnerFailure.NETWORK_CUT;
+import static io.herald.lab.scenario.OwnerFailure.POWER_OFF;
+import static io.herald.lab.scenario.OwnerFailure.SPEAKER_KILLED;
+import static io.herald.lab.scenario.OwnerFailure.SPEAKER_PAUSED;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.herald.lab.Lab;
 import io.herald.lab.SpeakerExpectations;
-import io.herald.lab.network.AddressPlan;
-import io.herald.lab.network.Host;
+import io.herald.lab.network.Sleep;
 import io.herald.lab.node.Node;
 import io.herald.lab.probe.AnswerReport;
 import io.herald.lab.probe.HeldConnections;
 import io.herald.lab.probe.ProbeSpec;
+import io.herald.lab.scenario.ContestedAddress;
+import io.herald.lab.scenario.OwnerFailure;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -65,11 +71,12 @@ class FailoverIT {
   @Test
   void f1_ownersNodePowersOff_aStandbyAnswersSoon_andKeepsItWhenTheNodeReturns() {
     var failover = begin("f1");
-    lab.powerOff(failover.owner());
-    var newOwner = failover.awaitNewOwner();
-    failover.assertOutageBelow(POWER_OFF_BOUND);
+    Node newOwner;
+    try (var failure = failover.fail(POWER_OFF)) {
+      newOwner = failover.awaitNewOwner();
+      failover.assertOutageBelow(POWER_OFF_BOUND);
+    }
 
-    lab.powerOn(failover.owner());
     cluster.expect().awaitMembers(lab.nodes().size());
     assertThat(cluster.assertOneAnswerer(address("f1"))).isEqualTo(newOwner);
   }
@@ -82,10 +89,12 @@ class FailoverIT {
     var withPods = nodesWithPods();
     assertThat(withPods).hasSize(2).contains(failover.owner());
 
-    lab.powerOff(failover.owner());
-    assertThat(failover.awaitNewOwner()).isIn(withPods);
-    cluster.client().whoHas(failover.address(), AFTERMATH);
-    failover.assertOutageBelow(POWER_OFF_BOUND);
+    try (var failure = failover.fail(POWER_OFF)) {
+      assertThat(failover.awaitNewOwner()).isIn(withPods);
+      Sleep.during(AFTERMATH);
+      failover.assertOutageBelow(POWER_OFF_BOUND);
+    }
+
     var requests = failover.requests();
     assertThat(requests.lastLost())
         .as("the last request lost was sent before the address was back: %s", requests)
@@ -96,64 +105,54 @@ class FailoverIT {
   void f3_speakerIsKilled_othersAnswerInItsName_andNoConnectionIsCut() throws IOException {
     var failover = begin("f3");
     try (var held = HeldConnections.open(lab.clientHost(), failover.address(), Cluster.PORT)) {
-      lab.speaker(failover.owner()).kill();
-      cluster.client().whoHas(failover.address(), AFTERMATH);
-      lab.speaker(failover.owner()).start();
+      failover.fail(SPEAKER_KILLED, AFTERMATH).close();
       cluster.expect().awaitMembers(lab.nodes().size());
       assertThat(held.cut()).as("connections cut").isZero();
     }
     failover.assertOutageBelow(KILL_BOUND);
-    assertNothingMoved(failover);
+    failover.assertNoViolation(SPEAKER_KILLED);
   }
 
   @Test
   void speakerIsKilled_thenItsNodeDies_aStandbyAnswersSoon() {
     var failover = begin("f3-dies");
-    lab.speaker(failover.owner()).kill();
-    cluster.client().whoHas(failover.address(), AFTERMATH);
+    try (var killed = failover.fail(SPEAKER_KILLED, AFTERMATH);
+        var off = failover.fail(POWER_OFF)) {
+      failover.assertOutageBelow(POWER_OFF_BOUND);
+    }
 
-    lab.powerOff(failover.owner());
-    failover.awaitNewOwner();
-    failover.assertOutageBelow(POWER_OFF_BOUND);
-    lab.powerOn(failover.owner());
     cluster.expect().awaitMembers(lab.nodes().size());
   }
 
   @Test
   void f4_ownersLinkIsCutAndRestored_oneAnswersInTheEnd_andNobodyHasToJoin() {
     var failover = begin("f4");
-    failover.owner().host().unplug();
-    failover.awaitNewOwner();
+    var failure = failover.fail(CABLE_PULLED);
     failover.assertOutageBelow(POWER_OFF_BOUND);
     awaitOutOfReach(failover);
 
-    healed("f4", () -> failover.owner().host().plugIn());
+    repairAndAssertHealing("f4", failure);
   }
 
   @Test
   void f4_networkBeyondTheLinkIsCutAndRestored_twoAnswerOnlyForAMoment() {
     var failover = begin("f4-beyond");
-    failover.owner().host().isolate();
-    failover.awaitNewOwner();
+    var failure = failover.fail(NETWORK_CUT);
     failover.assertOutageBelow(POWER_OFF_BOUND);
 
-    healed("f4-beyond", () -> failover.owner().host().join());
+    repairAndAssertHealing("f4-beyond", failure);
   }
 
   @Test
   void f8_speakerIsPausedAndGoesOn_nothingMoves() {
     var failover = begin("f8");
-    var speaker = lab.speaker(failover.owner());
-    speaker.pause();
-    try {
-      cluster.client().whoHas(failover.address(), PAUSE);
-    } finally {
-      speaker.resume();
-    }
+
+    failover.fail(SPEAKER_PAUSED, PAUSE).close();
+
     cluster.expect().awaitMembers(lab.nodes().size());
     assertThat(cluster.assertOneAnswerer(address("f8"))).isEqualTo(failover.owner());
     failover.assertOutageBelow(PAUSE.plus(POWER_OFF_BOUND));
-    assertNothingMoved(failover);
+    failover.assertNoViolation(SPEAKER_PAUSED);
   }
 
   /**
@@ -197,21 +196,14 @@ class FailoverIT {
 
   @Test
   void f12_otherHostHoldsAnAddress_itIsNeverAnnounced_andTheServiceGetsAnother() {
-    var otherHost = otherHost("192.168.1.230");
-    long since = System.nanoTime();
-    try (var questions = cluster.client().start(ProbeSpec.neighbor("192.168.1.230"))) {
-      cluster.configure(Cluster.annotated("f12", "metallb.io/address-pool: contested"));
-      Lab.poll(
-          "another address",
-          Cluster.WAIT_TIMEOUT,
-          () -> cluster.ingress("f12").stream().filter("192.168.1.231"::equals).findFirst());
-      assertThat(cluster.eventMessage("f12", "AddressConflict"))
-          .contains("192.168.1.230", otherHost.addresses().mac());
-      cluster.assertOneAnswerer("192.168.1.231");
-      assertThat(questions.stop().answeredBy()).containsOnlyKeys(otherHost.addresses().mac());
-    }
-    var answers = cluster.client().answers("192.168.1.230", since);
-    assertThat(answers.announcements()).as("%s", answers).isZero();
+    var service = Cluster.annotated("f12", "metallb.io/address-pool: contested");
+
+    var seen = ContestedAddress.play(lab, "192.168.1.230", "f12", () -> cluster.configure(service));
+
+    assertThat(seen.violations()).isEmpty();
+    assertThat(seen.event()).contains("192.168.1.230", seen.holder());
+    assertThat(seen.replacement()).isEqualTo("192.168.1.231");
+    cluster.assertOneAnswerer(seen.replacement());
   }
 
   // ---- steps
@@ -224,11 +216,6 @@ class FailoverIT {
 
   private String address(String service) {
     return cluster.ingress(service).get(0);
-  }
-
-  private static void assertNothingMoved(Failover failover) {
-    assertThat(failover.answers().moves()).as("%s", failover.answers()).isZero();
-    assertThat(failover.requests().lost()).as("%s", failover.requests()).isZero();
   }
 
   private Node nodeWithoutPods() {
@@ -264,11 +251,11 @@ class FailoverIT {
   }
 
   /** Restores the network: soon one answers, and in the end all are one cluster again. */
-  private void healed(String service, Runnable restore) {
+  private void repairAndAssertHealing(String service, OwnerFailure.Ongoing failure) {
     long since = System.nanoTime();
     AnswerReport answers;
     try (var questions = cluster.client().start(ProbeSpec.neighbor(address(service)))) {
-      restore.run();
+      failure.close();
       cluster.expect().awaitMembers(lab.nodes().size());
       assertThat(cluster.expect().members(lab.nodes().get(0)))
           .as("nobody had to join")
@@ -279,12 +266,5 @@ class FailoverIT {
     assertThat(answers.doubleAnsweredMillis())
         .as("milliseconds with two answerers: %s", answers)
         .isLessThan(TWO_ANSWERERS_BOUND.toMillis());
-  }
-
-  private Host otherHost(String address) {
-    AddressPlan plan = lab.addresses();
-    var otherHost = lab.lan().plug("other", plan.otherHost());
-    otherHost.namespace().ip("addr add " + address + "/32 dev eth0");
-    return otherHost;
   }
 }

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What cannot be removed now is kept in mind, and does not keep the rest from being removed. */
+/** If a namespace cannot be removed, the others still are, and the next sweep tries it again. */
 @NeedsRoot
 class NamespacesIT {
   private final LabDirectory directory = LabDirectory.create();

@@ -2,13 +2,13 @@ package io.herald.lab.bench.allocator;
 
 import io.herald.lab.apiserver.ApiServer;
 import io.herald.lab.apiserver.ApiServerOptions;
-import io.herald.lab.bench.Machine;
+import io.herald.lab.bench.Benchmark;
 import io.herald.lab.bench.Report;
+import io.herald.lab.bench.ReportPage;
 import io.herald.lab.network.LabException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -20,7 +20,7 @@ import picocli.CommandLine.Option;
         "Thousands of Services from a cold start, two restarts, and a steady stream of changes:"
             + " times, requests to the API server for each Service, memory. One speaker and the"
             + " lab's API server on the loopback interface; no frame is sent.")
-public final class AllocatorCommand implements Callable<Integer> {
+public final class AllocatorCommand extends Benchmark {
   private static final int MAX_SERVICES = 50_000;
 
   @Option(
@@ -61,7 +61,7 @@ public final class AllocatorCommand implements Callable<Integer> {
   private int nodes;
 
   @Override
-  public Integer call() throws IOException {
+  protected ReportPage measure() throws IOException {
     if (services < 100 || services > MAX_SERVICES) {
       throw new LabException("--services: must be from 100 to " + MAX_SERVICES);
     }
@@ -71,16 +71,13 @@ public final class AllocatorCommand implements Callable<Integer> {
     if (foreignKib < 0 || foreignKib > 256 || nodes < 1 || nodes > 5000) {
       throw new LabException("--foreign-kib: 0 to 256, as the API allows; --nodes: 1 to 5000");
     }
-    var machine = Machine.now();
     var folder = Files.createDirectories(Report.folder().resolve("allocator"));
     try (var api = ApiServer.start(ApiServerOptions.local(folder))) {
       var population = new Population(api, "x".repeat(foreignKib << 10), nodes);
       var phases =
           new AllocatorBench(api, folder, population)
               .run(services, rate, Duration.ofSeconds(seconds));
-      var page = new AllocatorPage(phases);
-      System.out.println(Report.of("allocator", machine, page.markdown(), page.data()).write());
-      return 0;
+      return new AllocatorPage(phases);
     }
   }
 }

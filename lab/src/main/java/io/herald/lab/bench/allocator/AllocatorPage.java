@@ -1,14 +1,16 @@
 package io.herald.lab.bench.allocator;
 
 import io.herald.lab.bench.MarkdownTable;
+import io.herald.lab.bench.ReportPage;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
 /** What was measured, for people and as data. */
-record AllocatorPage(List<Phase> phases) {
+record AllocatorPage(List<Phase> phases) implements ReportPage {
 
-  String markdown() {
+  @Override
+  public String markdown() {
     var times =
         new MarkdownTable(
             "phase",
@@ -96,7 +98,8 @@ record AllocatorPage(List<Phase> phases) {
     return String.format(Locale.ROOT, "%.2f", value);
   }
 
-  Map<String, Object> data() {
+  @Override
+  public Map<String, Object> data() {
     return Map.of("phases", phases);
   }
 }

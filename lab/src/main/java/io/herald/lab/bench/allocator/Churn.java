@@ -1,12 +1,12 @@
 package io.herald.lab.bench.allocator;
 
 import io.herald.lab.bench.Distribution;
+import io.herald.lab.network.Sleep;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
-import java.util.concurrent.locks.LockSupport;
 
 /** A steady stream of changes: of each five two are new Services, two go, one changes its port. */
 final class Churn {
@@ -74,7 +74,7 @@ final class Churn {
     for (long i = 0; i < count; i++) {
       long due = from + i * 1_000_000_000L / rate;
       while (System.nanoTime() < due) {
-        LockSupport.parkNanos(due - System.nanoTime());
+        Sleep.until(due);
       }
       switch ((int) (i % CYCLE)) {
         case 0, 2 -> create("churn");

@@ -7,13 +7,13 @@ import io.herald.lab.Lab;
 import io.herald.lab.apiserver.json.Json;
 import io.herald.lab.bench.ProcessSample;
 import io.herald.lab.bgp.RoutedLab;
+import io.herald.lab.network.Sleep;
 import io.herald.lab.node.Node;
 import io.herald.lab.probe.ProbeSpec;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
@@ -80,7 +80,7 @@ final class BgpBench {
   }
 
   private static void pause() {
-    LockSupport.parkNanos(PAUSE.toNanos());
+    Sleep.during(PAUSE);
   }
 
   private double create(int round) {

@@ -2,12 +2,11 @@ package io.herald.lab.bench.bgp;
 
 import io.herald.lab.Expectations;
 import io.herald.lab.LabOptions;
-import io.herald.lab.bench.Machine;
-import io.herald.lab.bench.Report;
+import io.herald.lab.bench.Benchmark;
+import io.herald.lab.bench.ReportPage;
 import io.herald.lab.bgp.RoutedLab;
 import io.herald.lab.network.LabException;
 import java.time.Duration;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -18,7 +17,7 @@ import picocli.CommandLine.Option;
     description =
         "How soon a router follows what happens in the cluster, what a restart and a power-off cost"
             + " the client, and how long many Services take to reach two routers.")
-public final class BgpCommand implements Callable<Integer> {
+public final class BgpCommand extends Benchmark {
   private static final Duration WAIT_TIMEOUT = Duration.ofSeconds(120);
 
   @Option(
@@ -36,20 +35,17 @@ public final class BgpCommand implements Callable<Integer> {
   private int services;
 
   @Override
-  public Integer call() {
+  protected ReportPage measure() {
     if (rounds < 1 || services < 1 || services > BgpBench.MAX_SERVICES) {
       throw new LabException(
           "--rounds and --services: must be from 1, at most "
               + BgpBench.MAX_SERVICES
               + " Services");
     }
-    var machine = Machine.now();
-    BgpPage page;
+
     try (var routed = RoutedLab.start(LabOptions.article().withNodes(3))) {
       new Expectations(routed.lab(), WAIT_TIMEOUT).awaitMembers(3);
-      page = new BgpBench(routed, WAIT_TIMEOUT).run(rounds, services);
+      return new BgpBench(routed, WAIT_TIMEOUT).run(rounds, services);
     }
-    System.out.println(Report.of("bgp", machine, page.markdown(), page.data()).write());
-    return 0;
   }
 }

@@ -2,6 +2,7 @@ package io.herald.lab.bench.bgp;
 
 import io.herald.lab.bench.Distribution;
 import io.herald.lab.bench.MarkdownTable;
+import io.herald.lab.bench.ReportPage;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -24,7 +25,8 @@ record BgpPage(
     List<Double> endpoints,
     double restartLost,
     double powerOff,
-    Fill fill) {
+    Fill fill)
+    implements ReportPage {
 
   /**
    * Many Services at once, to two routers.
@@ -36,7 +38,8 @@ record BgpPage(
    */
   record Fill(int services, double made, double seconds, double speakerMb, double frrMb) {}
 
-  String markdown() {
+  @Override
+  public String markdown() {
     var table =
         new MarkdownTable(
             "until the router's kernel forwards accordingly, ms", "median", "worst", "target");
@@ -65,7 +68,8 @@ record BgpPage(
     table.row(what, Math.round(all.median()), Math.round(all.worst()), target);
   }
 
-  Map<String, Object> data() {
+  @Override
+  public Map<String, Object> data() {
     return Map.of(
         "created", created,
         "labels", labels,

@@ -1,13 +1,13 @@
 package io.herald.lab.bench.cluster;
 
 import io.herald.lab.Lab;
+import io.herald.lab.network.Sleep;
 import io.herald.lab.probe.ProbeResult;
 import io.herald.lab.probe.ProbeSpec;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.locks.LockSupport;
 
 /**
  * What clients notice while something happens to the node or speaker that answers for an address.
@@ -85,7 +85,7 @@ final class Outages {
     try {
       var outage = during(toOthers(), () -> cut.run(node, nodes.addressOf(node)));
       long cutAt = outage.longestGapStart();
-      LockSupport.parkNanos(cutAt + USERS_WATCH.toNanos() - System.nanoTime());
+      Sleep.until(cutAt + USERS_WATCH.toNanos());
       return new CutOff(outage, Loss.of(users.stop(), cutAt));
     } finally {
       restore.run(node, nodes.addressOf(node));
@@ -112,7 +112,7 @@ final class Outages {
     var probe = nodes.client().start(spec.every(INTERVAL_MILLIS).timeout(TIMEOUT_MILLIS));
     event.run();
     probe.awaitAnswer(System.nanoTime(), WAIT_TIMEOUT);
-    LockSupport.parkNanos(AFTERWARDS.toNanos());
+    Sleep.during(AFTERWARDS);
     return probe.stop();
   }
 
@@ -123,7 +123,7 @@ final class Outages {
   private String settled() {
     balancer.awaitReady();
     bench.awaitWebServers();
-    LockSupport.parkNanos(settle.toNanos());
+    Sleep.during(settle);
     return Lab.poll(
         "one node that answers for " + address, Workbench.WAIT_TIMEOUT, this::leadElsewhere);
   }
@@ -139,7 +139,7 @@ final class Outages {
                     .map(Map.Entry::getValue)
                     .map(Objects::requireNonNull)
                     .toList()));
-    LockSupport.parkNanos(Duration.ofSeconds(2).toNanos());
+    Sleep.during(Duration.ofSeconds(2));
     return nodes.owner(address).filter(node -> owner.filter(node::equals).isPresent());
   }
 }

@@ -1,8 +1,8 @@
 package io.herald.lab.bench.cluster;
 
+import io.herald.lab.network.Sleep;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.ToDoubleFunction;
 
 /**
@@ -19,7 +19,7 @@ record Usage(double speakerMib, double speakerCore, double otherMib, double othe
   /** Watches them for a while. */
   static Usage watch(LoadBalancer balancer, Duration window) {
     var before = balancer.usage();
-    LockSupport.parkNanos(window.toNanos());
+    Sleep.during(window);
     var used = balancer.usage().stream().map(pod -> new Used(pod, core(pod, before))).toList();
     var speakers = used.stream().filter(each -> balancer.isSpeaker(each.pod())).toList();
     var others = used.stream().filter(each -> !balancer.isSpeaker(each.pod())).toList();

@@ -1,41 +1,33 @@
 package io.herald.lab.bench.failover;
 
+import io.herald.lab.network.Sleep;
 import java.time.Duration;
-import java.util.concurrent.locks.LockSupport;
 
 /** F6: the API server is down when a node powers off; later it returns and nothing changes. */
-final class ApiDownThenPowerOff implements Scenario {
+final class ApiDownThenPowerOff {
   /** Longer than the allocator's Lease lasts, so that nobody holds it any more. */
   private static final Duration API_DOWN = Duration.ofSeconds(10);
 
   private static final Duration RECONCILED = Duration.ofSeconds(10);
 
-  @Override
-  public String id() {
-    return "F6";
+  private ApiDownThenPowerOff() {}
+
+  static Scenario scenario() {
+    return new Scenario(
+        "F6",
+        "API server down, then the owner's node powers off",
+        Target.OUTAGE.and("no restart; nothing moves when the API returns"),
+        /* runs= */ 3,
+        Scenario.Setup.THREE_NODES,
+        (stage, number) -> run(stage));
   }
 
-  @Override
-  public String title() {
-    return "API server down, then the owner's node powers off";
-  }
-
-  @Override
-  public Target target() {
-    return new Target(
-        Target.OUTAGE.words() + "; no restart; nothing moves when the API returns",
-        Target.OUTAGE.medianMillis(),
-        Target.OUTAGE.worstMillis());
-  }
-
-  @Override
-  public Outcome run(Stage stage, int number) {
-    var allocator = stage.allocator();
-    var victim = stage.victim(node -> node != allocator);
+  private static Outcome run(Stage stage) {
+    var victim = stage.victimBesideAllocator();
     long since = System.nanoTime();
     stage.lab().controlPlane().stop();
     try {
-      LockSupport.parkNanos(API_DOWN.toNanos());
+      Sleep.during(API_DOWN);
       return PowerOff.run(
           stage,
           victim,
@@ -43,7 +35,7 @@ final class ApiDownThenPowerOff implements Scenario {
           checks -> {
             var before = stage.owners();
             stage.lab().controlPlane().start();
-            LockSupport.parkNanos(RECONCILED.toNanos());
+            Sleep.during(RECONCILED);
             var after = stage.owners();
             checks.must(
                 after.equals(before), "owners changed when the API returned: " + before + after);

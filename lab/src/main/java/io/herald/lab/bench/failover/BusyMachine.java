@@ -3,48 +3,33 @@ package io.herald.lab.bench.failover;
 import io.herald.lab.bench.BusyLoops;
 import io.herald.lab.network.LabException;
 import io.herald.lab.network.Patience;
+import io.herald.lab.network.Sleep;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.concurrent.locks.LockSupport;
 
 /**
  * F10: busy loops take the processors and every speaker collects all its garbage again and again.
  * The value is the number of takeovers, all of them false. There are four loops on the machine,
  * which all the nodes share.
  */
-final class BusyMachine implements Scenario {
+final class BusyMachine {
   private static final Duration BETWEEN_COLLECTIONS = Duration.ofSeconds(5);
 
-  private final Duration length;
+  private BusyMachine() {}
 
-  BusyMachine(Duration length) {
-    this.length = length;
+  static Scenario scenario(Duration length) {
+    return new Scenario(
+        "F10",
+        "4 busy loops and full GCs for " + length.toSeconds() + " s",
+        Target.worst("no takeover (the value is their number)", 0),
+        /* runs= */ 1,
+        Scenario.Setup.THREE_NODES,
+        (stage, number) -> run(stage, length));
   }
 
-  @Override
-  public String id() {
-    return "F10";
-  }
-
-  @Override
-  public String title() {
-    return "4 busy loops and full GCs for " + length.toSeconds() + " s";
-  }
-
-  @Override
-  public Target target() {
-    return Target.worst("no takeover (the value is their number)", 0);
-  }
-
-  @Override
-  public int runs() {
-    return 1;
-  }
-
-  @Override
-  public Outcome run(Stage stage, int number) {
+  private static Outcome run(Stage stage, Duration length) {
     var victim = stage.victim(node -> true);
     var lab = stage.lab();
     long since = System.nanoTime();
@@ -53,7 +38,7 @@ final class BusyMachine implements Scenario {
         var watch = Watch.start(lab, victim.addresses())) {
       while (System.nanoTime() - since < length.toNanos()) {
         lab.nodes().forEach(node -> collectGarbage(lab.speaker(node).pid()));
-        LockSupport.parkNanos(BETWEEN_COLLECTIONS.toNanos());
+        Sleep.during(BETWEEN_COLLECTIONS);
       }
       observed = watch.stop();
     }

@@ -1,9 +1,10 @@
 package io.herald.lab.bench.failover;
 
 import io.herald.lab.KeptLogs;
+import io.herald.lab.bench.Benchmark;
 import io.herald.lab.bench.ClassArchive;
-import io.herald.lab.bench.Machine;
 import io.herald.lab.bench.Report;
+import io.herald.lab.bench.ReportPage;
 import io.herald.lab.network.LabException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -11,8 +12,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -28,13 +27,12 @@ import picocli.CommandLine.Option;
           + " the others on 3. It takes an hour. The report is written anew after each run. Logs of"
           + " the speakers of a run that broke down are kept under target/bench/logs."
     })
-public final class FailoverCommand implements Callable<Integer> {
+public final class FailoverCommand extends Benchmark {
   private static final String NAME = "failover";
 
   /** To hold against the others: code that runs for the first time is slow unless warmed up. */
   private static final String FIRST = "the first run of new speakers";
 
-  private final Machine machine = Machine.now();
   private @Nullable Stage stage;
 
   @Option(
@@ -75,7 +73,7 @@ public final class FailoverCommand implements Callable<Integer> {
   private record Job(Scenario scenario, int nodes) {}
 
   @Override
-  public Integer call() {
+  protected ReportPage measure() {
     if (runs != null && runs < 1) {
       throw new LabException("--runs: must be at least 1");
     }
@@ -94,8 +92,7 @@ public final class FailoverCommand implements Callable<Integer> {
     } finally {
       closeStage();
     }
-    System.out.println(report(results).write());
-    return 0;
+    return page(results);
   }
 
   /** Those on as many nodes one after the other, so that they share a lab. */
@@ -121,7 +118,7 @@ public final class FailoverCommand implements Callable<Integer> {
         var before = stage;
         var cluster = stage(job);
         cluster.reset();
-        outcome = scenario.run(cluster, run);
+        outcome = scenario.script().run(cluster, run);
         if (cluster != before) {
           outcome = outcome.with(FIRST, outcome.millis());
         }
@@ -135,7 +132,7 @@ public final class FailoverCommand implements Callable<Integer> {
         closeStage();
       }
       results.add(scenario, job.nodes(), outcome);
-      report(results).write();
+      save(page(results));
       say(job, run + 1, wanted, outcome, (System.nanoTime() - begun) / 1e9);
     }
     if (scenario.ownStage()) {
@@ -174,15 +171,8 @@ public final class FailoverCommand implements Callable<Integer> {
   }
 
   private static Outcome failed(LabException e) {
-    return new Outcome(
-        Double.POSITIVE_INFINITY,
-        0,
-        0,
-        0,
-        0,
-        0,
-        Map.of(),
-        List.of("broke down: " + e.getMessage()));
+    return Outcome.of(Double.POSITIVE_INFINITY)
+        .withViolations(List.of("broke down: " + e.getMessage()));
   }
 
   private static void say(Job job, int run, int runs, Outcome outcome, double seconds) {
@@ -203,8 +193,7 @@ public final class FailoverCommand implements Callable<Integer> {
         outcome.violations().isEmpty() ? "" : outcome.violations());
   }
 
-  private Report report(Results results) {
-    var page = new FailoverPage(results.all(), shortened);
-    return Report.of(NAME, machine, page.markdown(), page.data());
+  private ReportPage page(Results results) {
+    return new FailoverPage(results.all(), shortened);
   }
 }

@@ -2,6 +2,7 @@ package io.herald.lab.bench.failover;
 
 import io.herald.lab.bench.Distribution;
 import io.herald.lab.bench.MarkdownTable;
+import io.herald.lab.bench.ReportPage;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -14,9 +15,10 @@ import java.util.TreeMap;
  *
  * @param shortened whether the long scenarios were cut short
  */
-record FailoverPage(List<Series> series, boolean shortened) {
+record FailoverPage(List<Series> series, boolean shortened) implements ReportPage {
 
-  String markdown() {
+  @Override
+  public String markdown() {
     return (shortened ? "**Shortened: F9 and F10 do not last as long as they should.**\n\n" : "")
         + "The client's stopwatch is the judge: datagrams and new connections with a warm"
         + " neighbour cache, new connections with an empty one, and \"who has it\", each every"
@@ -119,7 +121,8 @@ record FailoverPage(List<Series> series, boolean shortened) {
     return Double.isInfinite(value) ? "–" : String.format(Locale.ROOT, "%.0f", value);
   }
 
-  Map<String, Object> data() {
+  @Override
+  public Map<String, Object> data() {
     var scenarios = new ArrayList<Map<String, Object>>();
     for (var each : series) {
       var scenario = new LinkedHashMap<String, Object>();

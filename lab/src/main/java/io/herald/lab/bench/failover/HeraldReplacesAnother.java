@@ -3,50 +3,29 @@ package io.herald.lab.bench.failover;
 import io.herald.lab.network.Daemon;
 import io.herald.lab.network.LabDirectory;
 import java.time.Duration;
-import java.util.List;
-import java.util.Map;
 
 /**
  * F14: speakers that know nothing come to a cluster whose Services have addresses, as MetalLB
  * leaves them. {@code MigrationIT} does the same on a real Kubernetes, with what MetalLB writes.
  */
-final class HeraldReplacesAnother implements Scenario {
+final class HeraldReplacesAnother {
   private static final int ADDRESSES = 5000;
 
   private static final Duration WAIT_TIMEOUT = Duration.ofMinutes(5);
 
-  @Override
-  public String id() {
-    return "F14";
+  private HeraldReplacesAnother() {}
+
+  static Scenario scenario() {
+    return new Scenario(
+        "F14",
+        "Herald comes to 5,000 Services that have addresses",
+        Target.worst("all answered ≤ 15 s after the speakers are ready; none changes", 15_000),
+        /* runs= */ 1,
+        Scenario.Setup.NEW_CLUSTER,
+        (stage, number) -> run(stage));
   }
 
-  @Override
-  public String title() {
-    return "Herald comes to 5,000 Services that have addresses";
-  }
-
-  @Override
-  public Target target() {
-    return Target.worst("all answered ≤ 15 s after the speakers are ready; none changes", 15_000);
-  }
-
-  @Override
-  public int runs() {
-    return 1;
-  }
-
-  @Override
-  public boolean ownStage() {
-    return true;
-  }
-
-  @Override
-  public int services(int nodes) {
-    return 0;
-  }
-
-  @Override
-  public Outcome run(Stage stage, int number) {
+  private static Outcome run(Stage stage) {
     var lab = stage.lab();
     var services = stage.many(WAIT_TIMEOUT);
     var addresses = services.grow(ADDRESSES, stage.allocator()).keySet();
@@ -62,8 +41,8 @@ final class HeraldReplacesAnother implements Scenario {
 
     var after = services.awaitAnnounced(stage.allocator()).keySet();
     double millis = Math.max(0, sinceStart - (ready - started) / 1e6);
-    return new Outcome(
-            millis, 0, 0, 0, 0, 0, Map.of("after the speakers' start", sinceStart), List.of())
+    return Outcome.of(millis)
+        .with("after the speakers' start", sinceStart)
         .must(after.equals(addresses), "addresses changed");
   }
 }

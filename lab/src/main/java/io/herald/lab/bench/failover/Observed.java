@@ -3,6 +3,7 @@ package io.herald.lab.bench.failover;
 import io.herald.lab.probe.AnswerReport;
 import io.herald.lab.probe.AnswerReport.Stretch;
 import io.herald.lab.probe.ProbeResult;
+import io.herald.lab.scenario.OwnerFailure;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -87,6 +88,11 @@ record Observed(
                 Locale.ROOT,
                 "; the last request lost left %.0f ms after the first move",
                 (last - moved.getAsLong()) / 1e6));
+  }
+
+  /** The rules for this failure that were broken. */
+  List<String> violations(OwnerFailure failure) {
+    return failure.violations(mostMoves(), lost(), losses());
   }
 
   double movesPerAddress() {

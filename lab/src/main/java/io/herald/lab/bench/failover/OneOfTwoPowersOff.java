@@ -1,39 +1,22 @@
 package io.herald.lab.bench.failover;
 
-import java.util.List;
 
 /** F5: of two nodes one powers off, each in its turn: the survivor goes on with everything. */
-final class OneOfTwoPowersOff implements Scenario {
-  @Override
-  public String id() {
-    return "F5";
+final class OneOfTwoPowersOff {
+
+  private OneOfTwoPowersOff() {}
+
+  static Scenario scenario() {
+    return new Scenario(
+        "F5",
+        "one of two nodes powers off",
+        Target.OUTAGE.and("the survivor stays and allocates"),
+        /* runs= */ 5,
+        Scenario.Setup.EXACTLY_TWO_NODES,
+        OneOfTwoPowersOff::run);
   }
 
-  @Override
-  public String title() {
-    return "one of two nodes powers off";
-  }
-
-  @Override
-  public Target target() {
-    return new Target(
-        Target.OUTAGE.words() + "; the survivor stays and allocates",
-        Target.OUTAGE.medianMillis(),
-        Target.OUTAGE.worstMillis());
-  }
-
-  @Override
-  public int runs() {
-    return 5;
-  }
-
-  @Override
-  public List<Integer> nodes(List<Integer> wanted) {
-    return List.of(2);
-  }
-
-  @Override
-  public Outcome run(Stage stage, int number) {
+  private static Outcome run(Stage stage, int number) {
     var turn = stage.lab().nodes().get(number % 2);
     var victim = stage.victim(node -> node == turn);
     var survivor = stage.lab().speaker(victim.survivor());

@@ -50,6 +50,22 @@ record Outcome(
         List.of());
   }
 
+  /** The outcome of a run in which the client sent no requests. */
+  static Outcome of(double millis) {
+    return new Outcome(millis, 0, 0, 0, 0, 0, Map.of(), List.of());
+  }
+
+  /** The same with another number of requests. */
+  Outcome withSent(int requests) {
+    return new Outcome(
+        millis, requests, lost, cut, movesPerAddress, twoAnswerersMillis, figures, violations);
+  }
+
+  /** The same with another number of moves per address. */
+  Outcome withMoves(double moves) {
+    return new Outcome(millis, sent, lost, cut, moves, twoAnswerersMillis, figures, violations);
+  }
+
   /** The same with another figure. */
   Outcome with(String figure, double value) {
     var more = new LinkedHashMap<>(figures);
@@ -71,11 +87,13 @@ record Outcome(
 
   /** The same; when {@code holds} is false, with a violation. */
   Outcome must(boolean holds, String what) {
-    if (holds) {
-      return this;
-    }
+    return holds ? this : withViolations(List.of(what));
+  }
+
+  /** The same with further violations. */
+  Outcome withViolations(List<String> further) {
     var more = new ArrayList<>(violations);
-    more.add(what);
+    more.addAll(further);
     return new Outcome(millis, sent, lost, cut, movesPerAddress, twoAnswerersMillis, figures, more);
   }
 }

@@ -9,7 +9,7 @@ import java.util.List;
  * for what it cannot forward. A tenth of a second of that, as when a DHCP client begins anew, is to
  * move nothing.
  */
-final class OwnerLosesItsNetwork implements Scenario {
+final class OwnerLosesItsNetwork {
   private static final List<String> LOSSES =
       List.of("ip -4 address flush dev eth0", "ip route flush dev eth0");
 
@@ -23,31 +23,21 @@ final class OwnerLosesItsNetwork implements Scenario {
   private static final Duration AFTERMATH = Duration.ofSeconds(3);
   private static final Duration MOMENT = Duration.ofMillis(100);
 
-  @Override
-  public String id() {
-    return "F13";
+  private OwnerLosesItsNetwork() {}
+
+  static Scenario scenario() {
+    return new Scenario(
+        "F13",
+        "owner loses its IP address or its routes",
+        Target.worst("another node ≤ 500 ms; 0.1 s without moves nothing", 500),
+        /* runs= */ 10,
+        Scenario.Setup.THREE_NODES,
+        OwnerLosesItsNetwork::run);
   }
 
-  @Override
-  public String title() {
-    return "owner loses its IP address or its routes";
-  }
-
-  @Override
-  public Target target() {
-    return Target.worst("another node ≤ 500 ms; 0.1 s without moves nothing", 500);
-  }
-
-  @Override
-  public int runs() {
-    return 10;
-  }
-
-  @Override
-  public Outcome run(Stage stage, int number) {
+  private static Outcome run(Stage stage, int number) {
     var loss = LOSSES.get(number % LOSSES.size());
-    var allocator = stage.allocator();
-    var victim = stage.victim(node -> node != allocator);
+    var victim = stage.victimBesideAllocator();
     Outcome outcome;
     try (var watch = Watch.start(stage.lab(), victim.addresses())) {
       lose(victim.node(), loss, AFTERMATH);

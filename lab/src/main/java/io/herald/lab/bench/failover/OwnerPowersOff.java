@@ -1,37 +1,23 @@
 package io.herald.lab.bench.failover;
 
-import java.util.List;
 
 /** F1: the owner's node powers off; the allocator is elsewhere. */
-final class OwnerPowersOff implements Scenario {
-  @Override
-  public String id() {
-    return "F1";
+final class OwnerPowersOff {
+
+  private OwnerPowersOff() {}
+
+  static Scenario scenario() {
+    return new Scenario(
+        "F1",
+        "owner's node powers off",
+        Target.OUTAGE,
+        /* runs= */ 20,
+        Scenario.Setup.THREE_AND_FIVE_NODES,
+        OwnerPowersOff::run);
   }
 
-  @Override
-  public String title() {
-    return "owner's node powers off";
-  }
+  private static Outcome run(Stage stage, int number) {
 
-  @Override
-  public Target target() {
-    return Target.OUTAGE;
-  }
-
-  @Override
-  public int runs() {
-    return 20;
-  }
-
-  @Override
-  public List<Integer> nodes(List<Integer> wanted) {
-    return wanted.isEmpty() ? List.of(3, 5) : wanted;
-  }
-
-  @Override
-  public Outcome run(Stage stage, int number) {
-    var allocator = stage.allocator();
-    return PowerOff.run(stage, stage.victim(node -> node != allocator), number == 0, checks -> {});
+    return PowerOff.run(stage, stage.victimBesideAllocator(), number == 0, checks -> {});
   }
 }

@@ -1,6 +1,7 @@
 package io.herald.lab.bench.failover;
 
 import io.herald.lab.network.Host;
+import io.herald.lab.network.Sleep;
 import io.herald.lab.node.Node;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -12,8 +13,8 @@ import java.util.stream.Collectors;
  * F9: three nodes with the API server are cut off from two others, and the client hears both sides:
  * one answerer per side, and one in all soon after healing.
  */
-final class Partition implements Scenario {
-  private static final int NODES = 5;
+final class Partition {
+
   private static final int MAJORITY = 3;
 
   /**
@@ -29,47 +30,25 @@ final class Partition implements Scenario {
    */
   private static final Duration MAX_OBSERVATION = Duration.ofMinutes(2);
 
-  private final String id;
-  private final Duration length;
+  private Partition() {}
 
-  Partition(String id, Duration length) {
-    this.id = id;
-    this.length = length;
+  static Scenario scenario(String id, Duration length) {
+    return new Scenario(
+        id,
+        "partition 3/2 for " + length.toSeconds() + " s",
+        Target.worst(
+            "≤ 1 answerer a side; one in all ≤ 1 s after healing; nothing allocated lost or twice",
+            HEALING.toMillis()),
+        /* runs= */ 1,
+        Scenario.Setup.EXACTLY_FIVE_NODES,
+        (stage, number) -> run(stage, length));
   }
 
-  @Override
-  public String id() {
-    return id;
-  }
-
-  @Override
-  public String title() {
-    return "partition 3/2 for " + length.toSeconds() + " s";
-  }
-
-  @Override
-  public Target target() {
-    return Target.worst(
-        "≤ 1 answerer a side; one in all ≤ 1 s after healing; nothing allocated lost or twice",
-        HEALING.toMillis());
-  }
-
-  @Override
-  public int runs() {
-    return 1;
-  }
-
-  @Override
-  public List<Integer> nodes(List<Integer> wanted) {
-    return List.of(NODES);
-  }
-
-  @Override
-  public Outcome run(Stage stage, int number) {
+  private static Outcome run(Stage stage, Duration length) {
     var lab = stage.lab();
     var majority = hosts(lab.nodes().subList(0, MAJORITY));
     majority.add(lab.host("api"));
-    var minority = hosts(lab.nodes().subList(MAJORITY, NODES));
+    var minority = hosts(lab.nodes().subList(MAJORITY, lab.nodes().size()));
     var victim = stage.victim(node -> minority.contains(node.host()));
     var before = Set.copyOf(stage.addresses().values());
     Outcome outcome;
@@ -77,7 +56,7 @@ final class Partition implements Scenario {
       Runnable cut = () -> lab.lan().partition(majority, minority);
       if (length.compareTo(MAX_OBSERVATION) > 0) {
         cut.run();
-        Watch.sleepUntil(System.nanoTime() + length.minus(MAX_OBSERVATION).toNanos());
+        Sleep.during(length.minus(MAX_OBSERVATION));
         outcome = cutAndHeal(stage, victim, majority, minority, () -> {}, MAX_OBSERVATION);
       } else {
         outcome = cutAndHeal(stage, victim, majority, minority, cut, length);
@@ -102,15 +81,15 @@ final class Partition implements Scenario {
     var lab = stage.lab();
     try (var watch = Watch.start(lab, victim.addresses())) {
       cut.run();
-      watch.goOn(SPLITTING);
+      Sleep.during(SPLITTING);
       long split = System.nanoTime();
-      watch.goOn(length);
+      Sleep.during(length);
       var during = lab.client().answers(victim.addresses().get(0), split);
       lab.lan().heal();
       long healed = System.nanoTime();
-      watch.goOn(HEALING);
+      Sleep.during(HEALING);
       long settled = System.nanoTime();
-      watch.goOn(OBSERVATION);
+      Sleep.during(OBSERVATION);
       long answerers = watch.answerers(settled);
       var observed = watch.stop();
       // In the partition the client hears both sides, and two answerers are right.

@@ -1,7 +1,10 @@
 package io.herald.lab.bench.failover;
 
+import static io.herald.lab.scenario.OwnerFailure.POWER_OFF;
+
 import io.herald.lab.bench.Workload;
 import io.herald.lab.bench.failover.Stage.Victim;
+import io.herald.lab.network.Sleep;
 import io.herald.lab.probe.Client.RunningProbe;
 import io.herald.lab.probe.ProbeSpec;
 import java.time.Duration;
@@ -35,21 +38,14 @@ final class PowerOff {
    */
   static Outcome run(Stage stage, Victim victim, boolean toTheEnd, Consumer<Checks> whileOff) {
     var others = toTheEnd ? probe(stage, victim) : null;
-    Outcome outcome;
-    long off;
-    try (var watch = Watch.start(stage.lab(), victim.addresses())) {
-      off = stage.lab().powerOff(victim.node());
-      watch.until(off + AFTERMATH.toNanos());
+    Checks checks;
+    try (var watch = Watch.start(stage.lab(), victim.addresses());
+        var failure = stage.fail(victim, POWER_OFF, AFTERMATH)) {
       var observed = watch.stop();
-      outcome =
-          Outcome.of(observed)
-              .must(observed.mostMoves() == 1, "moved " + observed.mostMoves() + " times");
+      checks = new Checks(Outcome.of(observed).withViolations(observed.violations(POWER_OFF)));
+      whileOff.accept(checks);
+      everyRequest(checks, others, failure.began());
     }
-    var checks = new Checks(outcome);
-    victim.addresses().forEach(address -> stage.awaitNewOwner(address, victim.node()));
-    whileOff.accept(checks);
-    everyRequest(checks, others, off);
-    stage.lab().powerOn(victim.node());
     stage.settle();
     return checks.outcome();
   }
@@ -64,7 +60,7 @@ final class PowerOff {
 
   private static void everyRequest(Checks checks, @Nullable RunningProbe others, long off) {
     if (others != null) {
-      Watch.sleepUntil(off + Stage.NODE_GRACE.plus(PROGRAMMED).toNanos());
+      Sleep.until(off + Stage.NODE_GRACE.plus(PROGRAMMED).toNanos());
       long lastLost = others.stop().lastLost();
       checks.figure(EVERY_REQUEST, Math.max(0, lastLost - off) / 1e6);
     }

@@ -6,31 +6,27 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /** F7: every speaker is restarted, one by one, as a rolling update does it. */
-final class RollingRestart implements Scenario {
+final class RollingRestart {
   /** What the DaemonSet grants a speaker to leave. */
   private static final Duration GRACE = Duration.ofSeconds(30);
 
   private static final double SLOWEST_ANSWER_MILLIS = 100;
 
-  @Override
-  public String id() {
-    return "F7";
+  private RollingRestart() {}
+
+  static Scenario scenario() {
+    return new Scenario(
+        "F7",
+        "rolling restart of every speaker",
+        Target.worst(
+            "no request lost; no question unanswered > 100 ms; ≤ 1 move per restart of its own node",
+            SLOWEST_ANSWER_MILLIS),
+        /* runs= */ 3,
+        Scenario.Setup.THREE_NODES,
+        (stage, number) -> run(stage));
   }
 
-  @Override
-  public String title() {
-    return "rolling restart of every speaker";
-  }
-
-  @Override
-  public Target target() {
-    return Target.worst(
-        "no request lost; no question unanswered > 100 ms; ≤ 1 move per restart of its own node",
-        SLOWEST_ANSWER_MILLIS);
-  }
-
-  @Override
-  public Outcome run(Stage stage, int number) {
+  private static Outcome run(Stage stage) {
     var victim = stage.victim(node -> true);
     var lab = stage.lab();
     boolean left = true;

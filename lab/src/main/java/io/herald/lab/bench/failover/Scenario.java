@@ -2,46 +2,57 @@ package io.herald.lab.bench.failover;
 
 import java.util.List;
 
-/** One row of the table of failures. Stateless: a run begins and ends with a whole cluster. */
-interface Scenario {
-  /** Its name, as {@code F1}. */
-  String id();
+/**
+ * One row of the table of failures.
+ *
+ * @param id its name, such as {@code F1}
+ * @param title what happens, in a few words
+ * @param target the limits for its values
+ * @param runs how often it runs by default
+ * @param setup the clusters on which it runs
+ * @param script one run
+ */
+record Scenario(String id, String title, Target target, int runs, Setup setup, Script script) {
 
-  /** What happens, in a few words. */
-  String title();
+  /** The clusters on which a scenario runs. The command line can change all but the exact sizes. */
+  enum Setup {
+    THREE_NODES,
+    THREE_AND_FIVE_NODES,
+    EXACTLY_TWO_NODES,
+    EXACTLY_FIVE_NODES,
+    /** A new cluster of three nodes for each run, without Services. */
+    NEW_CLUSTER
+  }
 
-  /** What must show. */
-  Target target();
-
-  /** How often it is run unless the command line says something else. */
-  default int runs() {
-    return 3;
+  /** The steps of a run, which begins and ends with a healthy cluster. */
+  interface Script {
+    /** Plays the run with this number, counted from 0. */
+    Outcome run(Stage stage, int number);
   }
 
   /**
-   * On how many nodes it is run, one series for each number.
+   * The numbers of nodes, with one series of runs for each.
    *
-   * @param wanted what the command line says; empty when it says nothing
+   * @param wanted the numbers from the command line, if any
    */
-  default List<Integer> nodes(List<Integer> wanted) {
-    return wanted.isEmpty() ? List.of(3) : wanted;
-  }
-
-  /** How many Services there are; twice the nodes, so that some node announces two addresses. */
-  default int services(int nodes) {
-    return 2 * nodes;
-  }
-
-  /** Whether it leaves the cluster in a state that is of no use to another scenario. */
-  default boolean ownStage() {
-    return false;
+  List<Integer> nodes(List<Integer> wanted) {
+    return switch (setup) {
+      case EXACTLY_TWO_NODES -> List.of(2);
+      case EXACTLY_FIVE_NODES -> List.of(5);
+      case THREE_AND_FIVE_NODES -> wanted.isEmpty() ? List.of(3, 5) : wanted;
+      case THREE_NODES, NEW_CLUSTER -> wanted.isEmpty() ? List.of(3) : wanted;
+    };
   }
 
   /**
-   * Runs it once.
-   *
-   * @param stage a whole cluster
-   * @param number which run this is, from 0
+   * A shared cluster has twice as many Services as nodes, so that a node announces two addresses.
    */
-  Outcome run(Stage stage, int number);
+  int services(int nodes) {
+    return ownStage() ? 0 : 2 * nodes;
+  }
+
+  /** Whether it leaves the cluster in a state that is of no use to another run. */
+  boolean ownStage() {
+    return setup == Setup.NEW_CLUSTER;
+  }
 }

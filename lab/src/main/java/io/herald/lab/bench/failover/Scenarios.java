@@ -11,22 +11,22 @@ final class Scenarios {
   /** All of them, in order. */
   static List<Scenario> all(boolean shortened) {
     return List.of(
-        new OwnerPowersOff(),
-        new AllocatorPowersOff(),
-        new SpeakerIsKilled(),
-        new LinkIsCut(),
-        new OneOfTwoPowersOff(),
-        new ApiDownThenPowerOff(),
-        new RollingRestart(),
-        new OwnerIsPaused(),
-        new Partition("F9", length(shortened, Duration.ofMinutes(2))),
+        OwnerPowersOff.scenario(),
+        AllocatorPowersOff.scenario(),
+        SpeakerIsKilled.scenario(),
+        LinkIsCut.scenario(),
+        OneOfTwoPowersOff.scenario(),
+        ApiDownThenPowerOff.scenario(),
+        RollingRestart.scenario(),
+        OwnerIsPaused.scenario(),
+        Partition.scenario("F9", length(shortened, Duration.ofMinutes(2))),
         // Longer than anything that a speaker out of sight is waited for.
-        new Partition("F9L", length(shortened, Duration.ofMinutes(15))),
-        new BusyMachine(length(shortened, Duration.ofMinutes(5))),
-        new ManyAddresses(),
-        new OtherHostHoldsAddress(),
-        new OwnerLosesItsNetwork(),
-        new HeraldReplacesAnother());
+        Partition.scenario("F9L", length(shortened, Duration.ofMinutes(15))),
+        BusyMachine.scenario(length(shortened, Duration.ofMinutes(5))),
+        ManyAddresses.scenario(),
+        OtherHostHoldsAddress.scenario(),
+        OwnerLosesItsNetwork.scenario(),
+        HeraldReplacesAnother.scenario());
   }
 
   private static Duration length(boolean shortened, Duration whole) {

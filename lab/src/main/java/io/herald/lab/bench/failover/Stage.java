@@ -2,14 +2,15 @@ package io.herald.lab.bench.failover;
 
 import io.herald.lab.Expectations;
 import io.herald.lab.Lab;
-import io.herald.lab.LabOptions;
+import io.herald.lab.bench.BenchLabs;
 import io.herald.lab.bench.ManyServices;
 import io.herald.lab.bench.SpeakerLog;
 import io.herald.lab.bench.Workload;
-import io.herald.lab.network.Host;
 import io.herald.lab.network.LabException;
+import io.herald.lab.network.Sleep;
 import io.herald.lab.node.Node;
 import io.herald.lab.probe.ProbeSpec;
+import io.herald.lab.scenario.OwnerFailure;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -17,7 +18,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -42,7 +42,7 @@ final class Stage implements AutoCloseable {
   private final Expectations expect;
   private final int services;
   private Map<String, String> addresses = Map.of();
-  private @Nullable Host otherHost;
+
   private @Nullable ManyServices many;
 
   private Stage(Lab lab, int services) {
@@ -54,23 +54,16 @@ final class Stage implements AutoCloseable {
 
   /** Brings a cluster up. */
   static Stage open(int nodes, int services) {
-    var lab =
-        Lab.start(
-            LabOptions.article()
-                .withSubnets("10.20.0.0/16", "fd00:10:20::/64")
-                .withNodes(nodes)
-                .withNodeGrace(NODE_GRACE));
-    try {
-      var stage = new Stage(lab, services);
-      stage.workload.pool(address(0) + "-" + address(MAX_ADDRESSES));
-      stage.workload.pods(WAIT_TIMEOUT);
-      stage.expect.awaitMembers(nodes);
-      stage.workload.awaitAllocator(WAIT_TIMEOUT);
-      return stage;
-    } catch (RuntimeException e) {
-      lab.close();
-      throw e;
-    }
+    return BenchLabs.start(
+        BenchLabs.wideLan(nodes).withNodeGrace(NODE_GRACE),
+        lab -> {
+          var stage = new Stage(lab, services);
+          stage.workload.pool(address(0) + "-" + address(MAX_ADDRESSES));
+          stage.workload.pods(WAIT_TIMEOUT);
+          stage.expect.awaitMembers(nodes);
+          stage.workload.awaitAllocator(WAIT_TIMEOUT);
+          return stage;
+        });
   }
 
   /** Whether it is as a scenario wants it. */
@@ -93,14 +86,6 @@ final class Stage implements AutoCloseable {
   /** An address of the LAN that is free for pools, 0 to 10,500. */
   static String address(int index) {
     return "10.20." + (100 + index / 256) + "." + index % 256;
-  }
-
-  /** A host that is no node. */
-  Host otherHost() {
-    if (otherHost == null) {
-      otherHost = lab.lan().plug("other", lab.addresses().otherHost());
-    }
-    return otherHost;
   }
 
   /** Makes the Services anew and waits until each is announced and has all its standbys. */
@@ -201,6 +186,17 @@ final class Stage implements AutoCloseable {
     throw new LabException("no eligible node announces two addresses: " + owners);
   }
 
+  /** Finds a victim on which the allocator does not run. */
+  Victim victimBesideAllocator() {
+    var allocator = allocator();
+    return victim(node -> node != allocator);
+  }
+
+  /** Makes the victim fail, see {@link OwnerFailure#begin}. */
+  OwnerFailure.Ongoing fail(Victim victim, OwnerFailure failure, Duration length) {
+    return failure.begin(lab, victim.node(), victim.addresses(), length);
+  }
+
   private void awaitServedBy(Node survivor, String address) {
     var pod = Workload.podName(survivor);
     Lab.poll(
@@ -208,7 +204,7 @@ final class Stage implements AutoCloseable {
         WAIT_TIMEOUT,
         () -> {
           var probe = lab.client().start(ProbeSpec.tcp(address, Workload.TCP_PORT).timeout(300));
-          LockSupport.parkNanos(Duration.ofMillis(60).toNanos());
+          Sleep.during(Duration.ofMillis(60));
           var served = probe.stop().answeredBy().keySet();
           return served.equals(Set.of(pod)) ? Optional.of(true) : Optional.empty();
         });
@@ -221,14 +217,6 @@ final class Stage implements AutoCloseable {
         .map(Map.Entry::getKey)
         .findFirst()
         .orElseThrow(() -> new LabException("every address is " + victim.node() + "'s"));
-  }
-
-  /** Waits until another node than this answers for an address. */
-  Node awaitNewOwner(String address, Node victim) {
-    return Lab.poll(
-        "another node than " + victim + " answering for " + address,
-        WAIT_TIMEOUT,
-        () -> lab.announcer(address).filter(node -> node != victim));
   }
 
   /** The thousands of Services of this stage, the same at each call. */

@@ -19,6 +19,11 @@ record Target(String words, double medianMillis, double worstMillis) {
     return new Target(words, Double.MAX_VALUE, millis);
   }
 
+  /** The same limits, with a further condition in the description. */
+  Target and(String condition) {
+    return new Target(words + "; " + condition, medianMillis, worstMillis);
+  }
+
   /** Whether values keep to it. */
   boolean met(Distribution values) {
     return values.median() <= medianMillis && values.worst() <= worstMillis;

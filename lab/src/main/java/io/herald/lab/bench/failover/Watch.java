@@ -2,11 +2,11 @@ package io.herald.lab.bench.failover;
 
 import io.herald.lab.Lab;
 import io.herald.lab.bench.Workload;
+import io.herald.lab.network.Sleep;
 import io.herald.lab.probe.Client.RunningProbe;
 import io.herald.lab.probe.ProbeSpec;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.locks.LockSupport;
 
 /**
  * The client at work: five probes, each every 5 ms. The failure happens between {@link #start} and
@@ -40,25 +40,8 @@ final class Watch implements AutoCloseable {
    */
   static Watch start(Lab lab, List<String> addresses) {
     var watch = new Watch(lab, addresses);
-    LockSupport.parkNanos(LEAD.toNanos());
+    Sleep.during(LEAD);
     return watch;
-  }
-
-  /** Lets the probes run on for a time. */
-  void goOn(Duration time) {
-    sleepUntil(System.nanoTime() + time.toNanos());
-  }
-
-  /** Lets the probes run until this {@link System#nanoTime()}. */
-  void until(long moment) {
-    sleepUntil(moment);
-  }
-
-  /** Waits until a moment of {@link System#nanoTime()}. */
-  static void sleepUntil(long moment) {
-    for (long now = System.nanoTime(); now < moment; now = System.nanoTime()) {
-      LockSupport.parkNanos(moment - now);
-    }
   }
 
   /** How many different nodes answered for the first address since a moment. */

@@ -5,9 +5,11 @@ import io.herald.lab.Lab;
 import io.herald.lab.LabOptions;
 import io.herald.lab.SpeakerExpectations;
 import io.herald.lab.apiserver.json.Json;
+import io.herald.lab.bench.BenchLabs;
 import io.herald.lab.bench.Workload;
 import io.herald.lab.fault.NodeSoftware;
 import io.herald.lab.network.AddressPlan;
+import io.herald.lab.network.Sleep;
 import io.herald.lab.node.Node;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -18,7 +20,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -53,17 +54,13 @@ public final class FewSpeakers implements AutoCloseable {
         IntStream.rangeClosed(1, speakers)
             .mapToObj(number -> plan.node(number).ipv4() + ":8558")
             .collect(Collectors.joining(","));
-    var lab =
-        Lab.start(
-            options.withSpeakerEnvironment(Map.of("HERALD_DISCOVERY_CONTACT_POINTS", contacts)));
-    try {
-      var cluster = new FewSpeakers(lab, speakers);
-      cluster.prepare();
-      return cluster;
-    } catch (RuntimeException e) {
-      lab.close();
-      throw e;
-    }
+    return BenchLabs.start(
+        options.withSpeakerEnvironment(Map.of("HERALD_DISCOVERY_CONTACT_POINTS", contacts)),
+        lab -> {
+          var cluster = new FewSpeakers(lab, speakers);
+          cluster.prepare();
+          return cluster;
+        });
   }
 
   private void prepare() {
@@ -130,7 +127,7 @@ public final class FewSpeakers implements AutoCloseable {
   public void raiseFalseAlarms(Node withoutKubelet, Node behindFirewall) {
     lab.software(withoutKubelet).stop(NodeSoftware.KUBELET);
     behindFirewall.namespace().runWithInput(FIREWALL, "nft", "-f", "-").orThrow("a firewall");
-    LockSupport.parkNanos(FALSE_ALARM.toNanos());
+    Sleep.during(FALSE_ALARM);
     behindFirewall.namespace().run("nft", "delete", "table", "inet", "closed").orThrow("nft");
     lab.software(withoutKubelet).start(NodeSoftware.KUBELET);
   }

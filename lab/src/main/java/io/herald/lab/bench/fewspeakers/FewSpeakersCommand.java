@@ -1,17 +1,16 @@
 package io.herald.lab.bench.fewspeakers;
 
+import io.herald.lab.bench.Benchmark;
 import io.herald.lab.bench.Distribution;
-import io.herald.lab.bench.Machine;
-import io.herald.lab.bench.Report;
+import io.herald.lab.bench.ReportPage;
 import io.herald.lab.network.LabException;
+import io.herald.lab.network.Sleep;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.Callable;
-import java.util.concurrent.locks.LockSupport;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -22,7 +21,7 @@ import picocli.CommandLine.Option;
     description =
         "From the power failure of a node without a speaker until its pod is marked not ready. The"
             + " target is 3 s. Also plays a short cut and two false alarms.")
-public final class FewSpeakersCommand implements Callable<Integer> {
+public final class FewSpeakersCommand extends Benchmark {
 
   /** Lets the lab's kube-proxy finish with one failure before the next. */
   private static final Duration PAUSE = Duration.ofSeconds(3);
@@ -81,7 +80,7 @@ public final class FewSpeakersCommand implements Callable<Integer> {
   }
 
   @Override
-  public Integer call() {
+  protected ReportPage measure() {
     if (speakers < 1
         || failures < 1
         || 2 * failures >= nodes
@@ -89,13 +88,11 @@ public final class FewSpeakersCommand implements Callable<Integer> {
       throw new LabException(
           "needs a speaker, a failure, three spare nodes, and most of the nodes alive");
     }
-    var machine = Machine.now();
     Results results;
     try (var cluster = FewSpeakers.start(speakers, nodes)) {
       results = measure(cluster);
     }
-    System.out.println(Report.of("few-speakers", machine, results.markdown(), results).write());
-    return 0;
+    return new ReportPage.Rendered(results.markdown(), results);
   }
 
   private Results measure(FewSpeakers cluster) {
@@ -105,7 +102,7 @@ public final class FewSpeakersCommand implements Callable<Integer> {
     var times = new ArrayList<Double>();
     for (var node : failed) {
       times.add(seconds(cluster.powerOff(node)));
-      LockSupport.parkNanos(PAUSE.toNanos());
+      Sleep.during(PAUSE);
     }
     double takeBack = seconds(cluster.cutOffBriefly(others.get(2)));
     failed.add(others.get(2));

@@ -8,13 +8,13 @@ import io.herald.lab.bench.SpeakerLog;
 import io.herald.lab.bench.Workload;
 import io.herald.lab.bench.latency.Timeline.Moment;
 import io.herald.lab.network.LabException;
+import io.herald.lab.network.Sleep;
 import io.herald.lab.probe.ProbeSpec;
 import java.time.Duration;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.locks.LockSupport;
 
 /**
  * Makes Services one after the other and records the time of each step. The client asks for the
@@ -67,7 +67,7 @@ final class LatencyBench {
           Lab.poll("an answer for " + expected, WAIT_TIMEOUT, () -> firstAnswer(expected, since));
       return timeline(name, expected, apply, answered);
     } finally {
-      LockSupport.parkNanos(PAUSE.toNanos());
+      Sleep.during(PAUSE);
     }
   }
 

@@ -3,14 +3,13 @@ package io.herald.lab.bench.latency;
 import io.herald.lab.Expectations;
 import io.herald.lab.Lab;
 import io.herald.lab.LabOptions;
-import io.herald.lab.bench.Machine;
-import io.herald.lab.bench.Report;
+import io.herald.lab.bench.Benchmark;
+import io.herald.lab.bench.ReportPage;
 import io.herald.lab.bench.Workload;
 import io.herald.lab.network.LabException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -21,7 +20,7 @@ import picocli.CommandLine.Option;
     description =
         "From 'kubectl apply' of a Service to the first answer for its address, and where the time"
             + " goes. The target is a median below 500 ms over 20 Services.")
-public final class LatencyCommand implements Callable<Integer> {
+public final class LatencyCommand extends Benchmark {
   private static final Duration WAIT_TIMEOUT = Duration.ofSeconds(90);
   private static final int FIRST_HOST = 20;
   private static final int MAX_SERVICES = 200;
@@ -41,11 +40,10 @@ public final class LatencyCommand implements Callable<Integer> {
   private int nodes;
 
   @Override
-  public Integer call() {
+  protected ReportPage measure() {
     if (services < 1 || services > MAX_SERVICES) {
       throw new LabException("--services: must be from 1 to " + MAX_SERVICES);
     }
-    var machine = Machine.now();
     var timelines = new ArrayList<Timeline>();
     try (var lab = Lab.start(LabOptions.article().withNodes(nodes))) {
       var workload = new Workload(lab);
@@ -58,9 +56,7 @@ public final class LatencyCommand implements Callable<Integer> {
         timelines.add(bench.measure("service-" + (i + 1), address(i)));
       }
     }
-    var page = new LatencyPage(nodes, List.copyOf(timelines));
-    System.out.println(Report.of("latency", machine, page.markdown(), page.data()).write());
-    return 0;
+    return new LatencyPage(nodes, List.copyOf(timelines));
   }
 
   /** Addresses above the nodes' own. */

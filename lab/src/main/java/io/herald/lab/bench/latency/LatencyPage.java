@@ -2,6 +2,7 @@ package io.herald.lab.bench.latency;
 
 import io.herald.lab.bench.Distribution;
 import io.herald.lab.bench.MarkdownTable;
+import io.herald.lab.bench.ReportPage;
 import io.herald.lab.bench.latency.Timeline.Moment;
 import io.herald.lab.bench.latency.Timeline.Stage;
 import java.util.ArrayList;
@@ -12,11 +13,12 @@ import java.util.Map;
 import java.util.function.ToDoubleFunction;
 
 /** What was measured, for people and as data. */
-record LatencyPage(int nodes, List<Timeline> timelines) {
+record LatencyPage(int nodes, List<Timeline> timelines) implements ReportPage {
   /** From {@code kubectl apply} to the first answer, median. */
   private static final double TARGET_MILLIS = 500;
 
-  String markdown() {
+  @Override
+  public String markdown() {
     var whole = of(t -> t.millis(Moment.APPLY, Moment.ANSWERED));
     var table = new MarkdownTable("milliseconds", "median", "p95", "worst", "first Service");
     row(table, "**from `kubectl apply`**", t -> t.millis(Moment.APPLY, Moment.ANSWERED));
@@ -66,7 +68,8 @@ record LatencyPage(int nodes, List<Timeline> timelines) {
     return String.format(Locale.ROOT, "%.0f", millis);
   }
 
-  Map<String, Object> data() {
+  @Override
+  public Map<String, Object> data() {
     var services = new ArrayList<Map<String, Object>>();
     for (var timeline : timelines) {
       var service = new LinkedHashMap<String, Object>();

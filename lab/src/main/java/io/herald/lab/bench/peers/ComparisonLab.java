@@ -2,8 +2,9 @@ package io.herald.lab.bench.peers;
 
 import io.herald.lab.Expectations;
 import io.herald.lab.Lab;
-import io.herald.lab.LabOptions;
+import io.herald.lab.bench.BenchLabs;
 import io.herald.lab.bench.Workload;
+import io.herald.lab.network.Sleep;
 import io.herald.lab.node.Node;
 import io.herald.lab.probe.ProbeSpec;
 import java.io.IOException;
@@ -14,7 +15,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.locks.LockSupport;
 
 /**
  * A lab of three nodes with all contenders on each of them. Every contender's address leads to the
@@ -39,20 +39,16 @@ final class ComparisonLab implements AutoCloseable {
 
   /** Brings it up. */
   static ComparisonLab open() {
-    var lab =
-        Lab.start(
-            LabOptions.article().withSubnets("10.20.0.0/16", "fd00:10:20::/64").withNodes(NODES));
-    try {
-      var comparison = new ComparisonLab(lab);
-      comparison.workload.pool("10.20.100.0-10.20.119.255");
-      comparison.workload.pods(TIMEOUT);
-      comparison.addContenders();
-      comparison.awaitCluster();
-      return comparison;
-    } catch (RuntimeException e) {
-      lab.close();
-      throw e;
-    }
+    return BenchLabs.start(
+        BenchLabs.wideLan(NODES),
+        lab -> {
+          var comparison = new ComparisonLab(lab);
+          comparison.workload.pool("10.20.100.0-10.20.119.255");
+          comparison.workload.pods(TIMEOUT);
+          comparison.addContenders();
+          comparison.awaitCluster();
+          return comparison;
+        });
   }
 
   private void addContenders() {
@@ -120,7 +116,7 @@ final class ComparisonLab implements AutoCloseable {
         TIMEOUT,
         () -> {
           var probe = lab.client().start(ProbeSpec.tcp(address, Workload.TCP_PORT).timeout(300));
-          LockSupport.parkNanos(Duration.ofMillis(60).toNanos());
+          Sleep.during(Duration.ofMillis(60));
           return Optional.of(probe.stop().answeredBy().keySet()).filter(Set.of(pod)::equals);
         });
   }

@@ -1,6 +1,7 @@
 package io.herald.lab.bench.peers;
 
 import io.herald.lab.bench.Workload;
+import io.herald.lab.network.Sleep;
 import io.herald.lab.node.Node;
 import io.herald.lab.probe.Claim;
 import io.herald.lab.probe.Client.RunningProbe;
@@ -10,7 +11,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.locks.LockSupport;
 
 /**
  * One failure of one node, which hits all contenders at the same time, and what the client sees of
@@ -79,7 +79,7 @@ final class FailureRun {
               client.start(ProbeSpec.tcp(address, Workload.TCP_PORT)),
               client.start(ProbeSpec.neighbor(address))));
     }
-    LockSupport.parkNanos(LEAD.toNanos());
+    Sleep.during(LEAD);
   }
 
   private void inject(Failure failure) {
@@ -100,9 +100,9 @@ final class FailureRun {
     long deadline = System.nanoTime() + LIMIT.toNanos();
     while (System.nanoTime() < deadline
         && !moving.stream().allMatch(c -> takeover(c) < Double.POSITIVE_INFINITY)) {
-      LockSupport.parkNanos(Duration.ofMillis(100).toNanos());
+      Sleep.during(Duration.ofMillis(100));
     }
-    LockSupport.parkNanos(AFTERMATH.toNanos());
+    Sleep.during(AFTERMATH);
   }
 
   /** Milliseconds to the first claim by another node; infinite when there is none. */

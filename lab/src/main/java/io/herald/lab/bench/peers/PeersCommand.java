@@ -1,16 +1,15 @@
 package io.herald.lab.bench.peers;
 
+import io.herald.lab.bench.Benchmark;
 import io.herald.lab.bench.BusyLoops;
 import io.herald.lab.bench.ClassArchive;
-import io.herald.lab.bench.Machine;
-import io.herald.lab.bench.Report;
+import io.herald.lab.bench.ReportPage;
 import io.herald.lab.bench.peers.FailureRun.Failure;
 import io.herald.lab.network.LabException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -26,10 +25,9 @@ import picocli.CommandLine.Option;
       "F1: the owner's node powers off. F3: the programs get SIGKILL, their node lives. Installs"
           + " Debian's packages keepalived and serf when they are missing."
     })
-public final class PeersCommand implements Callable<Integer> {
+public final class PeersCommand extends Benchmark {
   private final List<Series> allSeries = new ArrayList<>();
   private final List<QuietPeriod> quiet = new ArrayList<>();
-  private final Machine machine = Machine.now();
 
   @Option(
       names = "--runs",
@@ -55,7 +53,7 @@ public final class PeersCommand implements Callable<Integer> {
   private int quietSeconds;
 
   @Override
-  public Integer call() {
+  protected ReportPage measure() {
     if (runs < 1 || quietSeconds < 1) {
       throw new LabException("--runs, --quiet: must be at least 1");
     }
@@ -66,8 +64,7 @@ public final class PeersCommand implements Callable<Integer> {
         measure(comparison, true);
       }
     }
-    System.out.println(report().write());
-    return 0;
+    return page();
   }
 
   private void measure(ComparisonLab comparison, boolean busy) {
@@ -82,7 +79,7 @@ public final class PeersCommand implements Callable<Integer> {
         allSeries.remove(last);
         last = new Series(failure.name(), failure.title(), busy, sights);
         allSeries.add(last);
-        report().write();
+        save(page());
       }
     }
   }
@@ -102,8 +99,7 @@ public final class PeersCommand implements Callable<Integer> {
     System.err.printf("%s %s, run %d of %d%s%n", failure, busy ? "busy" : "idle", run, runs, text);
   }
 
-  private Report report() {
-    var page = new PeersPage(List.copyOf(allSeries), List.copyOf(quiet));
-    return Report.of("peers", machine, page.markdown(), page.data());
+  private ReportPage page() {
+    return new PeersPage(List.copyOf(allSeries), List.copyOf(quiet));
   }
 }

@@ -1,15 +1,17 @@
 package io.herald.lab.bench.peers;
 
 import io.herald.lab.bench.MarkdownTable;
+import io.herald.lab.bench.ReportPage;
 import io.herald.lab.bench.peers.Series.Measure;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
 /** What was measured, for people and as data. */
-record PeersPage(List<Series> allSeries, List<QuietPeriod> quiet) {
+record PeersPage(List<Series> allSeries, List<QuietPeriod> quiet) implements ReportPage {
 
-  String markdown() {
+  @Override
+  public String markdown() {
     return """
         All programs run on the same three nodes, each with an address of its own, and the same \
         failure hits them at the same time. Every address leads to the same pod by the same \
@@ -113,7 +115,8 @@ record PeersPage(List<Series> allSeries, List<QuietPeriod> quiet) {
     return Double.isInfinite(value) ? "never" : String.format(Locale.ROOT, "%.0f", value);
   }
 
-  Map<String, Object> data() {
+  @Override
+  public Map<String, Object> data() {
     return Map.of("failures", allSeries, "quiet", quiet);
   }
 }

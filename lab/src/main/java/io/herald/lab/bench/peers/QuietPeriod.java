@@ -1,10 +1,10 @@
 package io.herald.lab.bench.peers;
 
 import io.herald.lab.bench.Workload;
+import io.herald.lab.network.Sleep;
 import io.herald.lab.probe.ProbeSpec;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.locks.LockSupport;
 
 /**
  * A time in which nothing fails, so that every takeover is a false one.
@@ -37,7 +37,7 @@ record QuietPeriod(
         comparison.addresses().stream()
             .map(a -> client.start(ProbeSpec.udp(a, Workload.UDP_PORT)))
             .toList();
-    LockSupport.parkNanos(length.toNanos());
+    Sleep.during(length);
     var contenders = comparison.contenders();
     return contenders.stream()
         .map(

@@ -2,11 +2,12 @@ package io.herald.lab.bench.scale;
 
 import io.herald.lab.Expectations;
 import io.herald.lab.Lab;
-import io.herald.lab.LabOptions;
+import io.herald.lab.bench.BenchLabs;
 import io.herald.lab.bench.ManyServices;
 import io.herald.lab.bench.ProcessSample;
 import io.herald.lab.bench.Workload;
 import io.herald.lab.network.Daemon;
+import io.herald.lab.network.Sleep;
 import io.herald.lab.node.Node;
 import io.herald.lab.probe.Claim;
 import java.time.Duration;
@@ -16,7 +17,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.ToDoubleFunction;
 
 /** A lab of three nodes that is taken through growing numbers of addresses. Not thread-safe. */
@@ -50,19 +50,15 @@ final class AddressScale implements AutoCloseable {
    * @param window how long processor time is counted
    */
   static AddressScale open(Duration settle, Duration window) {
-    var lab =
-        Lab.start(
-            LabOptions.article().withSubnets("10.20.0.0/16", "fd00:10:20::/64").withNodes(NODES));
-    try {
-      var scale = new AddressScale(lab, settle, window);
-      scale.workload.pool("10.20.100.0-10.20.139.255");
-      scale.workload.pods(TIMEOUT);
-      scale.awaitWhole();
-      return scale;
-    } catch (RuntimeException e) {
-      lab.close();
-      throw e;
-    }
+    return BenchLabs.start(
+        BenchLabs.wideLan(NODES),
+        lab -> {
+          var scale = new AddressScale(lab, settle, window);
+          scale.workload.pool("10.20.100.0-10.20.139.255");
+          scale.workload.pods(TIMEOUT);
+          scale.awaitWhole();
+          return scale;
+        });
   }
 
   private Node awaitWhole() {
@@ -143,10 +139,10 @@ final class AddressScale implements AutoCloseable {
   private record Usage(double privateMb, double cpuShare) {}
 
   private Map<String, Usage> usages() {
-    LockSupport.parkNanos(settle.toNanos());
+    Sleep.during(settle);
     var before = new LinkedHashMap<String, ProcessSample>();
     lab.nodes().forEach(node -> before.put(node.name(), usage(node)));
-    LockSupport.parkNanos(window.toNanos());
+    Sleep.during(window);
     var usages = new LinkedHashMap<String, Usage>();
     for (var node : lab.nodes()) {
       var after = usage(node);

@@ -9,6 +9,7 @@ import io.herald.announcer.hello.Observation;
 import io.herald.announcer.hello.PeerSet;
 import io.herald.lab.network.Addresses;
 import io.herald.lab.network.Namespace;
+import io.herald.lab.network.Sleep;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.net.InetSocketAddress;
@@ -19,7 +20,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -69,7 +69,7 @@ final class HelloScale {
         services.put(node, service);
         service.updatePeers(peers(graph, node, tested));
       }
-      LockSupport.parkNanos(WARM_UP.toNanos());
+      Sleep.during(WARM_UP);
       suspicions.reset();
       return count(services.get(tested), graph, everyone, suspicions);
     } finally {
@@ -98,7 +98,7 @@ final class HelloScale {
     long threadId = thread.orTimeout(1, TimeUnit.MINUTES).join();
     long cpu = threads.getThreadCpuTime(threadId);
     long start = System.nanoTime();
-    LockSupport.parkNanos(window.toNanos());
+    Sleep.during(window);
     double elapsed = (System.nanoTime() - start) / 1e9;
     double share = (threads.getThreadCpuTime(threadId) - cpu) / 1e9 / elapsed;
     HelloStats after = tested.stats();

@@ -2,14 +2,13 @@ package io.herald.lab.bench.scale;
 
 import io.herald.lab.Lab;
 import io.herald.lab.LabOptions;
+import io.herald.lab.bench.Benchmark;
 import io.herald.lab.bench.ClassArchive;
-import io.herald.lab.bench.Machine;
-import io.herald.lab.bench.Report;
+import io.herald.lab.bench.ReportPage;
 import io.herald.lab.network.LabException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -20,13 +19,12 @@ import picocli.CommandLine.Option;
     description =
         "Cold start, takeover, plan change, memory and CPU with growing numbers of addresses, and"
             + " what the hello costs with growing numbers of peers.")
-public final class ScaleCommand implements Callable<Integer> {
+public final class ScaleCommand extends Benchmark {
   private static final int MAX_ADDRESSES = 9000;
   private static final int MAX_NODES = 250;
 
   private final List<AddressCost> costs = new ArrayList<>();
   private final List<HelloCost> hellos = new ArrayList<>();
-  private final Machine machine = Machine.now();
 
   @Option(
       names = "--addresses",
@@ -59,7 +57,7 @@ public final class ScaleCommand implements Callable<Integer> {
   private int windowSeconds;
 
   @Override
-  public Integer call() {
+  protected ReportPage measure() {
     if (addresses.stream().anyMatch(n -> n < 0 || n > MAX_ADDRESSES)) {
       throw new LabException("--addresses: each must be from 0 to " + MAX_ADDRESSES);
     }
@@ -69,8 +67,7 @@ public final class ScaleCommand implements Callable<Integer> {
     ClassArchive.make();
     measureHello(nodes.stream().filter(n -> n > 0).toList());
     measureAddresses(addresses.stream().filter(n -> n > 0).toList());
-    System.out.println(report().write());
-    return 0;
+    return page();
   }
 
   private void measureHello(List<Integer> sizes) {
@@ -86,7 +83,7 @@ public final class ScaleCommand implements Callable<Integer> {
         System.err.println("hello with " + size + " nodes measured");
       }
     }
-    report().write();
+    save(page());
   }
 
   private void measureAddresses(List<Integer> sizes) {
@@ -98,13 +95,12 @@ public final class ScaleCommand implements Callable<Integer> {
       for (int size : sizes) {
         costs.add(scale.measure(size));
         System.err.println(costs.get(costs.size() - 1));
-        report().write();
+        save(page());
       }
     }
   }
 
-  private Report report() {
-    var page = new ScalePage(List.copyOf(costs), List.copyOf(hellos));
-    return Report.of("scale", machine, page.markdown(), page.data());
+  private ReportPage page() {
+    return new ScalePage(List.copyOf(costs), List.copyOf(hellos));
   }
 }

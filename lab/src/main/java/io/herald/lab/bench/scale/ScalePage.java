@@ -2,14 +2,16 @@ package io.herald.lab.bench.scale;
 
 import io.herald.lab.bench.Distribution;
 import io.herald.lab.bench.MarkdownTable;
+import io.herald.lab.bench.ReportPage;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
 /** What was measured, for people and as data. */
-record ScalePage(List<AddressCost> addresses, List<HelloCost> hellos) {
+record ScalePage(List<AddressCost> addresses, List<HelloCost> hellos) implements ReportPage {
 
-  String markdown() {
+  @Override
+  public String markdown() {
     return (addresses.isEmpty() ? "" : addressTable() + "\n")
         + (hellos.isEmpty() ? "" : helloTable());
   }
@@ -91,7 +93,8 @@ record ScalePage(List<AddressCost> addresses, List<HelloCost> hellos) {
     return String.format(Locale.ROOT, "%.2f %%", share * 100);
   }
 
-  Map<String, Object> data() {
+  @Override
+  public Map<String, Object> data() {
     return Map.of("addresses", addresses, "hello", hellos);
   }
 }

@@ -2,6 +2,7 @@ package io.herald.lab.bench.speakers;
 
 import io.herald.lab.bench.Distribution;
 import io.herald.lab.bench.MarkdownTable;
+import io.herald.lab.network.Sleep;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -51,9 +52,9 @@ record Footprint(
 
   /** Measures every speaker of a lab. */
   static List<Footprint> measure(SpeakerLab speakers, Timing timing) {
-    SpeakerLab.sleep(Duration.ofSeconds(timing.settleSeconds));
+    Sleep.during(Duration.ofSeconds(timing.settleSeconds));
     var before = speakers.usage();
-    SpeakerLab.sleep(Duration.ofSeconds(timing.windowSeconds));
+    Sleep.during(Duration.ofSeconds(timing.windowSeconds));
     var after = speakers.usage();
     var allocator = speakers.allocator();
     return before.entrySet().stream()

@@ -1,14 +1,13 @@
 package io.herald.lab.bench.speakers;
 
+import io.herald.lab.bench.Benchmark;
 import io.herald.lab.bench.ClassArchive;
-import io.herald.lab.bench.Machine;
-import io.herald.lab.bench.Report;
+import io.herald.lab.bench.ReportPage;
 import io.herald.lab.network.LabException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -21,7 +20,7 @@ import picocli.CommandLine.Option;
     mixinStandardHelpOptions = true,
     description =
         "Memory, threads, CPU and packets of speakers at rest, with and without addresses.")
-public final class FootprintCommand implements Callable<Integer> {
+public final class FootprintCommand extends Benchmark {
 
   private static final double ORDINARY_TARGET_MB = 80;
   private static final double ALLOCATOR_TARGET_MB = 110;
@@ -49,7 +48,7 @@ public final class FootprintCommand implements Callable<Integer> {
   @Mixin private Footprint.Timing timing = new Footprint.Timing();
 
   @Override
-  public Integer call() {
+  protected ReportPage measure() {
     if (addresses.stream().anyMatch(number -> number < 0 || number > SpeakerLab.MAX_ADDRESSES)) {
       throw new LabException("--addresses: each must be from 0 to " + SpeakerLab.MAX_ADDRESSES);
     }
@@ -58,7 +57,6 @@ public final class FootprintCommand implements Callable<Integer> {
     } else {
       ClassArchive.make();
     }
-    var machine = Machine.now();
     var measured = new ArrayList<List<Footprint>>();
     boolean archive;
     try (var speakers = SpeakerLab.open("footprint", nodes)) {
@@ -93,7 +91,6 @@ public final class FootprintCommand implements Callable<Integer> {
             ALLOCATOR_TARGET_MB,
             "speakers",
             measured.stream().flatMap(List::stream).toList());
-    System.out.println(Report.of("footprint", machine, page, data).write());
-    return 0;
+    return new ReportPage.Rendered(page, data);
   }
 }

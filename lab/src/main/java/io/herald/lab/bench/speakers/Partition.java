@@ -3,6 +3,7 @@ package io.herald.lab.bench.speakers;
 import io.herald.lab.Lab;
 import io.herald.lab.bench.MarkdownTable;
 import io.herald.lab.network.Host;
+import io.herald.lab.network.Sleep;
 import io.herald.lab.node.Node;
 import io.herald.lab.probe.Client;
 import io.herald.lab.probe.ProbeSpec;
@@ -39,7 +40,7 @@ record Partition(
     first.add(lab.host("api"));
     long rejoined = speakers.logged("rejoining");
     lab.lan().partition(first, hosts.subList(hosts.size() / 2, hosts.size()));
-    SpeakerLab.sleep(length);
+    Sleep.during(length);
     lab.lan().heal();
     long healed = System.nanoTime();
     var machine = MachineTime.now();
@@ -70,7 +71,7 @@ record Partition(
           SpeakerLab.TIMEOUT,
           () -> {
             long since = System.nanoTime();
-            SpeakerLab.sleep(Duration.ofSeconds(1));
+            Sleep.during(Duration.ofSeconds(1));
             boolean one =
                 speakers.addresses().stream()
                     .allMatch(address -> client.answers(address, since).answerers() == 1);

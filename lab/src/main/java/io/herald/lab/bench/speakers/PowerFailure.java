@@ -4,6 +4,7 @@ import io.herald.lab.Lab;
 import io.herald.lab.apiserver.json.Json;
 import io.herald.lab.bench.MarkdownTable;
 import io.herald.lab.bench.Workload;
+import io.herald.lab.network.Sleep;
 import io.herald.lab.node.Node;
 import io.herald.lab.probe.Claim;
 import io.herald.lab.probe.ProbeSpec;
@@ -42,14 +43,14 @@ record PowerFailure(
     boolean allocator = victim == speakers.allocator();
     var probe = ProbeSpec.tcp(address, Workload.TCP_PORT).every(REQUEST_INTERVAL_MILLIS);
     try (var requests = lab.client().start(probe)) {
-      SpeakerLab.sleep(BEFORE);
+      Sleep.during(BEFORE);
       long off = lab.powerOff(victim);
       long withdrawn =
           Lab.poll(
               "the withdrawal of the pod on " + victim,
               SpeakerLab.TIMEOUT,
               () -> isReady(lab, victim) ? Optional.empty() : Optional.of(System.nanoTime()));
-      SpeakerLab.sleep(AFTER);
+      Sleep.during(AFTER);
       var seen = requests.stop();
       long announced = firstClaim(lab, address, victim, off);
       lab.powerOn(victim);

@@ -5,12 +5,13 @@ import io.herald.lab.DaemonSetPods;
 import io.herald.lab.Expectations;
 import io.herald.lab.KeptLogs;
 import io.herald.lab.Lab;
-import io.herald.lab.LabOptions;
 import io.herald.lab.ServiceUsers;
 import io.herald.lab.SpeakerExpectations;
+import io.herald.lab.bench.BenchLabs;
 import io.herald.lab.bench.Report;
 import io.herald.lab.bench.Workload;
 import io.herald.lab.network.LabException;
+import io.herald.lab.network.Sleep;
 import io.herald.lab.node.Node;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -23,7 +24,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 
 /**
@@ -60,27 +60,21 @@ final class SpeakerLab implements AutoCloseable {
    * @param name of the folder beside the report in which the logs are kept
    */
   static SpeakerLab open(String name, int nodes) {
-    var lab =
-        Lab.start(
-            LabOptions.article()
-                .withSubnets("10.20.0.0/16", "fd00:10:20::/64")
-                .withNodes(nodes)
-                .withSpeakerEnvironment(Map.of("HERALD_DISCOVERY_METHOD", "kubernetes"))
-                .withoutSpeakers());
-    try {
-      var speakers = new SpeakerLab(lab, name);
-      speakers.workload.pool("10.20.100.0-10.20.139.255");
-      speakers.workload.pods(TIMEOUT);
-      speakers.workload.sparePod(lab.nodes().get(0));
-      // Without the DaemonSet, a speaker that stops concludes that Herald is being removed.
-      lab.kubectl("apply", "-n", "herald-system", "-f", Checkout.file(DAEMON_SET).toString())
-          .orThrow(DAEMON_SET);
-      new DaemonSetPods().create(lab.api(), lab.nodes());
-      return speakers;
-    } catch (RuntimeException e) {
-      lab.close();
-      throw e;
-    }
+    return BenchLabs.start(
+        BenchLabs.wideLan(nodes)
+            .withSpeakerEnvironment(Map.of("HERALD_DISCOVERY_METHOD", "kubernetes"))
+            .withoutSpeakers(),
+        lab -> {
+          var speakers = new SpeakerLab(lab, name);
+          speakers.workload.pool("10.20.100.0-10.20.139.255");
+          speakers.workload.pods(TIMEOUT);
+          speakers.workload.sparePod(lab.nodes().get(0));
+          // Without the DaemonSet, a speaker that stops concludes that Herald is being removed.
+          lab.kubectl("apply", "-n", "herald-system", "-f", Checkout.file(DAEMON_SET).toString())
+              .orThrow(DAEMON_SET);
+          new DaemonSetPods().create(lab.api(), lab.nodes());
+          return speakers;
+        });
   }
 
   Lab lab() {
@@ -114,7 +108,7 @@ final class SpeakerLab implements AutoCloseable {
         "a ready speaker on " + node,
         TIMEOUT,
         () -> {
-          sleep(Duration.ofMillis(200));
+          Sleep.during(Duration.ofMillis(200));
           return Optional.of(node).filter(this::isReady);
         });
   }
@@ -150,7 +144,7 @@ final class SpeakerLab implements AutoCloseable {
       if (agreeOnMembers() && holdsOnAll(this::isReady)) {
         return true;
       }
-      sleep(POLL_INTERVAL);
+      Sleep.during(POLL_INTERVAL);
     }
     return false;
   }
@@ -201,13 +195,6 @@ final class SpeakerLab implements AutoCloseable {
         .filter(node -> lab.speaker(node).alive())
         .forEach(node -> usage.put(node, ProcessUsage.of(lab.speaker(node).pid())));
     return usage;
-  }
-
-  static void sleep(Duration time) {
-    long end = System.nanoTime() + time.toNanos();
-    for (long left = time.toNanos(); left > 0; left = end - System.nanoTime()) {
-      LockSupport.parkNanos(left);
-    }
   }
 
   /** The time between two values of {@link System#nanoTime()}, rounded to 10 ms. */

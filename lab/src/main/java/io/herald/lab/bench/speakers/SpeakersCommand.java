@@ -1,14 +1,14 @@
 package io.herald.lab.bench.speakers;
 
+import io.herald.lab.bench.Benchmark;
 import io.herald.lab.bench.ClassArchive;
-import io.herald.lab.bench.Machine;
-import io.herald.lab.bench.Report;
+import io.herald.lab.bench.ReportPage;
 import io.herald.lab.network.LabException;
+import io.herald.lab.network.Sleep;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -27,7 +27,7 @@ import picocli.CommandLine.Option;
       "  rollout     every speaker's pod is replaced, at the last size",
       "  partition   two halves are cut apart, at the last size"
     })
-public final class SpeakersCommand implements Callable<Integer> {
+public final class SpeakersCommand extends Benchmark {
 
   private static final List<String> CASES =
       List.of("start", "slow-start", "rest", "power", "rollout", "partition");
@@ -36,7 +36,6 @@ public final class SpeakersCommand implements Callable<Integer> {
   /** A node that has just returned is given this long to become a standby again. */
   private static final Duration BETWEEN_FAILURES = Duration.ofSeconds(5);
 
-  private final Machine machine = Machine.now();
   private final List<ColdStart> starts = new ArrayList<>();
   private final List<List<Footprint>> rest = new ArrayList<>();
   private final List<PowerFailure> failures = new ArrayList<>();
@@ -97,7 +96,7 @@ public final class SpeakersCommand implements Callable<Integer> {
   @Mixin private Footprint.Timing timing = new Footprint.Timing();
 
   @Override
-  public Integer call() {
+  protected ReportPage measure() {
     if (!CASES.containsAll(only)) {
       throw new LabException("--only: the cases are " + String.join(", ", CASES));
     }
@@ -119,8 +118,7 @@ public final class SpeakersCommand implements Callable<Integer> {
     for (int run = 1; run <= runs && only.contains("slow-start"); run++) {
       add(starts, ColdStart.measureLimited("speakers-slow-start-" + run, slowSize, SLOW_CORES));
     }
-    System.out.println(report().write());
-    return 0;
+    return page();
   }
 
   /** Runs all cases of one size in the same lab, because starting it takes longest. */
@@ -137,10 +135,10 @@ public final class SpeakersCommand implements Callable<Integer> {
       speakers.awaitServing();
       if (only.contains("rest")) {
         rest.add(Footprint.measure(speakers, timing));
-        report().write();
+        save(page());
       }
       for (int run = 0; run < runs && only.contains("power"); run++) {
-        SpeakerLab.sleep(BETWEEN_FAILURES);
+        Sleep.during(BETWEEN_FAILURES);
         add(failures, PowerFailure.measure(speakers));
         PowerFailure.awaitPods(speakers.lab());
         speakers.awaitServing();
@@ -161,10 +159,10 @@ public final class SpeakersCommand implements Callable<Integer> {
   private <T> void add(List<T> results, T result) {
     results.add(result);
     System.err.println(result);
-    report().write();
+    save(page());
   }
 
-  private Report report() {
+  private ReportPage page() {
     var page =
         section("All speakers start at once", starts, ColdStart.table(starts))
             + section("At rest", rest, Footprint.table(rest))
@@ -183,7 +181,7 @@ public final class SpeakersCommand implements Callable<Integer> {
             rollouts,
             "partitions",
             partitions);
-    return Report.of("speakers", machine, page, data);
+    return new ReportPage.Rendered(page, data);
   }
 
   private static String section(String title, List<?> results, String table) {

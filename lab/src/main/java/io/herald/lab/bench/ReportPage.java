@@ -1,0 +1,13 @@
+package io.herald.lab.bench;
+
+/** The content of a benchmark's report. */
+public interface ReportPage {
+  /** The page for people. */
+  String markdown();
+
+  /** Everything that was measured, as an object that can be written as JSON. */
+  Object data();
+
+  /** A page that is already rendered. */
+  record Rendered(String markdown, Object data) implements ReportPage {}
+}
