@@ -7,8 +7,10 @@ import io.herald.lab.network.LabException;
 import io.herald.lab.network.Sleep;
 import io.herald.lab.node.Node;
 import io.herald.lab.probe.AnswerReport;
+import io.herald.lab.probe.PowerOffReport;
 import io.herald.lab.probe.ProbeResult;
 import io.herald.lab.probe.ProbeSpec;
+import io.herald.lab.scenario.OwnerFailure;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -98,13 +100,13 @@ final class Demo {
     var questions = lab.client().start(ProbeSpec.neighbor(address));
     lab.client().whoHas(address, Duration.ofMillis(500));
     long off = lab.powerOff(victim);
-    var newOwner =
-        Lab.poll(
-            "another node that answers for " + address,
-            WAIT_TIMEOUT,
-            () -> lab.announcer(address).filter(node -> node != victim));
+    var newOwner = OwnerFailure.awaitTakeover(lab, address, victim);
     Sleep.until(off + AFTERWARDS.toNanos());
-    report(newOwner, questions.stop(), requests.stop(), off, lab.client().answers(address, since));
+    double gap = questions.stop().longestGapMillis();
+    var answers = lab.client().answers(address, since);
+    reportAddress(
+        newOwner, answers, PowerOffReport.of(answers, gap, victim.host().addresses().mac(), off));
+    reportRequests(requests.stop(), off);
     narrator.kubectl(lab, "get", "svc");
 
     narrator.say("Power on %s.", victim);
@@ -114,16 +116,28 @@ final class Demo {
     narrator.say("It is back; %s stays with %s.", address, newOwner);
   }
 
-  private void report(
-      Node newOwner, ProbeResult questions, ProbeResult requests, long off, AnswerReport answers) {
-    double lastLost = Math.max(0, (requests.lastLost() - off) / 1e6);
+  private void reportAddress(Node newOwner, AnswerReport answers, PowerOffReport powerOff) {
     narrator.say(
         "%s answers now. The address was away for %.0f ms, as a client saw it that asked for it"
             + " every 5 ms.",
-        newOwner, questions.longestGapMillis());
+        newOwner, powerOff.outageMillis());
     narrator.say(
         "By the frames: %d move, %.0f ms with two answerers.",
         answers.moves(), answers.doubleAnsweredMillis());
+    if (powerOff.staleMillis() > 0) {
+      narrator.say(
+          "%s was standing in for the other speaker, as it does after a stall, and gave out the"
+              + " dead node's MAC address for %.0f ms.",
+          newOwner, powerOff.staleMillis());
+    }
+    if (powerOff.outageMillis() > OUTAGE_LIMIT_MILLIS) {
+      throw new LabException(
+          "the address was dark for " + Math.round(powerOff.outageMillis()) + " ms");
+    }
+  }
+
+  private void reportRequests(ProbeResult requests, long off) {
+    double lastLost = Math.max(0, (requests.lastLost() - off) / 1e6);
     narrator.say(
         "A client that opened the page every 5 ms lost %d of %d requests%s.",
         requests.lost(),
@@ -134,10 +148,6 @@ final class Demo {
                 Locale.ROOT,
                 ", the last one %.1f s after the power went; all later ones arrived",
                 lastLost / 1000));
-    if (questions.longestGapMillis() > OUTAGE_LIMIT_MILLIS) {
-      throw new LabException(
-          "the address was dark for " + Math.round(questions.longestGapMillis()) + " ms");
-    }
     if (lastLost > USERS_LIMIT_MILLIS) {
       throw new LabException("Services still send connections to the pod of the dead node");
     }

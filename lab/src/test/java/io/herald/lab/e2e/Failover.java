@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.herald.lab.node.Node;
 import io.herald.lab.probe.AnswerReport;
 import io.herald.lab.probe.Client.RunningProbe;
+import io.herald.lab.probe.PowerOffReport;
 import io.herald.lab.probe.ProbeResult;
 import io.herald.lab.probe.ProbeSpec;
 import io.herald.lab.scenario.OwnerFailure;
@@ -83,6 +84,14 @@ final class Failover {
         .as("milliseconds without an answer: %s, %s", result, answers())
         .isLessThan(bound.toMillis());
     return result;
+  }
+
+  /** The same after the owner left the LAN at {@code off}: answers in its name no longer count. */
+  void assertOutageBelow(Duration bound, long off) {
+    double gap = assertOutageBelow(bound).longestGapMillis();
+    var report = PowerOffReport.of(answers(), gap, owner.host().addresses().mac(), off);
+    System.out.println(address + ": " + report);
+    assertThat(report.outageMillis()).as("%s", answers()).isLessThan(bound.toMillis());
   }
 
   /** What became of the requests, which a client with a warm cache sent. */

@@ -74,7 +74,7 @@ class FailoverIT {
     Node newOwner;
     try (var failure = failover.fail(POWER_OFF)) {
       newOwner = failover.awaitNewOwner();
-      failover.assertOutageBelow(POWER_OFF_BOUND);
+      failover.assertOutageBelow(POWER_OFF_BOUND, failure.began());
     }
 
     cluster.expect().awaitMembers(lab.nodes().size());
@@ -92,7 +92,7 @@ class FailoverIT {
     try (var failure = failover.fail(POWER_OFF)) {
       assertThat(failover.awaitNewOwner()).isIn(withPods);
       Sleep.during(AFTERMATH);
-      failover.assertOutageBelow(POWER_OFF_BOUND);
+      failover.assertOutageBelow(POWER_OFF_BOUND, failure.began());
     }
 
     var requests = failover.requests();
@@ -118,7 +118,7 @@ class FailoverIT {
     var failover = begin("f3-dies");
     try (var killed = failover.fail(SPEAKER_KILLED, AFTERMATH);
         var off = failover.fail(POWER_OFF)) {
-      failover.assertOutageBelow(POWER_OFF_BOUND);
+      failover.assertOutageBelow(POWER_OFF_BOUND, off.began());
     }
 
     cluster.expect().awaitMembers(lab.nodes().size());
@@ -128,7 +128,7 @@ class FailoverIT {
   void f4_ownersLinkIsCutAndRestored_oneAnswersInTheEnd_andNobodyHasToJoin() {
     var failover = begin("f4");
     var failure = failover.fail(CABLE_PULLED);
-    failover.assertOutageBelow(POWER_OFF_BOUND);
+    failover.assertOutageBelow(POWER_OFF_BOUND, failure.began());
     awaitOutOfReach(failover);
 
     repairAndAssertHealing("f4", failure);
@@ -138,7 +138,7 @@ class FailoverIT {
   void f4_networkBeyondTheLinkIsCutAndRestored_twoAnswerOnlyForAMoment() {
     var failover = begin("f4-beyond");
     var failure = failover.fail(NETWORK_CUT);
-    failover.assertOutageBelow(POWER_OFF_BOUND);
+    failover.assertOutageBelow(POWER_OFF_BOUND, failure.began());
 
     repairAndAssertHealing("f4-beyond", failure);
   }

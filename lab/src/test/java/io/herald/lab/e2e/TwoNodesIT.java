@@ -44,7 +44,7 @@ class TwoNodesIT {
 
     long off = cluster.lab().powerOff(victim);
     assertThat(failover.awaitNewOwner()).isEqualTo(survivor);
-    failover.assertOutageBelow(FailoverIT.POWER_OFF_BOUND);
+    failover.assertOutageBelow(FailoverIT.POWER_OFF_BOUND, off);
     ServiceUsers.awaitNoLoss(cluster.client(), mine, Cluster.PORT, Cluster.WAIT_TIMEOUT);
     assertThat(Duration.ofNanos(System.nanoTime() - off))
         .as("until no request met the dead node's pod")

@@ -17,8 +17,7 @@ final class OwnerIsPaused {
     return new Scenario(
         "F8",
         "owner's speaker stands still for 2 s",
-        // A living node forwards for everybody who knows it, so a process that stands still has
-        // time.
+        // The node keeps forwarding, so only clients that ask anew have to wait.
         new Target(
             "nothing moves or is lost; who asks anew is answered within the pause",
             PAUSE.toMillis(),
