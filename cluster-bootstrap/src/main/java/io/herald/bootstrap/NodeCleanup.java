@@ -2,11 +2,14 @@ package io.herald.bootstrap;
 
 import akka.Done;
 import akka.actor.CoordinatedShutdown;
+import akka.actor.typed.ActorSystem;
 import io.herald.actors.watchdog.Threads;
 import io.herald.bgp.node.NodeBgp;
+import io.herald.bootstrap.lifecycle.ShutdownReason;
 import io.herald.bootstrap.settings.Settings;
 import io.herald.datapath.DataPath;
 import java.io.IOException;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -21,28 +24,34 @@ final class NodeCleanup {
   private NodeCleanup() {}
 
   /** Schedules the cleanup to run at shutdown, in parallel with the handover of addresses. */
-  static void register(CoordinatedShutdown shutdown, ProcessParts parts, Settings settings) {
-    if (parts.bgp().isEmpty() && parts.dataPath().isEmpty()) {
+  static void register(
+      ActorSystem<?> system,
+      Optional<NodeBgp> bgp,
+      Optional<DataPath> dataPath,
+      Settings settings) {
+    if (bgp.isEmpty() && dataPath.isEmpty()) {
       return;
     }
-    shutdown.addTask(
-        CoordinatedShutdown.PhaseBeforeServiceUnbind(),
-        "clean up the node",
-        () ->
-            shutdown.getShutdownReason().filter(SpeakerProcess.Reason.STOP::equals).isEmpty()
-                ? CompletableFuture.completedFuture(Done.getInstance())
-                : CompletableFuture.supplyAsync(
-                    () -> run(parts, settings), task -> Threads.start("herald-cleanup", task)));
+    CoordinatedShutdown.get(system)
+        .addTask(
+            CoordinatedShutdown.PhaseBeforeServiceUnbind(),
+            "clean up the node",
+            () ->
+                !ShutdownReason.STOP.appliesTo(system)
+                    ? CompletableFuture.completedFuture(Done.getInstance())
+                    : CompletableFuture.supplyAsync(
+                        () -> run(bgp, dataPath, settings),
+                        task -> Threads.start("herald-cleanup", task)));
   }
 
-  private static Done run(ProcessParts parts, Settings settings) {
+  private static Done run(Optional<NodeBgp> bgp, Optional<DataPath> dataPath, Settings settings) {
     try {
       if (StopCause.hasNoSuccessor(settings)) {
         LOG.atInfo()
             .addKeyValue("node", settings.node().name())
             .log("no speaker follows on this node: removing its routes and rules");
-        parts.bgp().ifPresent(NodeBgp::leave);
-        parts.dataPath().ifPresent(DataPath::leave);
+        bgp.ifPresent(NodeBgp::leave);
+        dataPath.ifPresent(DataPath::leave);
       }
     } catch (IOException e) {
       LOG.info(

@@ -6,6 +6,10 @@ import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.AskPattern;
 import io.herald.announcer.AnnouncementController;
+import io.herald.announcer.hello.HelloService;
+import io.herald.announcer.wire.AddressWire;
+import io.herald.bootstrap.lifecycle.ShutdownReason;
+import io.herald.bootstrap.settings.Settings;
 import io.herald.kubernetes.pods.StopReason;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -22,26 +26,29 @@ final class Shutdown {
   private static final Logger LOG = LoggerFactory.getLogger(Shutdown.class);
 
   private final ActorSystem<?> system;
-  private final SpeakerContext speaker;
-  private final ProcessParts parts;
+  private final Settings settings;
+  private final HelloService hello;
+  private final AddressWire wire;
   private final ActorRef<AnnouncementController.Command> announcers;
   private final Runnable handedOver;
 
   /** Calls {@code handedOver} when the handover has completed or timed out. */
   Shutdown(
       ActorSystem<?> system,
-      SpeakerContext speaker,
-      ProcessParts parts,
+      Settings settings,
+      HelloService hello,
+      AddressWire wire,
       ActorRef<AnnouncementController.Command> announcers,
       Runnable handedOver) {
     this.system = system;
-    this.speaker = speaker;
-    this.parts = parts;
+    this.settings = settings;
+    this.hello = hello;
+    this.wire = wire;
     this.announcers = announcers;
     this.handedOver = handedOver;
   }
 
-  /** Registers the tasks in the first phase of Akka's coordinated shutdown. */
+  /** Registers the task in the first phase of Akka's coordinated shutdown. */
   void prepare() {
     CoordinatedShutdown shutdown = CoordinatedShutdown.get(system);
     shutdown.addTask(
@@ -49,29 +56,26 @@ final class Shutdown {
         "hand over addresses",
         () -> {
           // This node cannot take over addresses until the next actor system has a plan.
-          parts.hello().service().setLeaving(true);
-          return shutdown.getShutdownReason().filter(SpeakerProcess.Reason.STOP::equals).isPresent()
+          hello.setLeaving(true);
+          return ShutdownReason.STOP.appliesTo(system)
               ? depart()
               : CompletableFuture.completedFuture(Done.getInstance());
         });
-    NodeCleanup.register(shutdown, parts, speaker.settings());
   }
 
   private CompletionStage<Done> depart() {
     long since = System.nanoTime();
-    return parts.addresses().canStandIn()
-        ? StopCause.find(speaker.settings())
+    return wire.canStandIn()
+        ? StopCause.find(settings)
             .thenCompose(cause -> cause == StopReason.POD_DELETED ? stepAside(since) : handOver())
         : handOver();
   }
 
   private CompletionStage<Done> stepAside(long since) {
-    CompletableFuture<Done> uninstalled = StopCause.whenUninstalled(speaker.settings());
+    CompletableFuture<Done> uninstalled = StopCause.whenUninstalled(settings);
     AskPattern.<AnnouncementController.Command, Done>ask(
             announcers,
-            replyTo ->
-                new AnnouncementController.StepAside(
-                    since, parts.hello().service()::setLeaving, replyTo),
+            replyTo -> new AnnouncementController.StepAside(since, hello::setLeaving, replyTo),
             shutdownTimeout(),
             system.scheduler())
         .whenComplete((gone, failure) -> uninstalled.complete(Done.getInstance()));
@@ -96,6 +100,6 @@ final class Shutdown {
 
   /** Returns the time for the handover, which leaves a margin for looking up the stop reason. */
   private Duration shutdownTimeout() {
-    return speaker.settings().cluster().leaveTimeout().multipliedBy(3).dividedBy(4);
+    return settings.cluster().leaveTimeout().multipliedBy(3).dividedBy(4);
   }
 }

@@ -1,9 +1,5 @@
 package io.herald.bootstrap;
 
-import io.herald.actors.api.Event;
-import io.herald.actors.meta.ObjectRef;
-import io.herald.actors.watchdog.Threads;
-import io.herald.bootstrap.allocation.AllocatorWiring;
 import io.herald.bootstrap.forming.KnownSpeakers;
 import io.herald.bootstrap.forming.QueuePlace;
 import io.herald.bootstrap.http.StateRegistry;
@@ -11,11 +7,11 @@ import io.herald.bootstrap.keys.SpeakerKeys;
 import io.herald.bootstrap.lifecycle.SpeakerControl;
 import io.herald.bootstrap.merge.ClusterView;
 import io.herald.bootstrap.settings.Settings;
-import io.herald.kubernetes.KubernetesConnection;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 
 /**
- * The thread-safe objects that a speaker's components share for the life of the process.
+ * The thread-safe objects that a speaker's components share for the life of the process. Only the
+ * classes that assemble the speaker see this record, and they pass each component what it needs.
  *
  * @param settings the validated, immutable settings
  * @param metrics the registry that is served at {@code /metrics}
@@ -34,23 +30,4 @@ public record SpeakerContext(
     QueuePlace queue,
     KnownSpeakers knownSpeakers,
     SpeakerKeys keys,
-    SpeakerControl control) {
-
-  /** Publishes a warning event on this speaker's Node in the background, if the API is enabled. */
-  public void warnAboutNode(String reason, String message) {
-    if (settings.kubernetes().enabled()) {
-      String node = settings.node().name();
-      // The uid is the name, as in the kubelet's events, so that kubectl finds the event.
-      var event =
-          new Event(
-              new ObjectRef("v1", "Node", "", node, node),
-              Event.Type.WARNING,
-              reason,
-              message,
-              Event.SPEAKER,
-              node);
-      var kubernetes = AllocatorWiring.kubernetesSettings(settings);
-      Threads.start("herald-event", () -> KubernetesConnection.publish(kubernetes, event));
-    }
-  }
-}
+    SpeakerControl control) {}

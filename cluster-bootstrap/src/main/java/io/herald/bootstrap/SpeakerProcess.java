@@ -4,13 +4,13 @@ import akka.Done;
 import akka.actor.Address;
 import akka.actor.BootstrapSetup;
 import akka.actor.CoordinatedShutdown;
-import akka.actor.ExtendedActorSystem;
 import akka.actor.setup.ActorSystemSetup;
 import akka.actor.typed.ActorSystem;
-import akka.actor.typed.javadsl.Adapter;
 import akka.cluster.Cluster;
 import akka.remote.artery.tcp.SSLEngineProviderSetup;
+import io.herald.bootstrap.downing.DowningSetup;
 import io.herald.bootstrap.forming.AkkaConfig;
+import io.herald.bootstrap.forming.FormingSetup;
 import io.herald.bootstrap.forming.JoinQueue;
 import io.herald.bootstrap.forming.JoinWatch;
 import io.herald.bootstrap.forming.KnownSpeakers;
@@ -18,10 +18,13 @@ import io.herald.bootstrap.forming.QueuePlace;
 import io.herald.bootstrap.http.Health;
 import io.herald.bootstrap.http.ManagementPort;
 import io.herald.bootstrap.http.MetricsPort;
+import io.herald.bootstrap.http.RoutesSetup;
 import io.herald.bootstrap.http.StateRegistry;
+import io.herald.bootstrap.internals.AkkaInternals;
 import io.herald.bootstrap.keys.SpeakerKeys;
 import io.herald.bootstrap.keys.SpeakerTls;
 import io.herald.bootstrap.lifecycle.ExitCode;
+import io.herald.bootstrap.lifecycle.ShutdownReason;
 import io.herald.bootstrap.lifecycle.SpeakerControl;
 import io.herald.bootstrap.lifecycle.StartException;
 import io.herald.bootstrap.merge.ClusterView;
@@ -68,14 +71,6 @@ public final class SpeakerProcess implements SpeakerControl {
   private static final Optional<CoordinatedShutdown.Reason> JOIN_TIMED_OUT =
       Optional.of(CoordinatedShutdown.ClusterJoinUnsuccessfulReason$.MODULE$);
 
-  /** The reason for shutting down an actor system. */
-  public enum Reason implements CoordinatedShutdown.Reason {
-    /** The process exits after handing over its addresses. */
-    STOP,
-    /** The process joins another cluster and keeps its addresses. */
-    REJOIN
-  }
-
   private final SpeakerContext context;
   private final ClusterMetrics metrics;
   private final Object lock = new Object();
@@ -100,7 +95,7 @@ public final class SpeakerProcess implements SpeakerControl {
             new KnownSpeakers(),
             new SpeakerKeys(settings),
             this);
-    this.metrics = new ClusterMetrics(context);
+    this.metrics = new ClusterMetrics(context.metrics(), context.cluster());
     context.state().section("cluster", () -> SummaryFormat.write(context.cluster().own()));
   }
 
@@ -153,7 +148,7 @@ public final class SpeakerProcess implements SpeakerControl {
       }
       this.seeds = Set.copyOf(seeds);
       LOG.atWarn().addKeyValue("seeds", seeds).addKeyValue("reason", reason).log("rejoining");
-      shutDown(system, Reason.REJOIN);
+      shutDown(system, ShutdownReason.REJOIN);
       return true;
     }
   }
@@ -167,15 +162,16 @@ public final class SpeakerProcess implements SpeakerControl {
       stopping = true;
       LOG.atInfo().addKeyValue("reason", reason).log("stopping");
       if (system != null) {
-        shutDown(system, Reason.STOP);
+        shutDown(system, ShutdownReason.STOP);
       }
       lock.notifyAll();
     }
   }
 
-  private void shutDown(ActorSystem<?> system, Reason reason) {
+  private void shutDown(ActorSystem<?> system, ShutdownReason reason) {
     var deadline = overdue;
-    long seconds = reason == Reason.STOP ? EXIT_TIMEOUT_SECONDS : TERMINATION_TIMEOUT_SECONDS;
+    long seconds =
+        reason == ShutdownReason.STOP ? EXIT_TIMEOUT_SECONDS : TERMINATION_TIMEOUT_SECONDS;
     CoordinatedShutdown.get(system)
         .runAll(reason)
         .whenComplete((done, fault) -> expire(deadline, seconds));
@@ -217,11 +213,20 @@ public final class SpeakerProcess implements SpeakerControl {
   }
 
   private ActorSystem<SpeakerGuardian.Command> start(ProcessParts parts) {
+    AkkaInternals.requireCheckedVersion();
     var settings = context.settings();
     var setup =
         ActorSystemSetup.create(
             BootstrapSetup.create(AkkaConfig.of(settings)),
-            new SpeakerSetup(context),
+            new FormingSetup(settings, context.knownSpeakers()),
+            new DowningSetup(context.cluster()),
+            new RoutesSetup(
+                settings.network(),
+                context.state(),
+                context.metrics(),
+                context.cluster(),
+                context.queue(),
+                context.keys()),
             SSLEngineProviderSetup.create(started -> new SpeakerTls(started, context.keys())),
             Health.readiness(context.state()),
             Health.liveness(context.state(), SpeakerGuardian.Ping::new));
@@ -247,10 +252,10 @@ public final class SpeakerProcess implements SpeakerControl {
             CoordinatedShutdown.PhaseBeforeActorSystemTerminate(),
             "start the termination timeout",
             () -> CompletableFuture.completedFuture(expire(deadline, TERMINATION_TIMEOUT_SECONDS)));
-    MetricsPort.open(system, context);
-    ManagementPort.open(system, context);
+    MetricsPort.open(system, context.settings(), context.metrics());
+    ManagementPort.open(system, context.settings().network());
     if (seeds.isEmpty()) {
-      JoinQueue.enter(system.classicSystem(), context);
+      JoinQueue.enter(system.classicSystem(), context.settings(), context.queue());
     } else {
       JoinWatch.start(system.classicSystem(), context.settings(), seeds);
       Cluster.get(system).joinSeedNodes(new ArrayList<>(seeds));
@@ -295,7 +300,7 @@ public final class SpeakerProcess implements SpeakerControl {
   /** Handles a stuck actor system. The process can still exit, but cannot start another one. */
   private void giveUp(ActorSystem<?> running) {
     LOG.atError()
-        .addKeyValue("left", ((ExtendedActorSystem) Adapter.toClassic(running)).printTree())
+        .addKeyValue("left", AkkaInternals.actorTree(running))
         .log("the actor system does not terminate");
     if (!isStopping()) {
       throw startFailure(new IllegalStateException("the last actor system does not terminate"));

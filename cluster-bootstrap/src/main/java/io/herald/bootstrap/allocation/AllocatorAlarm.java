@@ -5,7 +5,7 @@ import akka.actor.typed.javadsl.Behaviors;
 import io.herald.actors.api.Event;
 import io.herald.actors.meta.ObjectRef;
 import io.herald.allocator.AllocatorHealth;
-import io.herald.bootstrap.SpeakerContext;
+import io.herald.bootstrap.http.StateRegistry;
 import io.herald.bootstrap.settings.Settings;
 import java.time.Duration;
 import java.util.function.Consumer;
@@ -25,26 +25,27 @@ final class AllocatorAlarm {
     NOW
   }
 
-  private final SpeakerContext speaker;
+  private final Settings settings;
   private final AllocatorHealth health;
   private final Consumer<Event> publish;
   private volatile String problem = "";
   private long lastPoll = System.nanoTime();
 
-  private AllocatorAlarm(SpeakerContext speaker, AllocatorHealth health, Consumer<Event> publish) {
-    this.speaker = speaker;
+  private AllocatorAlarm(
+      Settings settings, StateRegistry state, AllocatorHealth health, Consumer<Event> publish) {
+    this.settings = settings;
     this.health = health;
     this.publish = publish;
-    speaker.state().readiness("allocator", () -> problem);
+    state.readiness("allocator", () -> problem);
   }
 
   /** Creates the actor. {@code publish} must not block. */
   static Behavior<?> create(
-      SpeakerContext speaker, AllocatorHealth health, Consumer<Event> publish) {
+      Settings settings, StateRegistry state, AllocatorHealth health, Consumer<Event> publish) {
     return Behaviors.<Poll>withTimers(
         timers -> {
           timers.startTimerWithFixedDelay(Poll.NOW, INTERVAL);
-          AllocatorAlarm alarm = new AllocatorAlarm(speaker, health, publish);
+          AllocatorAlarm alarm = new AllocatorAlarm(settings, state, health, publish);
           return Behaviors.receive(Poll.class).onMessageEquals(Poll.NOW, alarm::onPoll).build();
         });
   }
@@ -59,7 +60,7 @@ final class AllocatorAlarm {
     String found = health.problem();
     if (!found.isEmpty() && problem.isEmpty()) {
       LOG.error("{}; addresses stay announced, but this speaker cannot allocate new ones", found);
-      publish.accept(event(speaker.settings(), found));
+      publish.accept(event(settings, found));
     }
     problem = found;
     return Behaviors.same();

@@ -6,12 +6,15 @@ import akka.actor.typed.javadsl.ActorContext;
 import io.herald.actors.api.KubernetesApi;
 import io.herald.actors.protocol.AllocatorCommand;
 import io.herald.actors.watchdog.Threads;
+import io.herald.allocator.AllocatorHealth;
 import io.herald.allocator.AllocatorPorts;
 import io.herald.allocator.AllocatorRelay;
 import io.herald.allocator.AllocatorSettings;
 import io.herald.allocator.Elector;
-import io.herald.bootstrap.ProcessParts;
-import io.herald.bootstrap.SpeakerContext;
+import io.herald.bootstrap.http.StateRegistry;
+import io.herald.bootstrap.merge.ClusterView;
+import io.herald.bootstrap.metrics.ApiTraffic;
+import io.herald.bootstrap.metrics.SpeakerState;
 import io.herald.bootstrap.settings.Settings;
 import io.herald.kubernetes.KubernetesConnection;
 import io.herald.kubernetes.client.KubernetesSettings;
@@ -32,9 +35,15 @@ public final class AllocatorWiring {
 
   /** Returns the relay to the allocator, or a no-op reference if the API is disabled. */
   public static ActorRef<AllocatorCommand> start(
-      ActorContext<?> context, SpeakerContext speaker, ProcessParts parts) {
+      ActorContext<?> context,
+      Settings settings,
+      StateRegistry state,
+      ClusterView cluster,
+      SpeakerState speakerState,
+      AllocatorHealth health,
+      ApiTraffic traffic) {
     ActorSystem<?> system = context.getSystem();
-    Settings settings = speaker.settings();
+
     if (!settings.kubernetes().enabled()) {
       return system.ignoreRef();
     }
@@ -44,18 +53,19 @@ public final class AllocatorWiring {
             Elector.create(
                 allocatorSettings(settings),
                 new AllocatorPorts(
-                    () -> open(kubernetes, parts),
-                    status -> parts.speakerState().allocator(status),
-                    parts.allocatorHealth(),
+                    () -> open(kubernetes, traffic),
+                    speakerState::allocator,
+                    health,
                     new KubeProxyClient(system)),
-                speaker.cluster()::allocators),
+                cluster::allocators),
             "elector");
     context.watch(elector);
     context.watch(
         context.spawn(
             AllocatorAlarm.create(
-                speaker,
-                parts.allocatorHealth(),
+                settings,
+                state,
+                health,
                 // Use a new thread, because the failure may have stopped the allocator's threads.
                 event ->
                     Threads.start(
@@ -77,10 +87,10 @@ public final class AllocatorWiring {
         Set.copyOf(settings.spread().pools()));
   }
 
-  private static KubernetesApi open(KubernetesSettings settings, ProcessParts parts) {
+  private static KubernetesApi open(KubernetesSettings settings, ApiTraffic traffic) {
     try {
       KubernetesConnection connection = KubernetesConnection.open(settings);
-      return parts.apiTraffic().observe(connection, connection::silence);
+      return traffic.observe(connection, connection::silence);
     } catch (IOException e) {
       throw new UncheckedIOException("herald.kubernetes: " + e.getMessage(), e);
     }

@@ -12,6 +12,7 @@ import akka.cluster.UniqueAddress;
 import io.herald.actors.plan.Lane;
 import io.herald.actors.replication.LiveMembers;
 import io.herald.actors.replication.Members;
+import io.herald.bootstrap.internals.AkkaInternals;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,7 +20,6 @@ import java.util.Set;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import scala.jdk.javaapi.CollectionConverters;
 
 /** Polls the membership and removes the members that {@link DowningRule} selects. */
 final class Downing {
@@ -101,9 +101,7 @@ final class Downing {
   private List<DowningRule.MemberView<UniqueAddress>> memberViews(CurrentClusterState state) {
     var views = new ArrayList<DowningRule.MemberView<UniqueAddress>>();
     var announcing = lanes.get();
-    // Akka's public state does not say which node marked a member unreachable. Akka Management
-    // reads the same view.
-    var reachability = cluster.readView().reachability();
+    var unreachableFrom = AkkaInternals.unreachableByObserver(cluster);
     var lostHosts = liveMembers.lostHosts();
     for (Member member : Members.byAge(state)) {
       var address = member.uniqueAddress();
@@ -115,7 +113,7 @@ final class Downing {
               lostHosts.contains(Members.host(member)),
               state.seenBy().contains(member.address()),
               stage(member, announcing),
-              CollectionConverters.asJava(reachability.allUnreachableFrom(address))));
+              unreachableFrom.apply(address)));
     }
     return views;
   }

@@ -4,13 +4,8 @@ import akka.actor.ActorSystem;
 import akka.actor.Props;
 import akka.actor.typed.javadsl.Adapter;
 import akka.cluster.DowningProvider;
-import io.herald.bootstrap.SpeakerContext;
-import io.herald.bootstrap.SpeakerSetup;
 import io.herald.bootstrap.merge.ClusterView;
 import java.time.Duration;
-import java.util.Optional;
-import java.util.Set;
-import java.util.function.Supplier;
 import scala.Option;
 import scala.concurrent.duration.FiniteDuration;
 import scala.jdk.javaapi.DurationConverters;
@@ -18,7 +13,7 @@ import scala.jdk.javaapi.DurationConverters;
 /** Plugs {@link DowningRule} into Akka. Named in {@code herald-akka.conf}. */
 public final class SurvivorDowningProvider extends DowningProvider {
   private final DowningRule.Timeouts timeouts;
-  private final Supplier<Optional<ClusterView>> clusterView;
+  private final ClusterView clusterView;
   private final Duration margin;
 
   public SurvivorDowningProvider(ActorSystem system) {
@@ -27,7 +22,7 @@ public final class SurvivorDowningProvider extends DowningProvider {
         new DowningRule.Timeouts(
             config.getDuration("herald.cluster.remove-after"),
             config.getDuration("herald.cluster.remove-silent-after"));
-    this.clusterView = () -> SpeakerSetup.find(system).map(SpeakerContext::cluster);
+    this.clusterView = DowningSetup.clusterView(system);
     this.margin = config.getDuration("akka.cluster.down-removal-margin");
   }
 
@@ -39,11 +34,6 @@ public final class SurvivorDowningProvider extends DowningProvider {
   @Override
   public Option<Props> downingActorProps() {
     return Option.apply(
-        Adapter.props(
-            () ->
-                Downing.create(
-                    timeouts,
-                    () -> clusterView.get().map(ClusterView::allocators).orElse(Set.of()),
-                    () -> clusterView.get().map(ClusterView::lanes).orElse(Set.of()))));
+        Adapter.props(() -> Downing.create(timeouts, clusterView::allocators, clusterView::lanes)));
   }
 }

@@ -8,8 +8,8 @@ import akka.discovery.ServiceDiscovery.Resolved;
 import akka.management.cluster.bootstrap.ClusterBootstrap;
 import io.herald.actors.net.Hosts;
 import io.herald.actors.watchdog.Threads;
-import io.herald.bootstrap.SpeakerContext;
 import io.herald.bootstrap.forming.QueueRule.State;
+import io.herald.bootstrap.settings.Settings;
 import java.io.IOException;
 import java.net.Proxy;
 import java.net.URI;
@@ -41,21 +41,23 @@ public final class JoinQueue {
   private record Speaker(String host, int port) {}
 
   private final ActorSystem system;
-  private final SpeakerContext speaker;
+  private final Settings settings;
+  private final QueuePlace place;
   private final boolean starved = isStarved();
   private final WaitLog waitLog = new WaitLog(LOG, System::nanoTime);
 
-  private JoinQueue(ActorSystem system, SpeakerContext speaker) {
+  private JoinQueue(ActorSystem system, Settings settings, QueuePlace place) {
     this.system = system;
-    this.speaker = speaker;
+    this.settings = settings;
+    this.place = place;
   }
 
   /**
    * Call this on the thread that started the actor system. It returns at once, and the wait ends
    * early if the system terminates.
    */
-  public static void enter(ActorSystem system, SpeakerContext speaker) {
-    Threads.start("herald-forming", new JoinQueue(system, speaker)::run);
+  public static void enter(ActorSystem system, Settings settings, QueuePlace place) {
+    Threads.start("herald-forming", new JoinQueue(system, settings, place)::run);
   }
 
   private static boolean isStarved() {
@@ -68,11 +70,11 @@ public final class JoinQueue {
   }
 
   private void run() {
-    speaker.queue().enter();
+    place.enter();
     try {
       predecessor().ifPresent(this::await);
     } finally {
-      speaker.queue().leave();
+      place.leave();
       if (isRunning()) {
         ClusterBootstrap.get(system).start();
       }
@@ -80,7 +82,7 @@ public final class JoinQueue {
   }
 
   private Optional<Speaker> predecessor() {
-    var network = speaker.settings().network();
+    var network = settings.network();
     var self = new Speaker(Hosts.bare(network.host()), network.managementPort());
     while (isRunning()) {
       try {
@@ -109,7 +111,7 @@ public final class JoinQueue {
   }
 
   private void await(Speaker predecessor) {
-    var rule = new QueueRule(speaker.settings().cluster().missingNodeGrace(), now());
+    var rule = new QueueRule(settings.cluster().missingNodeGrace(), now());
     State state = ask(predecessor);
     while (isRunning() && !rule.mayProceed(state, now())) {
       waitLog.waitsFor(predecessor.host() + " to join the cluster first");

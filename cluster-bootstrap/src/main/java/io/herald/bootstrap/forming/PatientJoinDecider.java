@@ -16,7 +16,6 @@ import akka.management.cluster.bootstrap.SeedNodesObservation;
 import io.herald.actors.net.Hosts;
 import io.herald.actors.replication.Members;
 import io.herald.actors.watchdog.Threads;
-import io.herald.bootstrap.SpeakerSetup;
 import io.herald.bootstrap.settings.Settings;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -62,7 +61,7 @@ public final class PatientJoinDecider implements JoinDecider {
             herald.getDuration("stable-margin"), herald.getDuration("missing-node-grace"));
     this.cluster = Cluster.get(system);
     this.system = system;
-    this.settings = SpeakerSetup.of(system).settings();
+    this.settings = FormingSetup.of(system).settings();
     this.compatibility = new Compatibility(settings);
   }
 

@@ -4,7 +4,6 @@ import akka.actor.ExtendedActorSystem;
 import akka.discovery.Lookup;
 import akka.discovery.ServiceDiscovery;
 import io.herald.actors.watchdog.Threads;
-import io.herald.bootstrap.SpeakerSetup;
 import io.herald.bootstrap.settings.Settings;
 import io.herald.kubernetes.pods.ServiceAccount;
 import io.herald.kubernetes.pods.SpeakerPods;
@@ -53,9 +52,9 @@ public final class PodDiscovery extends ServiceDiscovery {
 
   /** Called by Akka Discovery through reflection. */
   public PodDiscovery(ExtendedActorSystem system) {
-    var speaker = SpeakerSetup.of(system);
-    this.settings = speaker.settings();
-    this.knownSpeakers = speaker.knownSpeakers();
+    var setup = FormingSetup.of(system);
+    this.settings = setup.settings();
+    this.knownSpeakers = setup.knownSpeakers();
   }
 
   @Override

@@ -1,14 +1,11 @@
 package io.herald.bootstrap.forming;
 
-import akka.actor.ActorSystem;
 import akka.event.EventStream;
 import akka.remote.FailureDetector;
 import akka.remote.PhiAccrualFailureDetector;
 import com.typesafe.config.Config;
+import io.herald.bootstrap.internals.ClusterSize;
 import java.time.Duration;
-import java.util.Collections;
-import java.util.Map;
-import java.util.WeakHashMap;
 import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 
@@ -24,10 +21,6 @@ public final class ScalingFailureDetector implements FailureDetector {
   private static final Duration TIMEOUT_PER_MEMBER = Duration.ofMillis(500);
   private static final Duration MAX_TIMEOUT = Duration.ofSeconds(15);
 
-  /** Akka passes a detector only the event stream of its actor system. */
-  private static final Map<EventStream, Integer> SIZES =
-      Collections.synchronizedMap(new WeakHashMap<>());
-
   private final FailureDetector accrual;
   private final IntSupplier members;
   private final LongSupplier nanoTime;
@@ -37,7 +30,7 @@ public final class ScalingFailureDetector implements FailureDetector {
   public ScalingFailureDetector(Config config, EventStream system) {
     this(
         new PhiAccrualFailureDetector(config, system),
-        () -> SIZES.getOrDefault(system, 0),
+        ClusterSize.of(system)::get,
         System::nanoTime);
   }
 
@@ -46,11 +39,6 @@ public final class ScalingFailureDetector implements FailureDetector {
     this.members = members;
     this.nanoTime = nanoTime;
     lastHeartbeat = nanoTime.getAsLong();
-  }
-
-  /** Tells the detectors of an actor system how many members its cluster has. */
-  public static void setClusterSize(ActorSystem system, int members) {
-    SIZES.put(system.eventStream(), members);
   }
 
   @Override

@@ -7,7 +7,6 @@ import akka.http.javadsl.server.Route;
 import akka.management.cluster.javadsl.ClusterHttpManagementRoutes;
 import akka.management.javadsl.ManagementRouteProvider;
 import akka.management.javadsl.ManagementRouteProviderSettings;
-import io.herald.bootstrap.SpeakerSetup;
 
 /** Akka Management's {@code /cluster}, read-only and guarded. See {@code herald-akka.conf}. */
 public final class ClusterRoutes extends AllDirectives implements ManagementRouteProvider {
@@ -15,7 +14,7 @@ public final class ClusterRoutes extends AllDirectives implements ManagementRout
   private final Cluster cluster;
 
   public ClusterRoutes(ExtendedActorSystem system) {
-    access = new Access(SpeakerSetup.of(system).keys());
+    access = new Access(RoutesSetup.of(system).keys());
     cluster = Cluster.get(system);
   }
 

@@ -12,12 +12,11 @@ import akka.http.javadsl.model.RemoteAddress;
 import akka.http.javadsl.model.StatusCodes;
 import akka.http.javadsl.model.headers.RawHeader;
 import akka.http.javadsl.server.AllDirectives;
+import akka.http.javadsl.server.Directives;
 import akka.http.javadsl.server.Route;
 import akka.management.javadsl.ManagementRouteProvider;
 import akka.management.javadsl.ManagementRouteProviderSettings;
 import com.google.gson.JsonObject;
-import io.herald.bootstrap.SpeakerContext;
-import io.herald.bootstrap.SpeakerSetup;
 import io.herald.bootstrap.forming.QueuePlace;
 import io.herald.bootstrap.keys.SpeakerKeys;
 import io.herald.bootstrap.merge.ClusterView;
@@ -50,22 +49,19 @@ public final class HeraldRoutes extends AllDirectives implements ManagementRoute
   private final Access access;
 
   public HeraldRoutes(ExtendedActorSystem system) {
-    this(SpeakerSetup.of(system));
-  }
-
-  HeraldRoutes(SpeakerContext speaker) {
-    this.state = speaker.state();
-    this.metrics = speaker.metrics();
-    this.cluster = speaker.cluster();
-    this.queue = speaker.queue();
-    this.keys = speaker.keys();
-    this.access = new Access(speaker.keys());
+    var setup = RoutesSetup.of(system);
+    this.state = setup.state();
+    this.metrics = setup.metrics();
+    this.cluster = setup.cluster();
+    this.queue = setup.queue();
+    this.keys = setup.keys();
+    this.access = new Access(keys);
   }
 
   @Override
   public Route routes(ManagementRouteProviderSettings settings) {
     return concat(
-        metrics(),
+        metrics(metrics),
         path("state", () -> get(() -> access.guarded(this::state))),
         pathPrefix(
             "herald",
@@ -76,10 +72,13 @@ public final class HeraldRoutes extends AllDirectives implements ManagementRoute
   }
 
   /** Returns only {@code /metrics}, which is also served on a separate port. */
-  Route metrics() {
-    return path(
+  static Route metrics(PrometheusRegistry metrics) {
+    return Directives.path(
         "metrics",
-        () -> get(() -> complete(HttpEntities.create(METRICS, Exposition.scrape(metrics)))));
+        () ->
+            Directives.get(
+                () ->
+                    Directives.complete(HttpEntities.create(METRICS, Exposition.scrape(metrics)))));
   }
 
   /** Serves all sections, or those named by one or more {@code ?section=NAME} parameters. */

@@ -2,7 +2,7 @@ package io.herald.bootstrap.http;
 
 import akka.actor.typed.ActorSystem;
 import akka.management.javadsl.AkkaManagement;
-import io.herald.bootstrap.SpeakerContext;
+import io.herald.bootstrap.settings.Settings;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import org.slf4j.Logger;
@@ -19,8 +19,7 @@ public final class ManagementPort {
   private ManagementPort() {}
 
   /** Listens until {@code system} terminates. */
-  public static void open(ActorSystem<?> system, SpeakerContext speaker) {
-    var network = speaker.settings().network();
+  public static void open(ActorSystem<?> system, Settings.Network network) {
     var routes = AkkaManagement.get(system).getRoutes();
     int port = network.managementPort();
     HttpPort.open(system, network.bindHost(), port, server -> server, routes)

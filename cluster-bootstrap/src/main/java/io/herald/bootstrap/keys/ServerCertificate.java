@@ -3,6 +3,8 @@ package io.herald.bootstrap.keys;
 import akka.actor.ActorSystem;
 import akka.http.javadsl.ConnectionContext;
 import akka.http.javadsl.HttpsConnectionContext;
+import io.herald.bootstrap.internals.Handshakes;
+import io.herald.bootstrap.internals.WatchedEngine;
 import io.herald.bootstrap.lifecycle.ExitCode;
 import io.herald.bootstrap.lifecycle.StartException;
 import java.io.IOException;

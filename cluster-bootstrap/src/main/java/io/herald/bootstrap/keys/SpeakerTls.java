@@ -3,6 +3,8 @@ package io.herald.bootstrap.keys;
 import akka.actor.ActorSystem;
 import akka.remote.artery.tcp.SSLEngineProvider;
 import io.herald.actors.net.Hosts;
+import io.herald.bootstrap.internals.Handshakes;
+import io.herald.bootstrap.internals.WatchedEngine;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;

@@ -2,24 +2,19 @@ package io.herald.bootstrap.merge;
 
 import akka.actor.Address;
 import akka.actor.AddressFromURIString;
-import akka.actor.CoordinatedShutdown;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.TimerScheduler;
 import akka.cluster.Cluster;
 import akka.cluster.ClusterEvent.CurrentClusterState;
-import akka.cluster.Member;
-import akka.cluster.MemberStatus;
-import akka.util.Version;
 import io.herald.actors.plan.Lane;
-import io.herald.actors.replication.Members;
-import io.herald.bootstrap.SpeakerContext;
-import io.herald.bootstrap.SpeakerProcess;
 import io.herald.bootstrap.forming.AkkaConfig;
-import io.herald.bootstrap.forming.ScalingFailureDetector;
-import io.herald.bootstrap.keys.Outages;
+import io.herald.bootstrap.keys.SpeakerKeys;
+import io.herald.bootstrap.lifecycle.ShutdownReason;
+import io.herald.bootstrap.lifecycle.SpeakerControl;
 import io.herald.bootstrap.merge.MergeRule.Verdict;
+import io.herald.bootstrap.settings.Settings;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -37,9 +32,6 @@ public final class ClusterMerge {
   private static final Logger LOG = LoggerFactory.getLogger(ClusterMerge.class);
   private static final Duration VIEW_INTERVAL = Duration.ofMillis(250);
 
-  /** The {@code akka.cluster.app-version} of release 0.0.2. */
-  private static final Version MIN_VERSION = new Version("2.1.0");
-
   /** Messages that this actor sends itself. */
   public sealed interface Command {}
 
@@ -53,7 +45,7 @@ public final class ClusterMerge {
       implements Command {}
 
   private final ActorContext<Command> context;
-  private final SpeakerContext speaker;
+  private final SpeakerControl control;
   private final Cluster cluster;
   private final SummaryClient client;
   private final MergeProbes probes;
@@ -61,72 +53,52 @@ public final class ClusterMerge {
   /** The last state seen. Akka creates a new instance for each change. */
   private @Nullable CurrentClusterState lastState;
 
-  private ClusterMerge(ActorContext<Command> context, SpeakerContext speaker) {
+  private ClusterMerge(
+      ActorContext<Command> context,
+      ClusterView view,
+      SummaryClient client,
+      SpeakerControl control) {
     this.context = context;
-    this.speaker = speaker;
+    this.control = control;
     this.cluster = Cluster.get(context.getSystem());
-    this.probes = new MergeProbes(speaker.cluster());
-    this.client =
-        new SummaryClient(
-            context.getSystem(), speaker.settings().network().managementPort(), speaker.keys());
+    this.client = client;
+    this.probes = new MergeProbes(view);
   }
 
-  public static Behavior<Command> create(SpeakerContext speaker) {
+  public static Behavior<Command> create(
+      Settings settings, ClusterView view, SpeakerKeys keys, SpeakerControl control) {
     return Behaviors.setup(
-        context -> Behaviors.withTimers(timers -> start(context, timers, speaker)));
+        context -> {
+          var client =
+              new SummaryClient(context.getSystem(), settings.network().managementPort(), keys);
+          var merge = new ClusterMerge(context, view, client, control);
+          return Behaviors.withTimers(
+              timers -> merge.start(timers, settings.cluster().mergeAfter()));
+        });
   }
 
-  private static Behavior<Command> start(
-      ActorContext<Command> context, TimerScheduler<Command> timers, SpeakerContext speaker) {
+  private Behavior<Command> start(TimerScheduler<Command> timers, Duration probeInterval) {
     timers.startTimerWithFixedDelay(Tick.UPDATE_VIEW, VIEW_INTERVAL);
-    timers.startTimerWithFixedDelay(Tick.PROBE, speaker.settings().cluster().mergeAfter());
-    var merge = new ClusterMerge(context, speaker);
+    timers.startTimerWithFixedDelay(Tick.PROBE, probeInterval);
     return Behaviors.receive(Command.class)
-        .onMessageEquals(Tick.UPDATE_VIEW, merge::onUpdateView)
-        .onMessageEquals(Tick.PROBE, merge::onProbe)
-        .onMessage(Answered.class, merge::onAnswered)
+        .onMessageEquals(Tick.UPDATE_VIEW, this::onUpdateView)
+        .onMessageEquals(Tick.PROBE, this::onProbe)
+        .onMessage(Answered.class, this::onAnswered)
         .build();
   }
 
   private Behavior<Command> onUpdateView() {
     var state = cluster.state();
-    Outages.of(context.getSystem())
-        .update(
-            state.getUnreachable().stream().map(Members::host).collect(Collectors.toSet()),
-            System.nanoTime());
-    if (state == lastState) {
-      return Behaviors.same();
+    if (state != lastState) {
+      lastState = state;
+      probes.update(membership());
     }
-    lastState = state;
-    ScalingFailureDetector.setClusterSize(
-        context.getSystem().classicSystem(), state.members().size());
-    probes.update(membership());
-    Members.byAge(state).stream().filter(this::isTooOld).forEach(this::refuse);
     return Behaviors.same();
-  }
-
-  /** Returns whether a newer member runs a release too old to read this cluster's plan. */
-  private boolean isTooOld(Member member) {
-    var self = cluster.selfMember();
-    return member.appVersion().compareTo(MIN_VERSION) < 0
-        && !member.status().equals(MemberStatus.down())
-        && self.status().equals(MemberStatus.up())
-        && self.isOlderThan(member);
-  }
-
-  private void refuse(Member member) {
-    LOG.atWarn()
-        .addKeyValue("host", Members.host(member))
-        .log(
-            "refused a speaker of a release that is too old: go back to version 0.0.2 first, then"
-                + " to that one (docs/upgrade.md)");
-    cluster.down(member.address());
   }
 
   /** A speaker that is moving to another cluster reports none, so that nobody joins it. */
   private Membership membership() {
-    var reason = CoordinatedShutdown.get(context.getSystem()).getShutdownReason();
-    return reason.filter(SpeakerProcess.Reason.REJOIN::equals).isPresent()
+    return ShutdownReason.REJOIN.appliesTo(context.getSystem())
         ? new Membership(Lane.of(cluster.selfUniqueAddress()), List.of())
         : Membership.of(cluster.selfUniqueAddress(), cluster.state());
   }
@@ -158,7 +130,7 @@ public final class ClusterMerge {
     var own = membership();
     var outcome = probes.answered(own, host, foreign);
     if (outcome.rejoinNow()) {
-      speaker.control().rejoin(seeds(foreign), "found a stronger cluster through " + host);
+      control.rejoin(seeds(foreign), "found a stronger cluster through " + host);
       probes.update(membership());
     } else if (outcome.verdict() == Verdict.REMOVE) {
       MergeRule.departed(own, foreign).forEach(this::remove);

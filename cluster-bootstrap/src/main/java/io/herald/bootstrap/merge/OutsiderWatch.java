@@ -12,9 +12,9 @@ import akka.discovery.Lookup;
 import akka.discovery.ServiceDiscovery;
 import akka.discovery.ServiceDiscovery.Resolved;
 import io.herald.actors.watchdog.Threads;
-import io.herald.bootstrap.SpeakerContext;
 import io.herald.bootstrap.forming.AkkaConfig;
 import io.herald.bootstrap.forming.OpenPorts;
+import io.herald.bootstrap.settings.Settings;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -23,6 +23,7 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletionException;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -51,7 +52,8 @@ public final class OutsiderWatch {
   private record Probed(Map<String, BlockedPorts.Open> outsiders) implements Command {}
 
   private final ActorContext<Command> context;
-  private final SpeakerContext speaker;
+  private final Settings settings;
+  private final Consumer<String> warn;
   private final BlockedPorts blocked;
   private final ClusterView clusterView;
   private final Cluster cluster;
@@ -59,26 +61,37 @@ public final class OutsiderWatch {
   private final Lookup lookup = Lookup.create(AkkaConfig.SYSTEM).withProtocol("tcp");
   private boolean failing;
 
-  private OutsiderWatch(ActorContext<Command> context, SpeakerContext speaker) {
+  private OutsiderWatch(
+      ActorContext<Command> context,
+      Settings settings,
+      ClusterView clusterView,
+      Consumer<String> warn) {
     this.context = context;
-    this.speaker = speaker;
-    var network = speaker.settings().network();
+    this.settings = settings;
+    this.warn = warn;
+    var network = settings.network();
     this.blocked = new BlockedPorts(network.managementPort(), network.meshPort());
-    this.clusterView = speaker.cluster();
+    this.clusterView = clusterView;
     this.cluster = Cluster.get(context.getSystem());
     this.discovery = Discovery.get(context.getSystem()).discovery();
   }
 
-  public static Behavior<Command> create(SpeakerContext speaker) {
+  /** Creates the actor. {@code warn} gets the text of each event, and must not block. */
+  public static Behavior<Command> create(
+      Settings settings, ClusterView clusterView, Consumer<String> warn) {
     return Behaviors.setup(
-        context -> Behaviors.withTimers(timers -> start(context, timers, speaker)));
+        context ->
+            Behaviors.withTimers(timers -> start(context, timers, settings, clusterView, warn)));
   }
 
   private static Behavior<Command> start(
-      ActorContext<Command> context, TimerScheduler<Command> timers, SpeakerContext speaker) {
-    timers.startTimerWithFixedDelay(
-        Tick.CHECK, speaker.settings().cluster().outsiderCheckInterval());
-    var watch = new OutsiderWatch(context, speaker);
+      ActorContext<Command> context,
+      TimerScheduler<Command> timers,
+      Settings settings,
+      ClusterView clusterView,
+      Consumer<String> warn) {
+    timers.startTimerWithFixedDelay(Tick.CHECK, settings.cluster().outsiderCheckInterval());
+    var watch = new OutsiderWatch(context, settings, clusterView, warn);
     akka.cluster.typed.Cluster.get(context.getSystem())
         .subscriptions()
         .tell(Subscribe.create(context.messageAdapter(SelfUp.class, up -> Tick.UP), SelfUp.class));
@@ -87,8 +100,7 @@ public final class OutsiderWatch {
         .onMessageEquals(
             Tick.UP,
             () -> {
-              timers.startSingleTimer(
-                  Tick.UP, Tick.CHECK, speaker.settings().cluster().mergeAfter());
+              timers.startSingleTimer(Tick.UP, Tick.CHECK, settings.cluster().mergeAfter());
               return Behaviors.same();
             })
         .onMessage(Found.class, watch::onFound)
@@ -130,7 +142,7 @@ public final class OutsiderWatch {
 
   /** Blocks for about a second. */
   private Probed probe(Set<String> hosts) {
-    var network = speaker.settings().network();
+    var network = settings.network();
     var management =
         OpenPorts.among(hosts, host -> new InetSocketAddress(host, network.managementPort()));
     var mesh = OpenPorts.among(hosts, host -> new InetSocketAddress(host, network.meshPort()));
@@ -144,7 +156,7 @@ public final class OutsiderWatch {
   private Behavior<Command> onProbed(Probed probed) {
     for (String message : blocked.update(probed.outsiders(), System.nanoTime())) {
       LOG.warn(message);
-      speaker.warnAboutNode("SpeakersUnreachable", message);
+      warn.accept(message);
     }
     return Behaviors.same();
   }

@@ -9,8 +9,11 @@ import com.google.gson.JsonObject;
 import io.herald.actors.json.Json;
 import io.herald.actors.net.Hosts;
 import io.herald.actors.plan.Lane;
-import io.herald.bootstrap.SpeakerContext;
+import io.herald.bootstrap.http.StateRegistry;
 import io.herald.bootstrap.keys.SpeakerKey;
+import io.herald.bootstrap.keys.SpeakerKeys;
+import io.herald.bootstrap.merge.ClusterView;
+import io.herald.bootstrap.settings.Settings;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -53,13 +56,24 @@ final class Overview {
   private final Set<String> inFlight = ConcurrentHashMap.newKeySet();
 
   private final ActorSystem system;
-  private final SpeakerContext speaker;
+  private final Settings.Network network;
+  private final ClusterView cluster;
+  private final StateRegistry registry;
+  private final SpeakerKeys keys;
   private @Nullable CompletableFuture<JsonObject> lastResult;
   private long lastFetched;
 
-  Overview(ActorSystem system, SpeakerContext speaker) {
+  Overview(
+      ActorSystem system,
+      Settings.Network network,
+      ClusterView cluster,
+      StateRegistry registry,
+      SpeakerKeys keys) {
     this.system = system;
-    this.speaker = speaker;
+    this.network = network;
+    this.cluster = cluster;
+    this.registry = registry;
+    this.keys = keys;
   }
 
   /** Returns the cluster's state, which is cached for a second. */
@@ -75,7 +89,7 @@ final class Overview {
   }
 
   private CompletableFuture<JsonObject> fetch() {
-    String own = speaker.settings().network().host();
+    String own = network.host();
     List<CompletableFuture<JsonObject>> answers = new ArrayList<>();
     answers.add(CompletableFuture.completedFuture(member(own, "state", sections(OWN))));
     for (String host : hosts()) {
@@ -96,14 +110,14 @@ final class Overview {
   }
 
   private Set<String> hosts() {
-    return speaker.cluster().own().members().stream()
+    return cluster.own().members().stream()
         .map(member -> new Lane(member).host())
         .collect(Collectors.toSet());
   }
 
   private JsonObject sections(Set<String> names) {
     JsonObject sections = new JsonObject();
-    speaker.state().state(names).forEach(sections::add);
+    registry.state(names).forEach(sections::add);
     return sections;
   }
 
@@ -112,12 +126,11 @@ final class Overview {
     HttpRequest unauthenticated =
         HttpRequest.GET(
             "http://%s:%d/state?section=%s"
-                .formatted(
-                    Hosts.inUrl(host), speaker.settings().network().managementPort(), sections));
+                .formatted(Hosts.inUrl(host), network.managementPort(), sections));
     HttpRequest request =
-        speaker.keys().areUsed()
+        keys.areUsed()
             ? unauthenticated.addHeader(
-                RawHeader.create(SpeakerKey.TOKEN_HEADER, speaker.keys().current().token()))
+                RawHeader.create(SpeakerKey.TOKEN_HEADER, keys.current().token()))
             : unauthenticated;
     return Http.get(system)
         .singleRequest(request)

@@ -14,9 +14,8 @@ import akka.http.javadsl.server.AllDirectives;
 import akka.http.javadsl.server.Route;
 import akka.management.javadsl.ManagementRouteProvider;
 import akka.management.javadsl.ManagementRouteProviderSettings;
-import io.herald.bootstrap.SpeakerContext;
-import io.herald.bootstrap.SpeakerSetup;
 import io.herald.bootstrap.http.Access;
+import io.herald.bootstrap.http.RoutesSetup;
 import java.util.List;
 
 /** Serves the status page at {@code /herald/ui/}. Named in {@code herald-akka.conf}. */
@@ -30,9 +29,9 @@ public final class PageRoutes extends AllDirectives implements ManagementRoutePr
   private final Overview overview;
 
   public PageRoutes(ExtendedActorSystem system) {
-    SpeakerContext speaker = SpeakerSetup.of(system);
-    access = new Access(speaker.keys());
-    overview = new Overview(system, speaker);
+    var setup = RoutesSetup.of(system);
+    access = new Access(setup.keys());
+    overview = new Overview(system, setup.network(), setup.cluster(), setup.state(), setup.keys());
   }
 
   @Override

@@ -109,6 +109,7 @@ class EncryptionTest {
     await().atMost(LONG).until(() -> !connections().containsAll(before));
     start(3, Keys.FIRST);
     await().atMost(LONG).until(() -> one.up().size() == 3 && two.up().size() == 3);
+    assertThat(said("a workaround for Akka has failed")).isFalse();
   }
 
   /** The local ends of the established connections to any speaker's mesh port. */

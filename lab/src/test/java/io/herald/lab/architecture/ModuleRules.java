@@ -112,4 +112,15 @@ final class ModuleRules {
           .dependOnClassesThat()
           .resideInAnyPackage(
               "com.fasterxml.jackson..", "org.bouncycastle..", "com.google.common..");
+
+  /** Java can call what Akka declares private in Scala, so the compiler does not check this. */
+  @ArchTest
+  static final ArchRule akkaInternals_onlyInOnePackage =
+      noClasses()
+          .that()
+          .resideOutsideOfPackage("io.herald.bootstrap.internals")
+          .should()
+          .dependOnClassesThat()
+          .haveNameMatching(
+              "akka\\..*\\.((impl|internal)\\..*|ActorCell|ClusterReadView|Reachability)");
 }

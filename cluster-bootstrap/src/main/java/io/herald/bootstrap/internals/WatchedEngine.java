@@ -1,4 +1,4 @@
-package io.herald.bootstrap.keys;
+package io.herald.bootstrap.internals;
 
 import io.herald.bootstrap.connections.ConnectionLimiter;
 import java.nio.ByteBuffer;
@@ -13,11 +13,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * A TLS engine that applies its {@link Rules} throughout the connection, not only during the
  * handshake. Like every engine, it is used by one thread at a time.
+ *
+ * <p>Akka has no API for resetting a connection, but does so when the engine throws an unchecked
+ * exception.
  */
-final class WatchedEngine extends SSLEngine {
+public final class WatchedEngine extends SSLEngine {
 
   /** Checks the peer. By default, every peer is accepted. */
-  interface Rules {
+  public interface Rules {
 
     /** Throws if the peer's certificate is no longer accepted. */
     default void check(SSLSession session) throws SSLException {}
@@ -31,13 +34,19 @@ final class WatchedEngine extends SSLEngine {
     default void failed(SSLException reason) {}
   }
 
+  private enum Phase {
+    HANDSHAKING,
+    ESTABLISHED,
+    RESET
+  }
+
   private final SSLEngine tls;
   private final Rules rules;
   private final Optional<ConnectionLimiter.Connection> permit;
-  private boolean established;
+  private Phase phase = Phase.HANDSHAKING;
 
   /** Reports the handshake's progress to {@code permit}, and releases it at the end. */
-  WatchedEngine(SSLEngine tls, Rules rules, Optional<ConnectionLimiter.Connection> permit) {
+  public WatchedEngine(SSLEngine tls, Rules rules, Optional<ConnectionLimiter.Connection> permit) {
     this.tls = tls;
     this.rules = rules;
     this.permit = permit;
@@ -46,7 +55,7 @@ final class WatchedEngine extends SSLEngine {
   @Override
   public SSLEngineResult unwrap(ByteBuffer in, ByteBuffer[] out, int offset, int length)
       throws SSLException {
-    if (established) {
+    if (phase != Phase.HANDSHAKING) {
       rules.check(tls.getSession());
     }
     return track(() -> tls.unwrap(in, out, offset, length));
@@ -55,7 +64,11 @@ final class WatchedEngine extends SSLEngine {
   @Override
   public SSLEngineResult wrap(ByteBuffer[] in, int offset, int length, ByteBuffer out)
       throws SSLException {
-    if (established && rules.isStale()) {
+    if (phase == Phase.RESET) {
+      throw AkkaInternals.reportBroken("a connection ends when its TLS engine throws");
+    }
+    if (phase == Phase.ESTABLISHED && rules.isStale()) {
+      phase = Phase.RESET;
       // After an SSLException, Akka would close gracefully and leave the queued data to the kernel.
       throw new IllegalStateException("the peer has been unreachable for too long");
     }
@@ -69,15 +82,15 @@ final class WatchedEngine extends SSLEngine {
   private SSLEngineResult track(Step step) throws SSLException {
     try {
       SSLEngineResult result = step.take();
-      if (!established && result.getHandshakeStatus() == HandshakeStatus.FINISHED) {
-        established = true;
+      if (phase == Phase.HANDSHAKING && result.getHandshakeStatus() == HandshakeStatus.FINISHED) {
+        phase = Phase.ESTABLISHED;
         permit.ifPresent(ConnectionLimiter.Connection::release);
-      } else if (!established && result.bytesConsumed() > 0) {
+      } else if (phase == Phase.HANDSHAKING && result.bytesConsumed() > 0) {
         permit.ifPresent(ConnectionLimiter.Connection::onData);
       }
       return result;
     } catch (SSLException e) {
-      if (!established) {
+      if (phase == Phase.HANDSHAKING) {
         permit.ifPresent(ConnectionLimiter.Connection::release);
         rules.failed(e);
       }

@@ -1,0 +1,35 @@
+package io.herald.bootstrap;
+
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.Behavior;
+import akka.actor.typed.ChildFailed;
+import akka.actor.typed.Terminated;
+import akka.actor.typed.javadsl.ActorContext;
+
+/**
+ * Starts actors that their parent cannot do without. If one ends, the failure rises to the guardian
+ * and stops the actor system. The process then starts a new one, while the wire keeps answering.
+ */
+final class EssentialChildren {
+  private final ActorContext<?> parent;
+
+  EssentialChildren(ActorContext<?> parent) {
+    this.parent = parent;
+  }
+
+  <T> ActorRef<T> spawn(Behavior<T> behavior, String name) {
+    ActorRef<T> child = parent.spawn(behavior, name);
+    parent.watch(child);
+    return child;
+  }
+
+  /** Handles the parent's {@link Terminated} signal by failing with the child's name and cause. */
+  static <T> Behavior<T> escalate(Terminated child) {
+    String actor = "the actor " + child.getRef().path().name();
+    if (child instanceof ChildFailed failed) {
+      throw new IllegalStateException(
+          actor + " failed: " + failed.getCause().getMessage(), failed.getCause());
+    }
+    throw new IllegalStateException(actor + " ended");
+  }
+}

@@ -1,0 +1,27 @@
+package io.herald.bootstrap;
+
+import akka.actor.typed.Behavior;
+import akka.actor.typed.javadsl.Behaviors;
+import io.herald.actors.nodes.NodeFeed;
+import io.herald.actors.nodes.NodeView;
+import io.herald.bootstrap.state.ClusterState;
+import io.herald.datapath.DataPath;
+import java.util.Optional;
+
+/** Passes the {@link NodeView} to the components that outlive the actor system. */
+final class NodeViewRelay {
+  private NodeViewRelay() {}
+
+  static Behavior<NodeView> create(ClusterState state, Optional<DataPath> dataPath) {
+    return Behaviors.setup(
+        context -> {
+          NodeFeed.of(context.getSystem()).subscribe(context.getSelf());
+          return Behaviors.receiveMessage(
+              nodes -> {
+                state.nodes(nodes);
+                dataPath.ifPresent(path -> path.nodes(nodes));
+                return Behaviors.same();
+              });
+        });
+  }
+}

@@ -1,0 +1,120 @@
+package io.herald.bootstrap;
+
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.ActorSystem;
+import akka.actor.typed.Behavior;
+import akka.actor.typed.javadsl.ActorContext;
+import akka.actor.typed.javadsl.Behaviors;
+import akka.cluster.typed.Cluster;
+import io.herald.actors.net.Link;
+import io.herald.actors.plan.Fitness;
+import io.herald.actors.plan.Lane;
+import io.herald.actors.plan.SpeakerReport;
+import io.herald.announcer.NodeChecks;
+import io.herald.announcer.Replicas;
+import io.herald.announcer.peers.HelloPort;
+import io.herald.announcer.takeover.DebouncedLinks;
+import io.herald.datapath.DataPath;
+import java.util.List;
+import java.util.Optional;
+
+/** Assembles this speaker's {@link SpeakerReport}, and publishes it once its lane (shard) runs. */
+final class OwnReport {
+  sealed interface Command {}
+
+  record LinksChanged(List<Link> links) implements Command {}
+
+  record Checked(NodeChecks.Outcome outcome) implements Command {}
+
+  enum Event implements Command {
+    LANE_STARTED,
+    /** The speaker is stopping, and its handover has completed or timed out. */
+    HANDED_OVER,
+    /** The data path's status or the debounced links may have changed. */
+    REFRESH
+  }
+
+  private final ActorContext<Command> context;
+  private final String node;
+  private final HelloPort hello;
+  private final Optional<DataPath> dataPath;
+  private final ActorRef<Replicas.ReporterCommand> reporter;
+  private final DebouncedLinks steadyLinks = new DebouncedLinks();
+  private List<Link> links = List.of();
+  private NodeChecks.Outcome checks = NodeChecks.Outcome.NONE;
+  private Optional<Lane> runningLane = Optional.empty();
+  private boolean leaving;
+
+  private OwnReport(
+      ActorContext<Command> context,
+      String node,
+      HelloPort hello,
+      Optional<DataPath> dataPath,
+      ActorRef<Replicas.ReporterCommand> reporter) {
+    this.context = context;
+    this.node = node;
+    this.hello = hello;
+    this.dataPath = dataPath;
+    this.reporter = reporter;
+    ActorRef<Command> self = context.getSelf();
+    dataPath.ifPresent(path -> path.listen(() -> self.tell(Event.REFRESH)));
+  }
+
+  static Behavior<Command> create(
+      String node,
+      HelloPort hello,
+      Optional<DataPath> dataPath,
+      ActorRef<Replicas.ReporterCommand> reporter) {
+    return Behaviors.setup(
+        context -> new OwnReport(context, node, hello, dataPath, reporter).receive());
+  }
+
+  private Behavior<Command> receive() {
+    return Behaviors.receive(Command.class)
+        .onMessage(LinksChanged.class, this::onLinks)
+        .onMessage(Checked.class, this::onChecked)
+        .onMessageEquals(Event.LANE_STARTED, this::onLaneStarted)
+        .onMessageEquals(Event.HANDED_OVER, this::onHandedOver)
+        .onMessageEquals(Event.REFRESH, this::publish)
+        .build();
+  }
+
+  private Behavior<Command> onLinks(LinksChanged changed) {
+    links = changed.links();
+    return publish();
+  }
+
+  private Behavior<Command> onChecked(Checked checked) {
+    checks = checked.outcome();
+    return publish();
+  }
+
+  private Behavior<Command> onLaneStarted() {
+    runningLane = Optional.of(lane(context.getSystem()));
+    return publish();
+  }
+
+  private Behavior<Command> onHandedOver() {
+    leaving = true;
+    return publish();
+  }
+
+  private Behavior<Command> publish() {
+    List<Link> reported = steadyLinks.update(links, System.nanoTime());
+    if (steadyLinks.isWaiting()) {
+      context.scheduleOnce(Fitness.TOLERATED, context.getSelf(), Event.REFRESH);
+    }
+    runningLane.ifPresent(lane -> reporter.tell(new Replicas.Report(report(lane, reported))));
+    return Behaviors.same();
+  }
+
+  private SpeakerReport report(Lane lane, List<Link> reported) {
+    return new SpeakerReport(node, lane, reported, leaving, hello.process())
+        .withChecks(checks.failure(), checks.report())
+        .withDataPath(dataPath.map(DataPath::status));
+  }
+
+  static Lane lane(ActorSystem<?> system) {
+    return Lane.of(Cluster.get(system).selfMember().uniqueAddress());
+  }
+}

@@ -1,0 +1,53 @@
+package io.herald.bootstrap;
+
+import akka.actor.typed.ActorRef;
+import io.herald.actors.plan.Plan;
+import io.herald.actors.plan.SpeakerReport;
+import io.herald.announcer.AnnouncementController;
+import io.herald.announcer.NodeChecks;
+import io.herald.announcer.Replicas;
+import io.herald.announcer.peers.PeerLiveness;
+import io.herald.bootstrap.forming.KnownSpeakers;
+import io.herald.bootstrap.merge.ClusterView;
+import io.herald.bootstrap.state.ClusterState;
+import io.herald.datapath.DataPath;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/**
+ * Passes the plan and the speakers' reports to their users. It has no state, and {@link
+ * ClusterState} calls it under a lock, so all users see the same order.
+ */
+record ReplicaRelay(
+    ActorRef<AnnouncementController.Command> announcers,
+    ActorRef<PeerLiveness.Command> liveness,
+    ActorRef<NodeChecks.Command> checks,
+    ActorRef<Replicas.ReporterCommand> reporter,
+    ClusterView cluster,
+    KnownSpeakers knownSpeakers,
+    Optional<DataPath> dataPath) {
+
+  /** Passes on what an earlier actor system of this process knew, and then every change. */
+  void follow(ClusterState state) {
+    announcers.tell(new AnnouncementController.Resume(state.plan()));
+    state.listen(this::onPlan, this::onReports);
+  }
+
+  private void onPlan(Plan newest) {
+    announcers.tell(new AnnouncementController.PlanChanged(newest));
+    liveness.tell(new PeerLiveness.PlanChanged(newest));
+    checks.tell(new NodeChecks.PlanChanged(newest));
+  }
+
+  private void onReports(Map<String, SpeakerReport> reports) {
+
+    cluster.lanes(reports.values().stream().map(SpeakerReport::lane).collect(Collectors.toSet()));
+    knownSpeakers.add(reports.values().stream().map(report -> report.lane().host()).toList());
+    reporter.tell(new Replicas.Stored(reports));
+    announcers.tell(new AnnouncementController.ReportsChanged(reports));
+    liveness.tell(new PeerLiveness.ReportsChanged(reports));
+    checks.tell(new NodeChecks.ReportsChanged(reports));
+    dataPath.ifPresent(path -> path.reports(reports));
+  }
+}

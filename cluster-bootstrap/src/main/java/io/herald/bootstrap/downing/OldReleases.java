@@ -1,0 +1,46 @@
+package io.herald.bootstrap.downing;
+
+import akka.cluster.Cluster;
+import akka.cluster.ClusterEvent.CurrentClusterState;
+import akka.cluster.Member;
+import akka.cluster.MemberStatus;
+import akka.util.Version;
+import io.herald.actors.replication.Members;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Removes members that have joined with a release too old to read this cluster's plan. */
+public final class OldReleases {
+  private static final Logger LOG = LoggerFactory.getLogger(OldReleases.class);
+
+  /** The {@code akka.cluster.app-version} of release 0.0.2. */
+  private static final Version MIN_VERSION = new Version("2.1.0");
+
+  private final Cluster cluster;
+
+  public OldReleases(Cluster cluster) {
+    this.cluster = cluster;
+  }
+
+  /** Removes those that joined after this speaker. */
+  public void removeFrom(CurrentClusterState state) {
+    Members.byAge(state).stream().filter(this::isTooOld).forEach(this::refuse);
+  }
+
+  private boolean isTooOld(Member member) {
+    var self = cluster.selfMember();
+    return member.appVersion().compareTo(MIN_VERSION) < 0
+        && !member.status().equals(MemberStatus.down())
+        && self.status().equals(MemberStatus.up())
+        && self.isOlderThan(member);
+  }
+
+  private void refuse(Member member) {
+    LOG.atWarn()
+        .addKeyValue("host", Members.host(member))
+        .log(
+            "refused a speaker of a release that is too old: go back to version 0.0.2 first, then"
+                + " to that one (docs/upgrade.md)");
+    cluster.down(member.address());
+  }
+}
