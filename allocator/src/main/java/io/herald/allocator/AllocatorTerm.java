@@ -28,6 +28,7 @@ import io.herald.allocator.observation.SpeakerWatch;
 import io.herald.allocator.plan.PlanPublisher;
 import io.herald.allocator.routing.RoutingTerm;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
@@ -68,7 +69,8 @@ final class AllocatorTerm {
 
   private record PlanSizeMeasured(double share) implements AllocatorCommand {}
 
-  private record Spread(Map<ServiceKey, ServiceCondition> conditions) implements AllocatorCommand {}
+  private record Spread(Map<ServiceKey, List<ServiceCondition>> conditions)
+      implements AllocatorCommand {}
 
   private record StatusWritten(StatusUpdate update, StatusResult result)
       implements AllocatorCommand {}

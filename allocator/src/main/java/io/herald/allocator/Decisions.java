@@ -239,7 +239,7 @@ final class Decisions {
   }
 
   /** Updates the {@code Spread} conditions, and returns whether a pass has to write them. */
-  boolean recordSpreadConditions(Map<ServiceKey, ServiceCondition> next) {
+  boolean recordSpreadConditions(Map<ServiceKey, List<ServiceCondition>> next) {
     return conditions.spread(next);
   }
 

@@ -6,23 +6,33 @@ import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.TimerScheduler;
+import io.herald.actors.net.IpAddress;
+import io.herald.actors.plan.SpeakerReport;
 import io.herald.actors.replication.TableReplica;
+import io.herald.actors.served.ServedAddress;
 import io.herald.actors.snapshot.ServiceCondition;
 import io.herald.actors.snapshot.ServiceKey;
 import io.herald.actors.spread.SpreadAddress;
 import io.herald.actors.table.Table;
 import io.herald.allocator.plan.TablePublisher;
+import io.herald.allocator.served.ServedTable;
+import io.herald.allocator.served.VirtualMacRequests;
 import io.herald.allocator.spread.SpreadInput;
 import io.herald.allocator.spread.SpreadPlanner;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Spreads traffic while this allocator holds the Lease. It reads the previous table, and then
- * publishes what {@link SpreadPlanner} decides. It writes nothing if no address was ever spread.
+ * publishes what {@link SpreadPlanner} decides. It writes nothing if no address was ever spread. It
+ * also publishes the {@link ServedTable}, if any speaker uses it.
  */
 final class SpreadTerm {
   /** The time for the local replica to deliver the earlier table, if there is one. */
@@ -46,8 +56,10 @@ final class SpreadTerm {
 
   private final TimerScheduler<Command> timers;
   private final AllocatorSettings settings;
-  private final Consumer<Map<ServiceKey, ServiceCondition>> conditions;
+  private final Consumer<Map<ServiceKey, List<ServiceCondition>>> conditions;
   private final ActorRef<TablePublisher.Command<Done, SpreadAddress>> publisher;
+  private final ActorRef<TablePublisher.Command<Done, ServedAddress>> servedPublisher;
+  private Optional<List<ServedAddress>> served = Optional.empty();
   private List<SpreadAddress> table = List.of();
   private boolean published;
   private @Nullable SpreadPlanner planner;
@@ -58,7 +70,7 @@ final class SpreadTerm {
       TimerScheduler<Command> timers,
       long term,
       AllocatorSettings settings,
-      Consumer<Map<ServiceKey, ServiceCondition>> conditions) {
+      Consumer<Map<ServiceKey, List<ServiceCondition>>> conditions) {
     this.timers = timers;
     this.settings = settings;
     this.conditions = conditions;
@@ -66,6 +78,9 @@ final class SpreadTerm {
     publisher =
         context.spawn(TablePublisher.create(TableReplica.SPREAD, term, shared -> {}), "publisher");
     context.watch(publisher);
+    servedPublisher =
+        context.spawn(TablePublisher.create(TableReplica.SERVED, term, shared -> {}), "served");
+    context.watch(servedPublisher);
     context.watch(
         context.spawn(
             TableReplica.SPREAD.follow(read -> self.tell(new Replicated(read.entries()))),
@@ -79,7 +94,7 @@ final class SpreadTerm {
   static Behavior<Command> create(
       long term,
       AllocatorSettings settings,
-      Consumer<Map<ServiceKey, ServiceCondition>> conditions) {
+      Consumer<Map<ServiceKey, List<ServiceCondition>>> conditions) {
     return Behaviors.setup(
         context ->
             Behaviors.withTimers(
@@ -132,11 +147,29 @@ final class SpreadTerm {
         published = true;
         publisher.tell(new TablePublisher.Publish<>(new Table<>(Done.getInstance(), table)));
       }
-      conditions.accept(result.conditions());
+      var macs = new VirtualMacRequests(input);
+      publishServed(input, macs.addresses());
+      conditions.accept(
+          Stream.concat(
+                  result.conditions().entrySet().stream(), macs.conditions().entrySet().stream())
+              .collect(
+                  Collectors.groupingBy(
+                      Map.Entry::getKey,
+                      Collectors.mapping(Map.Entry::getValue, Collectors.toList()))));
       if (result.waiting()) {
         timers.startSingleTimer(Step.PLAN, INTERVAL);
       }
     }
     return Behaviors.same();
+  }
+
+  private void publishServed(SpreadInput current, Set<IpAddress> virtual) {
+    if (current.speakers().values().stream().anyMatch(SpeakerReport::followsServedAddresses)) {
+      List<ServedAddress> next = ServedTable.of(current, virtual);
+      if (!served.equals(Optional.of(next))) {
+        served = Optional.of(next);
+        servedPublisher.tell(new TablePublisher.Publish<>(new Table<>(Done.getInstance(), next)));
+      }
+    }
   }
 }

@@ -155,7 +155,7 @@ final class TermPlanning {
     }
   }
 
-  void recordSpreadConditions(Map<ServiceKey, ServiceCondition> conditions) {
+  void recordSpreadConditions(Map<ServiceKey, List<ServiceCondition>> conditions) {
     if (decisions.recordSpreadConditions(conditions)) {
       schedule.request();
     }

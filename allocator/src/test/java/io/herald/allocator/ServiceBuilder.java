@@ -2,6 +2,7 @@ package io.herald.allocator;
 
 import io.herald.actors.net.IpAddress;
 import io.herald.actors.net.IpFamily;
+import io.herald.actors.snapshot.Exposure;
 import io.herald.actors.snapshot.IpFamilyPolicy;
 import io.herald.actors.snapshot.Service;
 import io.herald.actors.snapshot.ServiceCondition;
@@ -28,6 +29,7 @@ public final class ServiceBuilder {
   private Optional<String> loadBalancerIp = Optional.empty();
   private boolean local;
   private int probePort;
+  private Exposure exposure = Exposure.NONE;
   private boolean sameNode;
   private IpFamilyPolicy policy = IpFamilyPolicy.SINGLE_STACK;
   private List<IpFamily> families = List.of();
@@ -209,6 +211,11 @@ public final class ServiceBuilder {
     return this;
   }
 
+  public ServiceBuilder exposure(Exposure value) {
+    exposure = value;
+    return this;
+  }
+
   public ServiceBuilder probePort(int value) {
     probePort = value;
     return this;
@@ -243,6 +250,7 @@ public final class ServiceBuilder {
         sameNode,
         externalIps,
         probePort,
-        clientAffinity);
+        clientAffinity,
+        exposure);
   }
 }

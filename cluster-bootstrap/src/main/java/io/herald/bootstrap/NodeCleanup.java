@@ -7,7 +7,7 @@ import io.herald.actors.watchdog.Threads;
 import io.herald.bgp.node.NodeBgp;
 import io.herald.bootstrap.lifecycle.ShutdownReason;
 import io.herald.bootstrap.settings.Settings;
-import io.herald.datapath.DataPath;
+import io.herald.datapath.served.NodeRules;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -27,7 +27,7 @@ final class NodeCleanup {
   static void register(
       ActorSystem<?> system,
       Optional<NodeBgp> bgp,
-      Optional<DataPath> dataPath,
+      Optional<NodeRules> dataPath,
       Settings settings) {
     if (bgp.isEmpty() && dataPath.isEmpty()) {
       return;
@@ -44,14 +44,14 @@ final class NodeCleanup {
                         task -> Threads.start("herald-cleanup", task)));
   }
 
-  private static Done run(Optional<NodeBgp> bgp, Optional<DataPath> dataPath, Settings settings) {
+  private static Done run(Optional<NodeBgp> bgp, Optional<NodeRules> dataPath, Settings settings) {
     try {
       if (StopCause.hasNoSuccessor(settings)) {
         LOG.atInfo()
             .addKeyValue("node", settings.node().name())
             .log("no speaker follows on this node: removing its routes and rules");
         bgp.ifPresent(NodeBgp::leave);
-        dataPath.ifPresent(DataPath::leave);
+        dataPath.ifPresent(NodeRules::leave);
       }
     } catch (IOException e) {
       LOG.info(

@@ -14,7 +14,7 @@ import io.herald.announcer.NodeChecks;
 import io.herald.announcer.Replicas;
 import io.herald.announcer.peers.HelloPort;
 import io.herald.announcer.takeover.DebouncedLinks;
-import io.herald.datapath.DataPath;
+import io.herald.datapath.served.NodeRules;
 import java.util.List;
 import java.util.Optional;
 
@@ -37,7 +37,7 @@ final class OwnReport {
   private final ActorContext<Command> context;
   private final String node;
   private final HelloPort hello;
-  private final Optional<DataPath> dataPath;
+  private final Optional<NodeRules> dataPath;
   private final ActorRef<Replicas.ReporterCommand> reporter;
   private final DebouncedLinks steadyLinks = new DebouncedLinks();
   private List<Link> links = List.of();
@@ -49,7 +49,7 @@ final class OwnReport {
       ActorContext<Command> context,
       String node,
       HelloPort hello,
-      Optional<DataPath> dataPath,
+      Optional<NodeRules> dataPath,
       ActorRef<Replicas.ReporterCommand> reporter) {
     this.context = context;
     this.node = node;
@@ -63,7 +63,7 @@ final class OwnReport {
   static Behavior<Command> create(
       String node,
       HelloPort hello,
-      Optional<DataPath> dataPath,
+      Optional<NodeRules> dataPath,
       ActorRef<Replicas.ReporterCommand> reporter) {
     return Behaviors.setup(
         context -> new OwnReport(context, node, hello, dataPath, reporter).receive());
@@ -111,7 +111,7 @@ final class OwnReport {
   private SpeakerReport report(Lane lane, List<Link> reported) {
     return new SpeakerReport(node, lane, reported, leaving, hello.process())
         .withChecks(checks.failure(), checks.report())
-        .withDataPath(dataPath.map(DataPath::status));
+        .withDataPath(dataPath.map(NodeRules::status));
   }
 
   static Lane lane(ActorSystem<?> system) {

@@ -33,6 +33,8 @@ import io.herald.bootstrap.state.ClusterState;
 import io.herald.datapath.DataPath;
 import io.herald.datapath.Nft;
 import io.herald.datapath.Shares;
+import io.herald.datapath.served.NodeRules;
+import io.herald.datapath.served.ServedRules;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -66,7 +68,7 @@ public final class ProcessParts implements AutoCloseable {
   private @Nullable Wire wire;
   private @Nullable HelloPort hello;
   private @Nullable NodeBgp bgp;
-  private @Nullable DataPath dataPath;
+  private @Nullable NodeRules dataPath;
 
   private ProcessParts() {}
 
@@ -136,12 +138,15 @@ public final class ProcessParts implements AutoCloseable {
             });
   }
 
-  private void registerSpreadStatus(SpeakerContext context, DataPath path) {
-    var shares = new Shares(context.settings().node().name(), path);
+  private void registerSpreadStatus(SpeakerContext context, NodeRules path) {
+    var shares = new Shares(context.settings().node().name(), path.spreading());
     Supplier<String> problem = () -> path.status().problem();
-    speakerState.spread(() -> path.table().stream().map(SpreadAddress::address).toList());
+    speakerState.spread(
+        () -> path.spreading().table().stream().map(SpreadAddress::address).toList());
     SpreadMetrics.register(new Registrar(context.metrics()), shares, problem);
     StateSections.register(context.state(), shares, problem);
+    SpreadMetrics.register(new Registrar(context.metrics()), path.served()::status);
+    StateSections.registerRules(context.state(), path.served()::status);
   }
 
   private void registerMetrics(SpeakerContext context, PeerViews peers) {
@@ -163,10 +168,17 @@ public final class ProcessParts implements AutoCloseable {
 
   private void openDataPath(Wire openParts, Settings settings) {
     if (settings.spread().enabled()) {
-      dataPath =
+      String node = settings.node().name();
+      var options =
+          new ServedRules.Options(settings.spread().skipDeadPods(), settings.spread().answerPing());
+      var served =
           closeOnExit(
-              DataPath.start(
-                  settings.node().name(), Nft.INSTALLED, new PathProbeSender(openParts)));
+              ServedRules.start(node, options, Nft.INSTALLED, new VirtualMacWire(openParts)));
+      openParts.onReclaim(served::reclaim);
+      dataPath =
+          new NodeRules(
+              closeOnExit(DataPath.start(node, Nft.INSTALLED, new PathProbeSender(openParts))),
+              served);
     }
   }
 
@@ -231,7 +243,7 @@ public final class ProcessParts implements AutoCloseable {
   }
 
   /** Returns the data path, if spreading is enabled on this node. */
-  public Optional<DataPath> dataPath() {
+  public Optional<NodeRules> dataPath() {
     return Optional.ofNullable(dataPath);
   }
 

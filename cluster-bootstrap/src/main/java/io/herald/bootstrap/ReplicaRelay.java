@@ -10,7 +10,7 @@ import io.herald.announcer.peers.PeerLiveness;
 import io.herald.bootstrap.forming.KnownSpeakers;
 import io.herald.bootstrap.merge.ClusterView;
 import io.herald.bootstrap.state.ClusterState;
-import io.herald.datapath.DataPath;
+import io.herald.datapath.served.NodeRules;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -26,7 +26,7 @@ record ReplicaRelay(
     ActorRef<Replicas.ReporterCommand> reporter,
     ClusterView cluster,
     KnownSpeakers knownSpeakers,
-    Optional<DataPath> dataPath) {
+    Optional<NodeRules> dataPath) {
 
   /** Passes on what an earlier actor system of this process knew, and then every change. */
   void follow(ClusterState state) {
@@ -48,6 +48,6 @@ record ReplicaRelay(
     announcers.tell(new AnnouncementController.ReportsChanged(reports));
     liveness.tell(new PeerLiveness.ReportsChanged(reports));
     checks.tell(new NodeChecks.ReportsChanged(reports));
-    dataPath.ifPresent(path -> path.reports(reports));
+    dataPath.ifPresent(path -> path.updateReports(reports));
   }
 }

@@ -25,7 +25,7 @@ import io.herald.bgp.node.NodeBgp;
 import io.herald.bgp.node.RoutingFollower;
 import io.herald.bootstrap.keys.SpeakerKeys;
 import io.herald.bootstrap.state.ClusterState;
-import io.herald.datapath.DataPath;
+import io.herald.datapath.served.NodeRules;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -51,7 +51,7 @@ final class ReplicaStartup {
       TakeoverGate takeover,
       ActorRef<PeerLiveness.Command> liveness,
       Optional<NodeBgp> bgp,
-      Optional<DataPath> dataPath) {
+      Optional<NodeRules> dataPath) {
 
     void acceptPlan(Plan plan) {
       takeover.recordPlan(plan.version());
@@ -137,18 +137,21 @@ final class ReplicaStartup {
     receivers.readiness().planIs(read.version());
     children.spawn(PlanParts.follow(receivers::acceptPlan), "plan");
     receivers.bgp().ifPresent(bgp -> children.spawn(RoutingFollower.create(bgp), "routing"));
-    receivers.dataPath().ifPresent(this::followSpreadTable);
+    receivers.dataPath().ifPresent(this::followRuleTables);
     return Behaviors.same();
   }
 
-  private void followSpreadTable(DataPath path) {
+  private void followRuleTables(NodeRules path) {
     children.spawn(
         TableReplica.SPREAD.followRefreshed(
             table -> {
-              path.table(table.entries());
+              path.spreading().table(table.entries());
               receivers.liveness().tell(new PeerLiveness.SpreadChanged(table.entries()));
             }),
         "spread");
+    children.spawn(
+        TableReplica.SERVED.followRefreshed(table -> path.served().updateTable(table.entries())),
+        "served");
   }
 
   /** Writes the last known plan, because a newly joined cluster may have an older one. */

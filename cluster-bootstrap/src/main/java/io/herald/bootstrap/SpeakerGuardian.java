@@ -210,13 +210,15 @@ public final class SpeakerGuardian {
   private Behavior<DeadNodeCommand> deadNodes() {
     boolean marks =
         settings.kubernetes().enabled() && settings.kubernetes().withdrawDeadEndpoints();
+    boolean skips = settings.spread().enabled() && settings.spread().skipDeadPods();
     return DeadNodes.create(
         new DeadNodes.Setup(
             node,
-            marks ? Verdicts.Role.INITIATOR : Verdicts.Role.WITNESS,
+            marks || skips ? Verdicts.Role.INITIATOR : Verdicts.Role.WITNESS,
             parts.clusterState(),
             parts.deadNodes(),
-            condemned -> {}),
+            condemned ->
+                parts.dataPath().ifPresent(rules -> rules.served().updateDeadNodes(condemned))),
         parts.hello().local(),
         parts.wire(),
         new KubeletClient(parts.hello().local().getAddress())::probe,

@@ -10,6 +10,7 @@ import io.herald.commands.operator.AddressHistory;
 import io.herald.commands.operator.Diagnosis;
 import io.herald.commands.operator.HeraldClient;
 import io.herald.commands.operator.NodeEligibility;
+import io.herald.commands.operator.RulesStatus;
 import io.herald.commands.operator.Speakers;
 import io.herald.commands.operator.SpreadStatus;
 import io.herald.commands.preview.AllocatorDecisions;
@@ -102,6 +103,7 @@ final class ExplainCommand extends OperatorCommand {
       printLine(diagnosis.line());
       SpreadStatus.fallback(object).ifPresent(cause -> printLine("It is not spread: " + cause));
       SpreadStatus.leftOut(object).forEach(cause -> printLine("A node is left out: " + cause));
+      RulesStatus.explain(found, speakers).forEach(this::printLine);
       if (!speakers.attendance().isAllUnknown()) {
         List.of(pools, addresses, shares, nodes).forEach(rows -> Output.section(out(), rows));
       }
@@ -128,6 +130,8 @@ final class ExplainCommand extends OperatorCommand {
                   pools,
                   "shares",
                   shares,
+                  "rules",
+                  RulesStatus.explain(found, speakers),
                   "leftOut",
                   SpreadStatus.leftOut(object),
                   "notSpread",

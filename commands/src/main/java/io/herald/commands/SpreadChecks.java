@@ -15,22 +15,33 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** Finds mistakes in the annotations that keep an address from being spread. Pure. */
+/** Finds mistakes in the annotations for spreading and virtual MAC addresses. Pure. */
 final class SpreadChecks {
 
   private SpreadChecks() {}
 
   /** Warns about values other than true and false. */
   static List<ConfigurationProblem> ofValues(ClusterSnapshot snapshot) {
-    return services(snapshot).stream()
-        .filter(service -> !isWanted(service) && !value(service).equalsIgnoreCase("false"))
+    List<ConfigurationProblem> problems = new ArrayList<>();
+    for (Service service : services(snapshot)) {
+      checkFlag(service, Annotations.SPREAD, "is not spread").ifPresent(problems::add);
+      checkFlag(service, Annotations.VIRTUAL_MAC, "gets no virtual MAC address")
+          .ifPresent(problems::add);
+    }
+    return problems;
+  }
+
+  private static Optional<ConfigurationProblem> checkFlag(
+      Service service, String annotation, String effect) {
+    return Optional.of(value(service, annotation))
+        .filter(value -> !value.equalsIgnoreCase("true") && !value.equalsIgnoreCase("false"))
         .map(
-            service ->
+            value ->
                 warning(
                     service,
-                    "is \"" + value(service) + "\", so the Service is not spread",
-                    "write \"true\" or \"false\""))
-        .toList();
+                    annotation,
+                    "is \"" + value + "\", so the Service " + effect,
+                    "write \"true\" or \"false\""));
   }
 
   /** Warns about each Service that asks for spreading, and shares with one that does not. */
@@ -61,6 +72,7 @@ final class SpreadChecks {
   private static ConfigurationProblem shared(Service service, IpAddress address, Service other) {
     return warning(
         service,
+        Annotations.SPREAD,
         "has no effect, because %s shares %s and does not ask for spreading"
             .formatted(other.key(), address),
         "set %s: \"true\" on every Service of this address".formatted(Annotations.SPREAD));
@@ -71,17 +83,18 @@ final class SpreadChecks {
   }
 
   private static boolean isWanted(Service service) {
-    return value(service).equalsIgnoreCase("true");
+    return value(service, Annotations.SPREAD).equalsIgnoreCase("true");
   }
 
-  private static String value(Service service) {
-    return service.annotations().getOrDefault(Annotations.SPREAD, "false").strip();
+  private static String value(Service service, String annotation) {
+    return service.annotations().getOrDefault(annotation, "false").strip();
   }
 
-  private static ConfigurationProblem warning(Service service, String message, String fix) {
+  private static ConfigurationProblem warning(
+      Service service, String annotation, String message, String fix) {
     return ConfigurationProblem.warning(
         new ObjectRef("v1", "Service", service.key().namespace(), service.key().name(), ""),
-        "metadata.annotations." + Annotations.SPREAD,
+        "metadata.annotations." + annotation,
         message,
         fix);
   }

@@ -16,7 +16,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Checks whether this node can run the rules, and reads what they depend on. */
-final class Kernel {
+public final class Kernel {
   private static final Path TCP_LOOSE = Path.of("/proc/sys/net/netfilter/nf_conntrack_tcp_loose");
 
   private static final Path DEVICES = Path.of("/sys/class/net");
@@ -24,7 +24,7 @@ final class Kernel {
   private Kernel() {}
 
   /** Reads the state. It throws {@link UncheckedIOException} if an interface vanishes meanwhile. */
-  static HostState read() {
+  public static HostState read() {
     try {
       Map<String, Map<String, Integer>> bridges = new HashMap<>();
       for (String name : names(DEVICES)) {

@@ -63,6 +63,14 @@ public final class Answerers {
   }
 
   private Optional<Node> withMac(String mac) {
-    return nodes.stream().filter(n -> n.host().addresses().mac().equals(mac)).findFirst();
+    // Only the switch knows where a virtual MAC address is.
+    return nodes.stream()
+        .filter(n -> n.host().addresses().mac().equals(mac))
+        .findFirst()
+        .or(
+            () ->
+                nodes.stream()
+                    .filter(node -> mac.matches("4[ae]:.*") && node.host().isBehindItsPort(mac))
+                    .findFirst());
   }
 }

@@ -109,7 +109,13 @@ public final class ClusterCommand implements Callable<Integer> {
   @Override
   public Integer call() throws Exception {
     var options =
-        new ClusterOptions(nodes, proxy, images, kubernetes, clusterNetwork, controlPlaneOnNodes);
+        new ClusterOptions(
+            nodes,
+            proxy,
+            images,
+            kubernetes,
+            clusterNetwork,
+            controlPlaneOnNodes ? ClusterOptions.CONTROL_PLANE_NODES : 0);
     UntilInterrupted.run(
         () -> RealCluster.start(options),
         cluster ->

@@ -13,8 +13,7 @@ import java.util.List;
  * @param kubernetes a version such as 1.29.4, or empty for the one that is built
  * @param clusterNetwork whether node IPs, pod routes, the API server and the speakers are on a
  *     second interface and switch
- * @param controlPlaneOnNodes whether each of the first three nodes runs etcd and the control plane,
- *     instead of a host of their own
+ * @param controlPlaneNodes how many nodes run the control plane; with 0, it has a host of its own
  */
 public record ClusterOptions(
     int nodes,
@@ -22,20 +21,20 @@ public record ClusterOptions(
     List<Path> images,
     String kubernetes,
     boolean clusterNetwork,
-    boolean controlPlaneOnNodes) {
-  static final int CONTROL_PLANE_NODES = 3;
+    int controlPlaneNodes) {
+  public static final int CONTROL_PLANE_NODES = 3;
 
   public ClusterOptions {
-    if (controlPlaneOnNodes && nodes < CONTROL_PLANE_NODES) {
+    if (nodes < controlPlaneNodes) {
       throw new LabException(
-          "a control plane on the nodes needs at least " + CONTROL_PLANE_NODES + " nodes");
+          "a control plane on the nodes needs at least " + controlPlaneNodes + " nodes");
     }
     images = List.copyOf(images);
   }
 
   /** A cluster with everything on the LAN. */
   public ClusterOptions(int nodes, ProxyMode proxy, List<Path> images, String kubernetes) {
-    this(nodes, proxy, images, kubernetes, false, false);
+    this(nodes, proxy, images, kubernetes, false, 0);
   }
 
   /** Three nodes that forward by iptables, as most clusters do. */
@@ -46,17 +45,18 @@ public record ClusterOptions(
   /** The same with these images. */
   public ClusterOptions withImages(List<Path> archives) {
     return new ClusterOptions(
-        nodes, proxy, archives, kubernetes, clusterNetwork, controlPlaneOnNodes);
+        nodes, proxy, archives, kubernetes, clusterNetwork, controlPlaneNodes);
   }
 
   /** The same with a separate cluster network, or with everything on the LAN. */
   public ClusterOptions withClusterNetwork(boolean separate) {
-    return new ClusterOptions(nodes, proxy, images, kubernetes, separate, controlPlaneOnNodes);
+    return new ClusterOptions(nodes, proxy, images, kubernetes, separate, controlPlaneNodes);
   }
 
   /** The same with the control plane on the first three nodes. */
   public ClusterOptions withControlPlaneOnNodes() {
-    return new ClusterOptions(nodes, proxy, images, kubernetes, clusterNetwork, true);
+    return new ClusterOptions(
+        nodes, proxy, images, kubernetes, clusterNetwork, CONTROL_PLANE_NODES);
   }
 
   /** A control plane of this version alone. */

@@ -89,9 +89,9 @@ public final class RealCluster implements Rig, AutoCloseable {
     var keys = directory.path().resolve("kubernetes");
     controlPlane =
         opened.add(
-            options.controlPlaneOnNodes()
+            options.controlPlaneNodes() > 0
                 ? ControlPlane.onNodes(
-                    api, keys, machines.subList(0, ClusterOptions.CONTROL_PLANE_NODES), credentials)
+                    api, keys, machines.subList(0, options.controlPlaneNodes()), credentials)
                 : ControlPlane.onHost(
                     api, keys, directory.disk().resolve("etcd"), logs, programs, credentials));
     for (var machine : machines) {

@@ -23,4 +23,13 @@ public final class Hashes {
   public static int spread(int hash) {
     return Integer.reverseBytes(hash * GOLDEN_RATIO) * GOLDEN_RATIO;
   }
+
+  /** The FNV-1a hash of a name. With 64 bits, collisions within a cluster are negligible. */
+  public static long name(String name) {
+    long hash = 0xcbf29ce484222325L;
+    for (int i = 0; i < name.length(); i++) {
+      hash = (hash ^ name.charAt(i)) * 0x100000001b3L;
+    }
+    return hash;
+  }
 }

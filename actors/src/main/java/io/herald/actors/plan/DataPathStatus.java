@@ -28,7 +28,8 @@ public record DataPathStatus(
     Set<IpAddress> installed,
     Set<IpAddress> held,
     Map<Path, PathResult> paths,
-    boolean legacy) {
+    boolean legacy,
+    VirtualMacStatus virtualMacs) {
   /** Beyond this many paths, a node probes only those that resemble no other. */
   public static final int MAX_PATHS = 64;
 
@@ -55,6 +56,17 @@ public record DataPathStatus(
     installed = Set.copyOf(installed);
     held = Set.copyOf(held);
     paths = Map.copyOf(paths);
+  }
+
+  /** A status without virtual MAC addresses. */
+  public DataPathStatus(
+      String problem,
+      boolean settled,
+      Set<IpAddress> installed,
+      Set<IpAddress> held,
+      Map<Path, PathResult> paths,
+      boolean legacy) {
+    this(problem, settled, installed, held, paths, legacy, VirtualMacStatus.NONE);
   }
 
   /**
@@ -87,9 +99,11 @@ public record DataPathStatus(
           Set.of(),
           lowest(held, MAX_ADDRESS_BYTES),
           paths,
-          legacy);
+          legacy,
+          virtualMacs);
     }
-    return new DataPathStatus(problem, settled, lowest(installed, space), held, paths, legacy);
+    return new DataPathStatus(
+        problem, settled, lowest(installed, space), held, paths, legacy, virtualMacs);
   }
 
   private static Set<IpAddress> lowest(Set<IpAddress> addresses, int bytes) {
@@ -111,5 +125,9 @@ public record DataPathStatus(
 
   private static int bytesOf(IpAddress address) {
     return FIELD_BYTES + address.family().bits() / Byte.SIZE;
+  }
+
+  public DataPathStatus with(VirtualMacStatus next) {
+    return new DataPathStatus(problem, settled, installed, held, paths, legacy, next);
   }
 }

@@ -67,4 +67,9 @@ public record SpeakerReport(
     return new SpeakerReport(
         node, lane, links, leaving, process, unreachable, failure, checks, status);
   }
+
+  /** Whether the speaker follows the table of served addresses, and would write it as allocator. */
+  public boolean followsServedAddresses() {
+    return dataPath.filter(status -> !status.legacy()).isPresent();
+  }
 }

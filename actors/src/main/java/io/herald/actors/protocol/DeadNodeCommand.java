@@ -2,6 +2,7 @@ package io.herald.actors.protocol;
 
 import akka.actor.typed.ActorRef;
 import java.time.Instant;
+import java.util.Set;
 
 /** Messages between speakers about a node that no longer answers. */
 public interface DeadNodeCommand {
@@ -31,6 +32,9 @@ public interface DeadNodeCommand {
    */
   record Withdrawn(String node, Instant at, String by, int pods, int kept, String problem)
       implements DeadNodeCommand {}
+
+  /** All nodes that a speaker holds to be dead. It is repeated, and not sent to release 0.1.0. */
+  record Condemned(String by, Set<String> nodes) implements DeadNodeCommand {}
 
   /** Sent to the speaker of a node that was wrongly considered dead. */
   enum TakeBack implements DeadNodeCommand {

@@ -9,6 +9,7 @@ import io.herald.actors.routing.Neighbours;
 import io.herald.actors.routing.RoutedAddress;
 import io.herald.actors.serialization.Codec;
 import io.herald.actors.serialization.ReplicatedBytes;
+import io.herald.actors.served.ServedAddress;
 import io.herald.actors.spread.SpreadAddress;
 import io.herald.actors.table.AddressEntry;
 import io.herald.actors.table.Table;
@@ -47,6 +48,14 @@ public record TableReplica<S, E extends AddressEntry>(
           ReplicatedBytes.SPREAD_HEAD,
           ReplicatedBytes.SPREAD_PART,
           SpreadAddress::withShorterLists);
+
+  /** The pods and options of all announced addresses, if speakers may load rules. */
+  public static final TableReplica<Done, ServedAddress> SERVED =
+      of(
+          "served-",
+          ReplicatedBytes.SPREAD_HEAD,
+          ReplicatedBytes.SERVED_PART,
+          UnaryOperator.identity());
 
   private static <S, E extends AddressEntry> TableReplica<S, E> of(
       String prefix,

@@ -14,6 +14,7 @@ import io.herald.actors.protocol.PlanPublished;
 import io.herald.actors.protocol.TakeoverCommand;
 import io.herald.actors.serialization.proto.Announced;
 import io.herald.actors.serialization.proto.Claims;
+import io.herald.actors.serialization.proto.Condemned;
 import io.herald.actors.serialization.proto.Conflict;
 import io.herald.actors.serialization.proto.Examine;
 import io.herald.actors.serialization.proto.Examined;
@@ -24,6 +25,7 @@ import java.io.IOException;
 import java.io.NotSerializableException;
 import java.time.Instant;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /** Serializes all Herald messages that cross the network. Thread-safe. */
@@ -63,6 +65,7 @@ public final class HeraldSerializer extends SerializerWithStringManifest {
           new Kind<>("E1", DeadNodeCommand.Examine.class, examine()),
           new Kind<>("F1", DeadNodeCommand.Examined.class, examined()),
           new Kind<>("W1", DeadNodeCommand.Withdrawn.class, withdrawn()),
+          new Kind<>("DN1", DeadNodeCommand.Condemned.class, condemned()),
           new Kind<>("T1", DeadNodeCommand.TakeBack.class, only(DeadNodeCommand.TakeBack.MARKS)));
 
   public HeraldSerializer(ExtendedActorSystem system) {
@@ -216,6 +219,13 @@ public final class HeraldSerializer extends SerializerWithStringManifest {
         examined ->
             new DeadNodeCommand.Examined(
                 examined.getNode(), examined.getWitness(), examined.getAlive()));
+  }
+
+  private static Codec<DeadNodeCommand.Condemned> condemned() {
+    return Codec.of(
+        dead -> Condemned.newBuilder().setBy(dead.by()).addAllNodes(dead.nodes()).build(),
+        Condemned.parser(),
+        dead -> new DeadNodeCommand.Condemned(dead.getBy(), Set.copyOf(dead.getNodesList())));
   }
 
   private static Codec<DeadNodeCommand.Withdrawn> withdrawn() {

@@ -13,8 +13,10 @@ import io.herald.actors.serialization.proto.PlanHead;
 import io.herald.actors.serialization.proto.PlanPart;
 import io.herald.actors.serialization.proto.RoutingHead;
 import io.herald.actors.serialization.proto.RoutingPart;
+import io.herald.actors.serialization.proto.ServedPart;
 import io.herald.actors.serialization.proto.SpreadHead;
 import io.herald.actors.serialization.proto.SpreadPart;
+import io.herald.actors.served.ServedAddress;
 import io.herald.actors.spread.SpreadAddress;
 import io.herald.actors.table.Table;
 
@@ -49,6 +51,8 @@ public final class ReplicatedBytes {
   public static final Codec<Table.Part<SpreadAddress>> SPREAD_PART =
       Codec.packed(SpreadMapping::toProto, SpreadPart.parser(), SpreadMapping::fromProto);
 
+  public static final Codec<Table.Part<ServedAddress>> SERVED_PART =
+      Codec.packed(ServedMapping::toProto, ServedPart.parser(), ServedMapping::fromProto);
   public static final Codec<SpeakerReport> SPEAKER =
       Codec.of(
           ProtoMapping::toProto,

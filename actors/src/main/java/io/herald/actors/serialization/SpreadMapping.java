@@ -147,6 +147,7 @@ final class SpreadMapping {
                 .sorted(Comparator.comparing(entry -> entry.getKey().toString()))
                 .map(entry -> toProto(entry.getKey(), entry.getValue()))
                 .toList())
+        .setVirtualMacs(ServedMapping.toProto(status.virtualMacs()))
         .setReturnsProbes(!status.legacy())
         .build();
   }
@@ -180,7 +181,8 @@ final class SpreadMapping {
         status.getInstalledList().stream().map(ProtoMapping::fromProto).collect(Collectors.toSet()),
         status.getHeldList().stream().map(ProtoMapping::fromProto).collect(Collectors.toSet()),
         paths,
-        !status.getReturnsProbes());
+        !status.getReturnsProbes(),
+        ServedMapping.fromProto(status.getVirtualMacs()));
   }
 
   private static PathResult.Delivery fromProto(ProbedPath.Delivery delivery) {

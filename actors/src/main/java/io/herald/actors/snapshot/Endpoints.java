@@ -1,6 +1,7 @@
 package io.herald.actors.snapshot;
 
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -19,7 +20,8 @@ public record Endpoints(
     boolean anyServing,
     SortedSet<String> servingNodes,
     SortedSet<String> readyNodes,
-    Map<String, Integer> podCounts) {
+    Map<String, Integer> podCounts,
+    List<ReadyPods> readyPods) {
   public static final Endpoints NONE = new Endpoints(false, new TreeSet<>());
 
   public Endpoints {
@@ -30,6 +32,15 @@ public record Endpoints(
         readyNodes.equals(servingNodes)
             ? servingNodes
             : Collections.unmodifiableSortedSet(new TreeSet<>(readyNodes));
+  }
+
+  /** Endpoints whose addresses are not known. */
+  public Endpoints(
+      boolean anyServing,
+      SortedSet<String> servingNodes,
+      SortedSet<String> readyNodes,
+      Map<String, Integer> podCounts) {
+    this(anyServing, servingNodes, readyNodes, podCounts, List.of());
   }
 
   /** Endpoints with one pod on each node. */

@@ -56,7 +56,8 @@ public record Service(
     boolean prefersSameNode,
     List<IpAddress> externalIps,
     int probePort,
-    boolean clientAffinity) {
+    boolean clientAffinity,
+    Exposure exposure) {
 
   /** The maximum number of a Service's {@code externalIPs} that are announced. */
   public static final int MAX_EXTERNAL_IPS = 16;
@@ -111,7 +112,8 @@ public record Service(
         prefersSameNode,
         externalIps,
         probePort,
-        clientAffinity);
+        clientAffinity,
+        exposure);
   }
 
   /**

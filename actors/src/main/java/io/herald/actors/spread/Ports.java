@@ -33,11 +33,17 @@ public record Ports(List<ServicePort> listed, boolean complete) {
   public static Ports of(List<ServicePort> ports) {
     Ports all =
         new Ports(
-            ports.stream()
-                .filter(port -> port.protocol().equals(TCP) || port.protocol().equals(UDP))
-                .toList(),
-            !ports.contains(ServicePort.UNREAD));
+            ports.stream().filter(Ports::isTcpOrUdp).toList(), !ports.contains(ServicePort.UNREAD));
     return all.listed.size() <= MAX_LISTED ? all : new Ports(all.lowest(), false);
+  }
+
+  public static boolean isTcpOrUdp(ServicePort port) {
+    return port.protocol().equals(TCP) || port.protocol().equals(UDP);
+  }
+
+  /** The IP protocol number of a TCP or UDP port. The image has no /etc/protocols for nft. */
+  public static int protocolNumber(ServicePort port) {
+    return port.protocol().equals(TCP) ? 6 : 17;
   }
 
   private List<ServicePort> lowest() {

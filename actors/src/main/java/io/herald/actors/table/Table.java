@@ -1,6 +1,7 @@
 package io.herald.actors.table;
 
 import io.herald.actors.net.Hashes;
+import io.herald.actors.net.IpAddress;
 import io.herald.actors.plan.PlanVersion;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -28,7 +29,7 @@ public record Table<S, E extends AddressEntry>(S shared, List<E> entries) {
   public List<List<E>> split() {
     List<List<E>> parts =
         IntStream.range(0, PARTS).<List<E>>mapToObj(i -> new ArrayList<>()).toList();
-    entries.forEach(each -> parts.get(Hashes.block(each.address()) & (PARTS - 1)).add(each));
+    entries.forEach(each -> parts.get(partOf(each.address())).add(each));
     return parts;
   }
 
@@ -42,5 +43,10 @@ public record Table<S, E extends AddressEntry>(S shared, List<E> entries) {
     return Optional.of(
         new Table<>(
             head.shared(), parts.stream().flatMap(part -> part.entries().stream()).toList()));
+  }
+
+  /** The number of the part that holds an address. */
+  public static int partOf(IpAddress address) {
+    return Hashes.block(address) & (PARTS - 1);
   }
 }

@@ -33,6 +33,9 @@ public final class Annotations {
   /** Whether connections should be spread over all nodes that can serve them. */
   public static final String SPREAD = "herald.io/spread";
 
+  /** Whether the address should have a MAC address that moves with it. */
+  public static final String VIRTUAL_MAC = "herald.io/virtual-mac";
+
   static final String LOAD_BALANCER_IPS = "loadBalancerIPs";
   static final String ADDRESS_POOL = "address-pool";
   static final String ALLOW_SHARED_IP = "allow-shared-ip";

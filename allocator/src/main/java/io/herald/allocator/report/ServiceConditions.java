@@ -16,11 +16,11 @@ import io.herald.allocator.placement.Unannounced;
 import io.herald.allocator.placement.Unannounced.Cause;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -72,8 +72,8 @@ public final class ServiceConditions {
   /** Services whose address this term wrote before it knew whether it would be announced. */
   private final Set<ServiceKey> incomplete = new HashSet<>();
 
-  /** The {@code Spread} condition of each Service that needs one; empty while unknown. */
-  private Optional<Map<ServiceKey, ServiceCondition>> spread = Optional.empty();
+  /** The data path's conditions of each Service that needs any; empty while unknown. */
+  private Optional<Map<ServiceKey, List<ServiceCondition>>> spread = Optional.empty();
 
   private long nextAdoption;
   private boolean adopting;
@@ -167,8 +167,8 @@ public final class ServiceConditions {
     return due;
   }
 
-  /** Updates the {@code Spread} conditions, and returns whether they have changed. */
-  public boolean spread(Map<ServiceKey, ServiceCondition> next) {
+  /** Updates the data path's conditions, and returns whether they have changed. */
+  public boolean spread(Map<ServiceKey, List<ServiceCondition>> next) {
     boolean changed = !spread.equals(Optional.of(next));
     spread = Optional.of(next);
     return changed;
@@ -176,16 +176,18 @@ public final class ServiceConditions {
 
   private Map<String, ServiceCondition> withSpread(
       Service service, Map<String, ServiceCondition> conditions) {
-    ServiceCondition desired =
+    Collection<ServiceCondition> desired =
         spread.isPresent()
-            ? spread.get().get(service.key())
-            : service.conditions().get(ServiceCondition.SPREAD);
-    if (Objects.equals(desired, conditions.get(ServiceCondition.SPREAD))) {
-      return conditions;
-    }
+            ? spread.get().getOrDefault(service.key(), List.of())
+            : service.conditions().values();
     Map<String, ServiceCondition> all = new HashMap<>(conditions);
-    all.compute(ServiceCondition.SPREAD, (type, shown) -> desired);
-    return all;
+    ServiceCondition.OF_DATA_PATH.forEach(all::remove);
+    for (ServiceCondition each : desired) {
+      if (ServiceCondition.OF_DATA_PATH.contains(each.type())) {
+        all.put(each.type(), each);
+      }
+    }
+    return all.equals(conditions) ? conditions : all;
   }
 
   private static boolean isComplete(Map<String, ServiceCondition> conditions) {

@@ -9,6 +9,7 @@ import io.herald.actors.config.ConfigurationProblem;
 import io.herald.actors.config.PendingConfiguration;
 import io.herald.actors.net.IpAddress;
 import io.herald.actors.snapshot.ClusterSnapshot;
+import io.herald.actors.snapshot.Exposure;
 import io.herald.actors.snapshot.Service;
 import io.herald.actors.snapshot.ServiceKey;
 import io.herald.allocator.ServiceBuilder;
@@ -156,7 +157,8 @@ final class Apiserver {
         service.prefersSameNode(),
         service.externalIps(),
         0,
-        false);
+        false,
+        Exposure.NONE);
   }
 
   /** One pass, and its writes done. Returns how many. */

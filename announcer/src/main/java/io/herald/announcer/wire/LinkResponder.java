@@ -4,6 +4,7 @@ import io.herald.actors.net.Link;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.pcap4j.core.BpfProgram.BpfCompileMode;
 import org.pcap4j.core.NotOpenException;
@@ -56,6 +57,7 @@ final class LinkResponder implements FramePort, AutoCloseable {
   private final LongAdder sendFailures = new LongAdder();
   private final Thread thread;
   private volatile Link link;
+  private volatile UnaryOperator<byte[]> outgoing = UnaryOperator.identity();
   private volatile @Nullable LinkResponder primary;
   private volatile @Nullable CaptureFilter newFilter;
   private volatile boolean closing;
@@ -178,6 +180,11 @@ final class LinkResponder implements FramePort, AutoCloseable {
     return link;
   }
 
+  /** Passes every frame through this function before it is sent. */
+  void translateWith(UnaryOperator<byte[]> translation) {
+    outgoing = translation;
+  }
+
   void update(Link newLink) {
     link = newLink;
   }
@@ -190,7 +197,7 @@ final class LinkResponder implements FramePort, AutoCloseable {
   @Override
   public boolean send(byte[] frame) {
     try {
-      handle.sendPacket(frame);
+      handle.sendPacket(outgoing.apply(frame));
       return true;
     } catch (PcapNativeException | NotOpenException e) {
       sendFailures.increment();

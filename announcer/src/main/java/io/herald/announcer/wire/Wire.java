@@ -5,6 +5,7 @@ import io.herald.actors.net.IpRange;
 import io.herald.actors.net.Link;
 import io.herald.actors.net.MacAddress;
 import io.herald.actors.plan.LinkSelection;
+import io.herald.actors.served.VirtualMacUse;
 import io.herald.announcer.frame.EthernetFrame;
 import io.herald.announcer.hello.TcpProbe;
 import io.herald.announcer.neighbor.NeighborChecks;
@@ -57,6 +58,8 @@ public final class Wire implements AddressWire, AutoCloseable {
   private final Probes probes;
   private final StallGuard guard = new StallGuard(this::silence);
   private final SpeakerMacs speakers = new SpeakerMacs();
+  private final VirtualMacFrames virtualMacs =
+      new VirtualMacFrames(entries, mac -> speakers.contains(mac, System.nanoTime()));
   private final GratuitousSender announcements;
   private final GroupReports reports;
   private final WireThread thread;
@@ -75,6 +78,7 @@ public final class Wire implements AddressWire, AutoCloseable {
   private Set<IpAddress> standInAddresses = Set.of();
 
   private volatile List<Link> links = List.of();
+  private volatile Runnable reclaim = () -> {};
   private volatile boolean closed;
 
   private Wire(WireSettings settings, WireListener listener) {
@@ -125,9 +129,10 @@ public final class Wire implements AddressWire, AutoCloseable {
   }
 
   private BiConsumer<FramePort, byte[]> guarded(Responder responder) {
-    return (port, frame) -> {
+    return (port, captured) -> {
       guard.check(System.nanoTime());
-      if (!synProber.onFrame(port, frame)) {
+      byte[] frame = virtualMacs.incoming(port, captured).orElse(null);
+      if (frame != null && !synProber.onFrame(port, frame)) {
         responder.onFrame(port, frame);
         standIn.onFrame(port, frame);
         Optional.ofNullable(EthernetFrame.decode(frame))
@@ -151,6 +156,26 @@ public final class Wire implements AddressWire, AutoCloseable {
     ports.open().stream()
         .filter(port -> port.name().equals(link))
         .forEach(port -> port.send(frame.apply(port.mac())));
+  }
+
+  /** Changes for which addresses clients are told a virtual MAC address, and announces that. */
+  public void useVirtualMacs(VirtualMacUse use) {
+    virtualMacs.update(use).forEach(this::reannounce);
+  }
+
+  /**
+   * Sets what runs when switches must learn this node's virtual MAC addresses. It must not block.
+   */
+  public void onReclaim(Runnable action) {
+    reclaim = action;
+  }
+
+  /** Returns the interfaces on which an address is announced, unless it is being given up. */
+  public Optional<LinkSelection> announcedOn(IpAddress address) {
+    guard.check(System.nanoTime());
+    return Optional.ofNullable(entries.get(address))
+        .filter(AddressEntry::announces)
+        .map(entry -> entry.announced().links());
   }
 
   /** Checks whether another host answers on any of these paths. */
@@ -264,6 +289,7 @@ public final class Wire implements AddressWire, AutoCloseable {
         () -> {
           AddressEntry entry = entries.get(address);
           if (entry != null) {
+            reclaim(address);
             announcements.restart(entry, ports.open(), System.nanoTime());
           }
         });
@@ -414,6 +440,7 @@ public final class Wire implements AddressWire, AutoCloseable {
 
     @Override
     public void changed(List<Link> now, List<LinkResponder> ready, List<LinkResponder> gone) {
+      ready.forEach(port -> port.translateWith(frame -> virtualMacs.outgoing(port, frame)));
       boolean news = !now.equals(links);
       links = now;
       thread.execute(
@@ -477,7 +504,14 @@ public final class Wire implements AddressWire, AutoCloseable {
         .orElseThrow();
   }
 
+  private void reclaim(IpAddress address) {
+    if (virtualMacs.isWanted(address) && entries.containsKey(address)) {
+      reclaim.run();
+    }
+  }
+
   private void sync(IpAddress address) {
+    reclaim(address);
     announcements.sync(address, entries.get(address), ports.open(), System.nanoTime());
   }
 

@@ -10,6 +10,7 @@ import akka.actor.typed.receptionist.Receptionist;
 import io.herald.actors.nodes.NodeFeed;
 import io.herald.actors.nodes.NodeList;
 import io.herald.actors.nodes.NodeView;
+import io.herald.actors.plan.SpeakerReport;
 import io.herald.actors.protocol.DeadNodeCommand;
 import io.herald.actors.protocol.DeadNodeCommand.Examine;
 import io.herald.actors.protocol.DeadNodeCommand.Examined;
@@ -22,6 +23,7 @@ import io.herald.announcer.liveness.Kubelet;
 import io.herald.announcer.wire.Wire;
 import io.herald.bootstrap.deadnodes.verdict.Facts;
 import io.herald.bootstrap.deadnodes.verdict.ProbeTarget;
+import io.herald.bootstrap.deadnodes.verdict.SharedVerdicts;
 import io.herald.bootstrap.deadnodes.verdict.VerdictAction;
 import io.herald.bootstrap.deadnodes.verdict.VerdictAction.AnnounceReturn;
 import io.herald.bootstrap.deadnodes.verdict.VerdictAction.AskWitnesses;
@@ -46,6 +48,7 @@ import io.herald.bootstrap.state.ClusterState;
 import io.herald.kubernetes.client.KubernetesSettings;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -72,8 +75,8 @@ public final class DeadNodes {
    * The actor's place in its speaker.
    *
    * @param self the name of this speaker's node
-   * @param onCondemned receives {@link Verdicts#condemned} at the start and after each change. It
-   *     must not block
+   * @param onCondemned receives the nodes that any speaker has condemned, at the start and after
+   *     each change. It must not block
    */
   public record Setup(
       String self,
@@ -95,6 +98,8 @@ public final class DeadNodes {
 
   private record RoundDue() implements DeadNodeCommand {}
 
+  private record RepeatDue() implements DeadNodeCommand {}
+
   private record TakeBackDue(String node) implements DeadNodeCommand {}
 
   private final ActorContext<DeadNodeCommand> context;
@@ -107,6 +112,8 @@ public final class DeadNodes {
   private final Optional<PodMarker> marker;
   private final OtherSpeakers otherSpeakers = new OtherSpeakers();
 
+  private final SharedVerdicts shared = new SharedVerdicts();
+  private Set<String> published = Set.of();
   private NodeView view = NodeView.EMPTY;
   private NodeList list = NodeList.NONE;
 
@@ -187,6 +194,8 @@ public final class DeadNodes {
         .onMessage(Examined.class, handler(this::onExamined))
         .onMessage(Withdrawn.class, handler(this::onWithdrawn))
         .onMessage(PodMarker.Completion.class, handler(this::onCompletion))
+        .onMessage(DeadNodeCommand.Condemned.class, handler(this::onCondemned))
+        .onMessage(RepeatDue.class, handler(due -> repeatVerdicts()))
         .onMessage(TakeBackDue.class, handler(this::onTakeBackDue))
         .onMessage(TakeBack.class, handler(marks -> marker.ifPresent(PodMarker::takeBack)))
         .onSignal(PostStop.class, handler(stop -> rounds.close()))
@@ -250,9 +259,44 @@ public final class DeadNodes {
   private void apply(VerdictEvent event) {
     Set<String> before = verdicts.condemned();
     verdicts.handle(event, facts(), System.nanoTime()).forEach(this::perform);
-    Set<String> after = verdicts.condemned();
-    if (!after.equals(before)) {
-      setup.onCondemned().accept(after);
+    if (!verdicts.condemned().equals(before)) {
+      shareVerdicts();
+    }
+    publishCondemned();
+  }
+
+  private void onCondemned(DeadNodeCommand.Condemned message) {
+    shared.record(message.by(), message.nodes(), System.nanoTime());
+    publishCondemned();
+  }
+
+  private void repeatVerdicts() {
+    if (verdicts.condemned().stream().anyMatch(node -> facts().target(node).isPresent())) {
+      shareVerdicts();
+    }
+    publishCondemned();
+  }
+
+  /** Only speakers that skip dead pods know the message. */
+  private void shareVerdicts() {
+    Set<String> hosts =
+        setup.cluster().speakers().values().stream()
+            .filter(SpeakerReport::followsServedAddresses)
+            .filter(report -> !verdicts.isSuspected(report.node()))
+            .map(report -> report.lane().host())
+            .collect(Collectors.toSet());
+    otherSpeakers.tell(hosts, new DeadNodeCommand.Condemned(setup.self(), verdicts.condemned()));
+  }
+
+  private void publishCondemned() {
+    Set<String> all = new HashSet<>(verdicts.condemned());
+    all.addAll(shared.condemned(setup.self(), view, System.nanoTime()));
+    if (!all.equals(published)) {
+      published = Set.copyOf(all);
+      setup.onCondemned().accept(published);
+    }
+    if (!all.isEmpty() && !timers.isTimerActive(new RepeatDue())) {
+      timers.startSingleTimer(new RepeatDue(), SharedVerdicts.REPEAT_INTERVAL);
     }
   }
 

@@ -50,6 +50,7 @@ public final class FileDurableStore extends AbstractActor {
           ReplicatedReports.SPEAKER_PREFIX + WILDCARD,
           TableReplica.ROUTING.prefix() + WILDCARD,
           TableReplica.SPREAD.prefix() + WILDCARD,
+          TableReplica.SERVED.prefix() + WILDCARD,
           MeshSecret.KEY.id());
 
   private static final Logger LOG = LoggerFactory.getLogger(FileDurableStore.class);

@@ -27,6 +27,7 @@ import io.herald.bootstrap.metrics.WithdrawnPods;
 import io.herald.bootstrap.metrics.WithdrawnText;
 import io.herald.bootstrap.settings.Settings;
 import io.herald.datapath.Shares;
+import io.herald.datapath.served.ServedRules;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
@@ -155,6 +156,28 @@ public final class StateSections {
             object(
                 field("problem", problem.get()),
                 field("addresses", array(shares.get(), StateSections::share))));
+  }
+
+  /** Registers {@code rules}: the skipped pods, ping, and the rules that cannot be loaded. */
+  public static void registerRules(StateRegistry state, Supplier<ServedRules.Status> status) {
+    state.section("rules", () -> rules(status.get()));
+  }
+
+  private static JsonElement rules(ServedRules.Status status) {
+    return object(
+        field("pinged", status.pinged()),
+        field(
+            "skipped",
+            array(
+                status.skippedPods().entrySet(),
+                each ->
+                    object(
+                        field("address", each.getKey()), field("pods", each.getValue().size())))),
+        field(
+            "failures",
+            array(
+                status.problems().entrySet(),
+                each -> object(field("purpose", each.getKey()), field("error", each.getValue())))));
   }
 
   private static JsonElement share(Shares.Share share) {

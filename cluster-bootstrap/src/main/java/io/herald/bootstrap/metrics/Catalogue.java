@@ -119,6 +119,14 @@ public final class Catalogue {
       SPREAD.counter("herald_spread_bytes_total", "Bytes in those packets", "ip");
   public static final Metric SPREAD_PROBLEM =
       SPREAD.gauge("herald_spread_problem", "1 while this node cannot load the nftables rules");
+  public static final Metric SKIPPED_PODS =
+      SPREAD.gauge("herald_skipped_pods", "Pods on dead nodes to which this node sends no clients");
+  public static final Metric VIRTUAL_MACS =
+      SPREAD.gauge(
+          "herald_virtual_mac_addresses",
+          "Addresses that this node announces with a virtual MAC address");
+  public static final Metric PING_ADDRESSES =
+      SPREAD.gauge("herald_ping_addresses", "Addresses for which this node would answer ping");
 
   private static final Group ALLOCATOR = group("Allocator", ONE_NODE);
 

@@ -1,7 +1,9 @@
 package io.herald.bootstrap.metrics;
 
 import io.herald.datapath.Shares.Share;
+import io.herald.datapath.served.ServedRules;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Supplier;
 
 /** Metrics for this node's share of spread addresses, if spreading is enabled. */
@@ -19,5 +21,14 @@ public final class SpreadMetrics {
     registrar.perItem(
         Catalogue.SPREAD_BYTES, shares, share -> (double) share.traffic().bytes(), Share::address);
     registrar.value(Catalogue.SPREAD_PROBLEM, () -> problem.get().isEmpty() ? 0 : 1);
+  }
+
+  /** Registers the metrics of the rules for all announced addresses. */
+  public static void register(Registrar registrar, Supplier<ServedRules.Status> status) {
+    registrar.value(
+        Catalogue.SKIPPED_PODS,
+        () -> status.get().skippedPods().values().stream().flatMap(Set::stream).distinct().count());
+    registrar.value(Catalogue.VIRTUAL_MACS, () -> status.get().virtualMacs().inUse().size());
+    registrar.value(Catalogue.PING_ADDRESSES, () -> status.get().pinged());
   }
 }

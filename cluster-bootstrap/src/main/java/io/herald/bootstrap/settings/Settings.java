@@ -113,8 +113,9 @@ public record Settings(
   /** The node's BGP router; {@code frrSockets} is empty if there is none. */
   public record Bgp(String frrSockets, boolean exclusive) {}
 
-  /** Whether this node takes part in spreading addresses, and of which pools. */
-  public record Spread(boolean enabled, List<String> pools) {}
+  /** Whether this node loads nftables rules, and for what. */
+  public record Spread(
+      boolean enabled, List<String> pools, boolean skipDeadPods, boolean answerPing) {}
 
   /** The Lease that fences allocation. */
   public record Allocator(
@@ -152,7 +153,10 @@ public record Settings(
             announcing(herald.child("announcing")),
             new Bgp(herald.child("bgp").text("frr-sockets"), herald.child("bgp").flag("exclusive")),
             new Spread(
-                herald.child("spread").flag("enabled"), herald.child("spread").texts("pools")),
+                herald.child("spread").flag("enabled"),
+                herald.child("spread").texts("pools"),
+                herald.child("spread").flag("skip-dead-pods"),
+                herald.child("spread").flag("answer-ping")),
             allocator(herald.child("allocator")),
             new Log(
                 herald.child("log").choice("level", List.of(LogLevel.values()), LogLevel::label)),

@@ -16,6 +16,7 @@ import io.herald.actors.config.ConfigurationProblem;
 import io.herald.actors.config.PendingConfiguration;
 import io.herald.actors.meta.ObjectRef;
 import io.herald.actors.snapshot.ClusterSnapshot;
+import io.herald.actors.snapshot.Exposure;
 import io.herald.actors.snapshot.IpFamilyPolicy;
 import io.herald.actors.snapshot.Service;
 import io.herald.actors.snapshot.ServiceKey;
@@ -168,7 +169,8 @@ class ApiTrafficTest {
             false,
             List.of(),
             0,
-            false);
+            false,
+            Exposure.NONE);
     return new StatusUpdate(service, List.of(), Optional.empty());
   }
 

@@ -13,6 +13,7 @@ import io.herald.actors.plan.Plan;
 import io.herald.actors.plan.SpeakerReport;
 import io.herald.actors.snapshot.ClusterSnapshot;
 import io.herald.actors.snapshot.Endpoints;
+import io.herald.actors.snapshot.Exposure;
 import io.herald.actors.snapshot.IpFamilyPolicy;
 import io.herald.actors.snapshot.Node;
 import io.herald.actors.snapshot.Service;
@@ -113,6 +114,7 @@ final class Services {
         false,
         List.of(),
         0,
-        false);
+        false,
+        Exposure.NONE);
   }
 }

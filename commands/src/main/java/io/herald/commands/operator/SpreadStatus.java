@@ -64,7 +64,7 @@ public final class SpreadStatus {
 
   /** Reports nodes that cannot spread, and Services that are not spread, grouped by cause. */
   public static List<Finding> findings(List<Tree> services, Speakers speakers) {
-    List<Finding> findings = new ArrayList<>();
+    List<Finding> findings = new ArrayList<>(RulesStatus.findings(services, speakers));
     for (SpeakerView view : speakers.answering()) {
       String problem = view.state().at("spread").text("problem");
       if (!problem.isEmpty()) {

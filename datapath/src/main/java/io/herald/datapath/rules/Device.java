@@ -25,8 +25,7 @@ public record Device(String name, int index, MacAddress mac, Map<String, Integer
    * translates a packet before the bridge's own hook sees it, so the ports are hooked instead.
    */
   String chains(String table, int priority, String rules) {
-    Map<String, Integer> hooked = isBridge() ? bridgePorts : Map.of(name, index);
-    return hooked.entrySet().stream()
+    return receivers().entrySet().stream()
         .map(
             port ->
                 Template.chain(
@@ -34,6 +33,11 @@ public record Device(String name, int index, MacAddress mac, Map<String, Integer
                     "ingress device \"%s\" priority %d".formatted(port.getKey(), priority),
                     rules))
         .collect(Collectors.joining());
+  }
+
+  /** The index of each interface that receives this one's frames from the network, by name. */
+  public Map<String, Integer> receivers() {
+    return isBridge() ? bridgePorts : Map.of(name, index);
   }
 
   boolean canBeNamed() {

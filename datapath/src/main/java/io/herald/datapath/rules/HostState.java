@@ -21,7 +21,7 @@ public record HostState(
   public static final HostState PLAIN = new HostState(true, Map.of(), Set.of());
 
   /** Those of the node's interfaces that can have rules, by name. */
-  Map<String, Device> devices(List<Link> links) {
+  public Map<String, Device> devices(List<Link> links) {
     return links.stream()
         .map(
             link ->

@@ -230,8 +230,8 @@ public final class Ruleset {
     }
     ingress.accept("served", key);
     for (ServicePort port : entry.ports().listed()) {
-      // The image has no /etc/protocols in which nft could look up a name.
-      String protocol = key + " . " + (port.protocol().equals(Ports.TCP) ? 6 : 17);
+
+      String protocol = key + " . " + Ports.protocolNumber(port);
       ingress.accept("protocols", protocol);
       ingress.accept("ports", protocol + " . " + port.port());
     }

@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Expands the variables in nftables scripts, so that one text serves both IP families. */
 final class Template {
@@ -78,5 +79,21 @@ final class Template {
   /** The same for a base chain. */
   static String chain(String name, String hook, String rules) {
     return "add chain %s { type filter hook %s; }\n".formatted(name, hook) + chain(name, rules);
+  }
+
+  /** A script that adds elements to a set. It is empty if there are none. */
+  static String elements(String set, Stream<?> elements) {
+    String list = elements.map(Object::toString).distinct().collect(Collectors.joining(", "));
+    return list.isEmpty() ? "" : "add element " + set + " { " + list + " }\n";
+  }
+
+  /** Joins the parts of a concatenated key. */
+  static String key(Object... parts) {
+    return Stream.of(parts).map(Object::toString).collect(Collectors.joining(" . "));
+  }
+
+  /** A script that creates a base chain for address translation. */
+  static String natChain(String name, String hook, String rules) {
+    return "add chain %s { type nat hook %s; }\n".formatted(name, hook) + chain(name, rules);
   }
 }

@@ -1,5 +1,6 @@
 package io.herald.kubernetes.watch;
 
+import io.herald.actors.net.Hashes;
 import io.herald.actors.snapshot.Endpoints;
 import io.herald.actors.snapshot.ServiceKey;
 import java.util.Collection;
@@ -25,9 +26,9 @@ final class EndpointsIndex {
 
   void onNode(String name, boolean present) {
     if (present) {
-      nodes.put(NodeNames.hash(name), name);
+      nodes.put(Hashes.name(name), name);
     } else {
-      nodes.remove(NodeNames.hash(name));
+      nodes.remove(Hashes.name(name));
     }
     nodesChanged = true;
   }
@@ -89,6 +90,11 @@ final class EndpointsIndex {
       part.notServing().resolve(nodes).forEach(node -> counts.putIfAbsent(node, 0));
     }
     counts.entrySet().removeIf(count -> count.getValue() <= 1 && serving.contains(count.getKey()));
-    return new Endpoints(anyServing, serving, ready, counts);
+    return new Endpoints(
+        anyServing,
+        serving,
+        ready,
+        counts,
+        parts.stream().flatMap(part -> part.readyPods().stream()).toList());
   }
 }

@@ -1,5 +1,6 @@
 package io.herald.kubernetes.watch;
 
+import io.herald.actors.net.Hashes;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -20,16 +21,7 @@ final class NodeNames {
   }
 
   static NodeNames of(Stream<String> names) {
-    return new NodeNames(names.mapToLong(NodeNames::hash).sorted().toArray());
-  }
-
-  /** Returns the FNV-1a hash. With 64 bits, collisions within a cluster are negligible. */
-  static long hash(String name) {
-    long hash = 0xcbf29ce484222325L;
-    for (int i = 0; i < name.length(); i++) {
-      hash = (hash ^ name.charAt(i)) * 0x100000001b3L;
-    }
-    return hash;
+    return new NodeNames(names.mapToLong(Hashes::name).sorted().toArray());
   }
 
   /** Returns whether no endpoint has a node name. */

@@ -3,14 +3,18 @@ package io.herald.kubernetes.watch;
 import com.google.gson.JsonObject;
 import io.herald.actors.json.Json;
 import io.herald.actors.meta.ObjectRef;
+import io.herald.actors.net.Hashes;
 import io.herald.actors.net.IpAddress;
+import io.herald.actors.snapshot.Exposure;
 import io.herald.actors.snapshot.Labels;
 import io.herald.actors.snapshot.Node;
+import io.herald.actors.snapshot.ReadyPods;
 import io.herald.actors.snapshot.ServiceKey;
 import io.herald.kubernetes.client.Selection;
 import io.herald.kubernetes.configuration.ConfigMapSource;
 import io.herald.kubernetes.configuration.ResourceKind;
 import io.herald.kubernetes.configuration.ResourceSource;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -45,6 +49,10 @@ public final class ObjectReader {
   static final Selection SLICE =
       Selection.of(
           "metadata labels " + SERVICE_NAME,
+          "ports name",
+          "ports port",
+          "endpoints addresses",
+          "endpoints hints",
           "endpoints nodeName",
           "endpoints conditions ready",
           "endpoints conditions serving",
@@ -143,7 +151,31 @@ public final class ObjectReader {
         !serving.isEmpty(),
         nodes(serving.stream()),
         nodes(serving.stream().filter(ObjectReader::isReady)),
-        nodes(Json.objects(object, "endpoints").stream().filter(endpoint -> !serves(endpoint))));
+        nodes(Json.objects(object, "endpoints").stream().filter(endpoint -> !serves(endpoint))),
+        readyPods(object, serving.stream().filter(ObjectReader::isReady).toList()));
+  }
+
+  /** kube-proxy uses only the first address of an endpoint. */
+  private static Optional<ReadyPods> readyPods(JsonObject slice, List<JsonObject> ready) {
+    List<ReadyPods.Pod> pods = new ArrayList<>();
+    for (JsonObject endpoint : ready) {
+      long node = Hashes.name(Json.text(endpoint, "nodeName"));
+      Json.texts(endpoint, "addresses").stream()
+          .findFirst()
+          .flatMap(IpAddress::tryParse)
+          .ifPresent(address -> pods.add(new ReadyPods.Pod(address, node)));
+    }
+    Map<Long, Integer> ports = new HashMap<>();
+    Json.objects(slice, "ports").stream()
+        .limit(Exposure.MAX_PORTS)
+        .forEach(
+            port -> ports.put(Hashes.name(Json.text(port, "name")), Json.number(port, "port")));
+    ports.values().removeIf(port -> port < 1 || port > 0xffff);
+    boolean oneFamily = pods.stream().map(pod -> pod.address().family()).distinct().count() == 1;
+    return oneFamily && !ports.isEmpty()
+        ? Optional.of(
+            new ReadyPods(pods, ports, ready.stream().anyMatch(endpoint -> endpoint.has("hints"))))
+        : Optional.empty();
   }
 
   private static NodeNames nodes(Stream<JsonObject> endpoints) {

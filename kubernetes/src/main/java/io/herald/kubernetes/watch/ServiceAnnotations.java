@@ -20,7 +20,11 @@ public final class ServiceAnnotations {
   public static final List<String> ALL =
       Stream.concat(
               Stream.of(
-                  "herald.io/preferred-node", "herald.io/addresses", SPREAD, ANNOUNCE_FOREIGN),
+                  "herald.io/preferred-node",
+                  "herald.io/addresses",
+                  SPREAD,
+                  "herald.io/virtual-mac",
+                  ANNOUNCE_FOREIGN),
               Stream.of("address-pool", "loadBalancerIPs", ALLOW_SHARED_IP, ALLOCATED_FROM)
                   .flatMap(name -> Stream.of("metallb.io/" + name, "metallb.universe.tf/" + name)))
           .toList();

@@ -9,8 +9,11 @@ import static io.herald.kubernetes.watch.ServiceAnnotations.ANNOUNCE_FOREIGN;
 
 import com.google.gson.JsonObject;
 import io.herald.actors.json.Json;
+import io.herald.actors.net.Cidr;
+import io.herald.actors.net.Hashes;
 import io.herald.actors.net.IpAddress;
 import io.herald.actors.net.IpFamily;
+import io.herald.actors.snapshot.Exposure;
 import io.herald.actors.snapshot.IpFamilyPolicy;
 import io.herald.actors.snapshot.Labels;
 import io.herald.actors.snapshot.Service;
@@ -60,6 +63,7 @@ final class ServiceReader {
               "spec clusterIP",
               "spec clusterIPs",
               "spec externalIPs",
+              "spec ports name",
               "spec ports port",
               "spec ports protocol",
               "spec selector",
@@ -113,14 +117,43 @@ final class ServiceReader {
         relevant && "PreferSameNode".equals(Json.text(spec, "trafficDistribution")),
         announcesForeign ? externalIps(spec) : List.of(),
         relevant || key.equals(ServiceKey.API_SERVER) ? probePort(metadata, spec) : 0,
-        hasAffinity(spec));
+        hasAffinity(spec),
+        loadBalancer ? exposure(metadata, spec) : Exposure.NONE);
+  }
+
+  private static Exposure exposure(JsonObject metadata, JsonObject spec) {
+    List<JsonObject> named = Json.objects(spec, "ports");
+    List<ServicePort> numbers = ports(spec);
+    Map<Long, ServicePort> ports = new HashMap<>();
+    for (int i = 0; i < Math.min(numbers.size(), Exposure.MAX_PORTS); i++) {
+      ports.put(Hashes.name(Json.text(named.get(i), "name")), numbers.get(i));
+    }
+    List<String> ranges = sourceRanges(metadata, spec);
+    return new Exposure(
+        ports,
+        !ranges.isEmpty(),
+        ranges.stream().limit(Exposure.MAX_RANGES).flatMap(ServiceReader::network).toList());
+  }
+
+  private static List<String> sourceRanges(JsonObject metadata, JsonObject spec) {
+    List<String> field = Json.texts(spec, "loadBalancerSourceRanges");
+    String annotation = Json.text(Json.child(metadata, "annotations"), SOURCE_RANGES);
+    return field.isEmpty() && !annotation.isBlank() ? List.of(annotation.split(",", -1)) : field;
+  }
+
+  /** A range that cannot be read admits nobody. */
+  private static Stream<Cidr> network(String range) {
+    try {
+      Cidr cidr = Cidr.parse(range.strip());
+      return Stream.of(new Cidr(cidr.network(), cidr.prefixLength()));
+    } catch (IllegalArgumentException e) {
+      return Stream.empty();
+    }
   }
 
   /** Source ranges may drop probes, and session affinity would pin them to one pod. */
   private static int probePort(JsonObject metadata, JsonObject spec) {
-    if (!Json.texts(spec, "loadBalancerSourceRanges").isEmpty()
-        || !Json.text(Json.child(metadata, "annotations"), SOURCE_RANGES).isBlank()
-        || hasAffinity(spec)) {
+    if (!sourceRanges(metadata, spec).isEmpty() || hasAffinity(spec)) {
       return 0;
     }
     return ports(spec).stream()

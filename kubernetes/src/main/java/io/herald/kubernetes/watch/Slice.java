@@ -1,5 +1,6 @@
 package io.herald.kubernetes.watch;
 
+import io.herald.actors.snapshot.ReadyPods;
 import io.herald.actors.snapshot.ServiceKey;
 import java.util.Optional;
 
@@ -15,7 +16,8 @@ record Slice(
     boolean anyServing,
     NodeNames serving,
     NodeNames ready,
-    NodeNames notServing) {
+    NodeNames notServing,
+    Optional<ReadyPods> readyPods) {
 
   /** Shares equal values to save memory, because there are thousands of slices. */
   Slice {

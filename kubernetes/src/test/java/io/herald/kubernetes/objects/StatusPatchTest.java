@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.gson.JsonParser;
 import io.herald.actors.api.StatusUpdate;
 import io.herald.actors.net.IpAddress;
+import io.herald.actors.snapshot.Exposure;
 import io.herald.actors.snapshot.IpFamilyPolicy;
 import io.herald.actors.snapshot.Service;
 import io.herald.actors.snapshot.ServiceCondition;
@@ -47,7 +48,8 @@ class StatusPatchTest {
         false,
         List.of(),
         0,
-        false);
+        false,
+        Exposure.NONE);
   }
 
   private static StatusUpdate update(
@@ -149,7 +151,8 @@ class StatusPatchTest {
         false,
         List.of(),
         0,
-        false);
+        false,
+        Exposure.NONE);
   }
 
   @Test

@@ -7,6 +7,7 @@ import com.google.gson.JsonObject;
 import io.herald.actors.api.StatusResult;
 import io.herald.actors.api.StatusUpdate;
 import io.herald.actors.net.IpAddress;
+import io.herald.actors.snapshot.Exposure;
 import io.herald.actors.snapshot.Service;
 import io.herald.actors.snapshot.ServiceKey;
 import io.herald.kubernetes.FakeApiServer;
@@ -237,7 +238,8 @@ class StatusWriterTest {
             false,
             List.of(),
             0,
-            false);
+            false,
+            Exposure.NONE);
     return new StatusUpdate(service, List.of(IpAddress.parse("10.0.0.1")), Optional.of("p"));
   }
 

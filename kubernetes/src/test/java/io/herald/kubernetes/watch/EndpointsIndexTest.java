@@ -29,7 +29,12 @@ class EndpointsIndexTest {
   private static Slice slice(ServiceKey service, String... nodes) {
     NodeNames names = NodeNames.of(Stream.of(nodes));
     return new Slice(
-        Optional.of(service), nodes.length > 0, names, names, NodeNames.of(Stream.of()));
+        Optional.of(service),
+        nodes.length > 0,
+        names,
+        names,
+        NodeNames.of(Stream.of()),
+        Optional.empty());
   }
 
   @Test
@@ -45,7 +50,13 @@ class EndpointsIndexTest {
     index.onChange(
         ONE,
         null,
-        new Slice(Optional.of(WEB), true, twice, twice, NodeNames.of(Stream.of("a", "b"))));
+        new Slice(
+            Optional.of(WEB),
+            true,
+            twice,
+            twice,
+            NodeNames.of(Stream.of("a", "b")),
+            Optional.empty()));
     index.onChange(TWO, null, slice(WEB, "a"));
 
     Endpoints endpoints = index.view().get(WEB);
@@ -62,7 +73,8 @@ class EndpointsIndexTest {
             true,
             NodeNames.of(nodes.stream()),
             NodeNames.of(Stream.of()),
-            NodeNames.of(Stream.of()));
+            NodeNames.of(Stream.of()),
+            Optional.empty());
     index.onChange(ONE, null, terminating);
     index.onChange(TWO, null, slice(WEB, "a"));
     assertThat(index.view().get(WEB))
@@ -105,7 +117,7 @@ class EndpointsIndexTest {
 
   private static Slice withoutNode(boolean serving) {
     NodeNames none = NodeNames.of(Stream.of());
-    return new Slice(Optional.of(WEB), serving, none, none, none);
+    return new Slice(Optional.of(WEB), serving, none, none, none, Optional.empty());
   }
 
   /** So it is with Cilium's gateways, and with most slices that are made by hand. */

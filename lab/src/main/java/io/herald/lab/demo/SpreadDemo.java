@@ -4,11 +4,15 @@ import io.herald.lab.Expectations;
 import io.herald.lab.Lab;
 import io.herald.lab.LabOptions;
 import io.herald.lab.network.LabException;
+import io.herald.lab.network.Sleep;
 import io.herald.lab.node.Node;
 import io.herald.lab.probe.HeldConnections;
+import io.herald.lab.probe.ProbeResult;
+import io.herald.lab.probe.ProbeSpec;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -25,7 +29,8 @@ final class SpreadDemo {
   private static final String SAMPLES = "manifests/samples/";
   private static final Duration TIMEOUT = Duration.ofSeconds(90);
   private static final Pattern SHARE =
-      Pattern.compile("(?m)^herald_spread_(share_ratio|packets_total)\\{.*} (\\S+)$");
+      Pattern.compile(
+          "(?m)^herald_(?:spread_)?(share_ratio|packets_total|skipped_pods)(?:\\{.*})? (\\S+)$");
   private static final int PORT = 8080;
 
   private final Lab lab;
@@ -77,6 +82,46 @@ final class SpreadDemo {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
+    failOverWithoutApiServer(address);
+  }
+
+  private void failOverWithoutApiServer(String address) {
+    narrator.step(
+        "With policy Cluster, every node uses all pods. The API server stops, and a node loses power");
+    narrator.kubectl(
+        lab,
+        "patch",
+        "svc",
+        "nginx",
+        "--type=merge",
+        "-p",
+        "{\"spec\":{\"externalTrafficPolicy\":\"Cluster\"}}");
+    expect.awaitStandbys(List.of(address));
+    requestFor(address, Duration.ofSeconds(3));
+    Node dead = lab.awaitAnnouncer(address, TIMEOUT);
+    lab.controlPlane().stop();
+    long fault = lab.powerOff(dead);
+    for (Node node : lab.nodes().stream().filter(each -> each != dead).toList()) {
+      Lab.poll(
+          "a skipped pod on " + node,
+          TIMEOUT,
+          () -> Optional.of(metric(node, "skipped_pods")).filter(pods -> pods > 0));
+    }
+    lab.awaitAnnouncer(address, TIMEOUT);
+    narrator.say(
+        "After %.1f s, the other nodes skip the pod on %s, although kube-proxy still lists it.",
+        (System.nanoTime() - fault) / 1e9, dead);
+    var seen = requestFor(address, Duration.ofSeconds(3));
+    narrator.say("Requests that failed since then: %d of %d.", seen.lost(), seen.sent());
+    if (seen.lost() > 0) {
+      throw new LabException("requests failed after the failover");
+    }
+  }
+
+  private ProbeResult requestFor(String address, Duration length) {
+    var probe = lab.client().start(ProbeSpec.tcp(address, PORT).every(20).timeout(3000));
+    Sleep.during(length);
+    return probe.stop();
   }
 
   private void showShares(String address) {

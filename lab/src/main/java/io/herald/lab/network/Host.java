@@ -238,4 +238,9 @@ public final class Host {
     // Interface names end at 15 characters.
     return name;
   }
+
+  /** Whether the switch sends frames for a MAC address to this host. */
+  public boolean isBehindItsPort(String mac) {
+    return lan.namespace().run("bridge", "fdb", "show", "brport", name()).output().contains(mac);
+  }
 }

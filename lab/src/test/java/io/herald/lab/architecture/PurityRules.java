@@ -35,6 +35,7 @@ final class PurityRules {
     "io.herald.actors.snapshot..",
     "io.herald.allocator.allocation..",
     "io.herald.allocator.placement..",
+    "io.herald.allocator.served..",
     "io.herald.allocator.spread..",
     "io.herald.announcer.forwarding..",
     "io.herald.announcer.frame..",

@@ -12,6 +12,8 @@ import java.net.DatagramSocket;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
@@ -43,9 +45,7 @@ final class RoutedClients {
           Set<String> servers = new TreeSet<>();
           try {
             for (int i = 1; i <= COUNT; i++) {
-              var source =
-                  new InetSocketAddress(
-                      (Addresses.isIpv6(address) ? "fd00:77::" : "10.77.0.") + i, 0);
+              var source = source(address, i);
               Matcher pod =
                   POD.matcher(
                       protocol == Protocol.TCP ? get(source, address) : query(source, address));
@@ -68,14 +68,53 @@ final class RoutedClients {
     }
   }
 
-  private static String query(InetSocketAddress source, String address) throws IOException {
-    try (DatagramSocket socket = new DatagramSocket(source)) {
-      socket.setSoTimeout(TIMEOUT_MILLIS);
-      socket.send(
-          new DatagramPacket(new byte[1], 1, new InetSocketAddress(address, Workload.UDP_PORT)));
-      DatagramPacket reply = new DatagramPacket(new byte[100], 100);
-      socket.receive(reply);
-      return new String(reply.getData(), 0, reply.getLength(), StandardCharsets.US_ASCII);
+  /** Opens UDP flows that keep their source ports, from a few clients. */
+  List<DatagramSocket> flows(String address) {
+    return client.call(
+        () -> {
+          List<DatagramSocket> flows = new ArrayList<>();
+          for (int i = 0; i < COUNT; i++) {
+            flows.add(flow(source(address, 1 + i % 2), address));
+          }
+          return flows;
+        });
+  }
+
+  /** The nodes whose pods answer on these flows, and the first error. */
+  static Set<String> servers(List<DatagramSocket> flows) {
+    Set<String> servers = new TreeSet<>();
+    try {
+      for (DatagramSocket flow : flows) {
+        POD.matcher(query(flow)).results().forEach(pod -> servers.add(pod.group(1)));
+      }
+    } catch (IOException e) {
+      servers.add(e.toString());
     }
+    return servers;
+  }
+
+  private static InetSocketAddress source(String address, int number) {
+    return new InetSocketAddress(
+        (Addresses.isIpv6(address) ? "fd00:77::" : "10.77.0.") + number, 0);
+  }
+
+  private static DatagramSocket flow(InetSocketAddress source, String address) throws IOException {
+    DatagramSocket socket = new DatagramSocket(source);
+    socket.setSoTimeout(TIMEOUT_MILLIS);
+    socket.connect(new InetSocketAddress(address, Workload.UDP_PORT));
+    return socket;
+  }
+
+  private static String query(InetSocketAddress source, String address) throws IOException {
+    try (DatagramSocket socket = flow(source, address)) {
+      return query(socket);
+    }
+  }
+
+  private static String query(DatagramSocket socket) throws IOException {
+    socket.send(new DatagramPacket(new byte[1], 1));
+    DatagramPacket reply = new DatagramPacket(new byte[100], 100);
+    socket.receive(reply);
+    return new String(reply.getData(), 0, reply.getLength(), StandardCharsets.US_ASCII);
   }
 }

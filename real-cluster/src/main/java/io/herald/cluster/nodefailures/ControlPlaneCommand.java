@@ -2,6 +2,7 @@ package io.herald.cluster.nodefailures;
 
 import io.herald.cluster.ClusterOptions;
 import io.herald.cluster.ControlPlane;
+import io.herald.cluster.ProxyMode;
 import io.herald.cluster.RealCluster;
 import io.herald.lab.Checkout;
 import io.herald.lab.ClusterApi;
@@ -59,6 +60,20 @@ public final class ControlPlaneCommand implements Callable<Integer> {
       description = "Herald's image archive (default: the one that bin/image makes)")
   private Path image = Checkout.file("cluster-bootstrap/target/herald-image.tar");
 
+  @Option(
+      names = "--skip-dead-pods",
+      split = ",",
+      paramLabel = "LAYOUT",
+      description =
+          "instead, install with NET_ADMIN and power off the leading control plane node, in some of ${COMPLETION-CANDIDATES}")
+  private List<DeadPodsCase.Layout> layouts = List.of();
+
+  @Option(
+      names = "--proxy-mode",
+      paramLabel = "MODE",
+      description = "kube-proxy's mode (default: ${DEFAULT-VALUE})")
+  private ProxyMode mode = ProxyMode.iptables;
+
   private final Machine machine = Machine.now();
 
   /** Each failure, with the leaders that died with the node. */
@@ -77,7 +92,16 @@ public final class ControlPlaneCommand implements Callable<Integer> {
     if (!Files.isRegularFile(image)) {
       throw new LabException("--image: there is no file " + image);
     }
-    var options = ClusterOptions.usual().withImages(List.of(image)).withControlPlaneOnNodes();
+    if (!layouts.isEmpty()) {
+      var rows = new ArrayList<DeadPodsCase.Result>();
+      for (var layout : layouts) {
+        rows.addAll(DeadPodsCase.run(layout, mode, image));
+      }
+      System.out.println(
+          Report.of(NAME + "-" + mode, machine, DeadPodsCase.page(rows), rows).write());
+      return 0;
+    }
+    var options = new ClusterOptions(3, mode, List.of(image), "").withControlPlaneOnNodes();
     var pods = new PodWatch();
     try (var cluster = RealCluster.start(options);
         var api = ClusterApi.open(Optional.of(cluster.controlPlane().kubeconfig()));
@@ -113,7 +137,7 @@ public final class ControlPlaneCommand implements Callable<Integer> {
     write();
   }
 
-  private static List<String> leadersOn(ClusterApi api, Node node) {
+  static List<String> leadersOn(ClusterApi api, Node node) {
     var leaders = new ArrayList<String>();
     if (ControlPlane.leadsEtcd(node.host())) {
       leaders.add("etcd");

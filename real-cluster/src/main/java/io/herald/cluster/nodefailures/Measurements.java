@@ -191,7 +191,7 @@ record Measurements(RealCluster cluster, WebServices services, PodWatch pods) {
         .orElseThrow(() -> new LabException("a speaker ended while it was at rest"));
   }
 
-  private static void sleep(Duration length) {
+  static void sleep(Duration length) {
     long end = System.nanoTime() + length.toNanos();
     // parkNanos may return early.
     while (end - System.nanoTime() > 0 && !Thread.currentThread().isInterrupted()) {

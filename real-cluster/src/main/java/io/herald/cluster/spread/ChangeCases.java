@@ -86,9 +86,9 @@ record ChangeCases(Workload workload, Results results, Node announcer, Node othe
         "the address moves", Target.ON_LAN, () -> workload.announceFrom(other, Target.ON_LAN));
   }
 
-  void rollOutSpeakers() {
+  void rollOutSpeakers(String what) {
     countBroken(
-        "the speakers are rolled out",
+        what,
         Target.ON_LAN,
         () -> {
           workload.kubectl("-n herald-system rollout restart daemonset/speaker");
@@ -221,16 +221,20 @@ record ChangeCases(Workload workload, Results results, Node announcer, Node othe
 
   /** Powers a node off, and measures how long new connections fail. */
   void timeOutage(String what, Node node) {
+    timeOutage(what, node, "at most 1");
+  }
+
+  void timeOutage(String what, Node node, String goal) {
     try (var requests = new NewConnections(workload.cluster())) {
       Threads.sleep(Duration.ofSeconds(1));
       long fault = node.powerOff();
       Threads.sleep(OUTAGE_WATCH);
       var seen = requests.stop();
 
-      // With policy Cluster, kube-proxy sends to the dead node's pods until its next sync.
+      // With policy Cluster, the dead node's pods get connections until the speakers have voted.
       results.addWithLocalGoal(
           what + ": new connections fail for, s",
-          "at most 1",
+          goal,
           target -> NewConnections.outage(seen.get(target), fault));
     }
   }

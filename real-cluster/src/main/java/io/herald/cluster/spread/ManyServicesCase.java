@@ -54,7 +54,32 @@ record ManyServicesCase(Workload workload, PacketCost cost, ChangeCases changes,
                     few.get(target),
                     many.get(target))
                 : Value.NOT_APPLICABLE);
+    compareServedRules(what);
     changes.timeOutage("another node powers off, " + what, changes.other());
+  }
+
+  /** The rules for dead pods exist only during a failure. */
+  private void compareServedRules(String what) {
+    var node = changes.announcer().namespace();
+    node.run(
+            "nft",
+            "add table netdev herald-mac { flags dormant; }; add table inet herald-ping { flags dormant; }")
+        .orThrow("nft");
+    var without = cost.measure();
+    node.run("nft", "add table inet herald-ping").orThrow("nft");
+    FixedNeighborCase.useVirtualMacs(workload, true);
+    var with = cost.measure();
+    results.add(
+        "CPU per packet without and with ping and virtual MACs, " + what + ", ns",
+        "at most 10% more",
+        target ->
+            with.containsKey(target)
+                ? Value.of(
+                    with.get(target) <= 1.1 * without.get(target),
+                    "%.0f, %.0f",
+                    without.get(target),
+                    with.get(target))
+                : Value.NOT_APPLICABLE);
   }
 
   private static String address(int number) {

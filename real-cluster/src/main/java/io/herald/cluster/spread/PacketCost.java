@@ -97,12 +97,13 @@ record PacketCost(Workload workload, FarClients far, Node announcer) {
   }
 
   private static void drop(Namespace namespace, String device, int port) {
+    // Empty datagrams are the speakers' path probes.
     var rules =
         """
         table netdev %s {
           chain ingress {
             type filter hook ingress device "%s" priority -500
-            udp dport %d counter drop
+            udp dport %d udp length > 8 counter drop
           }
         }
         """

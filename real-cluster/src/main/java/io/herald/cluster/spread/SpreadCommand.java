@@ -53,6 +53,7 @@ public final class SpreadCommand implements Callable<Integer> {
     FLUSH,
     POWER_ANNOUNCER,
     POWER_OTHER,
+    FIXED_NEIGHBOR,
     MANY;
 
     @Override
@@ -151,12 +152,13 @@ public final class SpreadCommand implements Callable<Integer> {
       case SCALE -> changes.scale();
       case UPDATE -> changes.updateApplication();
       case BGP -> new BgpCase(workload, changes).run();
-      case ROLLOUT -> changes.rollOutSpeakers();
+      case ROLLOUT -> changes.rollOutSpeakers("the speakers are rolled out");
       case KILL -> changes.killSpeakers();
       case FLUSH -> changes.flush();
       case POWER_ANNOUNCER ->
           changes.powerOff("the announcing node powers off", changes.announcer());
       case POWER_OTHER -> changes.powerOff("another node powers off", changes.other());
+      case FIXED_NEIGHBOR -> new FixedNeighborCase(workload, changes).run();
       case MANY -> new ManyServicesCase(workload, cost, changes, results).run(services);
     }
   }

@@ -86,7 +86,12 @@ final class Owners {
     }
     if (cluster.spreads()) {
       ledger.add(SPREAD);
-      apply(service(SPREAD, "herald.io/spread: \"true\"", "Local", "PreferDualStack"));
+      apply(
+          service(
+              SPREAD,
+              "herald.io/spread: \"true\", herald.io/virtual-mac: \"true\"",
+              "Local",
+              "PreferDualStack"));
     }
   }
 

@@ -16,6 +16,7 @@ import io.herald.actors.plan.PlanVersion;
 import io.herald.actors.plan.SpeakerReport;
 import io.herald.actors.snapshot.ClusterSnapshot;
 import io.herald.actors.snapshot.Endpoints;
+import io.herald.actors.snapshot.Exposure;
 import io.herald.actors.snapshot.IpFamilyPolicy;
 import io.herald.actors.snapshot.Node;
 import io.herald.actors.snapshot.Service;
@@ -106,6 +107,7 @@ final class PlacedServices {
         false,
         List.of(),
         0,
-        false);
+        false,
+        Exposure.NONE);
   }
 }

@@ -1,0 +1,117 @@
+package io.herald.actors.serialization;
+
+import io.herald.actors.net.Cidr;
+import io.herald.actors.net.MacAddress;
+import io.herald.actors.plan.VirtualMacStatus;
+import io.herald.actors.serialization.proto.ServedPart;
+import io.herald.actors.serialization.proto.VirtualMacReport;
+import io.herald.actors.served.ServedAddress;
+import io.herald.actors.snapshot.ServicePort;
+import io.herald.actors.table.Table;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/** Maps the table of served addresses, and the reports about it, to Protocol Buffers and back. */
+final class ServedMapping {
+  private ServedMapping() {}
+
+  static ServedPart toProto(Table.Part<ServedAddress> part) {
+    ServedPart.Builder builder =
+        ServedPart.newBuilder().setVersion(ProtoMapping.toProto(part.version()));
+    Map<String, Integer> nodes = new LinkedHashMap<>();
+    for (ServedAddress served : part.entries()) {
+      var entry =
+          ServedPart.Entry.newBuilder()
+              .setAddress(ProtoMapping.toProto(served.address()))
+              .setVirtualMac(served.virtualMac());
+      for (Cidr source : served.pingSources()) {
+        entry.addPingSources(
+            ServedPart.Network.newBuilder()
+                .setAddress(ProtoMapping.toProto(source.address()))
+                .setPrefixLength(source.prefixLength()));
+      }
+      served.ports().forEach(port -> entry.addPorts(toProto(port, nodes)));
+      builder.addEntries(entry);
+    }
+    return builder.addAllNodes(nodes.keySet()).build();
+  }
+
+  private static ServedPart.Port toProto(ServedAddress.Port port, Map<String, Integer> nodes) {
+    var builder =
+        ServedPart.Port.newBuilder()
+            .setProtocol(port.port().protocol())
+            .setPort(port.port().port())
+            .setSelective(port.selective());
+    for (ServedAddress.Pod pod : port.pods()) {
+      builder.addPods(
+          ServedPart.Pod.newBuilder()
+              .setAddress(ProtoMapping.toProto(pod.address()))
+              .setPort(pod.port())
+              .setNode(nodes.computeIfAbsent(pod.node(), unused -> nodes.size())));
+    }
+    return builder.build();
+  }
+
+  static Table.Part<ServedAddress> fromProto(ServedPart part) {
+    return new Table.Part<>(
+        ProtoMapping.fromProto(part.getVersion()),
+        part.getEntriesList().stream()
+            .map(entry -> fromProto(entry, part.getNodesList()))
+            .toList());
+  }
+
+  private static ServedAddress fromProto(ServedPart.Entry entry, List<String> nodes) {
+    return new ServedAddress(
+        ProtoMapping.fromProto(entry.getAddress()),
+        entry.getVirtualMac(),
+        entry.getPingSourcesList().stream()
+            .map(
+                source ->
+                    new Cidr(ProtoMapping.fromProto(source.getAddress()), source.getPrefixLength()))
+            .toList(),
+        entry.getPortsList().stream().map(port -> fromProto(port, nodes)).toList());
+  }
+
+  private static ServedAddress.Port fromProto(ServedPart.Port port, List<String> nodes) {
+    return new ServedAddress.Port(
+        new ServicePort(port.getProtocol(), port.getPort()),
+        port.getSelective(),
+        port.getPodsList().stream()
+            .map(
+                pod ->
+                    new ServedAddress.Pod(
+                        ProtoMapping.fromProto(pod.getAddress()),
+                        pod.getPort(),
+                        nodes.get(pod.getNode())))
+            .toList());
+  }
+
+  static VirtualMacReport toProto(VirtualMacStatus status) {
+    var builder =
+        VirtualMacReport.newBuilder()
+            .setProblem(status.problem())
+            .putAllLinks(new TreeMap<>(status.links()));
+    new TreeMap<>(status.inUse())
+        .forEach(
+            (address, mac) ->
+                builder.addInUse(
+                    VirtualMacReport.InUse.newBuilder()
+                        .setAddress(ProtoMapping.toProto(address))
+                        .setLinkMac(mac.value())));
+    return builder.build();
+  }
+
+  static VirtualMacStatus fromProto(VirtualMacReport report) {
+    return new VirtualMacStatus(
+        report.getProblem(),
+        report.getLinksMap(),
+        report.getInUseList().stream()
+            .collect(
+                Collectors.toMap(
+                    each -> ProtoMapping.fromProto(each.getAddress()),
+                    each -> new MacAddress(each.getLinkMac()))));
+  }
+}

@@ -1,0 +1,86 @@
+package io.herald.commands.operator;
+
+import io.herald.actors.net.IpAddress;
+import io.herald.actors.snapshot.Service;
+import io.herald.actors.snapshot.ServiceCondition;
+import io.herald.allocator.allocation.Annotations;
+import io.herald.kubernetes.access.Tree;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * Reads what speakers and Services say about skipped pods, virtual MAC addresses and ping. Pure.
+ */
+public final class RulesStatus {
+  private RulesStatus() {}
+
+  /** Describes in sentences what applies to a Service. */
+  public static List<String> explain(Service service, Speakers speakers) {
+    List<String> lines = new ArrayList<>();
+    ServiceCondition mac = service.conditions().get(ServiceCondition.VIRTUAL_MAC);
+    if (mac != null) {
+      lines.add(
+          (mac.holds()
+                  ? "Its MAC address moves with it: "
+                  : "Its MAC address may change in a failover: ")
+              + mac.message());
+    }
+    Set<String> addresses =
+        service.ingress().stream().map(IpAddress::toString).collect(Collectors.toSet());
+    for (SpeakerView view : speakers.answering()) {
+      view.state().at("rules").objects("skipped").stream()
+          .filter(one -> addresses.contains(one.text("address")))
+          .mapToLong(one -> one.number("pods"))
+          .max()
+          .ifPresent(
+              pods ->
+                  lines.add(
+                      "%s skips %d of its pods, which are on dead nodes."
+                          .formatted(view.node(), pods)));
+    }
+    if (!addresses.isEmpty()
+        && speakers.answering().stream()
+            .anyMatch(view -> view.state().at("rules").number("pinged") > 0)) {
+      lines.add(
+          "While it is announced, it answers ping"
+              + (service.exposure().restricted() ? " from its source ranges." : "."));
+    }
+    return lines;
+  }
+
+  /**
+   * Reports rules that cannot be loaded, and Services that lack the virtual MAC address they ask
+   * for.
+   */
+  static List<Finding> findings(List<Tree> services, Speakers speakers) {
+    List<Finding> findings = new ArrayList<>();
+    for (SpeakerView view : speakers.answering()) {
+      for (Tree failure : view.state().at("rules").objects("failures")) {
+        findings.add(
+            Finding.warning(
+                view.node(),
+                "it cannot " + failure.text("purpose") + ": " + failure.text("error"),
+                "see docs/failover.md for the requirements"));
+      }
+    }
+    for (Tree service : services) {
+      String name =
+          service.at("metadata").text("namespace") + "/" + service.at("metadata").text("name");
+      service.at("status").objects("conditions").stream()
+          .filter(
+              one ->
+                  one.text("type").equals(ServiceCondition.VIRTUAL_MAC)
+                      && one.text("status").equals("False"))
+          .forEach(
+              one ->
+                  findings.add(
+                      Finding.warning(
+                          "Service " + name,
+                          "no virtual MAC address: " + one.text("message"),
+                          "remove the cause, or the annotation " + Annotations.VIRTUAL_MAC)));
+    }
+    return findings;
+  }
+}

@@ -1,0 +1,134 @@
+package io.herald.datapath.netlink;
+
+import com.sun.jna.LastErrorException;
+import com.sun.jna.Native;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.util.function.Consumer;
+
+/** Sends requests to the kernel (netlink(7)), in the network namespace of the creating thread. */
+final class Netlink implements AutoCloseable {
+  static final int ROUTE = 0;
+  static final int NETFILTER = 12;
+  static final int ACKNOWLEDGE = 0x4;
+  static final int DUMP = 0x300;
+  static final int CREATE = 0x400;
+  static final int NESTED = 0x8000;
+
+  private static final int AF_NETLINK = 16;
+  private static final int SOCK_RAW_CLOEXEC = 3 | 0x80000;
+  private static final int MSG_DONTWAIT = 0x40;
+  private static final int REQUEST = 0x1;
+  private static final int ERROR = 2;
+  private static final int DONE = 3;
+  private static final int HEADER = 16;
+  private static final int ATTRIBUTE_HEADER = 4;
+  private static final int ENOENT = 2;
+
+  private static final class Libc {
+    static {
+      Native.register(Libc.class, "c");
+    }
+
+    private Libc() {}
+
+    static native int socket(int domain, int type, int protocol) throws LastErrorException;
+
+    static native int send(int fd, byte[] buffer, long length, int flags) throws LastErrorException;
+
+    static native int recv(int fd, byte[] buffer, long length, int flags) throws LastErrorException;
+
+    static native int close(int fd);
+  }
+
+  private final int fd;
+  private final byte[] received = new byte[32 << 10];
+
+  Netlink(int protocol) throws IOException {
+    try {
+      fd = Libc.socket(AF_NETLINK, SOCK_RAW_CLOEXEC, protocol);
+    } catch (LastErrorException e) {
+      throw new IOException("netlink: " + e.getMessage(), e);
+    }
+  }
+
+  /**
+   * Sends the bytes before the body's position, and passes on each reply. A missing object is no
+   * error.
+   */
+  void request(int type, int flags, ByteBuffer body, Consumer<ByteBuffer> replies)
+      throws IOException {
+    ByteBuffer message = buffer(HEADER + body.position());
+    message
+        .putInt(message.capacity())
+        .putShort((short) type)
+        .putShort((short) (flags | REQUEST))
+        .putLong(0)
+        .put(body.flip());
+    try {
+      Libc.send(fd, message.array(), message.capacity(), 0);
+      boolean more = true;
+      while (more) {
+        // The kernel queues the next replies within these calls, so there is nothing to wait for.
+        more = read(Libc.recv(fd, received, received.length, MSG_DONTWAIT), replies);
+      }
+    } catch (LastErrorException e) {
+      throw new IOException("netlink: " + e.getMessage(), e);
+    }
+  }
+
+  private boolean read(int length, Consumer<ByteBuffer> replies) throws IOException {
+    ByteBuffer all = ByteBuffer.wrap(received).order(ByteOrder.nativeOrder());
+    for (int at = 0; at < length; at += align(all.getInt(at))) {
+      int type = all.getShort(at + Integer.BYTES);
+      if (type == ERROR || type == DONE) {
+        int errno = -all.getInt(at + HEADER);
+        if (errno > 0 && errno != ENOENT) {
+          throw new IOException("netlink: the kernel answered with errno " + errno);
+        }
+        return false;
+      }
+      replies.accept(all.slice(at + HEADER, all.getInt(at) - HEADER));
+    }
+    return true;
+  }
+
+  static ByteBuffer buffer(int capacity) {
+    return ByteBuffer.allocate(capacity).order(ByteOrder.nativeOrder());
+  }
+
+  static void putAttribute(ByteBuffer out, int type, ByteBuffer value) {
+    out.putShort((short) (ATTRIBUTE_HEADER + value.remaining()))
+        .putShort((short) type)
+        .put(value.duplicate());
+    out.position(align(out.position()));
+  }
+
+  /** The value at a path of nested attributes, in network byte order; empty if there is none. */
+  static ByteBuffer attribute(ByteBuffer attributes, int... path) {
+    ByteBuffer value = attributes;
+    for (int type : path) {
+      value = child(value.slice().order(ByteOrder.nativeOrder()), type);
+    }
+    return value;
+  }
+
+  private static ByteBuffer child(ByteBuffer in, int type) {
+    for (int at = 0; at < in.limit(); at += align(in.getChar(at))) {
+      if ((in.getChar(at + Short.BYTES) & ~NESTED) == type) {
+        return in.slice(at + ATTRIBUTE_HEADER, in.getChar(at) - ATTRIBUTE_HEADER);
+      }
+    }
+    return buffer(0);
+  }
+
+  private static int align(int length) {
+    return (length + 3) & ~3;
+  }
+
+  @Override
+  public void close() {
+    Libc.close(fd);
+  }
+}

@@ -1,0 +1,18 @@
+package io.herald.datapath.served;
+
+import io.herald.actors.net.IpAddress;
+import io.herald.actors.plan.LinkSelection;
+import io.herald.actors.served.VirtualMacUse;
+import java.util.Map;
+import java.util.Set;
+
+/** What virtual MAC addresses need from the speaker's ARP and NDP responder. */
+public interface MacWire {
+  /** Those of the addresses that this node announces now, each with its interfaces. */
+  Map<IpAddress, LinkSelection> announcing(Set<IpAddress> addresses);
+
+  /** Changes which MAC addresses clients are told. */
+  void use(VirtualMacUse use);
+
+  void send(String link, byte[] frame);
+}

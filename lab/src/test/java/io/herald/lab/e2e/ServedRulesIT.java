@@ -1,0 +1,296 @@
+package io.herald.lab.e2e;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.herald.actors.net.IpAddress;
+import io.herald.actors.served.VirtualMacUse;
+import io.herald.actors.testing.NeedsRoot;
+import io.herald.lab.Lab;
+import io.herald.lab.LabOptions;
+import io.herald.lab.apiserver.json.Json;
+import io.herald.lab.bench.Workload;
+import io.herald.lab.kubeproxy.Protocol;
+import io.herald.lab.network.Addresses;
+import io.herald.lab.network.Namespace;
+import io.herald.lab.node.Node;
+import io.herald.lab.probe.HeldConnections;
+import java.io.IOException;
+import java.net.DatagramSocket;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
+
+/**
+ * What clients see of skipped pods, virtual MAC addresses and ping, also when an assumption is
+ * false.
+ */
+@NeedsRoot
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+class ServedRulesIT {
+  private static final List<String> OPEN = List.of("192.168.1.211", "fd00:192:168:1::211");
+  private static final List<String> RESTRICTED = List.of("192.168.1.212", "fd00:192:168:1::212");
+  private static final List<String> BOTH =
+      Stream.concat(OPEN.stream(), RESTRICTED.stream()).toList();
+
+  private static Cluster cluster;
+  private static Lab lab;
+  private static Namespace client;
+  private static RoutedClients clients;
+  private static Node a;
+  private static Node b;
+  private static Node c;
+
+  @BeforeAll
+  static void start() {
+    cluster =
+        Cluster.start(
+            LabOptions.article()
+                .withNodes(3)
+                .withSpeakerEnvironment(Map.of("HERALD_SPREAD_ENABLED", "true")));
+    lab = cluster.lab();
+    client = lab.clientHost().namespace();
+    clients = new RoutedClients(lab);
+    a = lab.nodes().get(0);
+    b = lab.nodes().get(1);
+    c = lab.nodes().get(2);
+    lab.api().delete("v1", "ConfigMap", Cluster.HERALD, "config");
+    cluster.configure(
+        """
+        apiVersion: metallb.io/v1beta1
+        kind: IPAddressPool
+        metadata: {name: lan, namespace: herald-system}
+        spec: {addresses: [192.168.1.208/28, "fd00:192:168:1::210/124"]}
+        ---
+        apiVersion: metallb.io/v1beta1
+        kind: L2Advertisement
+        metadata: {name: lan, namespace: herald-system}
+        """);
+    new Workload(lab).pods(Cluster.WAIT_TIMEOUT);
+    apply("open", OPEN, "[]");
+    apply("restricted", RESTRICTED, "[10.77.0.0/24, 10.77.0.8/29, 'fd00:77::/64']");
+  }
+
+  private static void apply(String name, List<String> addresses, String sourceRanges) {
+    cluster.configure(
+        """
+        apiVersion: v1
+        kind: Service
+        metadata:
+          name: %s
+          namespace: default
+          annotations: {metallb.io/loadBalancerIPs: "%s", herald.io/virtual-mac: "true"}
+        spec:
+          type: LoadBalancer
+          ipFamilyPolicy: RequireDualStack
+          loadBalancerSourceRanges: %s
+          selector: {app: web}
+          ports: [{name: web, port: 80}, {name: echo, port: 7, protocol: UDP}]
+        """
+            .formatted(name, String.join(",", addresses), sourceRanges));
+  }
+
+  @BeforeEach
+  void settle() {
+    client.ip("neigh flush dev eth0 nud permanent");
+    moveTo(a);
+    awaitCondition("True");
+    cluster.expect().awaitStandbys(BOTH);
+    awaitServers(a, b, c);
+  }
+
+  @AfterAll
+  static void stop() throws IOException {
+    try {
+      cluster.keepLogs("ServedRulesIT");
+    } finally {
+      cluster.close();
+    }
+  }
+
+  @Test
+  @Order(1)
+  void ping_isAnsweredOnce_forAdmittedClients_andClosedPortsAreNotRoutedOn() {
+    for (String address : BOTH) {
+      assertThat(ping(address, "-I", Addresses.isIpv6(address) ? "fd00:77::1" : "10.77.0.1"))
+          .contains("3 received, 0%");
+      assertThat(ping(address))
+          .contains(OPEN.contains(address) ? "3 received, 0%" : "0 received, 100%");
+    }
+    a.namespace()
+        .run(
+            "nft",
+            "add table ip count; add chain ip count c { type filter hook postrouting priority 0; }; add rule ip count c tcp dport 81 counter")
+        .orThrow("nft");
+    client.run("curl", "-m", "0.5", "http://" + OPEN.get(0) + ":81");
+    assertThat(a.namespace().run("nft", "list table ip count").output()).contains("packets 0 ");
+  }
+
+  @Test
+  @Order(2)
+  void switchFiltersForeignMacs_theNodesOwnIsAnnounced() {
+    String own = a.host().addresses().mac();
+    Namespace lan = lab.lan().namespace();
+    lan.run(
+            "nft",
+            "add table bridge secure; add chain bridge secure c { type filter hook prerouting priority 0; }; add rule bridge secure c iifname %s ether saddr != %s drop"
+                .formatted(a, own))
+        .orThrow("nft");
+    try {
+      awaitCondition("drops foreign MAC addresses on eth0 of " + a);
+      BOTH.forEach(address -> awaitMac(address, own));
+      awaitServers(a, b, c);
+    } finally {
+      lan.run("nft", "delete table bridge secure");
+    }
+  }
+
+  @Test
+  @Order(3)
+  void killedSpeaker_keepsItsMac_untilAnotherNodeTakesIt_evenIfTheSwitchFloods()
+      throws IOException {
+    pinNeighbors();
+    try (var held = HeldConnections.open(lab.clientHost(), OPEN.get(0), Workload.TCP_PORT)) {
+      lab.speaker(a).kill();
+      BOTH.forEach(address -> awaitMac(address, virtualMac(address)));
+      assertThat(lab.announcers(BOTH).values()).containsOnly(a);
+      assertThat(held.cut()).isZero();
+
+      lab.kubectl(
+              "label", "node", a.name(), "node.kubernetes.io/exclude-from-external-load-balancers=")
+          .orThrow("kubectl");
+      moveTo(b);
+      lab.lan().namespace().ip("link set br0 type bridge ageing_time 0");
+      OPEN.forEach(address -> assertThat(ping(address)).contains("3 received, 0%"));
+      awaitServers(a, b, c);
+    } finally {
+      lab.lan().namespace().ip("link set br0 type bridge ageing_time 30000");
+      lab.kubectl(
+          "label", "node", a.name(), "node.kubernetes.io/exclude-from-external-load-balancers-");
+      lab.speaker(a).start();
+      cluster.expect().awaitMembers(3);
+    }
+  }
+
+  /** The node is only cut off, so the verdict is false, and the node itself hears nobody. */
+  @Test
+  @Order(4)
+  void withoutTheApiServer_aSilentNodesPodsAreSkipped_untilItReturns() throws IOException {
+    List<DatagramSocket> flows = new ArrayList<>();
+    try (var held = HeldConnections.open(lab.clientHost(), OPEN.get(0), Workload.TCP_PORT)) {
+      for (String address : BOTH) {
+        flows.addAll(clients.flows(address));
+      }
+      assertThat(RoutedClients.servers(flows)).contains(c.name());
+      lab.controlPlane().stop();
+      c.host().isolate();
+      eventually(() -> assertThat(RoutedClients.servers(flows)).containsOnly(a.name(), b.name()));
+      awaitServers(a, b);
+      assertThat(c.namespace().run("nft", "list tables").output()).doesNotContain("dead-pods");
+
+      c.host().join();
+      awaitServers(a, b, c);
+      assertThat(held.cut()).isZero();
+    } finally {
+      flows.forEach(DatagramSocket::close);
+      c.host().join();
+      lab.controlPlane().start();
+    }
+  }
+
+  @Test
+  @Order(5)
+  void announcingNodeDiesWithTheApiServer_aClientWithFixedNeighborsIsServed() {
+    pinNeighbors();
+    lab.controlPlane().stop();
+    try {
+      lab.powerOff(a);
+      awaitServers(b, c);
+    } finally {
+      lab.controlPlane().start();
+      lab.powerOn(a);
+      cluster.expect().awaitMembers(3);
+    }
+  }
+
+  private static void moveTo(Node node) {
+    lab.kubectl(
+            "annotate",
+            "--overwrite",
+            "service",
+            "open",
+            "restricted",
+            "herald.io/preferred-node=" + node)
+        .orThrow("kubectl");
+    eventually(
+        () -> assertThat(lab.announcers(BOTH).values()).hasSameSizeAs(BOTH).containsOnly(node));
+  }
+
+  private static void awaitServers(Node... nodes) {
+    List<String> names = Stream.of(nodes).map(Node::name).toList();
+    for (String address : OPEN) {
+      for (Protocol protocol : List.of(Protocol.TCP, Protocol.UDP)) {
+        eventually(
+            () ->
+                assertThat(clients.servers(address, protocol))
+                    .as("%s %s", protocol, address)
+                    .hasSameElementsAs(names));
+      }
+    }
+  }
+
+  private static void awaitCondition(String text) {
+    eventually(
+        () ->
+            assertThat(
+                    lab.api()
+                        .get("v1", "Service", "default", "open")
+                        .orElseThrow()
+                        .path("status")
+                        .findParents("type"))
+                .filteredOn(each -> Json.text(each, "type").equals("VirtualMAC"))
+                .asString()
+                .contains(text));
+  }
+
+  private static void awaitMac(String address, String mac) {
+    eventually(
+        () ->
+            assertThat(lab.client().whoHas(address, Cluster.GLANCE))
+                .matches(seen -> seen.answerers() == 1 && seen.answerer().equals(mac), mac));
+  }
+
+  private static void pinNeighbors() {
+    for (String address : BOTH) {
+      awaitMac(address, virtualMac(address));
+      client.ip(
+          "neigh replace %s lladdr %s dev eth0 nud permanent"
+              .formatted(address, virtualMac(address)));
+    }
+  }
+
+  private static String virtualMac(String address) {
+    return VirtualMacUse.macOf(IpAddress.parse(address)).toString();
+  }
+
+  private static String ping(String address, String... options) {
+    return client
+        .run(
+            Stream.concat(
+                    Stream.of("ping", "-n", "-c3", "-i0.1", "-W1", address), Stream.of(options))
+                .toArray(String[]::new))
+        .output();
+  }
+
+  private static void eventually(Runnable assertion) {
+    await().atMost(Cluster.WAIT_TIMEOUT).untilAsserted(assertion::run);
+  }
+}
