@@ -48,6 +48,7 @@ public final class StandIn {
    */
   public StandIn(
       Predicate<MacAddress> speakers,
+      Predicate<IpAddress> announcedHere,
       Function<InetSocketAddress, PendingProbe> tcp,
       ProbeBudget budget,
       Executor thread,
@@ -55,7 +56,7 @@ public final class StandIn {
       LongSupplier nanoTime) {
     responder =
         new StandInResponder(
-            speakers, events, node -> thread.execute(() -> giveUp(node)), nanoTime);
+            speakers, announcedHere, events, node -> thread.execute(() -> giveUp(node)), nanoTime);
     prober = new NodeProber(tcp, budget, thread, events, responder::answerRecent);
   }
 

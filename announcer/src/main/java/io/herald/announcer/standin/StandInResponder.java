@@ -36,6 +36,7 @@ final class StandInResponder {
   final RecentRequests recent;
   private final Consumer<ProbedNode> giveUp;
   private final Predicate<MacAddress> speakers;
+  private final Predicate<IpAddress> announcedHere;
   private final StandIn.Events events;
   private volatile Map<IpAddress, ProbedNode> owners = Map.of();
   private volatile Map<IpAddress, ProbedNode> successors = Map.of();
@@ -44,10 +45,12 @@ final class StandInResponder {
   /** {@code giveUp} is called for a node that has clients whom this speaker cannot answer. */
   StandInResponder(
       Predicate<MacAddress> speakers,
+      Predicate<IpAddress> announcedHere,
       StandIn.Events events,
       Consumer<ProbedNode> giveUp,
       LongSupplier nanoTime) {
     this.giveUp = giveUp;
+    this.announcedHere = announcedHere;
     this.speakers = speakers;
     this.events = events;
     recent = new RecentRequests(nanoTime);
@@ -68,7 +71,9 @@ final class StandInResponder {
 
   /** The node to answer with. A client that asks this node alone is not new, and stays here. */
   private Optional<ProbedNode> answerer(IpAddress address, EthernetFrame request) {
+    // After a takeover, a second answer would name the dead node.
     return owner(address)
+        .filter(node -> !announcedHere.test(address))
         .or(
             () ->
                 Optional.ofNullable(

@@ -103,6 +103,10 @@ public final class Wire implements AddressWire, AutoCloseable {
     standIn =
         new StandIn(
             mac -> speakers.contains(mac, System.nanoTime()),
+            address ->
+                Optional.ofNullable(entries.get(address))
+                    .filter(AddressEntry::announces)
+                    .isPresent(),
             TcpProbe::start,
             budget,
             this::execute,

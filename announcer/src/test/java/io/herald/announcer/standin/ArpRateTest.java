@@ -60,6 +60,7 @@ class ArpRateTest {
     final StandIn standIn =
         new StandIn(
             mac -> !mac.equals(CLIENT),
+            address -> false,
             to -> () -> TcpProbe.Result.NONE,
             budget,
             Runnable::run,

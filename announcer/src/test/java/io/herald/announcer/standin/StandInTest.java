@@ -48,6 +48,7 @@ class StandInTest {
   private final StandIn standIn =
       new StandIn(
           mac -> mac.equals(SPEAKER) || mac.equals(OWNERS),
+          address -> this.takenOver,
           node -> () -> this.tcpAnswers ? TcpProbe.Result.REFUSED : TcpProbe.Result.NONE,
           budget,
           Runnable::run,
@@ -74,6 +75,8 @@ class StandInTest {
 
   /** Whether the owner's kernel completes or refuses connections. */
   private boolean tcpAnswers;
+
+  private boolean takenOver;
 
   /** The interfaces of others that stand in. */
   private List<Link> others = List.of();
@@ -383,6 +386,17 @@ class StandInTest {
 
     assertThat(told).containsExactly("owner answers", "owner is silent");
     assertThat(eth0.answers(ArpPacket.request(CLIENT, CLIENTS, ADDRESS))).isEmpty();
+  }
+
+  @Test
+  void thisNodeHasTakenTheAddressOver_noLongerAnswersInTheOwnersName() {
+    away(ETH0);
+    EthernetFrame request = ArpPacket.request(CLIENT, CLIENTS, ADDRESS);
+    assertThat(eth0.answers(request)).hasSize(1);
+
+    takenOver = true;
+
+    assertThat(eth0.answers(request)).isEmpty();
   }
 
   @Test
