@@ -170,7 +170,10 @@ public final class ProcessParts implements AutoCloseable {
     if (settings.spread().enabled()) {
       String node = settings.node().name();
       var options =
-          new ServedRules.Options(settings.spread().skipDeadPods(), settings.spread().answerPing());
+          new ServedRules.Options(
+              settings.spread().skipDeadPods(),
+              settings.spread().answerPing(),
+              settings.spread().virtualMacs());
       var served =
           closeOnExit(
               ServedRules.start(node, options, Nft.INSTALLED, new VirtualMacWire(openParts)));

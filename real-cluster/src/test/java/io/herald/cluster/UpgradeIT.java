@@ -91,6 +91,8 @@ class UpgradeIT {
     use(release);
     var workload = new Workload(herald.cluster(), herald.api());
     workload.create(SPREAD);
+    // Only this version knows the annotation, so the MAC address changes in each direction.
+    herald.kubectl("annotate service local-spread herald.io/virtual-mac=true");
     // The others must not take the addresses that it asks for.
     var spreadAddress = herald.awaitAddresses("local-spread", 2).get(0);
     herald.apply(

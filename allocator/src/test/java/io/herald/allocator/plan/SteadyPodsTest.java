@@ -16,7 +16,7 @@ class SteadyPodsTest {
   private static final long SECOND = 1_000_000_000;
   private static final IpAddress VIP = IpAddress.parse("192.168.1.210");
 
-  /** Each word is a second and the nodes with pods that the owner lacks from then on. */
+  /** Each step has a time in seconds, and the nodes that then have pods which the owner lacks. */
   @ParameterizedTest(name = "{0}: after {1} s {2}")
   @CsvSource({
     "'0:b',              9, ''",

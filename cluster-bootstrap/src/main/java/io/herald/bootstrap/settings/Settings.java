@@ -115,7 +115,11 @@ public record Settings(
 
   /** Whether this node loads nftables rules, and for what. */
   public record Spread(
-      boolean enabled, List<String> pools, boolean skipDeadPods, boolean answerPing) {}
+      boolean enabled,
+      List<String> pools,
+      boolean skipDeadPods,
+      boolean answerPing,
+      boolean virtualMacs) {}
 
   /** The Lease that fences allocation. */
   public record Allocator(
@@ -156,7 +160,8 @@ public record Settings(
                 herald.child("spread").flag("enabled"),
                 herald.child("spread").texts("pools"),
                 herald.child("spread").flag("skip-dead-pods"),
-                herald.child("spread").flag("answer-ping")),
+                herald.child("spread").flag("answer-ping"),
+                herald.child("spread").flag("virtual-macs")),
             allocator(herald.child("allocator")),
             new Log(
                 herald.child("log").choice("level", List.of(LogLevel.values()), LogLevel::label)),

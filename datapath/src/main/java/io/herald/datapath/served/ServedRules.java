@@ -45,7 +45,7 @@ public final class ServedRules implements AutoCloseable {
   private static final Duration PING_LEASE = Duration.ofMinutes(10);
 
   /** The parts that settings can turn off. */
-  public record Options(boolean skipDeadPods, boolean answerPing) {}
+  public record Options(boolean skipDeadPods, boolean answerPing, boolean virtualMacs) {}
 
   /**
    * What is in effect.
@@ -178,6 +178,9 @@ public final class ServedRules implements AutoCloseable {
 
   private VirtualMacStatus syncMacs(List<ServedAddress> current, SpeakerReport own)
       throws InterruptedException {
+    if (!options.virtualMacs()) {
+      return new VirtualMacStatus("herald.spread.virtual-macs is off", Map.of(), Map.of());
+    }
     Set<IpAddress> wanted =
         current.stream()
             .filter(ServedAddress::virtualMac)

@@ -221,6 +221,28 @@ class ServedRulesIT {
     }
   }
 
+  /** This is the last test, because it is not undone. */
+  @Test
+  @Order(6)
+  void bridgedNode_takesTheMacOver() {
+    pinNeighbors();
+    lab.kubectl(
+            "patch",
+            "service",
+            "open",
+            "--type=merge",
+            "-p",
+            "{\"spec\":{\"externalTrafficPolicy\":\"Local\"}}")
+        .orThrow("kubectl");
+    b.namespace()
+        .run("env", "N=12", "sh", "-ec", SpreadNodeKindsIT.BRIDGE.replace(":01:$N", ":00:$N"))
+        .orThrow("the bridge");
+    moveTo(b);
+
+    awaitServers(b);
+    OPEN.forEach(address -> assertThat(ping(address)).contains("3 received, 0%"));
+  }
+
   private static void moveTo(Node node) {
     lab.kubectl(
             "annotate",

@@ -42,7 +42,8 @@ class SpreadNodeKindsIT {
      add rule inet wall out ct state != { new, established, related } meta l4proto %s drop'
      """;
 
-  private static final String BRIDGE =
+  /** Moves the LAN of host number $N to a bridge. */
+  static final String BRIDGE =
       """
      ip link add br0 address 02:00:00:00:01:$N type bridge forward_delay 0 mcast_snooping 0
      sysctl -qw net.bridge.bridge-nf-call-iptables=1 net.bridge.bridge-nf-call-ip6tables=1

@@ -6,8 +6,8 @@ import java.util.OptionalLong;
 /**
  * How soon after a step all must be well. Not thread-safe.
  *
- * <p>An API server that is back is not yet heard by all. Until kube-proxy and the controllers watch
- * it again, no load balancer can make a new Service's page come.
+ * <p>Clients of a restarted API server reconnect with a backoff. Until kube-proxy and the
+ * controllers have, no load balancer can serve a new Service.
  */
 final class Bound {
   /** Less than the 50 s after which Kubernetes notices a silent node by itself. */

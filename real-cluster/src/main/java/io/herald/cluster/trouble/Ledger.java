@@ -56,7 +56,7 @@ final class Ledger {
         });
   }
 
-  /** Somebody else has found something wrong. */
+  /** Records a violation that another check has found. */
   synchronized void complain(String service, String wrong) {
     broken.add(service + " " + wrong);
   }

@@ -1,0 +1,137 @@
+package io.herald.allocator.served;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.herald.actors.config.PendingConfiguration;
+import io.herald.actors.net.IpAddress;
+import io.herald.actors.net.IpFamily;
+import io.herald.actors.plan.Assignment;
+import io.herald.actors.plan.Candidate;
+import io.herald.actors.plan.DataPathStatus;
+import io.herald.actors.plan.Lane;
+import io.herald.actors.plan.LinkSelection;
+import io.herald.actors.plan.Plan;
+import io.herald.actors.plan.PlanVersion;
+import io.herald.actors.plan.SpeakerReport;
+import io.herald.actors.serialization.ReplicatedBytes;
+import io.herald.actors.served.ServedAddress;
+import io.herald.actors.snapshot.ClusterSnapshot;
+import io.herald.actors.snapshot.Endpoints;
+import io.herald.actors.snapshot.Exposure;
+import io.herald.actors.snapshot.ReadyPods;
+import io.herald.actors.snapshot.Service;
+import io.herald.actors.snapshot.ServiceKey;
+import io.herald.actors.snapshot.ServicePort;
+import io.herald.actors.table.Table;
+import io.herald.allocator.ServiceBuilder;
+import io.herald.allocator.allocation.Annotations;
+import io.herald.allocator.spread.SpreadInput;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class ServedTableTest {
+  private final Map<ServiceKey, Service> services = new HashMap<>();
+  private final Map<ServiceKey, Endpoints> endpoints = new HashMap<>();
+  private final List<Assignment> planned = new ArrayList<>();
+  private final Random random = new Random(1);
+  private Optional<DataPathStatus> status = Optional.of(DataPathStatus.STARTING);
+
+  private ServiceKey add(int pods, String virtualMac) {
+    IpAddress address = new IpAddress(IpFamily.IPV6, 0xfd00L << 48, services.size() + 1L);
+    Service service =
+        ServiceBuilder.service("s" + (1000 + services.size()))
+            .annotation(Annotations.VIRTUAL_MAC, virtualMac)
+            .ingress(address.toString())
+            .exposure(new Exposure(Map.of(1L, new ServicePort("TCP", 80)), false, List.of()))
+            .build();
+    var ready =
+        Stream.generate(
+                () ->
+                    new ReadyPods.Pod(
+                        new IpAddress(IpFamily.IPV6, random.nextLong(), random.nextLong()), 0))
+            .limit(pods)
+            .toList();
+    services.put(service.key(), service);
+    endpoints.put(
+        service.key(),
+        new Endpoints(
+            true,
+            new TreeSet<>(),
+            new TreeSet<>(),
+            Map.of(),
+            List.of(new ReadyPods(ready, Map.of(1L, 8080), false))));
+    planned.add(
+        new Assignment(
+            address,
+            new TreeSet<>(Set.of(service.key())),
+            List.of(new Candidate("a", LinkSelection.ALL)),
+            1));
+    return service.key();
+  }
+
+  private SpreadInput input() {
+    var snapshot =
+        new ClusterSnapshot(
+            services,
+            endpoints,
+            Map.of(),
+            Map.of(),
+            Optional.empty(),
+            List.of(),
+            PendingConfiguration.NONE);
+    var speaker = new SpeakerReport("a", new Lane("a:1#1"), List.of(), false).withDataPath(status);
+    return new SpreadInput(
+        snapshot,
+        Map.of("a", speaker),
+        Set.of(),
+        Plan.of(new PlanVersion(1, 1), planned, List.of()),
+        List.of());
+  }
+
+  @Test
+  void largeServices_doNotDisplaceASmallOne_andEveryPartFitsIntoAMessage() throws IOException {
+    for (int i = 0; i < 150; i++) {
+      add(999, "false");
+    }
+    add(3, "false");
+    List<ServedAddress> table = ServedTable.of(input(), Set.of());
+
+    assertThat(table.get(150).ports().get(0).pods()).hasSize(3).allMatch(pod -> pod.port() == 8080);
+    for (List<ServedAddress> entries : new Table<>("", table).split()) {
+      var part = new Table.Part<>(new PlanVersion(1, 1), entries);
+      byte[] bytes = ReplicatedBytes.SERVED_PART.write(part);
+      assertThat(bytes.length).isLessThan(64 << 10);
+      assertThat(ReplicatedBytes.SERVED_PART.read(bytes)).isEqualTo(part);
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "true, 0, false, Verifying",
+    "yes, 0, false, InvalidAnnotation",
+    "true, 64, false, LimitReached",
+    "true, 0, true, NotEnabled"
+  })
+  void virtualMac_thatIsNotUsed_hasAReason(String value, int older, boolean legacy, String reason) {
+    for (int i = 0; i < older; i++) {
+      add(1, "true");
+    }
+    ServiceKey key = add(1, value);
+    status = Optional.of(new DataPathStatus("", true, Set.of(), Set.of(), Map.of(), legacy));
+
+    assertThat(new VirtualMacRequests(input()).conditions().get(key))
+        .extracting("holds", "reason")
+        .containsExactly(false, reason);
+  }
+}
