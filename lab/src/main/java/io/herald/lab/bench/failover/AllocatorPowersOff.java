@@ -1,6 +1,5 @@
 package io.herald.lab.bench.failover;
 
-
 /** F2: the same for the node of the allocator and the shard coordinator. */
 final class AllocatorPowersOff {
   private static final double ALLOCATION_LIMIT_MILLIS = 5_000;

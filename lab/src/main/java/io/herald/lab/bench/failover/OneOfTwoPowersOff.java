@@ -1,6 +1,5 @@
 package io.herald.lab.bench.failover;
 
-
 /** F5: of two nodes one powers off, each in its turn: the survivor goes on with everything. */
 final class OneOfTwoPowersOff {
 

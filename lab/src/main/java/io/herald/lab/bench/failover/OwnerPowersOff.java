@@ -1,6 +1,5 @@
 package io.herald.lab.bench.failover;
 
-
 /** F1: the owner's node powers off; the allocator is elsewhere. */
 final class OwnerPowersOff {
 
