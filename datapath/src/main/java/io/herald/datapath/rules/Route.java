@@ -125,9 +125,9 @@ record Route(
   }
 
   /**
-   * The search goes once around the ring. From outside, it begins and ends at the owner. The ring
-   * is in the order of the names, so that nodes with different tables go around it in the same
-   * direction.
+   * The search goes once around the ring. From outside, a search without a spare hop begins and
+   * ends at the owner, as a new UDP flow must. The ring is in the order of the names, so that nodes
+   * with different tables go around it in the same direction.
    */
   private static Optional<Search> search(Stream<Backend> nodes, String self, int spare) {
     List<Backend> members = nodes.distinct().limit(MAX_RING).toList();
@@ -137,7 +137,12 @@ record Route(
       return Optional.empty();
     }
     int hops = position >= 0 ? ring.size() + spare : ring.size() == 1 ? 1 + spare : ring.size() + 1;
-    Backend next = position < 0 ? members.get(0) : ring.get((position + 1) % ring.size());
+    Backend following =
+        ring.stream()
+            .filter(backend -> backend.node().compareTo(self) > 0)
+            .findFirst()
+            .orElse(ring.get(0));
+    Backend next = position < 0 && spare == 0 ? members.get(0) : following;
     return Optional.of(new Search(next.nextHop(), hops));
   }
 }

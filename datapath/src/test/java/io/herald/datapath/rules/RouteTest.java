@@ -13,6 +13,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -42,6 +43,22 @@ class RouteTest {
       }
       assertThat(visited).containsAll(NODES);
     }
+  }
+
+  /** Node a still has b in its ring. If b returned the packet to a, it would never reach c. */
+  @Test
+  void nodeThatHasLeftTheRing_passesASearchOnInTheSameDirection() {
+    var route =
+        new Route(
+            IpFamily.IPV4,
+            true,
+            false,
+            "eth0",
+            List.of(BACKENDS.get(0), BACKENDS.get(2)),
+            List.of());
+
+    assertThat(route.actions(LocalView.of("b")).tcp().orElseThrow().next())
+        .isEqualTo(BACKENDS.get(2).nextHop());
   }
 
   private static Route.Search search(String node, String stale, int bucket) {
