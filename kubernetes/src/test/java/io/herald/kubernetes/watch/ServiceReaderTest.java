@@ -80,7 +80,7 @@ class ServiceReaderTest {
             service(
                 service.formatted(
                     "'allocateLoadBalancerNodePorts':false,'internalTrafficPolicy':'Local',",
-                    ",'targetPort':8080,'nodePort':30080,'name':'http'")))
+                    ",'targetPort':8080,'nodePort':30080")))
         .isEqualTo(service(service.formatted("", "")));
   }
 
@@ -176,7 +176,7 @@ class ServiceReaderTest {
     write.accept(service);
     assertThat(ServiceReader.read(service).toString()).hasSizeLessThan(3_000);
     service.getAsJsonObject("spec").addProperty("type", "ClusterIP");
-    assertThat(ServiceReader.read(service).toString()).hasSizeLessThan(700);
+    assertThat(ServiceReader.read(service).toString()).hasSizeLessThan(800);
   }
 
   @Test

@@ -64,7 +64,10 @@ final class DeadPodsCase {
           cluster.nodes().stream()
               .limit(layout.controlPlane)
               .filter(
-                  node -> ControlPlaneCommand.leadersOn(api, node).contains("controller manager"))
+                  node ->
+                      layout.controlPlane == 1
+                          || ControlPlaneCommand.leadersOn(api, node)
+                              .contains("controller manager"))
               .findFirst()
               .orElseThrow();
       new Measurements(cluster, services, new PodWatch())
