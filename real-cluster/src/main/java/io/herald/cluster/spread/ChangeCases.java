@@ -37,6 +37,23 @@ record ChangeCases(Workload workload, Results results, Node announcer, Node othe
   }
 
   private List<OpenConnections.Outcome> during(List<Target> targets, Runnable change) {
+    // Connections that earlier cases broke leave entries, which would send a reused port to a
+    // former pod.
+    for (Node node : workload.cluster().nodes()) {
+      for (String family : List.of("ipv4", "ipv6")) {
+        node.namespace()
+            .run(
+                "conntrack",
+                "-D",
+                "-f",
+                family,
+                "-p",
+                "tcp",
+                "--dport",
+                String.valueOf(Target.ECHO_PORT));
+      }
+    }
+
     try (var connections =
         OpenConnections.open(workload.cluster().clientHost(), targets, PER_TARGET)) {
       change.run();
