@@ -5,13 +5,11 @@ import io.herald.cluster.ProxyMode;
 import io.herald.cluster.RealCluster;
 import io.herald.lab.ClusterApi;
 import io.herald.lab.bench.MarkdownTable;
-import io.herald.lab.bench.Report;
 import io.herald.lab.node.Node;
 import io.herald.lab.probe.Client.RunningProbe;
 import io.herald.lab.probe.ProbeResult;
 import io.herald.lab.probe.ProbeSpec;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -96,9 +94,6 @@ final class DeadPodsCase {
       Measurements.sleep(WATCH);
       var results = new ArrayList<Result>();
       probes.forEach((name, probe) -> results.add(new Result(layout, name, probe.stop())));
-      cluster.keepLogs(
-          Files.createDirectories(
-              Report.folder().resolve("control-plane-logs").resolve(mode + "-" + layout)));
       return results;
     }
   }

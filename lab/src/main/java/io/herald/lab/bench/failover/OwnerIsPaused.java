@@ -5,7 +5,7 @@ import static io.herald.lab.scenario.OwnerFailure.SPEAKER_PAUSED;
 import io.herald.lab.network.Sleep;
 import java.time.Duration;
 
-/** F8: the owner's speaker stands still for 2 s and goes on. */
+/** F8: the owner's speaker hangs for 2 s and goes on. */
 final class OwnerIsPaused {
   private static final Duration PAUSE = Duration.ofSeconds(2);
   private static final Duration SETTLING = Duration.ofSeconds(2);
@@ -16,10 +16,10 @@ final class OwnerIsPaused {
   static Scenario scenario() {
     return new Scenario(
         "F8",
-        "owner's speaker stands still for 2 s",
-        // The node keeps forwarding, so only clients that ask anew have to wait.
+        "owner's speaker hangs for 2 s",
+        // The node keeps forwarding, so only clients without a cache entry have to wait.
         new Target(
-            "nothing moves or is lost; who asks anew is answered within the pause",
+            "nothing moves or is lost; a new client is answered within the pause",
             PAUSE.toMillis(),
             PAUSE.toMillis()),
         /* runs= */ 5,
