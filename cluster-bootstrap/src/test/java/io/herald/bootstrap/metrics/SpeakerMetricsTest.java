@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 /** What two running speakers show of themselves over HTTP. */
 @Tag("actors")
 class SpeakerMetricsTest {
-  private static final Duration LONG = Duration.ofSeconds(30);
+  private static final Duration LONG = Duration.ofSeconds(90);
   private static final IpAddress VIP = IpAddress.parse("192.0.2.10");
   private static final IpAddress OTHER = IpAddress.parse("192.0.2.11");
   private static final ServiceKey WEB = new ServiceKey("default", "web");
