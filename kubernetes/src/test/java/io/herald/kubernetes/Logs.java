@@ -32,7 +32,9 @@ public final class Logs implements AutoCloseable {
 
   /** All lines so far. */
   public List<String> lines() {
-    return List.copyOf(appender.list).stream().map(Logs::text).toList();
+    synchronized (appender) {
+      return appender.list.stream().map(Logs::text).toList();
+    }
   }
 
   /** A line with its fields. */

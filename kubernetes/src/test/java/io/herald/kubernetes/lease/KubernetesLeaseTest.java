@@ -359,9 +359,13 @@ class KubernetesLeaseTest {
       await().until(() -> lease.state() == State.REFUSED);
       server.interceptor = request -> Answer.status(503, "away");
       await().until(() -> lease.state() == State.UNREACHABLE);
-      assertThat(logs.lines())
-          .anyMatch(line -> line.contains("grant get, create and update on leases"))
-          .anyMatch(line -> line.contains("cannot determine who holds the Lease"));
+      // The state changes before the line is logged.
+      await()
+          .untilAsserted(
+              () ->
+                  assertThat(logs.lines())
+                      .anyMatch(line -> line.contains("grant get, create and update on leases"))
+                      .anyMatch(line -> line.contains("cannot determine who holds the Lease")));
     }
   }
 
