@@ -54,13 +54,13 @@ public final class Wire implements AddressWire, AutoCloseable {
   private final WireListener listener;
   private final ConcurrentMap<IpAddress, AddressEntry> entries = new ConcurrentHashMap<>();
   private final Map<IpAddress, AnnouncedAddress> announced = new AnnouncedView(entries);
-  private final Set<IpAddress> standbys = ConcurrentHashMap.newKeySet();
+  private final Subscriptions subscriptions;
   private final Probes probes;
   private final StallGuard guard = new StallGuard(this::silence);
   private final SpeakerMacs speakers = new SpeakerMacs();
   private final VirtualMacFrames virtualMacs =
       new VirtualMacFrames(entries, mac -> speakers.contains(mac, System.nanoTime()));
-  private final GratuitousSender announcements;
+  private final Announcements announcements;
   private final GroupReports reports;
   private final WireThread thread;
   private final Problems problems = new Problems();
@@ -74,11 +74,8 @@ public final class Wire implements AddressWire, AutoCloseable {
   private final ProbePorts probePorts = new ProbePorts();
   private final SynProber synProber;
 
-  /** The addresses that this node stands in for. Used only on the monitor's thread. */
-  private Set<IpAddress> standInAddresses = Set.of();
-
   private volatile List<Link> links = List.of();
-  private volatile Runnable reclaim = () -> {};
+
   private volatile boolean closed;
 
   private Wire(WireSettings settings, WireListener listener) {
@@ -86,18 +83,31 @@ public final class Wire implements AddressWire, AutoCloseable {
     mayStandIn = settings.standIn();
     PacketCeiling ceiling = new PacketCeiling(settings.packetsPerSecond(), System.nanoTime());
     probes = new Probes(ceiling);
-    announcements = new GratuitousSender(settings.refreshInterval(), ceiling, System.nanoTime());
+    announcements =
+        new Announcements(
+            entries,
+            this::openPorts,
+            new GratuitousSender(settings.refreshInterval(), ceiling, System.nanoTime()),
+            virtualMacs::isWanted);
     Responder responder =
         new Responder(
             entries,
             this::isWatched,
             mac -> speakers.contains(mac, System.nanoTime()),
-            new FromCapture(),
+            new CaptureHandler(
+                entries,
+                this::openPorts,
+                speakers,
+                probes,
+                announcements,
+                this::execute,
+                this::tell),
             System::nanoTime);
     ports = new LinkPorts(settings.promiscuous(), guarded(responder), new FromPorts(), problems);
     synProber = new SynProber(ports::open, probePorts::next, System::nanoTime);
     reports = new GroupReports(ports.groups());
     monitor = new LinkMonitor(LinkScanner.ofNode(settings.excludedInterfaces()), this::onLinkScan);
+    subscriptions = new Subscriptions(ports, monitor::execute, entries::containsKey);
     budget = new ProbeBudget(ceiling.forNodeProbes());
     checks = new NeighborChecks(budget, this::send);
     standIn =
@@ -171,7 +181,7 @@ public final class Wire implements AddressWire, AutoCloseable {
    * Sets what runs when switches must learn this node's virtual MAC addresses. It must not block.
    */
   public void onReclaim(Runnable action) {
-    reclaim = action;
+    announcements.onReclaim(action);
   }
 
   /** Returns the interfaces on which an address is announced, unless it is being given up. */
@@ -257,13 +267,13 @@ public final class Wire implements AddressWire, AutoCloseable {
         address,
         (key, old) -> {
           if (old == null) {
-            monitor.execute(() -> ports.listenFor(address));
+            subscriptions.add(address);
             return new AddressEntry(next);
           }
           old.update(next);
           return old;
         });
-    thread.execute(() -> sync(address));
+    thread.execute(() -> announcements.sync(address));
   }
 
   @Override
@@ -274,7 +284,7 @@ public final class Wire implements AddressWire, AutoCloseable {
           entry.update(entry.announced().asQuiet());
           return entry;
         });
-    thread.execute(() -> sync(address));
+    thread.execute(() -> announcements.sync(address));
   }
 
   @Override
@@ -282,40 +292,19 @@ public final class Wire implements AddressWire, AutoCloseable {
     AddressEntry withdrawn = entries.remove(address);
     if (withdrawn != null) {
       withdrawn.end();
-      monitor.execute(() -> ignore(address));
-      thread.execute(() -> sync(address));
+      subscriptions.remove(address);
+      thread.execute(() -> announcements.sync(address));
     }
   }
 
   @Override
   public void reannounce(IpAddress address) {
-    thread.execute(
-        () -> {
-          AddressEntry entry = entries.get(address);
-          if (entry != null) {
-            reclaim(address);
-            announcements.restart(entry, ports.open(), System.nanoTime());
-          }
-        });
+    thread.execute(() -> announcements.restart(address));
   }
 
   @Override
   public void standBy(Collection<IpAddress> addresses) {
-    Set<IpAddress> next = Set.copyOf(addresses);
-    next.forEach(this::join);
-    standbys.stream().filter(address -> !next.contains(address)).forEach(this::leave);
-  }
-
-  void join(IpAddress address) {
-    if (standbys.add(address)) {
-      monitor.execute(() -> ports.listenFor(address));
-    }
-  }
-
-  void leave(IpAddress address) {
-    if (standbys.remove(address)) {
-      monitor.execute(() -> ignore(address));
-    }
+    subscriptions.updateStandbys(Set.copyOf(addresses));
   }
 
   /** The result is completed on the wire's thread. */
@@ -328,17 +317,14 @@ public final class Wire implements AddressWire, AutoCloseable {
       return result.minimalCompletionStage();
     }
     Runnable start = () -> startProbe(address, selection, plan, result);
-    if (standbys.contains(address)) {
+    if (subscriptions.isStandby(address)) {
       // A takeover does not wait for the monitor, which may be busy closing an interface.
       thread.execute(start);
     } else {
-      monitor.execute(
-          () -> {
-            // Other hosts' probes are sent only to the multicast group, so it has to be joined.
-            ports.listenFor(address);
-            thread.execute(start);
-          });
-      result.whenComplete((found, failure) -> monitor.execute(() -> ignore(address)));
+      // Other hosts' probes are sent only to the multicast group, so it is joined first.
+      subscriptions.add(address);
+      monitor.execute(() -> thread.execute(start));
+      result.whenComplete((found, failure) -> subscriptions.remove(address));
     }
     return result.minimalCompletionStage();
   }
@@ -364,18 +350,8 @@ public final class Wire implements AddressWire, AutoCloseable {
   public void standIn(Collection<StandInTarget> targets) {
     List<StandInTarget> all = List.copyOf(targets);
     thread.execute(() -> standIn.update(all, System.nanoTime()));
-    monitor.execute(
-        () -> {
-          Set<IpAddress> next =
-              all.stream().flatMap(StandInTarget::allAddresses).collect(Collectors.toSet());
-          next.stream()
-              .filter(address -> !standInAddresses.contains(address))
-              .forEach(ports::listenFor);
-          standInAddresses.stream()
-              .filter(address -> !next.contains(address))
-              .forEach(this::ignore);
-          standInAddresses = next;
-        });
+    subscriptions.updateStandIns(
+        all.stream().flatMap(StandInTarget::allAddresses).collect(Collectors.toSet()));
   }
 
   @Override
@@ -421,8 +397,12 @@ public final class Wire implements AddressWire, AutoCloseable {
     probePorts.close();
   }
 
+  private Collection<LinkResponder> openPorts() {
+    return ports.open();
+  }
+
   private boolean isWatched(IpAddress address) {
-    return standbys.contains(address) || probes.isProbing(address);
+    return subscriptions.isStandby(address) || probes.isProbing(address);
   }
 
   // Runs on the monitor's thread.
@@ -430,13 +410,6 @@ public final class Wire implements AddressWire, AutoCloseable {
   private void onLinkScan(LinkScanner.Scan scan) {
     if (!ports.reconcile(scan)) {
       monitor.retrySoon();
-    }
-  }
-
-  private void ignore(IpAddress address) {
-    ports.ignore(address);
-    if (!entries.containsKey(address) && !standbys.contains(address)) {
-      ports.open().forEach(port -> port.clients().forget(address));
     }
   }
 
@@ -449,12 +422,10 @@ public final class Wire implements AddressWire, AutoCloseable {
       links = now;
       thread.execute(
           () -> {
-            gone.forEach(announcements::forget);
             gone.forEach(reports::forget);
-            // Frames sent without a carrier were lost, so the announcements start again.
-            ready.forEach(announcements::forget);
             ready.forEach(port -> reports.start(port, System.nanoTime()));
-            entries.keySet().forEach(Wire.this::sync);
+            // Frames sent without a carrier were lost, so the announcements start again.
+            announcements.restartOn(Stream.concat(gone.stream(), ready.stream()).toList());
           });
       if (news) {
         tell(l -> l.linksChanged(now));
@@ -474,8 +445,8 @@ public final class Wire implements AddressWire, AutoCloseable {
   private final class FromStandIn implements StandIn.Events {
 
     @Override
-    public void nodeAnswers(String node, boolean entries) {
-      tell(l -> l.nodeAnswers(node, entries));
+    public void nodeAnswers(String node, boolean answers) {
+      tell(l -> l.nodeAnswers(node, answers));
     }
 
     @Override
@@ -508,17 +479,6 @@ public final class Wire implements AddressWire, AutoCloseable {
         .orElseThrow();
   }
 
-  private void reclaim(IpAddress address) {
-    if (virtualMacs.isWanted(address) && entries.containsKey(address)) {
-      reclaim.run();
-    }
-  }
-
-  private void sync(IpAddress address) {
-    reclaim(address);
-    announcements.sync(address, entries.get(address), ports.open(), System.nanoTime());
-  }
-
   private void tell(Consumer<WireListener> news) {
     thread.execute(
         () -> {
@@ -528,68 +488,5 @@ public final class Wire implements AddressWire, AutoCloseable {
             LOG.error("the wire's listener failed", e);
           }
         });
-  }
-
-  // Handles the events of the capture threads.
-
-  private final class FromCapture implements Responder.Events, ForeignClaims.Events {
-    private final ForeignClaims foreignClaims = new ForeignClaims(entries, probes::isProbing, this);
-
-    @Override
-    public void claimed(FramePort port, IpAddress address, MacAddress mac, Evidence evidence) {
-      if (port.link().macs().anyMatch(mac::equals)) {
-        // This is a stand-in's reply in our name, not a frame from another local interface.
-        return;
-      }
-      for (LinkResponder own : ports.open()) {
-        if (own.link().macs().anyMatch(mac::equals)) {
-          oneSegment(port, own);
-          return;
-        }
-      }
-      long now = System.nanoTime();
-      foreignClaims.claimed(port, address, mac, speakers.contains(mac, now), evidence, now);
-    }
-
-    @Override
-    public void addressInUse(FramePort port, ProbeResult.Held held) {
-      thread.execute(() -> probes.claimed(port, held, System.nanoTime()));
-    }
-
-    @Override
-    public void conflict(FramePort port, AddressEntry entry, Conflict conflict) {
-      if (!conflict.speaker()) {
-        thread.execute(() -> announcements.defend(entry, port, System.nanoTime()));
-      }
-      tell(l -> l.conflict(conflict));
-    }
-
-    /** Two local interfaces share a segment, so the one with the lower index answers for both. */
-    private void oneSegment(FramePort receiver, LinkResponder sender) {
-      if (receiver instanceof LinkResponder port
-          && port.link().index() > sender.link().index()
-          && port.deferTo(sender)) {
-        LOG.atInfo()
-            .addKeyValue("link", port.name())
-            .addKeyValue("answering", sender.name())
-            .log("two interfaces on one segment: one answers for both");
-        thread.execute(
-            () -> {
-              announcements.forget(sender);
-              entries.keySet().forEach(Wire.this::sync);
-            });
-      }
-    }
-
-    @Override
-    public void acknowledged(FramePort port, AddressEntry entry, IpAddress client) {
-      thread.execute(() -> announcements.acknowledged(entry, port, client));
-    }
-
-    @Override
-    public void firstAnswer(FramePort port, AddressEntry entry) {
-      Duration since = Duration.ofNanos(System.nanoTime() - entry.announcedAt);
-      tell(l -> l.firstAnswer(entry.address, port.name(), since));
-    }
   }
 }

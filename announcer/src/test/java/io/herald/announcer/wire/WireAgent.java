@@ -16,6 +16,7 @@ import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -30,6 +31,7 @@ import java.util.stream.Stream;
 /** A {@link Wire} in a JVM of its own, driven line by line; see {@link Agent}. */
 public final class WireAgent implements WireListener {
 
+  private static final Set<IpAddress> STANDBYS = new HashSet<>();
   private static ProbeTurn turn = turn(0, 1);
 
   private WireAgent() {}
@@ -77,8 +79,14 @@ public final class WireAgent implements WireListener {
                   .skip(1)
                   .collect(Collectors.toMap(IpAddress::parse, any -> LinkSelection.ALL)));
       case "burst" -> wire.reannounce(address(words));
-      case "join" -> wire.join(address(words));
-      case "leave" -> wire.leave(address(words));
+      case "join" -> {
+        STANDBYS.add(address(words));
+        wire.standBy(STANDBYS);
+      }
+      case "leave" -> {
+        STANDBYS.remove(address(words));
+        wire.standBy(STANDBYS);
+      }
       // Its hardware address, its own addresses separated by commas, and those to answer for.
       case "stand-in-for" -> standIn(wire, words);
       // This speaker's rank and the number of all that stand in, for the next "stand-in-for".

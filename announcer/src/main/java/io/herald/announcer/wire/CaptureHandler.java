@@ -1,0 +1,97 @@
+package io.herald.announcer.wire;
+
+import io.herald.actors.net.IpAddress;
+import io.herald.actors.net.MacAddress;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Reacts to what the capture threads see: other hosts' claims, and clients that were answered. */
+final class CaptureHandler implements Responder.Events, ForeignClaims.Events {
+  private static final Logger LOG = LoggerFactory.getLogger(CaptureHandler.class);
+
+  private final Supplier<Collection<LinkResponder>> ports;
+  private final SpeakerMacs speakers;
+  private final Probes probes;
+  private final Announcements announcements;
+  private final Executor thread;
+  private final Consumer<Consumer<WireListener>> news;
+  private final ForeignClaims foreignClaims;
+
+  /** {@code thread} owns the probes and the announcements; {@code news} calls the listener. */
+  CaptureHandler(
+      Map<IpAddress, AddressEntry> entries,
+      Supplier<Collection<LinkResponder>> ports,
+      SpeakerMacs speakers,
+      Probes probes,
+      Announcements announcements,
+      Executor thread,
+      Consumer<Consumer<WireListener>> news) {
+    this.ports = ports;
+    this.speakers = speakers;
+    this.probes = probes;
+    this.announcements = announcements;
+    this.thread = thread;
+    this.news = news;
+    foreignClaims = new ForeignClaims(entries, probes::isProbing, this);
+  }
+
+  @Override
+  public void claimed(FramePort port, IpAddress address, MacAddress mac, Evidence evidence) {
+    if (port.link().macs().anyMatch(mac::equals)) {
+      // This is a stand-in's reply in our name, not a frame from another local interface.
+      return;
+    }
+    for (LinkResponder own : ports.get()) {
+      if (own.link().macs().anyMatch(mac::equals)) {
+        oneSegment(port, own);
+        return;
+      }
+    }
+    long now = System.nanoTime();
+    foreignClaims.claimed(port, address, mac, speakers.contains(mac, now), evidence, now);
+  }
+
+  @Override
+  public void addressInUse(FramePort port, ProbeResult.Held held) {
+    thread.execute(() -> probes.claimed(port, held, System.nanoTime()));
+  }
+
+  @Override
+  public void conflict(FramePort port, AddressEntry entry, Conflict conflict) {
+    if (!conflict.speaker()) {
+      thread.execute(() -> announcements.defend(entry, port));
+    }
+    news.accept(listener -> listener.conflict(conflict));
+  }
+
+  /** Two local interfaces share a segment, so the one with the lower index answers for both. */
+  private void oneSegment(FramePort receiver, LinkResponder sender) {
+    if (receiver instanceof LinkResponder port
+        && port.link().index() > sender.link().index()
+        && port.deferTo(sender)) {
+      LOG.atInfo()
+          .addKeyValue("link", port.name())
+          .addKeyValue("answering", sender.name())
+          .log("two interfaces on one segment: one answers for both");
+      thread.execute(() -> announcements.restartOn(List.of(sender)));
+    }
+  }
+
+  @Override
+  public void acknowledged(FramePort port, AddressEntry entry, IpAddress client) {
+    thread.execute(() -> announcements.acknowledged(entry, port, client));
+  }
+
+  @Override
+  public void firstAnswer(FramePort port, AddressEntry entry) {
+    Duration since = Duration.ofNanos(System.nanoTime() - entry.announcedAt);
+    news.accept(listener -> listener.firstAnswer(entry.address, port.name(), since));
+  }
+}
