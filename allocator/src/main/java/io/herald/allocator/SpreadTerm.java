@@ -7,6 +7,7 @@ import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.TimerScheduler;
 import io.herald.actors.net.IpAddress;
+import io.herald.actors.pace.CpuThrottle;
 import io.herald.actors.plan.SpeakerReport;
 import io.herald.actors.replication.TableReplica;
 import io.herald.actors.served.ServedAddress;
@@ -59,6 +60,7 @@ final class SpreadTerm {
   private final Consumer<Map<ServiceKey, List<ServiceCondition>>> conditions;
   private final ActorRef<TablePublisher.Command<Done, SpreadAddress>> publisher;
   private final ActorRef<TablePublisher.Command<Done, ServedAddress>> servedPublisher;
+  private final CpuThrottle throttle = new CpuThrottle(System.nanoTime());
   private Optional<List<ServedAddress>> served = Optional.empty();
   private List<SpreadAddress> table = List.of();
   private boolean published;
@@ -114,7 +116,7 @@ final class SpreadTerm {
   /** A burst of updates leads to one pass. */
   private Behavior<Command> onUpdate(Update update) {
     input = update.input();
-    timers.startSingleTimer(Step.PLAN, Duration.ZERO);
+    timers.startSingleTimer(Step.PLAN, throttle.requiredPause(System.nanoTime()));
     return Behaviors.same();
   }
 
@@ -141,7 +143,9 @@ final class SpreadTerm {
 
   private Behavior<Command> plan() {
     if (planner != null && input != null) {
-      SpreadPlanner.Result result = planner.plan(input, System.nanoTime());
+      long begun = System.nanoTime();
+      long cpu = CpuThrottle.cpuTime();
+      SpreadPlanner.Result result = planner.plan(input, begun);
       if (!result.table().equals(table)) {
         table = result.table();
         published = true;
@@ -156,8 +160,10 @@ final class SpreadTerm {
                   Collectors.groupingBy(
                       Map.Entry::getKey,
                       Collectors.mapping(Map.Entry::getValue, Collectors.toList()))));
+      long now = System.nanoTime();
+      throttle.recordPass(begun, CpuThrottle.cpuTime() - cpu, now);
       if (result.waiting()) {
-        timers.startSingleTimer(Step.PLAN, INTERVAL);
+        timers.startSingleTimer(Step.PLAN, INTERVAL.plus(throttle.requiredPause(now)));
       }
     }
     return Behaviors.same();

@@ -3,6 +3,7 @@ package io.herald.bootstrap;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.ChildFailed;
+import akka.actor.typed.Props;
 import akka.actor.typed.Terminated;
 import akka.actor.typed.javadsl.ActorContext;
 
@@ -18,7 +19,11 @@ final class EssentialChildren {
   }
 
   <T> ActorRef<T> spawn(Behavior<T> behavior, String name) {
-    ActorRef<T> child = parent.spawn(behavior, name);
+    return spawn(behavior, name, Props.empty());
+  }
+
+  <T> ActorRef<T> spawn(Behavior<T> behavior, String name, Props props) {
+    ActorRef<T> child = parent.spawn(behavior, name, props);
     parent.watch(child);
     return child;
   }

@@ -4,6 +4,7 @@ import akka.actor.CoordinatedShutdown;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
+import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.Terminated;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
@@ -204,7 +205,9 @@ public final class SpeakerGuardian {
 
   private void startNodeWatchers() {
     children.spawn(NodeViewRelay.create(parts.clusterState(), parts.dataPath()), "node-view");
-    children.spawn(deadNodes(), "dead-nodes");
+    // A vote has deadlines, and begins just when the allocator and the announcers are busiest.
+    children.spawn(
+        deadNodes(), "dead-nodes", DispatcherSelector.fromConfig("akka.actor.internal-dispatcher"));
   }
 
   private Behavior<DeadNodeCommand> deadNodes() {

@@ -32,7 +32,9 @@ final class Buckets {
 
   private Buckets(List<List<String>> previous, Set<String> holders) {
     lists = new ArrayList<>(previous);
-    lists.replaceAll(nodes -> nodes.stream().filter(holders::contains).toList());
+    lists.replaceAll(
+        nodes ->
+            holders.containsAll(nodes) ? nodes : nodes.stream().filter(holders::contains).toList());
   }
 
   /**
@@ -47,6 +49,9 @@ final class Buckets {
     if (!weights.isEmpty()) {
       buckets.setQuotas(weights);
       buckets.balance();
+    }
+    if (buckets.lists.equals(previous)) {
+      return previous;
     }
     Map<List<String>, List<String>> shared = new HashMap<>();
     return buckets.lists.stream()
@@ -75,6 +80,11 @@ final class Buckets {
   }
 
   private void balance() {
+    // Every pass visits every address, and nearly all of them are balanced already.
+    if (bucketDeficits.values().stream().allMatch(deficit -> deficit == 0)) {
+      return;
+    }
+
     // Returning a bucket to a former node does not lengthen its list.
     for (int bucket = 0; bucket < lists.size(); bucket++) {
       offer(bucket, lists.get(bucket));
