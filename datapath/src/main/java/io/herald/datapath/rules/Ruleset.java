@@ -57,6 +57,7 @@ public final class Ruleset {
   private Set<MacAddress> nodes = Set.of();
   private Map<Target.Peer, IpAddress> peers = Map.of();
   private @Nullable LocalView view;
+  private @Nullable Target reached;
   private boolean hooked;
 
   /** Begins a generation that will replace the {@code existing} tables. */
@@ -118,7 +119,15 @@ public final class Ruleset {
   }
 
   /** The next transaction toward the target, which has this schema; empty when it is reached. */
-  public Optional<String> next(Target target) {
+  public Optional<String> next(
+      Target
+          target) { // Most rounds repeat the same object, which spares them the comparison of every
+                    // entry.
+    if (target.equals(reached)) {
+      reached = target;
+      return Optional.empty();
+    }
+    reached = null;
     String declarations = view == null ? schema.declarations(table) + schema.markers(table) : "";
     Elements elements = new Elements(table);
     if (!target.view().equals(view)) {
@@ -143,6 +152,7 @@ public final class Ruleset {
       return Optional.of(declarations + elements.script());
     }
     if (hooked) {
+      reached = target;
       return Optional.empty();
     }
     hooked = true;
@@ -200,6 +210,9 @@ public final class Ruleset {
     String key = address.toString();
     elements.members(
         before.map(this::members).orElse(Set.of()), after.map(this::members).orElse(Set.of()));
+    if (before.map(Loaded::routes).equals(after.map(Loaded::routes))) {
+      return;
+    }
     List<Optional<String>> oldIds = count(before, -1, elements, current);
     List<Optional<String>> newIds = count(after, 1, elements, current);
     for (int bucket = 0; bucket < SpreadAddress.BUCKETS; bucket++) {
