@@ -29,10 +29,14 @@ public record Device(String name, int index, MacAddress mac, Map<String, Integer
         .map(
             port ->
                 Template.chain(
-                    table + " ingress_" + port.getValue(),
+                    chainName(table, port.getValue()),
                     "ingress device \"%s\" priority %d".formatted(port.getKey(), priority),
                     rules))
         .collect(Collectors.joining());
+  }
+
+  static String chainName(String table, int index) {
+    return table + " ingress_" + index;
   }
 
   /** The index of each interface that receives this one's frames from the network, by name. */

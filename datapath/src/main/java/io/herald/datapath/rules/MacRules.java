@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
@@ -87,6 +88,19 @@ public final class MacRules {
               .append(device.chains(TABLE, -10, template.expand(INGRESS)));
         });
     return script.toString();
+  }
+
+  /**
+   * A script that deletes the chains of interfaces that are gone, which newer kernels would keep.
+   */
+  public static String removal(Set<Device> before, Set<Device> after) {
+    Set<Integer> gone = new TreeSet<>();
+    before.forEach(device -> gone.addAll(device.receivers().values()));
+    after.forEach(device -> device.receivers().values().forEach(gone::remove));
+    return gone.stream()
+        .map(index -> Device.chainName(TABLE, index))
+        .map(name -> chain(name, "") + "delete chain " + name + "\n")
+        .collect(Collectors.joining());
   }
 
   /** The foreign MAC address with which an interface is tested before it owns any. */

@@ -122,7 +122,7 @@ final class VirtualMacs {
 
   private void claim(Map<Device, List<MacAddress>> owned, long now)
       throws IOException, InterruptedException {
-    nft.apply(MacRules.script(owned));
+    nft.apply(MacRules.script(owned) + MacRules.removal(beacons.keySet(), owned.keySet()));
     owned.forEach(
         (device, macs) -> {
           for (MacAddress mac : macs) {

@@ -20,6 +20,7 @@ import java.net.DatagramSocket;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -241,6 +242,15 @@ class ServedRulesIT {
 
     awaitServers(b);
     OPEN.forEach(address -> assertThat(ping(address)).contains("3 received, 0%"));
+
+    // Containers and virtual machines add and remove ports all the time.
+    Supplier<String> rules =
+        () -> b.namespace().run("nft", "list table netdev herald-mac").orThrow("nft");
+    b.namespace().ip("link add veth-vm master br0 type veth peer name veth-guest");
+    eventually(() -> assertThat(rules.get()).contains("veth-vm"));
+    b.namespace().ip("link delete veth-vm");
+    eventually(() -> assertThat(rules.get()).doesNotContain("veth-vm"));
+    awaitServers(b);
   }
 
   private static void moveTo(Node node) {
