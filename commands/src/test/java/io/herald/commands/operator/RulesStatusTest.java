@@ -1,0 +1,65 @@
+package io.herald.commands.operator;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.herald.kubernetes.access.Tree;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class RulesStatusTest {
+  private static Tree service(String name, String status) {
+    return Tree.parse(
+        """
+        {"metadata": {"namespace": "shop", "name": "%s"},
+         "status": {"conditions": [{"type": "VirtualMAC", "status": "%s", "message": "filtered"}]}}
+        """
+            .formatted(name, status));
+  }
+
+  @Test
+  void findings_nameFailedRulesAndMissingMacs_butNotOlderSpeakers() {
+    Speakers speakers =
+        new Scene()
+            .speaker(
+                "n1",
+                "\"rules\": {\"failures\": [{\"purpose\": \"answer ping\", \"error\": \"no module\"}]}")
+            .speaker("n2", "")
+            .asked();
+
+    assertThat(RulesStatus.findings(List.of(service("a", "False"), service("b", "True")), speakers))
+        .extracting(finding -> finding.about() + ": " + finding.reason())
+        .containsExactly(
+            "n1: it cannot answer ping: no module",
+            "Service shop/a: no virtual MAC address: filtered");
+  }
+
+  @Test
+  void explain_namesTheMacAddress_theServicesOwnSkippedPods_andPing() {
+    Scene scene =
+        new Scene()
+            .with(
+                """
+        apiVersion: v1
+        kind: Service
+        metadata: {name: web, namespace: default}
+        spec: {type: LoadBalancer, ports: [{port: 80}], loadBalancerSourceRanges: [10.0.0.0/8]}
+        status:
+          loadBalancer: {ingress: [{ip: 192.168.1.210}]}
+          conditions: [{type: VirtualMAC, status: "False", reason: PathNotVerified, message: filtered}]
+        """)
+            .speaker(
+                "n1",
+                """
+        "rules": {"pinged": 2, "skipped": [
+          {"address": "192.168.1.210", "pods": 2}, {"address": "192.168.1.211", "pods": 5}]}
+        """)
+            .speaker("n2", "");
+    var web = scene.cluster().facts().snapshot().services().values().iterator().next();
+
+    assertThat(RulesStatus.explain(web, scene.asked()))
+        .containsExactly(
+            "Its MAC address may change in a failover: filtered",
+            "n1 skips 2 of its pods, which are on dead nodes.",
+            "While it is announced, it answers ping from its source ranges.");
+  }
+}

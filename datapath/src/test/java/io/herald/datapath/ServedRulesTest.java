@@ -1,0 +1,100 @@
+package io.herald.datapath;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.herald.actors.net.Cidr;
+import io.herald.actors.net.IpAddress;
+import io.herald.actors.plan.LinkSelection;
+import io.herald.actors.served.ServedAddress;
+import io.herald.actors.served.VirtualMacUse;
+import io.herald.datapath.served.MacWire;
+import io.herald.datapath.served.ServedRules;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/**
+ * Which tables the settings and the other speakers' versions allow. ServedRulesIT runs them in a
+ * kernel.
+ */
+class ServedRulesTest {
+  private static final ServedAddress WEB =
+      new ServedAddress(
+          IpAddress.parse("10.9.0.1"),
+          true,
+          List.of(Cidr.parse("0.0.0.0/0")),
+          List.of(
+              new ServedAddress.Port(
+                  ThreeNodes.WEB,
+                  false,
+                  List.of(
+                      new ServedAddress.Pod(IpAddress.parse("10.244.1.2"), 80, "a"),
+                      new ServedAddress.Pod(IpAddress.parse("10.244.2.2"), 80, "b")))));
+
+  private static final class IdleWire implements MacWire {
+    @Override
+    public Map<IpAddress, LinkSelection> announcing(Set<IpAddress> addresses) {
+      return Map.of();
+    }
+
+    @Override
+    public void use(VirtualMacUse use) {}
+
+    @Override
+    public void send(String link, byte[] frame) {}
+  }
+
+  /**
+   * nft refuses every rule, so that nothing reaches this machine's kernel and each part reports
+   * that it was tried.
+   */
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          true  | true  | true  | true  | [answer ping, skip dead pods, use virtual MAC addresses]
+          false | true  | true  | true  | [answer ping, use virtual MAC addresses]
+          true  | false | true  | true  | [skip dead pods, use virtual MAC addresses]
+          true  | true  | false | true  | [answer ping, skip dead pods]
+          true  | true  | true  | false | []
+          """)
+  void eachPart_isTriedOnItsOwn_unlessItIsOffOrASpeakerLacksTheOverlay(
+      boolean skip, boolean ping, boolean macs, boolean allHaveOverlay, String tried) {
+    Nft refusing =
+        new Nft(
+            (script, arguments) -> {
+              if (script.contains("add rule")) {
+                throw new IOException("refused");
+              }
+              return "";
+            });
+    var reports = ThreeNodes.reports();
+    if (!allHaveOverlay) {
+      reports.put("c", reports.get("c").withDataPath(Optional.empty()));
+    }
+    try (var rules =
+        ServedRules.start(
+            "a", new ServedRules.Options(skip, ping, macs), refusing, new IdleWire())) {
+      var initial = rules.status();
+      rules.updateReports(reports);
+      rules.updateDeadNodes(Set.of("b"));
+      rules.updateTable(List.of(WEB));
+
+      await()
+          .atMost(Duration.ofMinutes(1))
+          .untilAsserted(() -> assertThat(rules.status()).isNotSameAs(initial));
+
+      assertThat(new TreeSet<>(rules.status().problems().keySet())).hasToString(tried);
+      assertThat(rules.status().skippedPods()).isEmpty();
+      assertThat(rules.status().pinged()).isZero();
+    }
+  }
+}
