@@ -78,10 +78,12 @@ class ChartIT {
     assertThat(herald.kubectl("-n herald-system get daemonsets,ipaddresspools -o name").lines())
         .containsExactly("ipaddresspool.metallb.io/lan");
 
-    // The same manifests without Helm; that the speakers start by them was seen above.
-    assertThat(herald.kubectl("apply --dry-run=server -f " + RELEASE.resolve("herald.yaml")))
-        .contains("daemonset.apps/speaker created");
-    assertThat(Files.readString(RELEASE.resolve("herald.yaml"))).contains("image: " + image);
+    // The same release without Helm.
+    herald.kubectl("apply -f " + RELEASE.resolve("herald.yaml"));
+    herald.awaitSpeakers();
+    assertThat(speaker("{.spec.template.spec.containers[0].image}")).isEqualTo(image);
+    herald.service("second", "web");
+    assertThat(herald.awaitPage(herald.awaitAddress("second"))).startsWith("web-");
     assertThat(herald.addresses("web")).containsExactly(address);
   }
 
