@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** A router gets a third next hop for the addresses of {@link Target#ROUTED}. */
+/** The addresses of {@link Target#ROUTED} lose a node with pods, and then get a third next hop. */
 record BgpCase(Workload workload, ChangeCases changes) {
   static final Path FRR_IMAGE = Checkout.file("cluster-bootstrap/target/herald-frr-image.tar");
 
@@ -56,6 +56,7 @@ record BgpCase(Workload workload, ChangeCases changes) {
     workload.awaitServing(
         Target.ROUTED,
         cluster.nodes().stream().limit(2).map(Node::name).collect(Collectors.toSet()));
+    skipDeadPods(cluster.nodes().get(2));
     changes.countBroken(
         "a BGP next hop is added",
         Target.ROUTED,
@@ -66,6 +67,33 @@ record BgpCase(Workload workload, ChangeCases changes) {
     Target.ROUTED.forEach(
         target -> workload.api().delete(Workload.SERVICES + "/" + target.service()));
     workload.kubectl("-n herald-system delete bgppeers,bgpadvertisements --all");
+  }
+
+  /** The node is no next hop, so only its pods matter, and nobody can withdraw them. */
+  private void skipDeadPods(Node node) {
+    var cluster = workload.cluster();
+    cluster.controlPlane().stop();
+    try (var requests = new NewConnections(cluster, Target.ROUTED)) {
+      long fault = System.nanoTime();
+      node.host().isolate();
+      Threads.sleep(ChangeCases.OUTAGE_WATCH);
+      var seen = requests.stop();
+      changes
+          .results()
+          .add(
+              "over BGP, a node and the API server fail: new connections fail for, s",
+              Target.Policy.Cluster,
+              "at most 2",
+              column ->
+                  NewConnections.outage(
+                      seen.get(new Target(column.policy(), column.spread(), true, column.ipv6())),
+                      fault,
+                      2));
+    } finally {
+      node.host().join();
+      cluster.controlPlane().start();
+    }
+    workload.awaitHealthy(Target.ON_LAN);
   }
 
   private void advertiseFrom(List<Node> nodes, BgpRouter router) {

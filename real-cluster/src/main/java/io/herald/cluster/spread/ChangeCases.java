@@ -177,7 +177,7 @@ record ChangeCases(Workload workload, Results results, Node announcer, Node othe
   }
 
   void updateApplication() {
-    try (var requests = new NewConnections(workload.cluster())) {
+    try (var requests = new NewConnections(workload.cluster(), Target.ON_LAN)) {
       countBroken(
           "a rolling update, before their pods end",
           Target.ON_LAN,
@@ -242,7 +242,7 @@ record ChangeCases(Workload workload, Results results, Node announcer, Node othe
   }
 
   void timeOutage(String what, Node node, String goal) {
-    try (var requests = new NewConnections(workload.cluster())) {
+    try (var requests = new NewConnections(workload.cluster(), Target.ON_LAN)) {
       Threads.sleep(Duration.ofSeconds(1));
       long fault = node.powerOff();
       Threads.sleep(OUTAGE_WATCH);
@@ -252,7 +252,7 @@ record ChangeCases(Workload workload, Results results, Node announcer, Node othe
       results.addWithLocalGoal(
           what + ": new connections fail for, s",
           goal,
-          target -> NewConnections.outage(seen.get(target), fault));
+          target -> NewConnections.outage(seen.get(target), fault, 1));
     }
   }
 

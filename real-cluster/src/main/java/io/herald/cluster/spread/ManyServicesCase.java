@@ -4,6 +4,7 @@ import io.herald.cluster.spread.Results.Value;
 import io.herald.cluster.spread.Target.Policy;
 import io.herald.lab.Lab;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 
@@ -18,6 +19,8 @@ record ManyServicesCase(Workload workload, PacketCost cost, ChangeCases changes,
   /** The measurement varies by about this factor between runs. */
   private static final double NOISE = 1.2;
 
+  private static final int ROUNDS = 3;
+  private static final Duration SETTLING_TIME = Duration.ofSeconds(3);
   private static final Duration TIMEOUT = Duration.ofMinutes(6);
 
   void run(int count) {
@@ -58,17 +61,27 @@ record ManyServicesCase(Workload workload, PacketCost cost, ChangeCases changes,
     changes.timeOutage("another node powers off, " + what, changes.other());
   }
 
-  /** The rules for dead pods exist only during a failure. */
+  /**
+   * The two states alternate, because the machine's speed drifts. The rules for dead pods exist
+   * only during a failure.
+   */
   private void compareServedRules(String what) {
     var node = changes.announcer().namespace();
-    node.run(
-            "nft",
-            "add table netdev herald-mac { flags dormant; }; add table inet herald-ping { flags dormant; }")
-        .orThrow("nft");
-    var without = cost.measure();
-    node.run("nft", "add table inet herald-ping").orThrow("nft");
-    FixedNeighborCase.useVirtualMacs(workload, true);
-    var with = cost.measure();
+    var without = new HashMap<Target, Double>();
+    var with = new HashMap<Target, Double>();
+    for (int i = 0; i < ROUNDS; i++) {
+      FixedNeighborCase.useVirtualMacs(workload, false);
+      Threads.sleep(SETTLING_TIME);
+      node.run(
+              "nft",
+              "add table netdev herald-mac; delete table netdev herald-mac; add table inet herald-ping { flags dormant; }")
+          .orThrow("nft");
+      cost.measure().forEach((target, nanos) -> without.merge(target, nanos, Math::min));
+      node.run("nft", "add table inet herald-ping").orThrow("nft");
+      FixedNeighborCase.useVirtualMacs(workload, true);
+      Threads.sleep(SETTLING_TIME);
+      cost.measure().forEach((target, nanos) -> with.merge(target, nanos, Math::min));
+    }
     results.add(
         "CPU per packet without and with ping and virtual MACs, " + what + ", ns",
         "at most 10% more",

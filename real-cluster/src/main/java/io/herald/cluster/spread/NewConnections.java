@@ -6,6 +6,7 @@ import io.herald.lab.probe.Client.RunningProbe;
 import io.herald.lab.probe.ProbeResult;
 import io.herald.lab.probe.ProbeSpec;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 
 /** A steady stream of HTTP requests to each target, each on a new connection. */
@@ -17,8 +18,8 @@ final class NewConnections implements AutoCloseable {
 
   private final Map<Target, RunningProbe> probes = new HashMap<>();
 
-  NewConnections(RealCluster cluster) {
-    for (var target : Target.ON_LAN) {
+  NewConnections(RealCluster cluster, List<Target> targets) {
+    for (var target : targets) {
       probes.put(
           target,
           cluster
@@ -35,9 +36,9 @@ final class NewConnections implements AutoCloseable {
   }
 
   /** The seconds from a fault to the start of the last request that failed. */
-  static Value outage(ProbeResult result, long fault) {
+  static Value outage(ProbeResult result, long fault, int maxSeconds) {
     double seconds = result.lost() == 0 ? 0 : Math.max(0, (result.lastLost() - fault) / 1e9);
-    return Value.of(seconds <= 1, "%.2f", seconds);
+    return Value.of(seconds <= maxSeconds, "%.2f", seconds);
   }
 
   @Override
