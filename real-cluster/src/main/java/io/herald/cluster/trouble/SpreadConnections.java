@@ -112,7 +112,7 @@ final class SpreadConnections implements AutoCloseable {
   /** Completes the requests, and describes those that broke without a cause. */
   List<String> broken(Step step) {
     sender.shutdown();
-    if (nodes.isEmpty() || step.hits().stream().anyMatch(hit -> hit.trouble() == Trouble.EARLIER)) {
+    if (nodes.isEmpty() || step.mayBreakAnySpreadConnection()) {
       return List.of();
     }
     Set<String> failed =

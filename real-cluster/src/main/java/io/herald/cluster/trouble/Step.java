@@ -1,5 +1,6 @@
 package io.herald.cluster.trouble;
 
+import io.herald.actors.spread.Backend;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -69,6 +70,19 @@ record Step(int number, List<Hit> hits, Duration length, Duration calm) {
             && length.compareTo(NEEDS_FAILOVER) >= 0
         ? OptionalInt.of(hits.get(0).node())
         : OptionalInt.empty();
+  }
+
+  /**
+   * A rollback may end spreading, and docs/spreading.md states the limit for blocked heartbeats.
+   */
+  boolean mayBreakAnySpreadConnection() {
+    return hits.stream()
+        .map(Hit::trouble)
+        .anyMatch(
+            trouble ->
+                trouble == Trouble.EARLIER
+                    || (trouble == Trouble.SPEAKERS_SPLIT
+                        && length.compareTo(Backend.DOWN_GRACE) >= 0));
   }
 
   /** What to say of it. */
