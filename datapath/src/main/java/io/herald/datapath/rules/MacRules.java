@@ -47,11 +47,14 @@ public final class MacRules {
       meta pkttype @reflecting limit rate 500/second burst 500 packets ether daddr set ether saddr ether saddr set $mac fwd to $device
       """;
 
-  /** The destination is rewritten, so that a bridge and later rules see an ordinary frame. */
+  /**
+   * The destination is rewritten, so that a bridge and later rules see an ordinary frame. All of
+   * the node's traffic passes here, so each rule begins with its cheapest test.
+   */
   private static final String INGRESS =
       """
-      ether type %d @ll,112,32 %d goto beacon$d
-      ether daddr @accepted$d ether daddr set $mac meta pkttype set host
+      meta protocol %d @ll,112,32 %d goto beacon$d
+      meta pkttype other ether daddr @accepted$d ether daddr set $mac meta pkttype set host
       """
           .formatted(ETHER_TYPE, MAGIC);
 

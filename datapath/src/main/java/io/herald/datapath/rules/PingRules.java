@@ -34,7 +34,8 @@ public final class PingRules {
   public static String script(List<ServedAddress> table, Collection<Device> devices) {
     StringBuilder sets = new StringBuilder();
     StringBuilder answer = new StringBuilder();
-    StringBuilder closed = new StringBuilder();
+    // This spares nearly all forwarded packets the lookups.
+    StringBuilder closed = new StringBuilder("ct status dnat,seen-reply accept\n");
     for (IpFamily family : IpFamily.values()) {
       List<ServedAddress> all =
           table.stream()
