@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 
 /**
  * Adds many spread Services with policy Local, half of each IP family. It leaves a node without
@@ -16,11 +17,11 @@ record ManyServicesCase(Workload workload, PacketCost cost, ChangeCases changes,
   /** The size of the pool, and of the range of node ports for health checks, allow this many. */
   static final int MAX_SERVICES = 2000;
 
-  /** The measurement varies by about this factor between runs. */
-  private static final double NOISE = 1.2;
+  /** The measurement varies by about this much between runs. */
+  private static final int NOISE_PERCENT = 20;
 
   private static final int ROUNDS = 3;
-  private static final Duration SETTLING_TIME = Duration.ofSeconds(3);
+  private static final Duration SETTLING_TIME = Duration.ofSeconds(2);
   private static final Duration TIMEOUT = Duration.ofMinutes(6);
 
   void run(int count) {
@@ -46,52 +47,54 @@ record ManyServicesCase(Workload workload, PacketCost cost, ChangeCases changes,
     Threads.sleep(Duration.ofSeconds(10));
     var many = cost.measure();
     var what = String.format(Locale.ROOT, "with %,d more spread Services", count);
-    results.add(
-        "CPU per packet before and " + what + ", ns",
-        "at most 20% more",
-        target ->
-            few.containsKey(target)
-                ? Value.of(
-                    many.get(target) <= NOISE * few.get(target),
-                    "%.0f, %.0f",
-                    few.get(target),
-                    many.get(target))
-                : Value.NOT_APPLICABLE);
+    compare("before and " + what, few, many, NOISE_PERCENT);
     compareServedRules(what);
     changes.timeOutage("another node powers off, " + what, changes.other());
   }
 
   /**
-   * The two states alternate, because the machine's speed drifts. The rules for dead pods exist
-   * only during a failure.
+   * The states alternate, because the machine's speed drifts. The rules for dead pods exist only
+   * during a failure.
    */
   private void compareServedRules(String what) {
     var node = changes.announcer().namespace();
+    var virtual = new HashMap<Target, Double>();
+    var ordinary = new HashMap<Target, Double>();
     var without = new HashMap<Target, Double>();
-    var with = new HashMap<Target, Double>();
     for (int i = 0; i < ROUNDS; i++) {
+      FixedNeighborCase.useVirtualMacs(workload, true);
+      keepLowest(virtual);
+      // The rules stay for ten minutes, as if only other Services had the annotation.
       FixedNeighborCase.useVirtualMacs(workload, false);
-      Threads.sleep(SETTLING_TIME);
+      keepLowest(ordinary);
       node.run(
               "nft",
-              "add table netdev herald-mac; delete table netdev herald-mac; add table inet herald-ping { flags dormant; }")
+              "delete table netdev herald-mac; add table inet herald-ping { flags dormant; }")
           .orThrow("nft");
-      cost.measure().forEach((target, nanos) -> without.merge(target, nanos, Math::min));
+      keepLowest(without);
       node.run("nft", "add table inet herald-ping").orThrow("nft");
-      FixedNeighborCase.useVirtualMacs(workload, true);
-      Threads.sleep(SETTLING_TIME);
-      cost.measure().forEach((target, nanos) -> with.merge(target, nanos, Math::min));
     }
+    compare("without and with the rules for ping and virtual MACs, " + what, without, ordinary, 10);
+    compare("without these rules, and to a virtual MAC, " + what, without, virtual, 10);
+  }
+
+  private void keepLowest(Map<Target, Double> costs) {
+    Threads.sleep(SETTLING_TIME);
+    cost.measure().forEach((target, nanos) -> costs.merge(target, nanos, Math::min));
+  }
+
+  private void compare(
+      String what, Map<Target, Double> before, Map<Target, Double> after, int maxPercent) {
     results.add(
-        "CPU per packet without and with ping and virtual MACs, " + what + ", ns",
-        "at most 10% more",
+        "CPU per packet " + what + ", ns",
+        "at most " + maxPercent + "% more",
         target ->
-            with.containsKey(target)
+            before.containsKey(target)
                 ? Value.of(
-                    with.get(target) <= 1.1 * without.get(target),
+                    100 * after.get(target) <= (100 + maxPercent) * before.get(target),
                     "%.0f, %.0f",
-                    without.get(target),
-                    with.get(target))
+                    before.get(target),
+                    after.get(target))
                 : Value.NOT_APPLICABLE);
   }
 
