@@ -150,8 +150,8 @@ public final class Nft {
             .onExit()
             .orTimeout(timeout.toNanos(), TimeUnit.NANOSECONDS)
             .exceptionally(
-                overdue -> { // Process.destroyForcibly would also close the stream that is being
-                  // read.
+                overdue -> {
+                  // Process.destroyForcibly would also close the stream that is being read.
                   process.toHandle().destroyForcibly();
                   return process;
                 });

@@ -119,10 +119,8 @@ public final class Ruleset {
   }
 
   /** The next transaction toward the target, which has this schema; empty when it is reached. */
-  public Optional<String> next(
-      Target
-          target) { // Most rounds repeat the same object, which spares them the comparison of every
-                    // entry.
+  public Optional<String> next(Target target) {
+    // Most rounds repeat the same object, so no entry has to be compared.
     if (target.equals(reached)) {
       reached = target;
       return Optional.empty();
