@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -24,6 +25,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * Which tables the settings and the other speakers' versions allow. ServedRulesIT runs them in a
  * kernel.
  */
+@Tag("io")
 class ServedRulesTest {
   private static final ServedAddress WEB =
       new ServedAddress(
