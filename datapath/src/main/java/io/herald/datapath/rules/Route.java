@@ -103,10 +103,19 @@ record Route(
         owners.stream()
             .filter(reachable)
             .filter(backend -> backend.proof() != Backend.Proof.ONE_WAY);
+    boolean incomplete =
+        view.balancing()
+            && (active || failed)
+            && owners.stream()
+                .anyMatch(
+                    backend ->
+                        !reachable.test(backend) && !view.abandoned().contains(backend.node()));
+    // One more hop allows for a node whose table has one more backend. An incomplete search ends
+    // here instead, because a node that has not missed the owner would reset the connection.
+    int spare = incomplete && all.stream().anyMatch(self) ? 0 : 1;
     return new Actions(
         owner.filter(backend -> verified && balancing && !self.test(backend)).map(Backend::nextHop),
-        // One more hop allows for a node whose table has one more backend.
-        search(Stream.concat(owner.stream(), all.stream()), view.self(), 1),
+        search(Stream.concat(owner.stream(), all.stream()), view.self(), spare),
         // The last node can reset the connection, so the packet does not return to the first.
         search(narrow.stream(), view.self(), -1)
             .filter(
@@ -116,12 +125,7 @@ record Route(
                         && narrow.stream().allMatch(reachable)),
         // Every new UDP flow is searched for, so only the listed nodes are asked.
         search(Stream.concat(owner.stream(), udp), view.self(), 0).filter(search -> verified),
-        view.balancing()
-            && owners.stream()
-                .anyMatch(
-                    backend ->
-                        !reachable.test(backend) && !view.abandoned().contains(backend.node()))
-            && (active || failed));
+        incomplete);
   }
 
   /**

@@ -204,24 +204,27 @@ class DataPathIT {
     List<Socket> connections = new ArrayList<>(network.connect(IpFamily.IPV4, 40));
     List<String> before = new ArrayList<>(servers(connections));
 
-    setStatusOfB(NodeStatus.NODE_DOWN);
+    // The nodes do not notice at the same moment.
+    setStatusOfB(NodeStatus.NODE_DOWN, "a");
+    connections.forEach(socket -> request(socket, ".", 0));
+    setStatusOfB(NodeStatus.NODE_DOWN, "c");
     List<Socket> meanwhile = network.connect(IpFamily.IPV4, 40);
     assertThat(servers(meanwhile)).containsOnly("a", "c");
     connections.forEach(socket -> request(socket, ".", 0));
     connections.addAll(meanwhile);
     before.addAll(servers(meanwhile));
-    setStatusOfB(NodeStatus.UP);
+    setStatusOfB(NodeStatus.UP, "a", "c");
 
     assertThat(servers(connections)).contains("b").isEqualTo(before);
   }
 
-  private void setStatusOfB(NodeStatus status) {
+  private void setStatusOfB(NodeStatus status, String... observers) {
     NodeView view =
         new NodeView(
             Map.of("b", new NodeView.Entry(status, 0, HelloStatus.UNKNOWN, false, false, "")),
             Set.of("b"),
             Map.of());
-    List.of("a", "c").forEach(node -> paths.get(node).nodes(view));
+    Stream.of(observers).forEach(node -> paths.get(node).nodes(view));
     load(NODES);
   }
 
