@@ -134,9 +134,9 @@ class UnfitNodeIT {
     var folders =
         hosts.stream().collect(Collectors.toMap(Function.identity(), host -> folder(host)));
     try {
-      for (var host : hosts) {
-        run(folders, host, SAVE + "ip -4 addr flush dev eth0");
-      }
+      hosts.forEach(host -> run(folders, host, SAVE));
+      // A node that kept its address for a heartbeat timeout longer would take over.
+      hosts.parallelStream().forEach(host -> run(folders, host, "ip -4 addr flush dev eth0"));
       cluster.client().whoHas(addresses.get(0), QUIET);
       for (var address : addresses) {
         var report = cluster.client().whoHas(address, QUIET);
