@@ -36,26 +36,22 @@ record ChangeCases(Workload workload, Results results, Node announcer, Node othe
     results.add(what + ": broken", "0", target -> broken(outcomes, target, greeting -> true));
   }
 
-  private List<OpenConnections.Outcome> during(List<Target> targets, Runnable change) {
-    // Connections that earlier cases broke leave entries, which would send a reused port to a
-    // former pod.
+  /**
+   * Connections that earlier cases broke leave conntrack entries, which would send a reused port to
+   * a former pod.
+   */
+  private OpenConnections open(List<Target> targets) {
     for (Node node : workload.cluster().nodes()) {
       for (String family : List.of("ipv4", "ipv6")) {
-        node.namespace()
-            .run(
-                "conntrack",
-                "-D",
-                "-f",
-                family,
-                "-p",
-                "tcp",
-                "--dport",
-                String.valueOf(Target.ECHO_PORT));
+        var command = "conntrack -D -f %s -p tcp --dport %d".formatted(family, Target.ECHO_PORT);
+        node.namespace().run(command.split(" "));
       }
     }
+    return OpenConnections.open(workload.cluster().clientHost(), targets, PER_TARGET);
+  }
 
-    try (var connections =
-        OpenConnections.open(workload.cluster().clientHost(), targets, PER_TARGET)) {
+  private List<OpenConnections.Outcome> during(List<Target> targets, Runnable change) {
+    try (var connections = open(targets)) {
       change.run();
       Threads.sleep(AFTERMATH);
       return connections.end();
@@ -228,8 +224,7 @@ record ChangeCases(Workload workload, Results results, Node announcer, Node othe
   }
 
   void powerOff(String what, Node node) {
-    try (var connections =
-        OpenConnections.open(workload.cluster().clientHost(), Target.ON_LAN, PER_TARGET)) {
+    try (var connections = open(Target.ON_LAN)) {
       timeOutage(what, node);
       addLosses(what, connections.end(), node);
     }
