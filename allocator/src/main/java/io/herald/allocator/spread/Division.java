@@ -102,31 +102,18 @@ final class Division {
 
   /** Until a node loads its verification, it resets connections that belong to other nodes. */
   private boolean isLoading(String node) {
-    return !hasShare(node) && !nodes.hasLoadedVerification(node, request.address());
+    boolean hasShare =
+        wasActive()
+            && previous
+                .flatMap(entry -> entry.backend(node))
+                .filter(last -> last.share() == Share.ACTIVE)
+                .isPresent();
+    return !hasShare && !nodes.hasLoadedVerification(node, request.address());
   }
 
-  private boolean hasShare(String node) {
-    return wasActive()
-        && previous
-            .flatMap(entry -> entry.backend(node))
-            .filter(last -> last.share() == Share.ACTIVE)
-            .isPresent();
-  }
-
-  /** The nodes that have ready pods, if the policy is Local. */
-  Stream<String> nodesWithLocalPods() {
-    return request.services().stream().anyMatch(Service::localTrafficOnly)
-        ? backends.keySet().stream().filter(node -> request.weight(node, snapshot) > 0)
-        : Stream.empty();
-  }
-
-  /**
-   * Returns the table entry. While it is inactive, the buckets record who has connections.
-   *
-   * @param unprepared the nodes whose kube-proxy may not know their pods yet
-   */
-  SpreadAddress entry(boolean active, Set<String> unprepared) {
-    Map<String, Integer> weights = active ? weights(unprepared) : announcerWeights();
+  /** Returns the table entry. While it is inactive, the buckets record who has connections. */
+  SpreadAddress entry(boolean active) {
+    Map<String, Integer> weights = active ? weights() : announcerWeights();
     List<Backend> all =
         backends.values().stream()
             .map(each -> weights.containsKey(each.node()) ? each.with(Share.ACTIVE) : each)
@@ -176,15 +163,13 @@ final class Division {
     return lists;
   }
 
-  private Map<String, Integer> weights(Set<String> unprepared) {
+  private Map<String, Integer> weights() {
     Map<String, Integer> ready = new HashMap<>();
     for (Backend backend : backends.values()) {
       boolean usable =
           backend.proof() == Backend.Proof.VERIFIED && eligible.containsKey(backend.node());
       int weight = usable ? request.weight(backend.node(), snapshot) : 0;
-      boolean waits =
-          wasActive() && !hasShare(backend.node()) && unprepared.contains(backend.node());
-      if (weight > 0 && !waits) {
+      if (weight > 0) {
         ready.put(backend.node(), weight);
       }
     }

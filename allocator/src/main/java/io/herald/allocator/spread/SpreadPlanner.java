@@ -36,15 +36,10 @@ public final class SpreadPlanner {
    */
   static final Duration DOWN_DELAY = Duration.ofSeconds(5);
 
-  /**
-   * Under policy Local, kube-proxy drops connections until it has learned of a node's first pod.
-   */
-  private static final Duration PROXY_DELAY = Duration.ofSeconds(3);
-
   /** A condition explains why at most this many nodes are left out. */
   private static final int MAX_CAUSES = 3;
 
-  private record NodeOfAddress(IpAddress address, String node) {}
+  private record Absence(IpAddress address, String node) {}
 
   /**
    * The result of one pass.
@@ -58,8 +53,7 @@ public final class SpreadPlanner {
   private final PlacementSettings settings;
   private final Set<String> pools;
   private final Timers<String> silentTimers = new Timers<>();
-  private final Timers<NodeOfAddress> downTimers = new Timers<>();
-  private final Timers<NodeOfAddress> podTimers = new Timers<>();
+  private final Timers<Absence> downTimers = new Timers<>();
   private final Timers<IpAddress> loadingTimers = new Timers<>();
   private final SearchWidth widths = new SearchWidth();
   private Map<IpAddress, SpreadAddress> table = new TreeMap<>();
@@ -85,7 +79,7 @@ public final class SpreadPlanner {
     }
     table = pass.next;
     boolean waiting =
-        Stream.of(silentTimers, downTimers, podTimers, loadingTimers)
+        Stream.of(silentTimers, downTimers, loadingTimers)
             .map(Timers::endPass)
             .toList()
             .contains(true);
@@ -152,8 +146,7 @@ public final class SpreadPlanner {
               nodes,
               snapshot,
               previous,
-              node ->
-                  !downTimers.hasLasted(new NodeOfAddress(address, node), Backend.DOWN_GRACE, now));
+              node -> !downTimers.hasLasted(new Absence(address, node), Backend.DOWN_GRACE, now));
       Optional<Fallback> fallback =
           obstacle.or(
               () ->
@@ -170,14 +163,7 @@ public final class SpreadPlanner {
                       && (!division.isAnyLoading()
                           || loadingTimers.hasLasted(address, LOADING_TIMEOUT, now))));
       boolean bypassed = active ? pending.isPresent() : announcing.size() > 1;
-      Set<String> unprepared =
-          division
-              .nodesWithLocalPods()
-              .filter(
-                  node -> !podTimers.hasLasted(new NodeOfAddress(address, node), PROXY_DELAY, now))
-              .collect(Collectors.toSet());
-      SpreadAddress entry =
-          widths.apply(division.entry(active, unprepared), previous, bypassed, now);
+      SpreadAddress entry = widths.apply(division.entry(active), previous, bypassed, now);
       next.put(address, previous.filter(entry::equals).orElse(entry));
       ServiceCondition condition =
           active && pending.isEmpty()

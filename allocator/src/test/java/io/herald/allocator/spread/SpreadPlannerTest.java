@@ -227,33 +227,6 @@ class SpreadPlannerTest {
     assertThat(entry().buckets()).noneMatch(list -> list.contains("c"));
   }
 
-  @Test
-  void nodeWithItsFirstPod_getsAShareOnlyAfterKubeProxyHadTime() {
-    endpoints = new Endpoints(true, new TreeSet<>(List.of("a", "b")));
-    settle();
-
-    endpoints = new Endpoints(true, new TreeSet<>(NODES));
-    pass(60);
-    assertThat(percentages()).containsExactly(50L, 50L, 0L);
-    assertThat(result.waiting()).isTrue();
-
-    pass(3);
-    assertThat(percentages()).containsExactly(34L, 34L, 33L);
-  }
-
-  @Test
-  void onlyNewPodsAreReady_theAnnouncerServesAsWithoutSpreading() {
-    endpoints = new Endpoints(true, new TreeSet<>(List.of("a")));
-    settle();
-
-    endpoints = new Endpoints(true, new TreeSet<>(List.of("a", "c")), new TreeSet<>(List.of("c")));
-    pass(60);
-    assertThat(percentages()).containsExactly(100L, 0L, 0L);
-
-    pass(3);
-    assertThat(percentages()).containsExactly(0L, 0L, 100L);
-  }
-
   @ParameterizedTest
   @ValueSource(strings = {Node.EXCLUDE_LABEL, Node.RETIRING_LABEL})
   void drainedNode_getsNoNewConnections(String label) {
