@@ -220,7 +220,7 @@ final class AllocatorTerm {
 
   private Behavior<AllocatorCommand> checkProxy(LocalTraffic.ProxyCheck check) {
     context.pipeToSelf(
-        ports.proxies().serves(check.host(), check.port()),
+        ports.proxies().servesAll(check),
         (serves, failure) -> new ProxyChecked(check, Boolean.TRUE.equals(serves)));
     return Behaviors.same();
   }

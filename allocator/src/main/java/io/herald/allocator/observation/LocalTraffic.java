@@ -1,5 +1,6 @@
 package io.herald.allocator.observation;
 
+import io.herald.actors.net.IpAddress;
 import io.herald.actors.plan.SpeakerReport;
 import io.herald.actors.snapshot.ClusterSnapshot;
 import io.herald.actors.snapshot.Endpoints;
@@ -14,6 +15,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /**
  * Tracks which nodes can receive the traffic of Services with {@code externalTrafficPolicy: Local}.
@@ -25,8 +27,11 @@ public final class LocalTraffic {
   /** If a kube-proxy has not answered by then, the node has none or a firewall blocks it. */
   static final Duration PROXY_TIMEOUT = Duration.ofSeconds(3);
 
-  /** A health check of a node's kube-proxy, at the Service's {@code healthCheckNodePort}. */
-  public record ProxyCheck(ServiceKey service, String node, String host, int port) {}
+  /**
+   * A health check of a node's kube-proxy, at the Service's {@code healthCheckNodePort} on all of
+   * these hosts.
+   */
+  public record ProxyCheck(ServiceKey service, String node, List<String> hosts, int port) {}
 
   /** The nodes whose kube-proxy knows a ready pod. */
   private final Map<ServiceKey, Set<String>> readyNodes = new HashMap<>();
@@ -57,7 +62,10 @@ public final class LocalTraffic {
           if (speaker != null && !ready.contains(node)) {
             checks.add(
                 new ProxyCheck(
-                    service.key(), node, speaker.lane().host(), service.healthCheckNodePort()));
+                    service.key(),
+                    node,
+                    hosts(service, speaker, now),
+                    service.healthCheckNodePort()));
           }
         }
       }
@@ -67,6 +75,27 @@ public final class LocalTraffic {
     servingNodes.keySet().retainAll(local);
     pendingChecks.keySet().retainAll(checks);
     return checks.stream().filter(each -> pendingChecks.putIfAbsent(each, nanos) == null).toList();
+  }
+
+  /**
+   * kube-proxy syncs each IP family on its own, up to a second apart, and answers for the family in
+   * which it is asked.
+   */
+  private static List<String> hosts(Service service, SpeakerReport speaker, ClusterSnapshot now) {
+    String primary = speaker.lane().host();
+    List<IpAddress> addresses =
+        Stream.concat(
+                IpAddress.tryParse(primary).stream(),
+                Stream.ofNullable(now.nodes().get(speaker.node()))
+                    .flatMap(node -> node.addresses().stream())
+                    .sorted())
+            .toList();
+    List<String> hosts =
+        service.ipFamilies().stream()
+            .flatMap(family -> addresses.stream().filter(each -> each.family() == family).limit(1))
+            .map(IpAddress::toString)
+            .toList();
+    return hosts.isEmpty() ? List.of(primary) : hosts;
   }
 
   /** Forgets the verified nodes that are not among the current ones, and returns the others. */

@@ -10,4 +10,12 @@ public interface ProxyHealth {
    * traffic to a ready pod on its node. Fails if there is no response.
    */
   CompletionStage<Boolean> serves(String host, int port);
+
+  /** Whether it serves at all hosts of a check. */
+  default CompletionStage<Boolean> servesAll(LocalTraffic.ProxyCheck check) {
+    return check.hosts().stream()
+        .map(host -> serves(host, check.port()))
+        .reduce((one, other) -> one.thenCombine(other, Boolean::logicalAnd))
+        .orElseThrow();
+  }
 }

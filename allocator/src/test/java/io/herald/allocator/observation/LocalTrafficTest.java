@@ -4,16 +4,24 @@ import static io.herald.allocator.ServiceBuilder.service;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.herald.actors.config.PendingConfiguration;
+import io.herald.actors.net.IpAddress;
+import io.herald.actors.net.IpFamily;
 import io.herald.actors.plan.Lane;
 import io.herald.actors.plan.SpeakerReport;
 import io.herald.actors.snapshot.ClusterSnapshot;
 import io.herald.actors.snapshot.Endpoints;
+import io.herald.actors.snapshot.Node;
 import io.herald.actors.snapshot.Service;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class LocalTrafficTest {
   private static final long SECOND = 1_000_000_000;
@@ -64,7 +72,7 @@ class LocalTrafficTest {
 
     assertThat(checks)
         .singleElement()
-        .returns("2001:db8::2", LocalTraffic.ProxyCheck::host)
+        .returns(List.of("2001:db8::2"), LocalTraffic.ProxyCheck::hosts)
         .returns(LOCAL.healthCheckNodePort(), LocalTraffic.ProxyCheck::port);
     assertThat(see(rollout)).as("asked once").isEmpty();
     assertThat(withoutUnverified(rollout).servingNodes()).containsExactly("a");
@@ -72,6 +80,49 @@ class LocalTrafficTest {
     assertThat(withoutUnverified(rollout).servingNodes()).containsExactly("a");
     assertThat(traffic.answered(checks.get(0), true, SECOND)).isTrue();
     assertThat(withoutUnverified(rollout)).isEqualTo(rollout.endpointsOf(LOCAL.key()));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    // The Service's families, the Node's addresses, and where kube-proxy must know the pod.
+    "IPV4,      10.0.0.1 192.0.2.1 2001:db8::1, 192.0.2.1",
+    "IPV6,      192.0.2.1 2001:db8::1,          2001:db8::1",
+    "IPV4 IPV6, 192.0.2.1 2001:db8::1,          192.0.2.1 2001:db8::1",
+    "IPV4 IPV6, 192.0.2.1,                      192.0.2.1",
+    "IPV6,      192.0.2.1,                      192.0.2.1",
+  })
+  void kubeProxy_mustServeInEachFamilyOfTheService(
+      String families, String addresses, String hosts) {
+    var service =
+        service("s")
+            .local()
+            .families(
+                Stream.of(families.split(" ")).map(IpFamily::valueOf).toArray(IpFamily[]::new))
+            .build();
+    var node =
+        new Node(
+            "a",
+            Map.of(),
+            false,
+            false,
+            Stream.of(addresses.split(" ")).map(IpAddress::parse).collect(Collectors.toSet()));
+    see(cluster(List.of(), List.of()));
+
+    var check =
+        see(cluster(List.of("a"), List.of("a"))
+                .withServices(Map.of(service.key(), service))
+                .withNodes(Map.of("a", node)))
+            .get(0);
+
+    assertThat(check.hosts()).containsExactly(hosts.split(" "));
+    assertThat(kubeProxyThatLagsAt("").servesAll(check)).isCompletedWithValue(true);
+    for (String host : check.hosts()) {
+      assertThat(kubeProxyThatLagsAt(host).servesAll(check)).isCompletedWithValue(false);
+    }
+  }
+
+  private static ProxyHealth kubeProxyThatLagsAt(String lagging) {
+    return (host, port) -> CompletableFuture.completedFuture(!host.equals(lagging));
   }
 
   @Test
