@@ -1,6 +1,7 @@
 package io.herald.lab.kubeproxy;
 
 import io.herald.actors.pace.CpuThrottle;
+import io.herald.lab.network.ConntrackTable;
 import io.herald.lab.network.LabException;
 import io.herald.lab.network.Patience;
 import io.herald.lab.node.Node;
@@ -178,8 +179,8 @@ public final class KubeProxy implements AutoCloseable {
           .filter(node -> node.host().powered())
           .forEach(
               node ->
-                  node.namespace()
-                      .run("conntrack", "-D", "-f", family, "-p", "udp", "--dst-nat", address));
+                  new ConntrackTable(node.namespace())
+                      .delete("-f", family, "-p", "udp", "--dst-nat", address));
     }
   }
 

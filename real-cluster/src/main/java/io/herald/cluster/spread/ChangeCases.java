@@ -5,6 +5,7 @@ import io.herald.cluster.spread.Target.Policy;
 import io.herald.lab.Checkout;
 import io.herald.lab.Lab;
 import io.herald.lab.fault.NodeSoftware;
+import io.herald.lab.network.ConntrackTable;
 import io.herald.lab.node.Node;
 import java.time.Duration;
 import java.util.HashSet;
@@ -43,8 +44,8 @@ record ChangeCases(Workload workload, Results results, Node announcer, Node othe
   private OpenConnections open(List<Target> targets) {
     for (Node node : workload.cluster().nodes()) {
       for (String family : List.of("ipv4", "ipv6")) {
-        var command = "conntrack -D -f %s -p tcp --dport %d".formatted(family, Target.ECHO_PORT);
-        node.namespace().run(command.split(" "));
+        new ConntrackTable(node.namespace())
+            .delete("-f", family, "-p", "tcp", "--dport", String.valueOf(Target.ECHO_PORT));
       }
     }
     return OpenConnections.open(workload.cluster().clientHost(), targets, PER_TARGET);

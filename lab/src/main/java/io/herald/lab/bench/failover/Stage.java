@@ -6,6 +6,7 @@ import io.herald.lab.bench.BenchLabs;
 import io.herald.lab.bench.ManyServices;
 import io.herald.lab.bench.SpeakerLog;
 import io.herald.lab.bench.Workload;
+import io.herald.lab.network.ConntrackTable;
 import io.herald.lab.network.LabException;
 import io.herald.lab.network.Sleep;
 import io.herald.lab.node.Node;
@@ -117,7 +118,7 @@ final class Stage implements AutoCloseable {
    * into the void.
    */
   private void forgetConnections(String address) {
-    lab.nodes().forEach(node -> node.namespace().run("conntrack", "-D", "-d", address));
+    lab.nodes().forEach(node -> new ConntrackTable(node.namespace()).delete("-d", address));
   }
 
   private void awaitSilence(Collection<String> silent) {
