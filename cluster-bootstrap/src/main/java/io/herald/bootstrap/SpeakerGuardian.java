@@ -23,6 +23,7 @@ import io.herald.bootstrap.allocation.AllocatorWiring;
 import io.herald.bootstrap.deadnodes.DeadNodes;
 import io.herald.bootstrap.deadnodes.verdict.Verdicts;
 import io.herald.bootstrap.kubelet.KubeletClient;
+import io.herald.bootstrap.kubeproxy.KubeProxyHealth;
 import io.herald.bootstrap.merge.ClusterMerge;
 import io.herald.bootstrap.merge.OutsiderWatch;
 import io.herald.bootstrap.settings.Settings;

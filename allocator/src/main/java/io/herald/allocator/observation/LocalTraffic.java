@@ -73,7 +73,7 @@ public final class LocalTraffic {
     initialized = true;
     readyNodes.keySet().retainAll(local);
     servingNodes.keySet().retainAll(local);
-    pendingChecks.keySet().retainAll(checks);
+    pendingChecks.keySet().retainAll(Set.copyOf(checks));
     return checks.stream().filter(each -> pendingChecks.putIfAbsent(each, nanos) == null).toList();
   }
 

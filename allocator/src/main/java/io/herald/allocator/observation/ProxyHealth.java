@@ -7,7 +7,7 @@ import java.util.concurrent.CompletionStage;
 public interface ProxyHealth {
   /**
    * Whether the kube-proxy that answers at this {@code healthCheckNodePort} sends the Service's
-   * traffic to a ready pod on its node. Fails if there is no response.
+   * traffic to a ready pod on its node. It may fail if there is no response.
    */
   CompletionStage<Boolean> serves(String host, int port);
 

@@ -12,6 +12,7 @@ import io.herald.allocator.AllocatorRelay;
 import io.herald.allocator.AllocatorSettings;
 import io.herald.allocator.Elector;
 import io.herald.bootstrap.http.StateRegistry;
+import io.herald.bootstrap.kubeproxy.KubeProxyClient;
 import io.herald.bootstrap.merge.ClusterView;
 import io.herald.bootstrap.metrics.ApiTraffic;
 import io.herald.bootstrap.metrics.SpeakerState;
@@ -56,7 +57,7 @@ public final class AllocatorWiring {
                     () -> open(kubernetes, traffic),
                     speakerState::allocator,
                     health,
-                    new KubeProxyClient(system)),
+                    new KubeProxyClient()),
                 cluster::allocators),
             "elector");
     context.watch(elector);

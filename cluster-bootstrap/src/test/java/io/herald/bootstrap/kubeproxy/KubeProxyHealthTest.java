@@ -1,4 +1,4 @@
-package io.herald.bootstrap;
+package io.herald.bootstrap.kubeproxy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

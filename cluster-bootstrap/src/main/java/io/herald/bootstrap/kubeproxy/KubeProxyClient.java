@@ -1,0 +1,26 @@
+package io.herald.bootstrap.kubeproxy;
+
+import io.herald.actors.watchdog.Threads;
+import io.herald.allocator.observation.ProxyHealth;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+
+/** Queries the healthCheckNodePort of a Service with {@code externalTrafficPolicy: Local}. */
+public final class KubeProxyClient implements ProxyHealth {
+  private static final Duration TIMEOUT = Duration.ofMillis(500);
+  private static final int THREADS = 8;
+
+  /** The queue cannot grow for long, because a request that times out in it is never sent. */
+  private final Executor pool = Threads.pool("herald-proxy-check", THREADS, Integer.MAX_VALUE);
+
+  @Override
+  public CompletionStage<Boolean> serves(String host, int port) {
+    return CompletableFuture.supplyAsync(
+            () -> Healthz.answersOk(new InetSocketAddress(host, port), TIMEOUT), pool)
+        .orTimeout(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+  }
+}

@@ -1,0 +1,5 @@
+/** Queries kube-proxy's health endpoints. */
+@NullMarked
+package io.herald.bootstrap.kubeproxy;
+
+import org.jspecify.annotations.NullMarked;
