@@ -64,11 +64,11 @@ record FixedNeighborCase(Workload workload, ChangeCases changes) {
     }
   }
 
-  private static String virtualMac(Target target) {
+  static String virtualMac(Target target) {
     return VirtualMacUse.macOf(IpAddress.parse(target.address())).toString();
   }
 
-  private void pin(Function<Target, String> mac) {
+  void pin(Function<Target, String> mac) {
     workload
         .cluster()
         .clientHost()
@@ -82,7 +82,7 @@ record FixedNeighborCase(Workload workload, ChangeCases changes) {
                 .toList());
   }
 
-  private void unpin() {
+  void unpin() {
     workload.cluster().clientHost().namespace().ip("neigh flush dev eth0 nud permanent");
   }
 }

@@ -4,10 +4,10 @@ import io.herald.cluster.spread.Results.Value;
 import io.herald.cluster.spread.Target.Policy;
 import io.herald.lab.Lab;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.function.Function;
 
 /**
  * Adds many spread Services with policy Local, half of each IP family. It leaves a node without
@@ -20,8 +20,9 @@ record ManyServicesCase(Workload workload, PacketCost cost, ChangeCases changes,
   /** The measurement varies by about this much between runs. */
   private static final int NOISE_PERCENT = 20;
 
-  private static final int ROUNDS = 3;
-  private static final Duration SETTLING_TIME = Duration.ofSeconds(2);
+  private static final int GOAL_PERCENT = 10;
+  private static final String PING_TABLE = "inet herald-ping";
+  private static final String MAC_TABLE = "netdev herald-mac";
   private static final Duration TIMEOUT = Duration.ofMinutes(6);
 
   void run(int count) {
@@ -52,35 +53,38 @@ record ManyServicesCase(Workload workload, PacketCost cost, ChangeCases changes,
     changes.timeOutage("another node powers off, " + what, changes.other());
   }
 
-  /**
-   * The states alternate, because the machine's speed drifts. The rules for dead pods exist only
-   * during a failure.
-   */
+  /** The rules for dead pods are not measured, because they exist only during a failure. */
   private void compareServedRules(String what) {
-    var node = changes.announcer().namespace();
-    var virtual = new HashMap<Target, Double>();
-    var ordinary = new HashMap<Target, Double>();
-    var without = new HashMap<Target, Double>();
-    for (int i = 0; i < ROUNDS; i++) {
-      FixedNeighborCase.useVirtualMacs(workload, true);
-      keepLowest(virtual);
-      // The rules stay for ten minutes, as if only other Services had the annotation.
-      FixedNeighborCase.useVirtualMacs(workload, false);
-      keepLowest(ordinary);
-      node.run(
-              "nft",
-              "delete table netdev herald-mac; add table inet herald-ping { flags dormant; }")
-          .orThrow("nft");
-      keepLowest(without);
-      node.run("nft", "add table inet herald-ping").orThrow("nft");
+    // The rules stay for ten minutes after this, and the speaker no longer rewrites them.
+    FixedNeighborCase.useVirtualMacs(workload, true);
+    FixedNeighborCase.useVirtualMacs(workload, false);
+    Function<Target, String> own = target -> changes.announcer().host().addresses().mac();
+    var client = new FixedNeighborCase(workload, changes);
+    try {
+      var costs =
+          cost.measure(
+              List.of(
+                  () -> {
+                    client.pin(own);
+                    enable(PING_TABLE, false);
+                    enable(MAC_TABLE, false);
+                  },
+                  () -> enable(PING_TABLE, true),
+                  () -> enable(MAC_TABLE, true),
+                  () -> client.pin(FixedNeighborCase::virtualMac)));
+      var without = costs.get(0);
+      compare("without and with the rules for ping, " + what, without, costs.get(1), GOAL_PERCENT);
+      compare(
+          "as before, if another address has a virtual MAC", without, costs.get(2), GOAL_PERCENT);
+      compare("as before, if this address has a virtual MAC", without, costs.get(3), GOAL_PERCENT);
+    } finally {
+      client.unpin();
     }
-    compare("without and with the rules for ping and virtual MACs, " + what, without, ordinary, 10);
-    compare("without these rules, and to a virtual MAC, " + what, without, virtual, 10);
   }
 
-  private void keepLowest(Map<Target, Double> costs) {
-    Threads.sleep(SETTLING_TIME);
-    cost.measure().forEach((target, nanos) -> costs.merge(target, nanos, Math::min));
+  private void enable(String table, boolean enabled) {
+    var command = "add table " + table + (enabled ? "" : " { flags dormant; }");
+    changes.announcer().namespace().run("nft", command).orThrow("nft " + command);
   }
 
   private void compare(

@@ -10,12 +10,14 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.DoubleStream;
 import java.util.stream.Stream;
 
 /**
@@ -23,12 +25,12 @@ import java.util.stream.Stream;
  *
  * <p>All hosts share one kernel, which carries a packet on the sender's thread. So the switch drops
  * the packets when they leave the node, and the cost is the time to send one, less the time to send
- * one that the node drops on arrival. The fastest of many batches counts, because other work only
- * adds time.
+ * one that the node drops on arrival.
  */
 record PacketCost(Workload workload, FarClients far, Node announcer) {
-  private static final int BATCHES = 200;
-  private static final int BATCH = 200;
+  private static final int ROUNDS = 60;
+  private static final int BATCHES = 8;
+  private static final int BATCH = 100;
   private static final int MAX_FLOWS = 40;
   private static final int PAYLOAD = 64;
   private static final String TABLE = "packet-cost";
@@ -42,6 +44,14 @@ record PacketCost(Workload workload, FarClients far, Node announcer) {
 
   /** The nanoseconds for each of {@link #TARGETS}. */
   Map<Target, Double> measure() {
+    return measure(List.of(() -> {})).get(0);
+  }
+
+  /**
+   * Returns the costs after each of these changes. They take turns many times, because the
+   * machine's speed drifts by more than a rule costs.
+   */
+  List<Map<Target, Double>> measure(List<Runnable> states) {
     far.routeFromNodes();
     var lan = workload.cluster().lan().namespace();
     var flows = new LinkedHashMap<Target, DatagramSocket>();
@@ -53,26 +63,61 @@ record PacketCost(Workload workload, FarClients far, Node announcer) {
       }
       drop(lan, announcer.name(), Target.ECHO_PORT);
       drop(announcer.namespace(), Lan.INTERFACE, Target.UPLOAD_PORT);
-      var fastest = new HashMap<DatagramSocket, Long>();
-      for (int i = 0; i < BATCHES; i++) {
-        Stream.concat(flows.values().stream(), baselines.values().stream())
-            .forEach(socket -> fastest.merge(socket, timeBatch(socket), Math::min));
+      var samples = new ArrayList<Sample>();
+      for (int round = 0; round < ROUNDS; round++) {
+        for (var state : states) {
+          state.run();
+          flows.forEach(
+              (target, flow) -> samples.add(sample(state, target, flow, baselines.get(target))));
+        }
       }
-      requireAllDropped(lan);
-      requireAllDropped(announcer.namespace());
-      return TARGETS.stream()
-          .collect(
-              Collectors.toMap(
-                  target -> target,
-                  target ->
-                      (double) (fastest.get(flows.get(target)) - fastest.get(baselines.get(target)))
-                          / BATCH));
+      long sent = (long) samples.size() * BATCHES * BATCH;
+      requireAllDropped(lan, sent);
+      requireAllDropped(announcer.namespace(), sent);
+      return states.stream()
+          .map(
+              state ->
+                  TARGETS.stream()
+                      .collect(
+                          Collectors.toMap(
+                              target -> target, target -> cost(samples, state, target))))
+          .toList();
     } finally {
       flows.values().forEach(DatagramSocket::close);
       baselines.values().forEach(DatagramSocket::close);
       Stream.of(lan, announcer.namespace())
           .forEach(namespace -> namespace.run("nft", "delete", "table", "netdev", TABLE));
     }
+  }
+
+  /** The nanoseconds to send a packet that is passed on, and one that is dropped on arrival. */
+  private record Sample(Runnable state, Target target, double passed, double dropped) {}
+
+  /** The fastest batch counts, because other work only adds time. */
+  private static Sample sample(
+      Runnable state, Target target, DatagramSocket flow, DatagramSocket baseline) {
+    double passed = Double.MAX_VALUE;
+    double dropped = Double.MAX_VALUE;
+    for (int i = 0; i < BATCHES; i++) {
+      passed = Math.min(passed, (double) timeBatch(flow));
+      dropped = Math.min(dropped, (double) timeBatch(baseline));
+    }
+    return new Sample(state, target, passed / BATCH, dropped / BATCH);
+  }
+
+  /** Scales each sample to the machine's median speed, which the dropped packets show. */
+  private static double cost(List<Sample> samples, Runnable state, Target target) {
+    var own = samples.stream().filter(each -> each.target().equals(target)).toList();
+    return median(own.stream().mapToDouble(Sample::dropped))
+        * median(
+            own.stream()
+                .filter(each -> each.state().equals(state))
+                .mapToDouble(each -> each.passed() / each.dropped() - 1));
+  }
+
+  private static double median(DoubleStream values) {
+    double[] sorted = values.sorted().toArray();
+    return sorted[sorted.length / 2];
   }
 
   private DatagramSocket connect(Target target, int port) throws IOException {
@@ -112,11 +157,11 @@ record PacketCost(Workload workload, FarClients far, Node announcer) {
   }
 
   /** Packets that took another path would make the times meaningless. */
-  private static void requireAllDropped(Namespace namespace) {
+  private static void requireAllDropped(Namespace namespace, long sent) {
     var counter =
         COUNTER.matcher(namespace.run("nft", "list", "table", "netdev", TABLE).orThrow("nft"));
     long dropped = counter.find() ? Long.parseLong(counter.group(1)) : 0;
-    long sent = (long) TARGETS.size() * BATCHES * BATCH;
+
     if (dropped < 0.99 * sent) {
       throw new LabException("only " + dropped + " of " + sent + " packets reached " + namespace);
     }
