@@ -143,8 +143,9 @@ public final class Ruleset {
     nodes = target.nodes();
     loadPeers(elements, target.peers());
     // A change of the view is urgent, so it is not combined with a batch of addresses.
-    while (elements.isEmpty() && loadBatch(elements, target)) {
-      releaseUnusedRoutes(elements);
+    boolean behind = true;
+    while (elements.isEmpty() && behind) {
+      behind = loadBatch(elements, target);
     }
     if (!declarations.isEmpty() || !elements.isEmpty()) {
       return Optional.of(declarations + elements.script());
@@ -183,6 +184,12 @@ public final class Ruleset {
                         || !addresses.get(address).entry().equals(target.addresses().get(address)))
             .limit(MAX_BATCH)
             .toList();
+    if (changed.isEmpty()) {
+      return false;
+    }
+    // Packets between the hooks carry the old route IDs, so those of this batch stay until the
+    // next.
+    releaseUnusedRoutes(elements);
     for (IpAddress address : changed) {
       Optional<Loaded> next =
           Optional.ofNullable(target.addresses().get(address))
@@ -195,7 +202,7 @@ public final class Ruleset {
       load(elements, address, Optional.ofNullable(addresses.remove(address)), next, target.view());
       next.ifPresent(loaded -> addresses.put(address, loaded));
     }
-    return !changed.isEmpty();
+    return true;
   }
 
   private void load(

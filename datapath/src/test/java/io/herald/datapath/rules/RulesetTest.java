@@ -60,6 +60,17 @@ class RulesetTest {
   }
 
   @Test
+  void unusedRoutes_stayUntilTheNextChange() {
+    scripts(NodeStatus.UP);
+    String deletion = "delete element ip herald-spread-2 tcp_next";
+
+    table = addresses(1, false);
+    assertThat(scripts(NodeStatus.UP)).isNotEmpty().noneMatch(script -> script.contains(deletion));
+    table = addresses(2, false);
+    assertThat(scripts(NodeStatus.UP)).singleElement().asString().contains(deletion);
+  }
+
+  @Test
   void deadNode_costsOneSmallTransaction_evenWithAThousandAddresses() {
     table = addresses(1000, true);
     scripts(NodeStatus.UP);

@@ -36,6 +36,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -160,6 +161,27 @@ class DataPathIT {
     assertThat(servers(network.connect(family, 20))).containsOnly("c");
     assertThat(paths.get("c").traffic().get(SpreadNetwork.address(family)).packets())
         .isGreaterThan(100);
+  }
+
+  /** A transaction can take effect while a packet is between two hooks. */
+  @Test
+  void busyConnections_surviveTheMomentOfEachChange() {
+    spread(IpFamily.IPV4, "c");
+    List<Socket> connections = network.connect(IpFamily.IPV4, 10);
+
+    var changes =
+        CompletableFuture.runAsync(
+            () -> {
+              for (int i = 0; i < 20; i++) {
+                spread(IpFamily.IPV4, "abc");
+                spread(IpFamily.IPV4, "acb");
+              }
+            });
+
+    while (!changes.isDone()) {
+      assertThat(servers(connections)).containsOnly("c");
+    }
+    assertThat(changes).isCompleted();
   }
 
   @ParameterizedTest
