@@ -205,10 +205,11 @@ public final class SpeakerGuardian {
   }
 
   private void startNodeWatchers() {
-    children.spawn(NodeViewRelay.create(parts.clusterState(), parts.dataPath()), "node-view");
-    // A vote has deadlines, and begins just when the allocator and the announcers are busiest.
+    // Both have urgent work just when the allocator and the announcers are busiest.
+    var urgent = DispatcherSelector.fromConfig("akka.actor.internal-dispatcher");
     children.spawn(
-        deadNodes(), "dead-nodes", DispatcherSelector.fromConfig("akka.actor.internal-dispatcher"));
+        NodeViewRelay.create(parts.clusterState(), parts.dataPath()), "node-view", urgent);
+    children.spawn(deadNodes(), "dead-nodes", urgent);
   }
 
   private Behavior<DeadNodeCommand> deadNodes() {

@@ -77,7 +77,10 @@ final class Reconciler {
   private @Nullable Inputs inputs;
   private LocalView view;
   private @Nullable Target target;
-  private ProbePlan probes = ProbePlan.NONE;
+
+  /** It is made after the rules are loaded, because skipping a dead node must not wait for it. */
+  private @Nullable ProbePlan probes;
+
   private Set<IpAddress> held = Set.of();
   private Set<IpAddress> installed = Set.of();
 
@@ -124,7 +127,7 @@ final class Reconciler {
       return false;
     }
     try {
-      install(target, now);
+      install(target, next.reports(), now);
       failures = 0;
       return state != State.CURRENT;
     } catch (IOException e) {
@@ -167,7 +170,7 @@ final class Reconciler {
             .collect(Collectors.toSet());
     if (next.table().isPresent()) {
       target = Target.of(table, next.reports(), view, host);
-      probes = ProbePlan.of(target, next.reports(), held);
+      probes = null;
     }
     // The hello is watched only between members of one cluster.
     if (joinedAt.isEmpty() && !next.nodes().watched().isEmpty()) {
@@ -189,13 +192,17 @@ final class Reconciler {
     }
   }
 
-  private void install(Target next, long now) throws IOException, InterruptedException {
+  private void install(Target next, Map<String, SpeakerReport> reports, long now)
+      throws IOException, InterruptedException {
     boolean reached = installer.step(next, now);
     Optional<Ruleset> active = installer.activeRuleset();
     if (reached) {
       state = State.CURRENT;
       installed = next.unverified();
       if (active.isPresent()) {
+        if (probes == null) {
+          probes = ProbePlan.of(next, reports, held);
+        }
         prober.probe(probes, active.get());
       } else {
         prober.reset();

@@ -27,7 +27,6 @@ import java.util.stream.Stream;
  */
 public record ProbePlan(
     Map<Path, List<PathProbe>> paths, Map<LocalView.Path, List<PathProbe>> replies) {
-  public static final ProbePlan NONE = new ProbePlan(Map.of(), Map.of());
 
   /** One working peer is enough, so the failure of a peer does not count against this node. */
   private static final int PEERS = 3;

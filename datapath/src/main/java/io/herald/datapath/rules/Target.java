@@ -8,6 +8,7 @@ import io.herald.actors.plan.SpeakerReport;
 import io.herald.actors.spread.Backend;
 import io.herald.actors.spread.SpreadAddress;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -46,20 +47,25 @@ public record Target(
                 .toList());
     SortedMap<String, Device> devices = new TreeMap<>();
     SortedMap<IpAddress, SpreadAddress> addresses = new TreeMap<>();
-    Map<Peer, IpAddress> peers = new HashMap<>();
+    // Nearly all addresses have the same backends.
+    Map<String, Set<Backend>> backends = new HashMap<>();
     for (SpreadAddress entry : table) {
       Device device = entry.backend(view.self()).map(Backend::link).map(own::get).orElse(null);
       if (device != null) {
         devices.put(device.name(), device);
         addresses.put(entry.address(), entry);
-        for (Backend backend : entry.backends()) {
-          linkOf(backend, reports).stream()
-              .flatMap(Link::macs)
-              .forEach(
-                  mac ->
-                      peers.put(
-                          new Peer(device, entry.address().family(), mac), backend.nextHop()));
-        }
+        backends
+            .computeIfAbsent(device.name(), name -> new LinkedHashSet<>())
+            .addAll(entry.backends());
+      }
+    }
+    Map<Peer, IpAddress> peers = new HashMap<>();
+    for (Device device : devices.values()) {
+      for (Backend backend : backends.get(device.name())) {
+        IpAddress nextHop = backend.nextHop();
+        linkOf(backend, reports).stream()
+            .flatMap(Link::macs)
+            .forEach(mac -> peers.put(new Peer(device, nextHop.family(), mac), nextHop));
       }
     }
     return new Target(
