@@ -27,7 +27,7 @@ import java.util.stream.Stream;
  * the packets when they leave the node, and the cost is the time to send one, less the time to send
  * one that the node drops on arrival.
  */
-record PacketCost(Workload workload, FarClients far, Node announcer) {
+final class PacketCost {
   private static final int ROUNDS = 60;
   private static final int BATCHES = 8;
   private static final int BATCH = 100;
@@ -41,6 +41,21 @@ record PacketCost(Workload workload, FarClients far, Node announcer) {
       Target.ON_LAN.stream()
           .filter(target -> target.spread() || target.policy() == Policy.Cluster)
           .toList();
+
+  private final Workload workload;
+  private final FarClients far;
+  private final Node announcer;
+
+  /**
+   * The nanoseconds of a dropped packet in the first measurement, which show the machine's speed.
+   */
+  private final Map<Target, Double> reference = new HashMap<>();
+
+  PacketCost(Workload workload, FarClients far, Node announcer) {
+    this.workload = workload;
+    this.far = far;
+    this.announcer = announcer;
+  }
 
   /** The nanoseconds for each of {@link #TARGETS}. */
   Map<Target, Double> measure() {
@@ -105,10 +120,11 @@ record PacketCost(Workload workload, FarClients far, Node announcer) {
     return new Sample(state, target, passed / BATCH, dropped / BATCH);
   }
 
-  /** Scales each sample to the machine's median speed, which the dropped packets show. */
-  private static double cost(List<Sample> samples, Runnable state, Target target) {
+  /** Scales each sample to the reference speed, so that measurements can be compared. */
+  private double cost(List<Sample> samples, Runnable state, Target target) {
     var own = samples.stream().filter(each -> each.target().equals(target)).toList();
-    return median(own.stream().mapToDouble(Sample::dropped))
+    return reference.computeIfAbsent(
+            target, unused -> median(own.stream().mapToDouble(Sample::dropped)))
         * median(
             own.stream()
                 .filter(each -> each.state().equals(state))
