@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -341,6 +342,7 @@ class CheckCommandTest {
    * The limit is several times what a linear check needs, and half of what a quadratic one does.
    */
   @Test
+  @Tag("scale")
   void thirtyThousandServices_takeLinearTime() throws Exception {
     var services =
         new StringBuilder(

@@ -14,6 +14,7 @@ import java.util.Random;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -63,6 +64,7 @@ class PartedPlanTest {
 
   @ParameterizedTest
   @CsvSource({"10000, 3", "10000, 12", "100000, 12"})
+  @Tag("scale")
   void of_thousandsOfServices_noMessageIsLarge_andAChangeCostsOnePart(int addresses, int nodes) {
     PartedPlan first = PartedPlan.of(plan(1, addresses, nodes, 1), Optional.empty());
     assertThat(first.parts())

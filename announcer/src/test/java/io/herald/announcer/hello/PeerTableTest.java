@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Several tables that talk to each other over a simulated network in virtual time. */
@@ -200,6 +201,7 @@ class PeerTableTest {
   }
 
   @Test
+  @Tag("scale")
   void manyLinks_intervalGrowsWithinThePacketBudget() {
     VirtualNetwork large = new VirtualNetwork(2);
     HelloSettings settings = Hellos.SETTINGS;

@@ -33,6 +33,7 @@ import java.util.Optional;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -195,6 +196,7 @@ class ArpRateTest {
 
   @ParameterizedTest(name = "{0} nodes, {1} first standbys")
   @CsvSource({"2, 1", "3, 1", "6, 1", "6, 5", "12, 3", "100, 1", "100, 99"})
+  @Tag("scale")
   void speakerIsUpdated_repliesOfItsNodeDoNotGrowWithTheCluster(int count, int standbys) {
     start(count);
     IntStream.rangeClosed(1, standbys).forEach(standby -> assign(0, count - standby));
