@@ -96,8 +96,7 @@ class PlannedMoveIT {
   /** What {@code kubectl herald drain --wait} does, label by label. */
   @Test
   void nodeRetires_whoKnowsItStays_whoAsksAnewGoesElsewhere_untilItIsExcluded() throws IOException {
-    cluster.configure(Cluster.service("retiring", "externalTrafficPolicy: Cluster"));
-    var address = cluster.serve("retiring");
+    var address = serve("retiring", "externalTrafficPolicy: Cluster");
     var owner = lab.awaitAnnouncer(address, Cluster.WAIT_TIMEOUT);
     Node next;
     try (var held = HeldConnections.open(lab.clientHost(), address, Cluster.PORT)) {
@@ -133,8 +132,15 @@ class PlannedMoveIT {
   }
 
   private Failover begin(String service, String policy) {
+    return new Failover(cluster, serve(service, policy));
+  }
+
+  /** An address can be announced before kube-proxy has its rules, so this waits for a page. */
+  private String serve(String service, String policy) {
     cluster.configure(Cluster.service(service, policy));
-    return new Failover(cluster, cluster.serve(service));
+    var address = cluster.serve(service);
+    cluster.expect().awaitPage(address, Cluster.PORT);
+    return address;
   }
 
   private void awaitOwner(Failover move, Node node) {
