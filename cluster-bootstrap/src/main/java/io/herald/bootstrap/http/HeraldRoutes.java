@@ -17,6 +17,7 @@ import akka.http.javadsl.server.Route;
 import akka.management.javadsl.ManagementRouteProvider;
 import akka.management.javadsl.ManagementRouteProviderSettings;
 import com.google.gson.JsonObject;
+import io.herald.actors.watchdog.Threads;
 import io.herald.bootstrap.forming.QueuePlace;
 import io.herald.bootstrap.keys.SpeakerKeys;
 import io.herald.bootstrap.merge.ClusterView;
@@ -25,8 +26,12 @@ import io.herald.bootstrap.merge.SummaryFormat;
 import io.herald.bootstrap.metrics.Exposition;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
 
 /**
  * Adds Herald's routes to Akka Management, as configured in {@code herald-akka.conf}: {@code
@@ -40,6 +45,12 @@ public final class HeraldRoutes extends AllDirectives implements ManagementRoute
 
   /** The readiness conditions that joining fulfils. */
   private static final Set<String> STANDBY_CONDITIONS = Set.of("lane", "plan");
+
+  /**
+   * A page may wait for nft, and must not take a thread from the announcers or the probes
+   * meanwhile.
+   */
+  private static final Executor RENDERER = Threads.pool("herald-pages", 2, 256);
 
   private final StateRegistry state;
   private final QueuePlace queue;
@@ -68,7 +79,7 @@ public final class HeraldRoutes extends AllDirectives implements ManagementRoute
             () ->
                 concat(
                     path("cluster", () -> get(this::cluster)),
-                    path("bgp", () -> get(() -> access.guarded(this::bgp))))));
+                    path("bgp", () -> get(() -> access.guarded(() -> render(this::bgp)))))));
   }
 
   /** Returns only {@code /metrics}, which is also served on a separate port. */
@@ -78,23 +89,30 @@ public final class HeraldRoutes extends AllDirectives implements ManagementRoute
         () ->
             Directives.get(
                 () ->
-                    Directives.complete(HttpEntities.create(METRICS, Exposition.scrape(metrics)))));
+                    render(
+                        () ->
+                            Directives.complete(
+                                HttpEntities.create(METRICS, Exposition.scrape(metrics))))));
+  }
+
+  private static Route render(Supplier<Route> page) {
+    return Directives.onSuccess(CompletableFuture.supplyAsync(page, RENDERER), route -> route);
   }
 
   /** Serves all sections, or those named by one or more {@code ?section=NAME} parameters. */
   private Route state() {
-    return parameterList(
-        "section",
-        names -> {
-          JsonObject sections = new JsonObject();
-          (names.isEmpty() ? state.state() : state.state(Set.copyOf(names))).forEach(sections::add);
-          return json(sections);
-        });
+    return parameterList("section", names -> render(() -> state(names)));
+  }
+
+  private Route state(List<String> names) {
+    JsonObject sections = new JsonObject();
+    (names.isEmpty() ? state.state() : state.state(Set.copyOf(names))).forEach(sections::add);
+    return json(sections);
   }
 
   /** Serves the {@code bgp} section of {@code /state}, which a node without FRR lacks. */
   private Route bgp() {
-    return state.state().get("bgp") instanceof JsonObject router
+    return state.state(Set.of("bgp")).get("bgp") instanceof JsonObject router
         ? json(router)
         : complete(StatusCodes.NOT_FOUND);
   }

@@ -13,8 +13,9 @@ import java.util.function.Supplier;
 
 /**
  * The contents of {@code /state}, {@code /ready} and {@code /alive}. Components register a supplier
- * for each entry; it is called on request and must not block. A supplier replaces an earlier one of
- * the same name, so that none remains from a previous actor system. Thread-safe.
+ * for each entry; it is called on request, and only that of a section may block. A supplier
+ * replaces an earlier one of the same name, so that none remains from a previous actor system.
+ * Thread-safe.
  */
 public final class StateRegistry {
   private final Map<String, Supplier<JsonElement>> sections = new ConcurrentSkipListMap<>();

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import com.google.gson.JsonPrimitive;
 import io.herald.bootstrap.Loopback;
 import io.herald.bootstrap.SpeakerThread;
+import io.prometheus.metrics.core.metrics.GaugeWithCallback;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -16,6 +17,9 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -98,6 +102,33 @@ class RoutesTest {
       assertThat(get("alive").statusCode()).isEqualTo(500);
     } finally {
       state.liveness("test", () -> "");
+    }
+  }
+
+  /** The counters of spread addresses come from nft, which can take seconds on a busy node. */
+  @ParameterizedTest
+  @ValueSource(strings = {"metrics", "state"})
+  void alive_whileOtherRequestsAreBlocked_answers(String path) throws Exception {
+    var context = speaker.process().context();
+    var value = new CompletableFuture<Integer>();
+    context.state().section("slow", () -> new JsonPrimitive(value.join()));
+    GaugeWithCallback.builder()
+        .name("slow_" + path)
+        .callback(gauge -> gauge.call(value.join()))
+        .register(context.metrics());
+    var request = HttpRequest.newBuilder(uri(NETWORK.managementPort(), path)).build();
+    var blocked =
+        Stream.generate(() -> HTTP.sendAsync(request, BodyHandlers.discarding())).limit(8).toList();
+    try {
+      await()
+          .during(Duration.ofSeconds(1))
+          .atMost(Duration.ofSeconds(20))
+          .until(() -> value.getNumberOfDependents() > 0 && get("alive").statusCode() == 200);
+    } finally {
+      value.complete(1);
+    }
+    for (var response : blocked) {
+      assertThat(response.get(20, TimeUnit.SECONDS).statusCode()).isEqualTo(200);
     }
   }
 
