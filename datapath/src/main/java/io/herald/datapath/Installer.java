@@ -44,7 +44,7 @@ final class Installer {
     Ruleset current = ruleset;
     // A failure below leaves the kernel's state unknown, and the next step starts a new generation.
     ruleset = null;
-    if (current == null || !current.schema().equals(target.schema()) || isLost(current, now)) {
+    if (current == null || !current.schema().equals(target.schema())) {
       current = new Ruleset(target.schema(), existing());
       renewedAt = now;
     }
@@ -52,6 +52,10 @@ final class Installer {
     Optional<String> script = current.next(target);
     if (script.isPresent()) {
       nft.apply(declarations, script.get());
+    }
+    // The check comes second, because the transaction may be the one that skips a dead node.
+    if (isLost(current, now)) {
+      return false;
     }
     if (current.isHooked() && now - renewedAt >= RENEWAL_INTERVAL.toNanos()) {
       nft.apply(declarations, current.renewal());

@@ -27,6 +27,7 @@ class ReconcilerTest {
 
   private final Set<String> tables = new TreeSet<>();
   private final List<String> scripts = new ArrayList<>();
+  private final List<String> commands = new ArrayList<>();
   private long now;
   private int failuresToCome;
   private Duration latency = Duration.ZERO;
@@ -38,6 +39,7 @@ class ReconcilerTest {
 
   private String nft(String script, String... arguments) throws IOException {
     now += latency.toNanos();
+    commands.add(arguments[0]);
     if (arguments[0].equals("--file")) {
       if (failuresToCome > 0) {
         failuresToCome--;
@@ -136,6 +138,27 @@ class ReconcilerTest {
     sightings = ARRIVED + SEARCHED;
     rounds(1);
     assertThat(deliveries()).containsExactly(Delivery.WORKS);
+  }
+
+  @Test
+  void aDeadNode_isSkippedBeforeAnythingIsRead() throws InterruptedException {
+    rounds(10);
+    now += Duration.ofMinutes(1).toNanos();
+    commands.clear();
+    statusOfB = NodeStatus.NODE_DOWN;
+    rounds(1);
+
+    assertThat(commands).startsWith("--file");
+  }
+
+  @Test
+  void flushedTables_areLoadedAgain() throws InterruptedException {
+    rounds(10);
+    tables.clear();
+
+    assertThat(rounds(2)).isEqualTo(State.LOADING);
+    assertThat(rounds(10)).isEqualTo(State.CURRENT);
+    assertThat(tables).containsExactly("ip herald-spread-1", "netdev herald-spread-1");
   }
 
   @Test
