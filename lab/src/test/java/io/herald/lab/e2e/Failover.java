@@ -31,6 +31,8 @@ final class Failover {
     this.cluster = cluster;
     this.address = address;
     owner = cluster.lab().awaitAnnouncer(address, Cluster.WAIT_TIMEOUT);
+    // An address can be announced before kube-proxy has its rules.
+    cluster.expect().awaitPage(address, Cluster.PORT);
     questions = cluster.client().start(ProbeSpec.neighbor(address));
     requests = cluster.client().start(ProbeSpec.tcp(address, Cluster.PORT).every(20));
     cluster.client().whoHas(address, RUN_UP);
