@@ -24,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  * blocking, so that a hanging one does not delay the others.
  */
 final class TcpProbe implements Probe {
+  private static final long MILLISECOND = 1_000_000;
   private static final Pattern POD = Pattern.compile("X-Pod: (\\S+)");
 
   private final Stopwatch stopwatch;
@@ -73,22 +74,28 @@ final class TcpProbe implements Probe {
           cacheEmptied = false;
         }
         giveUp(now);
-        select(Math.min(next, now + 1_000_000) - now);
+        long due = cache == null || cacheEmptied ? next : next - spec.intervalNanos() / 2;
+        select(stopped ? MILLISECOND : Math.min(due - System.nanoTime(), untilTimeout(now)));
       }
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
   }
 
+  private long untilTimeout(long now) {
+    var first = open.peek();
+    return first == null ? Long.MAX_VALUE : first.since() + spec.timeoutNanos() - now;
+  }
+
   private void select(long nanos) throws IOException {
-    if (nanos < 1_000_000) {
+    if (nanos < MILLISECOND) {
       selector.selectNow(this::ready);
       if (nanos > 0) {
         // A selector waits whole milliseconds only.
         LockSupport.parkNanos(Math.min(nanos, 200_000));
       }
     } else {
-      selector.select(this::ready, 1);
+      selector.select(this::ready, nanos / MILLISECOND);
     }
   }
 
@@ -178,6 +185,7 @@ final class TcpProbe implements Probe {
   @Override
   public ProbeResult stop() throws IOException, InterruptedException {
     stopped = true;
+    selector.wakeup();
     Patience.join(thread);
     selector.close();
     hops.close();

@@ -177,7 +177,6 @@ final class PacketCost {
     var counter =
         COUNTER.matcher(namespace.run("nft", "list", "table", "netdev", TABLE).orThrow("nft"));
     long dropped = counter.find() ? Long.parseLong(counter.group(1)) : 0;
-
     if (dropped < 0.99 * sent) {
       throw new LabException("only " + dropped + " of " + sent + " packets reached " + namespace);
     }
