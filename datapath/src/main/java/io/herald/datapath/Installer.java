@@ -51,14 +51,14 @@ final class Installer {
     String declarations = current.redeclaration();
     Optional<String> script = current.next(target);
     if (script.isPresent()) {
-      nft.apply(declarations, script.get());
+      nft.apply(declarations + script.get(), current.leaseSet());
     }
     // The check comes second, because the transaction may be the one that skips a dead node.
     if (isLost(current, now)) {
       return false;
     }
     if (current.isHooked() && now - renewedAt >= RENEWAL_INTERVAL.toNanos()) {
-      nft.apply(declarations, current.renewal());
+      nft.apply(declarations + current.renewal(), current.leaseSet());
       renewedAt = now;
     }
     ruleset = current;

@@ -25,6 +25,7 @@ public final class Nft {
   public static final Nft INSTALLED = new Nft(List.of("/usr/sbin/nft"));
 
   private static final int MAX_MESSAGE = 300;
+  private static final String ERROR = "Error: ";
 
   /** The exit status after a segmentation fault: 128 plus the number of SIGSEGV. */
   private static final int CRASHED = 139;
@@ -40,9 +41,9 @@ public final class Nft {
   }
 
   /**
-   * nft 1.0.6 reads all of the node's sets before it changes anything, and crashes on those that
-   * nft 1.1.2 or later wrote. If a script ends by listing a set, it reads only that one. The kernel
-   * deletes this table when nft exits, which needs Linux 5.12, so this is used only after a crash.
+   * A set to list at the end of a script that has none of its own; see {@link #apply(String,
+   * String)}. The kernel deletes this table when nft exits, which needs Linux 5.12, so it is used
+   * only after a crash.
    */
   private static final String ISOLATION =
       """
@@ -75,21 +76,26 @@ public final class Nft {
 
   /** Applies a script in one transaction. It must declare every table and set that it uses. */
   public void apply(String script) throws IOException, InterruptedException {
-    apply("", script);
+    load(script, "--file", "-");
   }
 
-  /** The same for a script that uses existing sets, which {@code declarations} would create. */
-  public void apply(String declarations, String script) throws IOException, InterruptedException {
-    load(declarations, script, "--file", "-");
+  /**
+   * Applies a script without reading other tables. nft 1.0.6 reads all of the node's chains and
+   * sets before it changes anything, which is slow with many Services, and it crashes on sets that
+   * nft 1.1.2 or later wrote. If a script ends by listing a set, it reads only that one.
+   *
+   * @param smallSet the family, table and name of a set that the script declares
+   */
+  public void apply(String script, String smallSet) throws IOException, InterruptedException {
+    program.run(script + "list set " + smallSet + "\n", "--file", "-");
   }
 
   /** Has the kernel check a script without applying it. */
   void check(String script) throws IOException, InterruptedException {
-    load("", script, "--check", "--file", "-");
+    load(script, "--check", "--file", "-");
   }
 
-  private void load(String declarations, String script, String... arguments)
-      throws IOException, InterruptedException {
+  private void load(String script, String... arguments) throws IOException, InterruptedException {
     if (!isolated) {
       try {
         program.run(script, arguments);
@@ -98,8 +104,7 @@ public final class Nft {
         isolated = true;
       }
     }
-    program.run(
-        declarations + script + ISOLATION.formatted(Thread.currentThread().getId()), arguments);
+    program.run(script + ISOLATION.formatted(Thread.currentThread().getId()), arguments);
   }
 
   /** Herald's tables, each as its family and its name. */
@@ -192,6 +197,8 @@ public final class Nft {
     String first =
         output
             .lines()
+            // nft prints a listed set before the kernel rejects the transaction.
+            .dropWhile(line -> output.contains(ERROR) && !line.contains(ERROR))
             .limit(2)
             .collect(Collectors.joining(": "))
             .replaceFirst("^/dev/stdin:\\S+ ", "");

@@ -24,6 +24,15 @@ class NftTest {
   }
 
   @Test
+  void message_skipsAListedSet() {
+    String output =
+        "table ip t {\n\tset s {\n\t}\n}\n/dev/stdin:1:1-5: Error: not found\nflush chain\n^^^\n";
+
+    assertThat(Nft.message(1, output))
+        .isEqualTo("nft ended with status 1: Error: not found: flush chain");
+  }
+
+  @Test
   void programThatHangs_isEnded_andTheMessageSaysSo() {
     Nft nft = new Nft(List.of("sh", "-c", "exec sleep 60", "sh"), Duration.ofSeconds(1));
 

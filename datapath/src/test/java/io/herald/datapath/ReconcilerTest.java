@@ -121,8 +121,10 @@ class ReconcilerTest {
     scripts.clear();
     statusOfB = NodeStatus.NODE_DOWN;
     rounds(1);
-    assertThat(scripts.get(0)).contains("owners4").doesNotContain("routes4");
-    assertThat(scripts.get(1)).contains("balancing_lease");
+    assertThat(scripts.get(0))
+        .containsPattern("element .* owners4")
+        .doesNotContainPattern("element .* routes4");
+    assertThat(scripts.get(1)).containsPattern("element .* balancing_lease");
   }
 
   @Test
@@ -145,10 +147,12 @@ class ReconcilerTest {
     rounds(10);
     now += Duration.ofMinutes(1).toNanos();
     commands.clear();
+    scripts.clear();
     statusOfB = NodeStatus.NODE_DOWN;
     rounds(1);
 
     assertThat(commands).startsWith("--file");
+    assertThat(scripts.get(0)).endsWith("\nlist set netdev herald-spread-1 rules_lease\n");
   }
 
   @Test

@@ -94,6 +94,11 @@ public final class Ruleset {
     return table;
   }
 
+  /** The family, table and name of the set that holds the lease of the rules. */
+  public String leaseSet() {
+    return NETDEV + " " + table + " rules_lease";
+  }
+
   public Schema schema() {
     return schema;
   }

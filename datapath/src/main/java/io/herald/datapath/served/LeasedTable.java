@@ -39,9 +39,12 @@ final class LeasedTable {
       return false;
     }
     loaded = Optional.empty();
-    nft.apply(
-        Ruleset.deletion(Set.of(name))
-            + (content.isEmpty() ? "" : declarations + lease("add") + content));
+    String deletion = Ruleset.deletion(Set.of(name));
+    if (content.isEmpty()) {
+      nft.apply(deletion);
+    } else {
+      nft.apply(deletion + declarations + lease("add") + content, leaseSet());
+    }
     loaded = Optional.of(content);
     renewedAt = now;
     return true;
@@ -51,7 +54,7 @@ final class LeasedTable {
   private boolean renew(long now) throws InterruptedException {
     try {
       if (now - renewedAt >= RENEWAL_INTERVAL.toNanos()) {
-        nft.apply(declarations, lease("delete") + lease("add"));
+        nft.apply(declarations + lease("delete") + lease("add"), leaseSet());
         renewedAt = now;
       }
       return true;
@@ -61,6 +64,10 @@ final class LeasedTable {
   }
 
   private String lease(String verb) {
-    return verb + " element " + name + " lease { host }\n";
+    return verb + " element " + leaseSet() + " { host }\n";
+  }
+
+  private String leaseSet() {
+    return name + " lease";
   }
 }
