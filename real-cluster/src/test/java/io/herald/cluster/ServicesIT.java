@@ -109,6 +109,8 @@ class ServicesIT {
               containers:
               - name: web
                 image: nginx:1.28
+                # Without a CPU request, the pod starves on a busy machine and loses requests.
+                resources: {requests: {cpu: 300m}}
                 lifecycle: {preStop: {exec: {command: [sleep, "8"]}}}
                 readinessProbe: {tcpSocket: {port: 80}, periodSeconds: 1}
         """
