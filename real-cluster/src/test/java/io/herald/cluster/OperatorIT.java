@@ -25,6 +25,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -72,6 +73,12 @@ class OperatorIT {
 
   OperatorIT(TestCluster herald) {
     this.herald = herald;
+  }
+
+  /** A node that a failed test leaves drained would make later classes fail too. */
+  @AfterEach
+  void undoDrains() {
+    herald.cluster().nodes().forEach(node -> operator("drain " + node.name() + " --undo"));
   }
 
   /** What the plugin says; that kubectl finds and starts it, the examples show. */
@@ -169,21 +176,20 @@ class OperatorIT {
     herald.awaitStandbys(WEB);
     var owner = herald.awaitAnnouncer(WEB);
     CompletableFuture<ProgramResult> drain;
+    long cut;
     try (var held = HeldConnections.open(herald.cluster().clientHost(), WEB, 80)) {
       drain = CompletableFuture.supplyAsync(() -> operator("drain " + owner.name() + " --wait=3m"));
       TestCluster.poll(
           "another node for new clients",
           () -> Optional.of(herald.awaitAnnouncer(WEB)).filter(node -> node != owner));
       assertThat(drain).isNotDone();
-      assertThat(held.cut()).as("connections cut").isZero();
+      cut = held.cut();
     }
-    try {
-      var result = drain.get(2, TimeUnit.MINUTES);
-      assertThat(result.output()).contains(owner.name() + " announces nothing");
-      assertThat(herald.awaitAnnouncer(WEB)).isNotEqualTo(owner);
-    } finally {
-      operator("drain " + owner.name() + " --undo").orThrow("undo");
-    }
+    var result = drain.get(2, TimeUnit.MINUTES);
+    assertThat(cut).as("connections cut").isZero();
+    assertThat(result.output()).contains(owner.name() + " announces nothing");
+    assertThat(herald.awaitAnnouncer(WEB)).isNotEqualTo(owner);
+    operator("drain " + owner.name() + " --undo").orThrow("undo");
     assertThat(herald.kubectl("get nodes --show-labels")).doesNotContain("herald.io/retiring");
   }
 

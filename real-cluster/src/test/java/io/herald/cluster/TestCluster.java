@@ -69,6 +69,20 @@ public final class TestCluster implements AutoCloseable {
       api.delete("/apis/metallb.io/v1beta1/namespaces/herald-system/" + kind);
     }
     api.delete("/api/v1/namespaces/herald-system/configmaps/config");
+    deletePods();
+  }
+
+  /** Terminating pods would serve the next test's Service of the same name, and then end. */
+  private void deletePods() {
+    poll(
+        "the pods of the previous test to be gone",
+        () -> {
+          var pods = api.list("/api/v1/namespaces/default/pods");
+          if (!pods.isEmpty()) {
+            kubectl("-n default delete replicasets,pods --all --force --wait=false");
+          }
+          return Optional.of(pods).filter(List::isEmpty);
+        });
   }
 
   /** Sees to it that Herald runs as the manual installs it. */
