@@ -10,7 +10,6 @@ import akka.actor.typed.receptionist.Receptionist;
 import io.herald.actors.nodes.NodeFeed;
 import io.herald.actors.nodes.NodeList;
 import io.herald.actors.nodes.NodeView;
-import io.herald.actors.plan.SpeakerReport;
 import io.herald.actors.protocol.DeadNodeCommand;
 import io.herald.actors.protocol.DeadNodeCommand.Examine;
 import io.herald.actors.protocol.DeadNodeCommand.Examined;
@@ -48,7 +47,6 @@ import io.herald.bootstrap.state.ClusterState;
 import io.herald.kubernetes.client.KubernetesSettings;
 import java.net.InetSocketAddress;
 import java.time.Duration;
-import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -111,9 +109,8 @@ public final class DeadNodes {
   private final SpeakerlessRounds rounds;
   private final Optional<PodMarker> marker;
   private final OtherSpeakers otherSpeakers = new OtherSpeakers();
+  private final VerdictExchange exchange;
 
-  private final SharedVerdicts shared = new SharedVerdicts();
-  private Set<String> published = Set.of();
   private NodeView view = NodeView.EMPTY;
   private NodeList list = NodeList.NONE;
 
@@ -171,6 +168,7 @@ public final class DeadNodes {
     this.prober = prober;
     NodeFeed feed = NodeFeed.of(context.getSystem());
     verdicts = new Verdicts(setup.role());
+    exchange = new VerdictExchange(setup.self(), verdicts, otherSpeakers, setup.onCondemned());
     witness = new Witness(setup.self(), prober);
     rounds = new SpeakerlessRounds(heartbeats, feed::publishSpeakerless);
     marker =
@@ -179,7 +177,6 @@ public final class DeadNodes {
     feed.subscribe(context.messageAdapter(NodeView.class, ViewPublished::new));
     otherSpeakers.join(
         context, context.messageAdapter(Receptionist.Listing.class, SpeakersListed::new));
-    setup.onCondemned().accept(verdicts.condemned());
   }
 
   private Behavior<DeadNodeCommand> receive() {
@@ -260,42 +257,24 @@ public final class DeadNodes {
     Set<String> before = verdicts.condemned();
     verdicts.handle(event, facts(), System.nanoTime()).forEach(this::perform);
     if (!verdicts.condemned().equals(before)) {
-      shareVerdicts();
+      exchange.send(facts());
     }
     publishCondemned();
   }
 
   private void onCondemned(DeadNodeCommand.Condemned message) {
-    shared.record(message.by(), message.nodes(), System.nanoTime());
+    exchange.receive(message, System.nanoTime());
     publishCondemned();
   }
 
   private void repeatVerdicts() {
-    if (verdicts.condemned().stream().anyMatch(node -> facts().target(node).isPresent())) {
-      shareVerdicts();
-    }
+    exchange.repeat(facts());
     publishCondemned();
   }
 
-  /** Only speakers that skip dead pods know the message. */
-  private void shareVerdicts() {
-    Set<String> hosts =
-        setup.cluster().speakers().values().stream()
-            .filter(SpeakerReport::followsServedAddresses)
-            .filter(report -> !verdicts.isSuspected(report.node()))
-            .map(report -> report.lane().host())
-            .collect(Collectors.toSet());
-    otherSpeakers.tell(hosts, new DeadNodeCommand.Condemned(setup.self(), verdicts.condemned()));
-  }
-
   private void publishCondemned() {
-    Set<String> all = new HashSet<>(verdicts.condemned());
-    all.addAll(shared.condemned(setup.self(), view, System.nanoTime()));
-    if (!all.equals(published)) {
-      published = Set.copyOf(all);
-      setup.onCondemned().accept(published);
-    }
-    if (!all.isEmpty() && !timers.isTimerActive(new RepeatDue())) {
+    exchange.publish(view, System.nanoTime());
+    if (exchange.hasVerdicts() && !timers.isTimerActive(new RepeatDue())) {
       timers.startSingleTimer(new RepeatDue(), SharedVerdicts.REPEAT_INTERVAL);
     }
   }
