@@ -76,6 +76,30 @@ public final class Workload {
                 .filter(ready -> ready == lab.nodes().size()));
   }
 
+  /** Waits until the condition Ready of the pod on a node has this status. */
+  public void awaitReadiness(Node node, String status, Duration waitTimeout) {
+    awaitCondition("Pod", podName(node), "Ready", status, waitTimeout);
+  }
+
+  /** Adds the annotation for spreading to a Service, and waits until it takes effect. */
+  public void spread(String service, Duration waitTimeout) {
+    lab.kubectl("annotate", "svc", service, "herald.io/spread=true").orThrow("kubectl annotate");
+    awaitCondition("Service", service, "Spread", "True", waitTimeout);
+  }
+
+  private void awaitCondition(
+      String kind, String name, String type, String status, Duration waitTimeout) {
+    Lab.poll(
+        type + "=" + status + " for the " + kind + " " + name,
+        waitTimeout,
+        () ->
+            lab.api().get("v1", kind, NAMESPACE, name).stream()
+                .flatMap(object -> object.path("status").findParents("type").stream())
+                .filter(each -> Json.text(each, "type").equals(type))
+                .filter(each -> Json.text(each, "status").equals(status))
+                .findAny());
+  }
+
   /** The name of the pod on a node. */
   public static String podName(Node node) {
     return "web-" + node.name();

@@ -25,7 +25,7 @@ import picocli.CommandLine.Command;
     mixinStandardHelpOptions = true,
     description =
         "Records which classes speakers load, an allocator's and ordinary ones, over a life with"
-            + " Services, a takeover and an orderly end, and writes them to"
+            + " Services, spreading, a dead node and an orderly end, and writes them to"
             + " commands/image/classes.lst, from which the archive of preloaded classes is"
             + " made. Run it when dependencies change or the footprint grew without a reason.")
 public final class ClassListCommand implements Callable<Integer> {
@@ -43,7 +43,11 @@ public final class ClassListCommand implements Callable<Integer> {
           LabOptions.article()
               .withNodes(3)
               .withSpeakerEnvironment(
-                  Map.of("HERALD_JAVA_OPTIONS", "-XX:DumpLoadedClassList=" + folder + "/%p"));
+                  Map.of(
+                      "HERALD_JAVA_OPTIONS",
+                      "-XX:DumpLoadedClassList=" + folder + "/%p",
+                      "HERALD_SPREAD_ENABLED",
+                      "true"));
       try (var lab = Lab.start(options)) {
         live(lab);
       }
@@ -65,6 +69,9 @@ public final class ClassListCommand implements Callable<Integer> {
     lab.kubectl("apply", "-f", SAMPLES + "dual-stack/").orThrow("dual-stack");
     lab.awaitAddresses("default", "nginx-dual", 2, WAIT_TIMEOUT)
         .forEach(address -> lab.awaitAnnouncer(address, WAIT_TIMEOUT));
+    workload.pods(WAIT_TIMEOUT);
+    workload.service("web");
+    workload.spread("web", WAIT_TIMEOUT);
     var address = lab.awaitAddress("default", "nginx", WAIT_TIMEOUT);
     var owner = lab.awaitAnnouncer(address, WAIT_TIMEOUT);
     expect.awaitStandbys(address);
@@ -76,6 +83,8 @@ public final class ClassListCommand implements Callable<Integer> {
     lab.awaitAnnouncer(address, WAIT_TIMEOUT);
     lab.powerOff(dying);
     lab.awaitAnnouncer(address, WAIT_TIMEOUT);
+    // Clients wait for whatever a speaker has to load when a node dies.
+    workload.awaitReadiness(dying, "False", WAIT_TIMEOUT);
     lab.powerOn(dying);
     expect.awaitMembers(3);
     lab.kubectl("delete", "svc", "nginx").orThrow("delete");

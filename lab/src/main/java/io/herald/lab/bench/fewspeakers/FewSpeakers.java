@@ -133,21 +133,8 @@ public final class FewSpeakers implements AutoCloseable {
   }
 
   private Duration awaitReadiness(Node node, String status, long since) {
-    Lab.poll(
-        "Ready=" + status + " for the pod on " + node,
-        WAIT_TIMEOUT,
-        () -> Optional.of(readiness(node)).filter(status::equals));
+    new Workload(lab).awaitReadiness(node, status, WAIT_TIMEOUT);
     return Duration.ofNanos(System.nanoTime() - since);
-  }
-
-  private String readiness(Node node) {
-    var pod = lab.api().get("v1", "Pod", "default", Workload.podName(node)).orElseThrow();
-    for (var condition : Json.at(pod, "status", "conditions")) {
-      if (Json.text(condition, "type").equals("Ready")) {
-        return Json.text(condition, "status");
-      }
-    }
-    return "";
   }
 
   @Override
