@@ -1,20 +1,18 @@
 package io.herald.cluster.nodefailures;
 
+import io.herald.cluster.BenchOptions;
 import io.herald.cluster.ClusterOptions;
 import io.herald.cluster.ControlPlane;
 import io.herald.cluster.ProxyMode;
 import io.herald.cluster.RealCluster;
-import io.herald.lab.Checkout;
 import io.herald.lab.ClusterApi;
 import io.herald.lab.Lab;
 import io.herald.lab.apiserver.json.Json;
 import io.herald.lab.bench.Machine;
 import io.herald.lab.bench.Report;
 import io.herald.lab.cli.LabCommand;
-import io.herald.lab.network.LabException;
 import io.herald.lab.node.Node;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.time.LocalTime;
 import java.util.ArrayList;
@@ -24,6 +22,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** {@code bin/bench control-plane}. */
@@ -48,17 +47,7 @@ public final class ControlPlaneCommand implements Callable<Integer> {
   private static final String API_SERVERS =
       "/apis/discovery.k8s.io/v1/namespaces/default/endpointslices/kubernetes";
 
-  @Option(
-      names = "--rounds",
-      defaultValue = "1",
-      description = "how often each node loses power (default: ${DEFAULT-VALUE})")
-  private int rounds;
-
-  @Option(
-      names = "--image",
-      paramLabel = "TAR",
-      description = "Herald's image archive (default: the one that bin/image makes)")
-  private Path image = Checkout.file("cluster-bootstrap/target/herald-image.tar");
+  @Mixin private BenchOptions bench = new BenchOptions();
 
   @Option(
       names = "--skip-dead-pods",
@@ -86,30 +75,25 @@ public final class ControlPlaneCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws Exception {
-    if (rounds < 1) {
-      throw new LabException("--rounds: at least 1");
-    }
-    if (!Files.isRegularFile(image)) {
-      throw new LabException("--image: there is no file " + image);
-    }
+    bench.validate();
     if (!layouts.isEmpty()) {
       var rows = new ArrayList<DeadPodsCase.Result>();
       for (var layout : layouts) {
-        rows.addAll(DeadPodsCase.run(layout, mode, image));
+        rows.addAll(DeadPodsCase.run(layout, mode, bench));
       }
       System.out.println(
           Report.of(NAME + "-" + mode, machine, DeadPodsCase.page(rows), rows).write());
       return 0;
     }
-    var options = new ClusterOptions(3, mode, List.of(image), "").withControlPlaneOnNodes();
+    var options = new ClusterOptions(3, mode, List.of(bench.image()), "").withControlPlaneOnNodes();
     var pods = new PodWatch();
     try (var cluster = RealCluster.start(options);
         var api = ClusterApi.open(Optional.of(cluster.controlPlane().kubeconfig()));
         var ignored = pods.start(api)) {
       try {
-        cluster.installHerald();
+        bench.install(cluster, "base");
         var measurements = new Measurements(cluster, WebServices.start(cluster), pods);
-        for (int round = 0; round < rounds; round++) {
+        for (int round = 0; round < bench.rounds(); round++) {
           cluster.nodes().forEach(node -> measure(measurements, api, node));
         }
       } finally {

@@ -1,5 +1,6 @@
 package io.herald.cluster.nodefailures;
 
+import io.herald.cluster.BenchOptions;
 import io.herald.cluster.ClusterOptions;
 import io.herald.cluster.ProxyMode;
 import io.herald.cluster.RealCluster;
@@ -10,7 +11,6 @@ import io.herald.lab.probe.Client.RunningProbe;
 import io.herald.lab.probe.ProbeResult;
 import io.herald.lab.probe.ProbeSpec;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -50,12 +50,13 @@ final class DeadPodsCase {
 
   private DeadPodsCase() {}
 
-  static List<Result> run(Layout layout, ProxyMode mode, Path image) throws IOException {
+  static List<Result> run(Layout layout, ProxyMode mode, BenchOptions bench) throws IOException {
     var options =
-        new ClusterOptions(layout.nodes, mode, List.of(image), "", false, layout.controlPlane);
+        new ClusterOptions(
+            layout.nodes, mode, List.of(bench.image()), "", false, layout.controlPlane);
     try (var cluster = RealCluster.start(options);
         var api = ClusterApi.open(Optional.of(cluster.controlPlane().kubeconfig()))) {
-      cluster.installHerald("overlays/spread");
+      bench.install(cluster, "overlays/spread");
       var services = WebServices.start(cluster);
       services.gatherOnOneNode();
       Node leader =

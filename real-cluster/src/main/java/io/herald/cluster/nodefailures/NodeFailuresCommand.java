@@ -1,15 +1,14 @@
 package io.herald.cluster.nodefailures;
 
+import io.herald.cluster.BenchOptions;
 import io.herald.cluster.ClusterOptions;
 import io.herald.cluster.RealCluster;
-import io.herald.lab.Checkout;
 import io.herald.lab.ClusterApi;
 import io.herald.lab.bench.Machine;
 import io.herald.lab.bench.Report;
 import io.herald.lab.cli.LabCommand;
 import io.herald.lab.network.LabException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.time.LocalTime;
 import java.util.EnumSet;
@@ -18,6 +17,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** {@code bin/bench node-failures}. */
@@ -44,11 +44,7 @@ public final class NodeFailuresCommand implements Callable<Integer> {
       description = "some of ${COMPLETION-CANDIDATES} (default: all)")
   private Set<Row> only = EnumSet.allOf(Row.class);
 
-  @Option(
-      names = "--image",
-      paramLabel = "TAR",
-      description = "Herald's image archive (default: the one that bin/image makes)")
-  private Path image = Checkout.file("cluster-bootstrap/target/herald-image.tar");
+  @Mixin private BenchOptions bench = new BenchOptions();
 
   @Option(
       names = "--seconds",
@@ -76,9 +72,7 @@ public final class NodeFailuresCommand implements Callable<Integer> {
     if (seconds < SHORTEST_WATCH_SECONDS) {
       throw new LabException("--seconds: at least " + SHORTEST_WATCH_SECONDS);
     }
-    if (!Files.isRegularFile(image)) {
-      throw new LabException("--image: there is no file " + image);
-    }
+    bench.validate();
     for (boolean separate : List.of(false, true)) {
       var rows =
           only.stream()
@@ -95,12 +89,13 @@ public final class NodeFailuresCommand implements Callable<Integer> {
 
   private void run(List<Row> rows, boolean separate) throws Exception {
     progress("starting a cluster" + (separate ? " with a separate cluster network" : ""));
-    var options = ClusterOptions.usual().withImages(List.of(image)).withClusterNetwork(separate);
+    var options =
+        ClusterOptions.usual().withImages(List.of(bench.image())).withClusterNetwork(separate);
     var pods = new PodWatch();
     try (var cluster = RealCluster.start(options);
         var api = ClusterApi.open(Optional.of(cluster.controlPlane().kubeconfig()));
         var ignored = pods.start(api)) {
-      cluster.installHerald();
+      bench.install(cluster, "base");
       measure(new Measurements(cluster, WebServices.start(cluster), pods), rows);
       var logs = Report.folder().resolve(NAME + "-logs").resolve(separate ? "two-networks" : "lan");
       cluster.keepLogs(Files.createDirectories(logs));
@@ -117,7 +112,9 @@ public final class NodeFailuresCommand implements Callable<Integer> {
         } else if (row.isFalseAlarm()) {
           results.falseAlarms().add(measurements.falseAlarm(row));
         } else {
-          results.failures().add(measurements.failure(row, Duration.ofSeconds(seconds)));
+          for (int round = 0; round < bench.rounds(); round++) {
+            results.failures().add(measurements.failure(row, Duration.ofSeconds(seconds)));
+          }
         }
       } catch (LabException e) {
         // The cluster is in an unknown state, so later rows would only wait for their timeouts.

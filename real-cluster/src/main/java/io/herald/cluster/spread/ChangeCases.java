@@ -31,6 +31,13 @@ record ChangeCases(Workload workload, Results results, Node announcer, Node othe
   /** How long new connections are watched after a node has failed. */
   static final Duration OUTAGE_WATCH = Duration.ofSeconds(6);
 
+  /** Waits until all nodes serve, the announcer has all addresses, and any node may fail. */
+  void awaitBaseline() {
+    workload.awaitHealthy(Target.ON_LAN);
+    workload.announceFrom(announcer, Target.ON_LAN);
+    workload.awaitStandbys(Target.ON_LAN);
+  }
+
   /** Measures how many of the open connections a change breaks. */
   void countBroken(String what, List<Target> targets, Runnable change) {
     var outcomes = during(targets, change);

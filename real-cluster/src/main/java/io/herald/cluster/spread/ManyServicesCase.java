@@ -9,11 +9,9 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.function.Function;
 
-/**
- * Adds many spread Services with policy Local, half of each IP family. It leaves a node without
- * power.
- */
-record ManyServicesCase(Workload workload, PacketCost cost, ChangeCases changes, Results results) {
+/** The cases with {@code count} more spread Services, with policy Local and in both IP families. */
+record ManyServicesCase(
+    Workload workload, PacketCost cost, ChangeCases changes, Results results, int count) {
   /** The size of the pool, and of the range of node ports for health checks, allow this many. */
   static final int MAX_SERVICES = 2000;
 
@@ -25,18 +23,38 @@ record ManyServicesCase(Workload workload, PacketCost cost, ChangeCases changes,
   private static final String MAC_TABLE = "netdev herald-mac";
   private static final Duration TIMEOUT = Duration.ofMinutes(6);
 
-  void run(int count) {
+  void compareCost() {
     var few = cost.measure();
-    for (int i = 0; i < count; i++) {
-      workload
-          .api()
-          .create(
-              Workload.SERVICES,
-              Workload.service("many-" + i, Policy.Local, true, List.of(address(i))));
+    addServices();
+    compare("before and " + title(), few, cost.measure(), NOISE_PERCENT);
+  }
+
+  void powerOff() {
+    // The node that has returned is still loading its rules.
+    awaitRules();
+    changes.timeOutage("another node powers off, " + title(), changes.other());
+    changes.other().powerOn();
+  }
+
+  private String title() {
+    return String.format(Locale.ROOT, "with %,d more spread Services", count);
+  }
+
+  /** The Services stay for later cases. */
+  private void addServices() {
+    if (workload.api().get(path(0)).isEmpty()) {
+      for (int i = 0; i < count; i++) {
+        var service = Workload.service("many-" + i, Policy.Local, true, List.of(address(i)));
+        workload.api().create(Workload.SERVICES, service);
+      }
     }
+    awaitRules();
+  }
+
+  private void awaitRules() {
     long deadline = System.nanoTime() + TIMEOUT.toNanos();
     for (int i = 0; i < count; i++) {
-      var path = Workload.SERVICES + "/many-" + i;
+      var path = path(i);
       Lab.poll(
           path + " to be spread",
           Duration.ofNanos(deadline - System.nanoTime()),
@@ -46,15 +64,11 @@ record ManyServicesCase(Workload workload, PacketCost cost, ChangeCases changes,
     workload.awaitServing(Target.ON_LAN, workload.nodeNames());
     // The speakers and kube-proxy are still loading the last rules.
     Threads.sleep(Duration.ofSeconds(10));
-    var many = cost.measure();
-    var what = String.format(Locale.ROOT, "with %,d more spread Services", count);
-    compare("before and " + what, few, many, NOISE_PERCENT);
-    compareServedRules(what);
-    changes.timeOutage("another node powers off, " + what, changes.other());
   }
 
   /** The rules for dead pods are not measured, because they exist only during a failure. */
-  private void compareServedRules(String what) {
+  void compareServedRules() {
+    addServices();
     // The rules stay for ten minutes after this, and the speaker no longer rewrites them.
     FixedNeighborCase.useVirtualMacs(workload, true);
     FixedNeighborCase.useVirtualMacs(workload, false);
@@ -73,7 +87,8 @@ record ManyServicesCase(Workload workload, PacketCost cost, ChangeCases changes,
                   () -> enable(MAC_TABLE, true),
                   () -> client.pin(FixedNeighborCase::virtualMac)));
       var without = costs.get(0);
-      compare("without and with the rules for ping, " + what, without, costs.get(1), GOAL_PERCENT);
+      compare(
+          "without and with the rules for ping, " + title(), without, costs.get(1), GOAL_PERCENT);
       compare(
           "as before, if another address has a virtual MAC", without, costs.get(2), GOAL_PERCENT);
       compare("as before, if this address has a virtual MAC", without, costs.get(3), GOAL_PERCENT);
@@ -100,6 +115,10 @@ record ManyServicesCase(Workload workload, PacketCost cost, ChangeCases changes,
                     before.get(target),
                     after.get(target))
                 : Value.NOT_APPLICABLE);
+  }
+
+  private static String path(int number) {
+    return Workload.SERVICES + "/many-" + number;
   }
 
   private static String address(int number) {

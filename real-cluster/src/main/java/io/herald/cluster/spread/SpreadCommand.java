@@ -1,9 +1,9 @@
 package io.herald.cluster.spread;
 
+import io.herald.cluster.BenchOptions;
 import io.herald.cluster.ClusterOptions;
 import io.herald.cluster.ProxyMode;
 import io.herald.cluster.RealCluster;
-import io.herald.lab.Checkout;
 import io.herald.lab.ClusterApi;
 import io.herald.lab.bench.Machine;
 import io.herald.lab.bench.Report;
@@ -20,6 +20,7 @@ import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionException;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** {@code bin/bench spread}. */
@@ -54,7 +55,8 @@ public final class SpreadCommand implements Callable<Integer> {
     POWER_ANNOUNCER,
     POWER_OTHER,
     FIXED_NEIGHBOR,
-    MANY;
+    MANY,
+    RULES;
 
     @Override
     public String toString() {
@@ -78,8 +80,11 @@ public final class SpreadCommand implements Callable<Integer> {
   @Option(
       names = "--services",
       defaultValue = "1000",
-      description = "the number of Services in the case many (default: ${DEFAULT-VALUE})")
+      description =
+          "the number of Services in the cases many and rules (default: ${DEFAULT-VALUE})")
   private int services;
+
+  @Mixin private BenchOptions bench = new BenchOptions();
 
   private final Machine machine = Machine.now();
   private final Results results = Results.empty();
@@ -97,15 +102,16 @@ public final class SpreadCommand implements Callable<Integer> {
     if (services < 1 || services > ManyServicesCase.MAX_SERVICES) {
       throw new LabException("--services: must be from 1 to " + ManyServicesCase.MAX_SERVICES);
     }
+    bench.validate();
     boolean bgp = only.contains(Case.BGP);
-    var image = Checkout.file("cluster-bootstrap/target/herald-image.tar");
+    var image = bench.image();
     progress("starting a cluster");
     try (var cluster =
             RealCluster.start(
                 new ClusterOptions(
                     3, mode, bgp ? List.of(image, BgpCase.FRR_IMAGE) : List.of(image), ""));
         var api = ClusterApi.open(Optional.of(cluster.controlPlane().kubeconfig()))) {
-      cluster.installHerald(bgp ? "overlays/bgp-spread" : "overlays/spread");
+      bench.install(cluster, bgp ? "overlays/bgp-spread" : "overlays/spread");
       var workload = new Workload(cluster, api);
       workload.create(Target.ON_LAN);
       runAll(workload, new FarClients(cluster));
@@ -121,9 +127,7 @@ public final class SpreadCommand implements Callable<Integer> {
     var changes = new ChangeCases(workload, results, nodes.get(0), nodes.get(1));
     for (int i = 0; i < cases.size(); i++) {
       try {
-        workload.awaitHealthy(Target.ON_LAN);
-        workload.announceFrom(changes.announcer(), Target.ON_LAN);
-        workload.awaitStandbys(Target.ON_LAN);
+        changes.awaitBaseline();
         progress(cases.get(i).toString());
         run(cases.get(i), changes, far);
       } catch (LabException | CompletionException e) {
@@ -140,6 +144,7 @@ public final class SpreadCommand implements Callable<Integer> {
     var workload = changes.workload();
     var traffic = new TrafficCases(workload, far, results);
     var cost = new PacketCost(workload, far, changes.announcer());
+    var many = new ManyServicesCase(workload, cost, changes, results, services);
     switch (selected) {
       case RATE -> traffic.rate();
       case SHARES -> traffic.shares();
@@ -156,10 +161,26 @@ public final class SpreadCommand implements Callable<Integer> {
       case KILL -> changes.killSpeakers();
       case FLUSH -> changes.flush();
       case POWER_ANNOUNCER ->
-          changes.powerOff("the announcing node powers off", changes.announcer());
-      case POWER_OTHER -> changes.powerOff("another node powers off", changes.other());
+          repeat(
+              changes,
+              () -> changes.powerOff("the announcing node powers off", changes.announcer()));
+      case POWER_OTHER ->
+          repeat(changes, () -> changes.powerOff("another node powers off", changes.other()));
       case FIXED_NEIGHBOR -> new FixedNeighborCase(workload, changes).run();
-      case MANY -> new ManyServicesCase(workload, cost, changes, results).run(services);
+      case MANY -> {
+        many.compareCost();
+        repeat(changes, many::powerOff);
+      }
+      case RULES -> many.compareServedRules();
+    }
+  }
+
+  private void repeat(ChangeCases changes, Runnable failure) {
+    failure.run();
+    for (int round = 1; round < bench.rounds(); round++) {
+      write();
+      changes.awaitBaseline();
+      failure.run();
     }
   }
 

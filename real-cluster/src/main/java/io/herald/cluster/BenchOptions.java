@@ -1,0 +1,58 @@
+package io.herald.cluster;
+
+import io.herald.lab.Checkout;
+import io.herald.lab.apiserver.json.Json;
+import io.herald.lab.network.LabException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import picocli.CommandLine.Option;
+
+/** The options with which a benchmark on the real cluster compares two images of Herald. */
+public final class BenchOptions {
+  @Option(
+      names = "--image",
+      paramLabel = "TAR",
+      description =
+          "Herald's image archive, such as one from real-cluster/earlier-image"
+              + " (default: the one that bin/image makes)")
+  private Path image = Checkout.file("cluster-bootstrap/target/herald-image.tar");
+
+  @Option(
+      names = "--rounds",
+      defaultValue = "1",
+      description = "how often each failure of a node is measured (default: ${DEFAULT-VALUE})")
+  private int rounds;
+
+  /** Refuses wrong values before a cluster is started. */
+  public void validate() {
+    if (rounds < 1) {
+      throw new LabException("--rounds: at least 1");
+    }
+    if (!Files.isRegularFile(image)) {
+      throw new LabException("--image: there is no file " + image);
+    }
+  }
+
+  public Path image() {
+    return image;
+  }
+
+  public int rounds() {
+    return rounds;
+  }
+
+  /** Installs a folder of {@code manifests}, with the image's name in place of the usual one. */
+  public void install(RealCluster cluster, String folder) {
+    var manifest =
+        cluster
+            .clientHost()
+            .namespace()
+            .run("tar", "-xOf", image.toAbsolutePath().toString(), "manifest.json")
+            .orThrow("--image: reading the name in " + image);
+    var name = Json.read("{\"images\": " + manifest + "}").at("/images/0/RepoTags/0").asText();
+    cluster.installHerald(folder);
+    cluster
+        .kubectl("-n", "herald-system", "set", "image", "daemonset/speaker", "speaker=" + name)
+        .orThrow("using the image " + name);
+  }
+}
