@@ -13,6 +13,7 @@ final class IngressRules {
   static final String SETS =
       """
       add set netdev $table ports$v { type $type . inet_proto . inet_service; }
+      add set netdev $table flow_ports$v { type $type . inet_service; }
       add set netdev $table protocols$v { type $type . inet_proto; }
       add set netdev $table all_ports$v { type $type; }
       add set netdev $table by_client$v { type $type; }
@@ -26,24 +27,36 @@ final class IngressRules {
   /** Every node must compute the same hash, in every release. */
   private static final String MODULUS = "mod " + SpreadAddress.BUCKETS + " seed 0x48657261";
 
-  /** Selects the Service's own traffic. Only the first fragment of a packet has a port. */
+  private static final String BY_FLOW =
+      "meta priority set jhash $ip saddr . tcp sport " + MODULUS + " goto route$d";
+
+  private static final String BY_CLIENT =
+      "meta priority set jhash $ip saddr " + MODULUS + " goto route$d";
+
+  /**
+   * Selects the Service's own traffic. The usual packets are hashed here, after one lookup. Only
+   * the first fragment of a packet has a port.
+   */
   private static final String SELECT =
       """
       $ip saddr $prober goto probe$d
+      meta l4proto tcp $whole $ip daddr . tcp dport @flow_ports$v %1$s
+      meta l4proto udp $ip daddr . meta l4proto . th dport @ports$v %2$s
       $ip daddr . meta l4proto . th dport @ports$v goto hash$d
       $laterFragment $ip daddr . meta l4proto @protocols$v goto hash$d
       meta l4proto { tcp, udp } $ip daddr @all_ports$v goto hash$d
       $icmp type { destination-unreachable, $tooBig time-exceeded } goto error$d
-      """;
+      """
+          .formatted(BY_FLOW, BY_CLIENT);
 
   /** UDP and fragments are hashed by client, so that all fragments of a packet meet. */
   private static final String HASH =
       """
-      $whole $ip daddr != @by_client$v meta priority set jhash $ip saddr . tcp sport %1$s goto route$d
+      $whole $ip daddr != @by_client$v %1$s
       meta l4proto tcp $fragment $ip daddr != @by_client$v ether saddr != @nodes jump fragment$v
-      meta priority set jhash $ip saddr %1$s goto route$d
+      %2$s
       """
-          .formatted(MODULUS);
+          .formatted(BY_FLOW, BY_CLIENT);
 
   /** An ICMP error is hashed by its quoted packet. */
   private static final String ERROR =

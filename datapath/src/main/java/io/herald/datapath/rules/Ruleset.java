@@ -253,10 +253,12 @@ public final class Ruleset {
     }
     ingress.accept("served", key);
     for (ServicePort port : entry.ports().listed()) {
-
       String protocol = key + " . " + Ports.protocolNumber(port);
       ingress.accept("protocols", protocol);
       ingress.accept("ports", protocol + " . " + port.port());
+      if (port.protocol().equals(Ports.TCP) && !entry.byClient()) {
+        ingress.accept("flow_ports", key + " . " + port.port());
+      }
     }
     if (!entry.ports().complete()) {
       ingress.accept("all_ports", key);

@@ -29,6 +29,9 @@ public record Schema(List<Device> devices, Set<IpFamily> families, boolean tcpLo
   /** Without renewal all rules stop working after this time, which is longer than any stand-in. */
   private static final Duration RULES_LEASE = Duration.ofMinutes(10);
 
+  /** This spares the traffic of ordinary Services the other rules of the forward hook. */
+  private static final String TRANSLATED = "ct status dnat accept\n";
+
   /**
    * A packet that kube-proxy has not translated would return to the segment, where stale neighbor
    * entries can send it in a circle.
@@ -105,7 +108,9 @@ public record Schema(List<Device> devices, Set<IpFamily> families, boolean tcpLo
     for (IpFamily family : families) {
       Template template = Template.of(table, family);
       String forward =
-          template.expand(ProbeRules.forwarded()) + template.expand(UNTRANSLATED, devices);
+          TRANSLATED
+              + template.expand(ProbeRules.forwarded())
+              + template.expand(UNTRANSLATED, devices);
       script
           .append(IngressRules.chains(template, devices))
           .append(ProbeRules.chains(template, devices))
