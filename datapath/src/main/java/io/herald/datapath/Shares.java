@@ -34,20 +34,23 @@ public final class Shares implements Supplier<List<Shares.Share>> {
   @Override
   public synchronized List<Share> get() {
     if (System.nanoTime() - readAt >= MAX_AGE.toNanos()) {
-      Map<IpAddress, Traffic> traffic = path.traffic();
-      last =
-          path.table().stream()
-              .filter(entry -> entry.backend(node).filter(Backend::mayHaveConnections).isPresent())
-              .sorted(Comparator.comparing(SpreadAddress::address))
-              .map(
-                  entry ->
-                      new Share(
-                          entry.address(),
-                          entry.share(node),
-                          traffic.getOrDefault(entry.address(), new Traffic(0, 0))))
-              .toList();
+      last = of(node, path.table(), path.traffic());
       readAt = System.nanoTime();
     }
     return last;
+  }
+
+  /** The node's shares, in the order of their addresses. */
+  static List<Share> of(String node, List<SpreadAddress> table, Map<IpAddress, Traffic> traffic) {
+    return table.stream()
+        .filter(entry -> entry.backend(node).filter(Backend::mayHaveConnections).isPresent())
+        .sorted(Comparator.comparing(SpreadAddress::address))
+        .map(
+            entry ->
+                new Share(
+                    entry.address(),
+                    entry.share(node),
+                    traffic.getOrDefault(entry.address(), new Traffic(0, 0))))
+        .toList();
   }
 }
