@@ -208,5 +208,13 @@ final class PacketCost {
                     "%.0f",
                     costs.get(target))
                 : Value.NOT_APPLICABLE);
+    // The machine's speed differs between runs by more than two versions do.
+    results.add(
+        "the same, as a multiple of sending a packet that the node drops",
+        Results.NO_GOAL,
+        target ->
+            costs.containsKey(target)
+                ? Value.of(true, "%.2f", costs.get(target) / reference.get(target))
+                : Value.NOT_APPLICABLE);
   }
 }

@@ -159,7 +159,7 @@ public final class SpreadCommand implements Callable<Integer> {
       case BGP -> new BgpCase(workload, changes).run();
       case ROLLOUT -> changes.rollOutSpeakers("the speakers are rolled out");
       case KILL -> changes.killSpeakers();
-      case FLUSH -> changes.flush();
+      case FLUSH -> repeat(changes, changes::flush);
       case POWER_ANNOUNCER ->
           repeat(
               changes,
