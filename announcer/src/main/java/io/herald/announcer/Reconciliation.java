@@ -143,7 +143,7 @@ final class Reconciliation {
       log.atInfo()
           .addKeyValue("address", address)
           .addKeyValue("sender", sender)
-          .log("ignoring an outdated hand-over: another node announces the address");
+          .log("ignoring a hand-over: another node announces the address, or the plan lacks it");
     } else {
       speaker.send().accept(new LaneEntityId(speaker.lane(), address), hand);
     }

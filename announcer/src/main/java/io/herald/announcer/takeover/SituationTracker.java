@@ -255,8 +255,14 @@ public final class SituationTracker {
         .orElse(Set.of());
   }
 
-  /** Returns whether a hand-over from the speaker at {@code host:port} is outdated. */
+  /**
+   * Returns whether a hand-over from the speaker at {@code host:port} does not fit what this node
+   * knows. An address that its plan lacks would be withdrawn right after the sender has stopped.
+   */
   public boolean isOutdatedHandOver(IpAddress address, String hostPort) {
+    if (!plan.version().equals(PlanVersion.NONE) && plan.assignment(address).isEmpty()) {
+      return true;
+    }
     return peers
         .nodeAt(hostPort)
         .filter(sender -> Takeover.isOutdatedHandOver(situation(address), sender))

@@ -162,6 +162,18 @@ class SituationTrackerTest {
     assertThat(tracker.isOutdatedHandOver(VIP, "10.0.0.3:7946")).as("it is here already").isFalse();
   }
 
+  /** A speaker that is short of CPU time reads hand-overs minutes after they were sent. */
+  @Test
+  void handedOverAfterItsServiceWasDeleted_isRefused_unlessThereIsNoPlanYet() {
+    tracker.peers().updateReports(REPORTS_OF_ALL);
+    tracker.applyPlan(Plan.of(new PlanVersion(1, 2), List.of(), List.of()));
+    assertThat(tracker.isOutdatedHandOver(VIP, "10.0.0.1:7946")).isTrue();
+
+    SituationTracker started = new SituationTracker("b", wire, () -> now);
+    started.peers().updateReports(REPORTS_OF_ALL);
+    assertThat(started.isOutdatedHandOver(VIP, "10.0.0.1:7946")).isFalse();
+  }
+
   @Test
   void handedOverWhileTheOwnerIsDead_isNotLate() {
     tracker.peers().updateReports(REPORTS_OF_ALL);
