@@ -38,6 +38,9 @@ final class Probes {
   /** The maximum wait for a reply while replies for other addresses keep arriving. */
   private static final long REPLY_TIMEOUT_NANOS = Duration.ofMillis(300).toNanos();
 
+  /** A wait that ends later than this shows that the process was paused or short of CPU time. */
+  private static final long MAX_LATENESS_NANOS = Duration.ofMillis(2).toNanos();
+
   /** A probe without a result yet. */
   private static final class Running {
     final IpAddress address;
@@ -48,6 +51,9 @@ final class Probes {
     final long start;
     int sent;
     long due;
+
+    /** Whether the last wait has been repeated. Once is the limit, so a busy node still decides. */
+    boolean waitedAgain;
 
     /** The speaker that an answer named, if there was no better evidence yet. */
     ProbeResult.@Nullable Held answered;
@@ -180,6 +186,12 @@ final class Probes {
       return Optional.empty();
     }
     if (probe.sent == probe.plan.probes()) {
+      if (now - probe.due > MAX_LATENESS_NANOS && !probe.waitedAgain) {
+        // A reply that came in time may still be in the capture's buffer.
+        probe.waitedAgain = true;
+        probe.due = now + wait;
+        return Optional.empty();
+      }
       return Optional.of(
           probe.answered == null ? new ProbeResult.Free(probe.address) : probe.answered);
     }

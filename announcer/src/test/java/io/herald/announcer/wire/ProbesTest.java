@@ -99,6 +99,21 @@ class ProbesTest {
     assertThat(result).isCompletedWithValue(speaker(V4, Evidence.ANSWER));
   }
 
+  /** After a pause, the timer can fire before the capture thread has read a timely reply. */
+  @Test
+  void waitEndsLate_isRepeatedOnce_soThatABufferedReplyCounts() {
+    CompletableFuture<ProbeResult> answered = start(V4, ProbePlan.TAKEOVER);
+    CompletableFuture<ProbeResult> unanswered = start(V6, ProbePlan.TAKEOVER);
+    probes.pump(0);
+
+    assertThat(probes.pump(60 * MILLI)).isEqualTo(60 * MILLI + WAIT);
+    probes.claimed(port, speaker(V4, Evidence.QUESTION), 61 * MILLI);
+    probes.pump(120 * MILLI);
+
+    assertThat(answered).isCompletedWithValue(speaker(V4, Evidence.QUESTION));
+    assertThat(unanswered).isCompletedWithValue(new ProbeResult.Free(V6));
+  }
+
   @Test
   void ownerThatIsKnown_isAskedAloneAsWell_atOnce() {
     start(V4, ProbePlan.TAKEOVER.withUnicastTo(Set.of(SPEAKER)));
