@@ -103,16 +103,17 @@ class PeerLivenessTest {
 
       // Each change is answered in order, so anything told about "3" comes before the last answer.
       List<String> told = new ArrayList<>();
-      for (int process = 2; process <= 4; process++) {
+      for (int process = 2; process <= 7; process++) {
         reports.put(
             "2", new SpeakerReport("2", new Lane("127.0.0.2:1#" + process), List.of(), false));
         liveness.tell(new PeerLiveness.ReportsChanged(Map.copyOf(reports)));
       }
-      while (Collections.frequency(told, "2") < 3) {
+      while (Collections.frequency(told, "2") < 6) {
         told.add(nextHello(announcers));
       }
 
-      assertThat(told).containsExactly("2", "2", "2");
+      // The first reports and the first hello can each tell of a peer, so one may have been left.
+      assertThat(Collections.frequency(told, "3")).as("%s", told).isLessThanOrEqualTo(1);
     }
   }
 
