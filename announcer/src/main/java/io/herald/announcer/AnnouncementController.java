@@ -18,6 +18,7 @@ import io.herald.actors.plan.Lane;
 import io.herald.actors.plan.Plan;
 import io.herald.actors.plan.SpeakerReport;
 import io.herald.actors.protocol.AllocatorCommand;
+import io.herald.actors.protocol.AnnouncerCommand;
 import io.herald.actors.protocol.AnnouncerCommand.HandOverRequest;
 import io.herald.announcer.liveness.NodeStates;
 import io.herald.announcer.takeover.OwnLinks;
@@ -28,6 +29,7 @@ import io.herald.announcer.wire.ProbeResult;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicReference;
@@ -102,8 +104,13 @@ public final class AnnouncementController {
   /** Another speaker, with this hardware address, announces an address that this node announces. */
   public record RivalSeen(IpAddress address, MacAddress mac) implements Command {}
 
-  /** Another speaker hands an address over to this node. */
-  record HandOverRequested(HandOverRequest hand) implements Command {}
+  /**
+   * Another speaker hands an address over to this node.
+   *
+   * @param waiting the announcer that received the request, if it came through the sharding
+   */
+  record HandOverRequested(HandOverRequest hand, Optional<ActorRef<AnnouncerCommand>> waiting)
+      implements Command {}
 
   /** The set of speakers that the cluster reaches has changed. */
   record SpeakersListed(Receptionist.Listing listing) implements Command {}
@@ -324,7 +331,7 @@ public final class AnnouncementController {
   }
 
   private Behavior<Command> onHandOverRequested(HandOverRequested received) {
-    reconciliation.acceptHandOver(received.hand());
+    reconciliation.checkHandOver(received.hand(), received.waiting());
     return Behaviors.same();
   }
 

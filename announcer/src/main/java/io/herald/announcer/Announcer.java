@@ -55,6 +55,12 @@ public final class Announcer {
    */
   record HandOver(Assignment assignment, Lane to) implements AnnouncerCommand {}
 
+  /** Tells the announcer that another speaker's request is current, so it may take the address. */
+  record AcceptHandOver(HandOverRequest request) implements AnnouncerCommand {}
+
+  /** Tells the announcer that a request which it passed on is outdated. */
+  record RefuseHandOver() implements AnnouncerCommand {}
+
   /**
    * Tells the announcer to withdraw the address at once.
    *
@@ -109,6 +115,8 @@ public final class Announcer {
     return Behaviors.receive(AnnouncerCommand.class)
         .onMessage(Announce.class, this::onAnnounce)
         .onMessage(HandOverRequest.class, this::onHandOverRequest)
+        .onMessage(AcceptHandOver.class, this::onAcceptHandOver)
+        .onMessage(RefuseHandOver.class, refused -> whileAnswering())
         .onMessage(HandOver.class, this::onHandOver)
         .onMessage(HandOverDone.class, this::onHandOverDone)
         .onMessage(StopAnswering.class, this::onStopAnswering)
@@ -168,18 +176,29 @@ public final class Announcer {
   }
 
   /**
+   * Passes a request that came through the sharding to the controller, which knows whether it is
+   * outdated. The announcer waits for the result, since a message to a stopping entity is lost.
+   */
+  private Behavior<AnnouncerCommand> onHandOverRequest(HandOverRequest hand) {
+    speaker
+        .announcers()
+        .tell(new AnnouncementController.HandOverRequested(hand, Optional.of(self)));
+    return Behaviors.same();
+  }
+
+  /**
    * Takes an address from another speaker if this node can announce it. A speaker that gets no
    * confirmation goes on answering, and asks again.
    */
-  private Behavior<AnnouncerCommand> onHandOverRequest(HandOverRequest hand) {
-    Assignment handed = hand.assignment();
+  private Behavior<AnnouncerCommand> onAcceptHandOver(AcceptHandOver command) {
+    Assignment handed = command.request().assignment();
     Optional<Claim> existing =
         announcedAddress()
             .filter(own -> !own.announcementsStopped() && own.claim().epoch() >= handed.epoch())
             .map(AnnouncedAddress::claim);
     if (existing.isPresent() || speaker.accepts(handed)) {
       Claim claim = existing.orElseGet(() -> announce(handed, handed.epoch(), true, "handed over"));
-      hand.replyTo().tell(new HandOverDone(claim));
+      command.request().replyTo().tell(new HandOverDone(claim));
     }
     return whileAnswering();
   }

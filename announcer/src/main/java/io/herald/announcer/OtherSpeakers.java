@@ -57,7 +57,7 @@ final class OtherSpeakers {
             context
                 .messageAdapter(
                     AnnouncerCommand.HandOverRequest.class,
-                    AnnouncementController.HandOverRequested::new)
+                    hand -> new AnnouncementController.HandOverRequested(hand, Optional.empty()))
                 .unsafeUpcast()));
     receptionist.tell(
         Receptionist.register(

@@ -20,6 +20,7 @@ import io.herald.announcer.wire.ProbeResult;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -136,7 +137,8 @@ final class Reconciliation {
   }
 
   /** Passes another speaker's hand-over to the address's announcer, unless it is outdated. */
-  void acceptHandOver(AnnouncerCommand.HandOverRequest hand) {
+  void checkHandOver(
+      AnnouncerCommand.HandOverRequest hand, Optional<ActorRef<AnnouncerCommand>> waiting) {
     IpAddress address = hand.assignment().address();
     String sender = OtherSpeakers.hostPort(hand.replyTo()).orElse("");
     if (tracker.isOutdatedHandOver(address, sender)) {
@@ -144,8 +146,14 @@ final class Reconciliation {
           .addKeyValue("address", address)
           .addKeyValue("sender", sender)
           .log("ignoring a hand-over: another node announces the address, or the plan lacks it");
+      // An announcer that stands by for a probe's result has to keep running.
+      waiting
+          .filter(announcer -> !announcer.equals(standbyAnnouncers.get(address)))
+          .ifPresent(announcer -> announcer.tell(new Announcer.RefuseHandOver()));
     } else {
-      speaker.send().accept(new LaneEntityId(speaker.lane(), address), hand);
+      speaker
+          .send()
+          .accept(new LaneEntityId(speaker.lane(), address), new Announcer.AcceptHandOver(hand));
     }
   }
 

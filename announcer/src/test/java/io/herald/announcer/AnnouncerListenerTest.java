@@ -77,8 +77,9 @@ class AnnouncerListenerTest {
   void listener_handedOver_isNoTakeover() {
     ActorRef<AnnouncerCommand> announcer = announcer();
     announcer.tell(
-        new AnnouncerCommand.HandOverRequest(
-            assignment(5), KIT.createTestProbe(AnnouncerCommand.class).ref()));
+        new Announcer.AcceptHandOver(
+            new AnnouncerCommand.HandOverRequest(
+                assignment(5), KIT.createTestProbe(AnnouncerCommand.class).ref())));
     await().until(() -> !wire.announced().isEmpty());
 
     assertThat(claim()).isEqualTo(new Claim(VIP, "a", 5, true));

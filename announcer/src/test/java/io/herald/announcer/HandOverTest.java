@@ -103,9 +103,9 @@ class HandOverTest {
   void addressIsHandedOverHere_andAnEarlierClaimIsToEnd_goesOnAnswering() {
     ActorRef<AnnouncerCommand> announcer = announcing();
     TestProbe<AnnouncerCommand> other = KIT.createTestProbe(AnnouncerCommand.class);
-    announcer.tell(new HandOverRequest(assignment(5), other.ref()));
+    announcer.tell(new Announcer.AcceptHandOver(new HandOverRequest(assignment(5), other.ref())));
     announcer.tell(new Announcer.StopAnswering(4, "another answers"));
-    announcer.tell(new HandOverRequest(assignment(5), other.ref()));
+    announcer.tell(new Announcer.AcceptHandOver(new HandOverRequest(assignment(5), other.ref())));
 
     HandOverDone confirmed = new HandOverDone(new Claim(VIP, "a", 5, true));
     assertThat(other.receiveSeveralMessages(2)).containsExactly(confirmed, confirmed);

@@ -3,6 +3,7 @@ package io.herald.announcer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.testkit.typed.javadsl.ActorTestKit;
+import akka.actor.testkit.typed.javadsl.TestInbox;
 import io.herald.actors.net.IpAddress;
 import io.herald.actors.net.Link;
 import io.herald.actors.net.MacAddress;
@@ -28,6 +29,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeSet;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -133,6 +135,24 @@ class ReconciliationTest {
     reconciliation.reconcile(VIP);
 
     assertThat(wire.probes).extracting(ProbePlan::probes).containsExactly(3);
+  }
+
+  @Test
+  void handOverRefusedDuringAProbe_announcerKeepsStandingBy() {
+    TestInbox<AnnouncerCommand> announcer = TestInbox.create();
+    Assignment planned = tracker.plan().assignment(VIP).orElseThrow();
+    wire.withdraw(VIP);
+    Views.set(tracker, "b", NodeStatus.NODE_DOWN, 0);
+    reconciliation.reconcile(VIP);
+    ((Announcer.StandBy) sent.get(0)).onReady().accept(announcer.getRef());
+    tracker.applyPlan(Plan.of(new PlanVersion(1, 2), List.of(), List.of()));
+
+    reconciliation.checkHandOver(
+        new AnnouncerCommand.HandOverRequest(planned, KIT.system().ignoreRef()),
+        Optional.of(announcer.getRef()));
+
+    assertThat(announcer.getAllReceived()).isEmpty();
+    assertThat(sent).singleElement().isInstanceOf(Announcer.StandBy.class);
   }
 
   @Test
