@@ -205,8 +205,12 @@ final class Machine {
   }
 
   SpeakerReport report(Message.Known said) {
-    Lane lane = new Lane(address.getHostString() + ":7946#" + said.incarnation());
+    Lane lane = new Lane(hostPort() + "#" + said.incarnation());
     return new SpeakerReport(name, lane, links(said.carrier()), false, said.incarnation());
+  }
+
+  String hostPort() {
+    return address.getHostString() + ":7946";
   }
 
   /** Whether the LAN finds {@code address} here. */

@@ -522,6 +522,9 @@ final class Speaker {
 
   private void onHandOverRequest(Machine from, Assignment handed) {
     IpAddress address = handed.address();
+    if (tracker.isOutdatedHandOver(address, from.hostPort())) {
+      return;
+    }
     if (own(address).filter(mine -> mine.epoch() >= handed.epoch()).isEmpty()) {
       if (leaving
           || !OwnLinks.UNKNOWN.with(machine.links()).hasCarrier(address, LinkSelection.ALL)) {
