@@ -111,6 +111,16 @@ public final class Host {
     detectsDuplicates = true;
   }
 
+  /**
+   * Adds an IPv6 address that the host does not use as a source, and returns when duplicate address
+   * detection has passed or failed. By then the switch has the host's MLD report, without which it
+   * does not deliver other hosts' probes for the address.
+   */
+  public synchronized void addCheckedAddress(String address) {
+    namespace.ip("addr add " + address + "/128 dev " + Lan.INTERFACE + " preferred_lft 0");
+    duplicateAddressDetection().awaitChecks();
+  }
+
   /** The addresses that it cannot use because duplicate address detection has failed. */
   public synchronized List<String> failedAddresses() {
     return powered ? duplicateAddressDetection().failed() : List.of();

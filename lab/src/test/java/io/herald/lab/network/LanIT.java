@@ -78,7 +78,7 @@ class LanIT {
   void powerOn_whileAnotherHostHasTheAddress_reportsThatDetectionFailed() {
     var address = plan.node(2).ipv6();
     second.powerOff();
-    first.namespace().ip("addr add " + address + "/128 dev eth0 nodad");
+    first.host().addCheckedAddress(address);
 
     assertThatThrownBy(second::powerOn).hasMessageContaining("detection failed for [" + address);
     assertThat(second.host().failedAddresses()).containsExactly(address);

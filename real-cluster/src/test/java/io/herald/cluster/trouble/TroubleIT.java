@@ -102,9 +102,8 @@ public class TroubleIT {
     var node = cluster.nodes().get(0);
     var rival = cluster.nodes().get(1);
     try (var trial = new Trial(cluster, LIMIT, "")) {
-      rival.namespace().ip("addr add " + contested + "/128 dev eth0 nodad preferred_lft 0");
-      node.namespace().ip("addr add " + contested + "/128 dev eth0");
-      Lab.poll("the conflict", LIMIT, () -> node.host().failedAddresses().stream().findAny());
+      rival.host().addCheckedAddress(contested);
+      node.host().addCheckedAddress(contested);
       assertThat(trial.begin().broken())
           .containsExactly(
               node + " lost its address " + contested + " to duplicate address detection");
