@@ -10,6 +10,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -74,6 +75,18 @@ public final class Workload {
                         .filter(pod -> !Json.text(pod, "status", "podIP").isEmpty())
                         .count())
                 .filter(ready -> ready == lab.nodes().size()));
+  }
+
+  /** Waits until the EndpointSlice of a {@link #service} lists the pods of all nodes as ready. */
+  public void awaitEndpoints(String service, Duration waitTimeout) {
+    Lab.poll(
+        "a ready endpoint of " + service + " on each node",
+        waitTimeout,
+        () ->
+            lab.api()
+                .get("discovery.k8s.io/v1", "EndpointSlice", NAMESPACE, service + "-ipv4")
+                .map(slice -> slice.findValuesAsText("ready"))
+                .filter(ready -> Collections.frequency(ready, "true") == lab.nodes().size()));
   }
 
   /** Waits until the condition Ready of the pod on a node has this status. */

@@ -74,6 +74,8 @@ public final class FewSpeakers implements AutoCloseable {
     workload.service("web");
     new SpeakerExpectations(withSpeaker, lab.clientHost(), WAIT_TIMEOUT).awaitMembers(speakers);
     workload.awaitAddress("web", WAIT_TIMEOUT);
+    // Herald marks only endpoints, and the lab's controllers pause after starting many pods.
+    workload.awaitEndpoints("web", WAIT_TIMEOUT);
     for (var node : withSpeaker) {
       Lab.poll(
           "the speaker on " + node + " to reach all nodes",
