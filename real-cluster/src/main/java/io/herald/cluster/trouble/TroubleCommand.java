@@ -148,7 +148,8 @@ public final class TroubleCommand implements Callable<Integer> {
   }
 
   /**
-   * Plays steps on a cluster of their own until a truth breaks or the time is over.
+   * Plays steps on a cluster of their own until a truth breaks or the time is over. The first step
+   * is played even if starting the cluster has used up the time.
    *
    * @return all that were played until a truth broke
    */
@@ -161,7 +162,9 @@ public final class TroubleCommand implements Callable<Integer> {
       var outcome = trial.begin();
       story.say("the cluster is up");
       for (var next = numbers.iterator();
-          outcome.broken().isEmpty() && next.hasNext() && System.nanoTime() < end; ) {
+          outcome.broken().isEmpty()
+              && next.hasNext()
+              && (played.isEmpty() || System.nanoTime() < end); ) {
         int number = next.next();
         var step = Step.of(seed, number, nodes, possible());
         long begun = System.nanoTime();
