@@ -10,7 +10,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Collections;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -77,16 +77,27 @@ public final class Workload {
                 .filter(ready -> ready == lab.nodes().size()));
   }
 
-  /** Waits until the EndpointSlice of a {@link #service} lists the pods of all nodes as ready. */
+  /** Waits until a Service has a ready endpoint on every node. */
   public void awaitEndpoints(String service, Duration waitTimeout) {
     Lab.poll(
         "a ready endpoint of " + service + " on each node",
         waitTimeout,
-        () ->
-            lab.api()
-                .get("discovery.k8s.io/v1", "EndpointSlice", NAMESPACE, service + "-ipv4")
-                .map(slice -> slice.findValuesAsText("ready"))
-                .filter(ready -> Collections.frequency(ready, "true") == lab.nodes().size()));
+        () -> Optional.of(servingNodes(service)).filter(lab.nodes()::equals));
+  }
+
+  /** Returns the nodes on which a Service has a ready endpoint. */
+  public List<Node> servingNodes(String service) {
+    var names = new ArrayList<String>();
+    for (var slice : lab.api().list("discovery.k8s.io/v1", "EndpointSlice", NAMESPACE)) {
+      if (Json.text(slice, "metadata", "labels", "kubernetes.io/service-name").equals(service)) {
+        for (var endpoint : slice.path("endpoints")) {
+          if (endpoint.path("conditions").path("ready").asBoolean(true)) {
+            names.add(endpoint.path("nodeName").asText());
+          }
+        }
+      }
+    }
+    return lab.nodes().stream().filter(node -> names.contains(node.name())).toList();
   }
 
   /** Waits until the condition Ready of the pod on a node has this status. */

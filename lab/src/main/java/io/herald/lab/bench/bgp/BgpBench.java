@@ -6,6 +6,7 @@ import io.herald.lab.Expectations;
 import io.herald.lab.Lab;
 import io.herald.lab.apiserver.json.Json;
 import io.herald.lab.bench.ProcessSample;
+import io.herald.lab.bench.Workload;
 import io.herald.lab.bgp.RoutedLab;
 import io.herald.lab.network.Sleep;
 import io.herald.lab.node.Node;
@@ -196,17 +197,7 @@ final class BgpBench {
 
   /** The nodes with an endpoint that serves. */
   private List<Node> serving() {
-    var names = new ArrayList<String>();
-    for (var slice : lab.api().list("discovery.k8s.io/v1", "EndpointSlice", "default")) {
-      if (Json.text(slice, "metadata", "labels", "kubernetes.io/service-name").equals("first")) {
-        for (var endpoint : slice.path("endpoints")) {
-          if (endpoint.path("conditions").path("ready").asBoolean(true)) {
-            names.add(endpoint.path("nodeName").asText());
-          }
-        }
-      }
-    }
-    return nodes.stream().filter(node -> names.contains(node.name())).toList();
+    return new Workload(lab).servingNodes("first");
   }
 
   private double restart(String address) {
