@@ -119,6 +119,22 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} goes on logging errors: {{ $labels.logger }}"
           description: The speaker's log has the reason in its lines of level error.
+      - alert: HeraldApiWritesFailing
+        expr: herald_api_writes_failing == 1
+        for: 2m
+        labels:
+          severity: warning
+        annotations:
+          summary: The API server refuses the writes of {{ $labels.instance }}
+          description: Existing addresses stay announced, but new Services may get none. kubectl herald status shows the server's message.
+      - alert: HeraldApiWritesSlow
+        expr: herald_api_writes_slow == 1
+        for: 10m
+        labels:
+          severity: info
+        annotations:
+          summary: Writes of {{ $labels.instance }} to the API server take a second or longer
+          description: New Services wait longer for an address. Check the latency of etcd and of the admission webhooks.
       - alert: HeraldNoAllocator
         expr: sum(herald_allocator_holding) == 0
         for: 2m

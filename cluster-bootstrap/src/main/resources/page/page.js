@@ -83,13 +83,14 @@ function describeNode(name, state, silence) {
     version: (state.speaker && state.speaker.version) || '',
     announced: list(state.announced).map(one => one.address),
     routes: list(state.bgp && state.bgp.routes).map(one => one.prefix),
-    wire: list(state.wire),
+    problems: [...list(state.wire), ...list(state.apiWrites)],
     shares: list(state.spread && state.spread.addresses),
     spreadProblem: (state.spread && state.spread.problem) || '',
     downNodes: list(state.downNodes),
     failedNodes: list(state.failedNodes),
     standsInFor: list(state.standsInFor),
-    allocator: state.allocator && state.allocator.holding ? state.allocator : null,
+    allocator: state.allocator && (state.allocator.holding || state.allocator.planning)
+      ? state.allocator : null,
   };
 }
 
@@ -128,7 +129,7 @@ function problems(all, allocator) {
   const isUp = one => !hasStatus(all, one.node, 'down');
   [...failures(all).values()].filter(isUp)
     .forEach(one => found.push([one.node, `${one.message}; ${one.fix}`]));
-  if (!allocator && !anyUnknown(all)) {
+  if (allocator ? !allocator.holding : !anyUnknown(all)) {
     found.push(['cluster', 'no speaker allocates: new Services get no address']);
   }
   for (const node of all) {
@@ -139,7 +140,7 @@ function problems(all, allocator) {
     } else if (node.silence) {
       found.push([node.name, `its speaker is silent: ${node.silence}`]);
     }
-    node.wire.forEach(one => found.push([node.name, `${one.message}; ${one.fix}`]));
+    node.problems.forEach(one => found.push([node.name, `${one.message}; ${one.fix}`]));
     if (node.spreadProblem) {
       found.push([node.name, `it cannot spread addresses: ${node.spreadProblem}`]);
     }
@@ -261,7 +262,8 @@ function show() {
   const number = list(cluster.plan && cluster.plan.assignments).length;
   document.getElementById('summary').textContent =
     `${count(all.length, 'node', 'nodes')}, ${count(number, 'address', 'addresses')}; `
-    + (allocatorNode ? `${allocatorNode.name} allocates`
+    + (allocatorNode
+      ? `${allocatorNode.name} ${allocator.holding ? 'allocates' : 'plans, and waits for the Lease'}`
       : anyUnknown(all) ? 'the allocator is unknown' : 'nobody allocates');
 
   const problemRows = problems(all, allocator);

@@ -21,9 +21,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Holds or waits for the Lease ({@link Elector} starts it). Each time it gains the Lease it starts
- * an {@link AllocatorTerm}, and it stops that term as soon as the Lease is lost. It blocks while it
- * opens and closes connections, so it runs on the dispatcher for blocking work.
+ * Contends for the Lease ({@link Elector} starts it), and runs an {@link AllocatorTerm} while this
+ * speaker should plan: when it holds the Lease, or when no other speaker renews it or plans. It
+ * blocks while it opens and closes connections, so it runs on the dispatcher for blocking work.
  */
 final class Allocator {
 
@@ -33,13 +33,27 @@ final class Allocator {
   private static final Duration MAX_BACKOFF = Duration.ofSeconds(15);
   private static final Duration HEARTBEAT_INTERVAL = Duration.ofSeconds(5);
 
-  private record Acquired(KubernetesApi api, long term) implements AllocatorCommand {}
+  /**
+   * How long an uncontested Lease is given to be acquired before a term starts without it. A term
+   * reads the cluster again when it gains the Lease, which this delay spares a healthy API server.
+   */
+  private static final Duration ACQUISITION_TIME = Duration.ofMillis(250);
+
+  /**
+   * Says whether another speaker has precedence in planning. The elector repeats it every second.
+   */
+  record Standing(boolean hasRival) implements AllocatorCommand {}
+
+  private enum LeaseEvent implements AllocatorCommand {
+    ACQUIRED,
+    UNCONTESTED,
+    ACQUISITION_TIME_OVER
+  }
 
   private record Lost(KubernetesApi api, String reason) implements AllocatorCommand {}
 
-  /** The status of the term that uses this connection. A stopping term may still send one. */
-  private record TermStatus(KubernetesApi api, AllocatorStatus status)
-      implements AllocatorCommand {}
+  /** The status of a term. A stopping term may still send one. */
+  private record TermStatus(int termCount, AllocatorStatus status) implements AllocatorCommand {}
 
   /** Requests a heartbeat from the allocator and, while it has one, from its term. */
   enum Heartbeat implements AllocatorCommand {
@@ -47,9 +61,14 @@ final class Allocator {
   }
 
   private final ActorContext<AllocatorCommand> context;
+  private final TimerScheduler<AllocatorCommand> timers;
   private final AllocatorSettings settings;
   private final AllocatorPorts ports;
   private KubernetesApi api;
+  private @Nullable ActorRef<AllocatorCommand> term;
+  private boolean hasRival;
+  private boolean mayPlanWithoutLease;
+  private long lastLeaseTerm;
 
   /** Numbers the term actors. The Lease's own numbers repeat after it was deleted. */
   private int termCount;
@@ -60,6 +79,7 @@ final class Allocator {
       AllocatorSettings settings,
       AllocatorPorts ports) {
     this.context = context;
+    this.timers = timers;
     this.settings = settings;
     this.ports = ports;
     ports.health().heartbeat();
@@ -67,7 +87,7 @@ final class Allocator {
     timers.startTimerWithFixedDelay(Heartbeat.REQUESTED, HEARTBEAT_INTERVAL);
   }
 
-  /** Opens a new connection for each attempt, since a watch can be started only once. */
+  /** Opens a new connection, since each can acquire the Lease only once. */
   private KubernetesApi contend() {
     KubernetesApi opened = ports.api().get();
     ActorRef<AllocatorCommand> self = context.getSelf();
@@ -77,7 +97,12 @@ final class Allocator {
             new AllocatorLease.Listener() {
               @Override
               public void onAcquired(long term) {
-                self.tell(new Acquired(opened, term));
+                self.tell(LeaseEvent.ACQUIRED);
+              }
+
+              @Override
+              public void onUncontested() {
+                self.tell(LeaseEvent.UNCONTESTED);
               }
 
               @Override
@@ -93,7 +118,7 @@ final class Allocator {
         Behaviors.setup(
             context ->
                 Behaviors.withTimers(
-                    timers -> new Allocator(context, timers, settings, ports).waiting(0)));
+                    timers -> new Allocator(context, timers, settings, ports).receive()));
     Behavior<AllocatorCommand> monitored =
         Behaviors.intercept(
             () -> new FailureInterceptor<>(AllocatorCommand.class, ports.health()::failed),
@@ -102,48 +127,16 @@ final class Allocator {
         .onFailure(SupervisorStrategy.restartWithBackoff(MIN_BACKOFF, MAX_BACKOFF, 0.2));
   }
 
-  private Behavior<AllocatorCommand> waiting(long lastTerm) {
-    ports.status().accept(AllocatorStatus.waiting(lastTerm));
-    log.atInfo().addKeyValue("lastTerm", lastTerm).log("allocator waits for the Lease");
+  private Behavior<AllocatorCommand> receive() {
+    reportWaiting();
     return Behaviors.receive(AllocatorCommand.class)
-        .onMessage(Acquired.class, this::onAcquired)
-        .onMessageEquals(Heartbeat.REQUESTED, this::onHeartbeatWhileWaiting)
-        .onAnyMessage(early -> Behaviors.same())
-        .onSignal(PostStop.class, stopped -> onStop())
-        .onSignal(PreRestart.class, restarting -> onStop())
-        .build();
-  }
-
-  private Behavior<AllocatorCommand> onAcquired(Acquired acquired) {
-    if (acquired.api() != api) {
-      return Behaviors.same();
-    }
-    log.atInfo().addKeyValue("term", acquired.term()).log("allocator acts");
-    long term = acquired.term();
-    KubernetesApi own = acquired.api();
-    ActorRef<AllocatorCommand> self = context.getSelf();
-    ActorRef<AllocatorCommand> actor =
-        context.spawn(
-            AllocatorTerm.create(
-                settings,
-                own,
-                new AllocatorPorts(
-                    ports.api(),
-                    status -> self.tell(new TermStatus(own, status)),
-                    ports.health(),
-                    ports.proxies()),
-                term),
-            "term-" + ++termCount);
-    context.watch(actor);
-    return acting(term, actor);
-  }
-
-  private Behavior<AllocatorCommand> acting(long term, ActorRef<AllocatorCommand> actor) {
-    return Behaviors.receive(AllocatorCommand.class)
-        .onMessage(Lost.class, lost -> onLost(term, actor, lost))
+        .onMessageEquals(LeaseEvent.ACQUIRED, this::reconcile)
+        .onMessageEquals(LeaseEvent.UNCONTESTED, this::onUncontested)
+        .onMessageEquals(LeaseEvent.ACQUISITION_TIME_OVER, this::onAcquisitionTimeOver)
+        .onMessage(Standing.class, this::onStanding)
+        .onMessage(Lost.class, this::onLost)
         .onMessage(TermStatus.class, this::onTermStatus)
-        .onMessageEquals(Heartbeat.REQUESTED, () -> onHeartbeat(actor))
-        .onMessage(AllocatorCommand.class, message -> forward(actor, message))
+        .onMessageEquals(Heartbeat.REQUESTED, this::onHeartbeat)
         .onSignal(ChildFailed.class, failed -> onTermEnded(failed.getCause()))
         .onSignal(Terminated.class, ended -> onTermEnded(null))
         .onSignal(PostStop.class, stopped -> onStop())
@@ -151,29 +144,95 @@ final class Allocator {
         .build();
   }
 
+  private void reportWaiting() {
+    ports.status().accept(AllocatorStatus.waiting(lastLeaseTerm));
+    log.atInfo().addKeyValue("lastTerm", lastLeaseTerm).log("allocator waits for the Lease");
+  }
+
+  private Behavior<AllocatorCommand> onUncontested() {
+    timers.startSingleTimer(LeaseEvent.ACQUISITION_TIME_OVER, ACQUISITION_TIME);
+    return Behaviors.same();
+  }
+
+  private Behavior<AllocatorCommand> onAcquisitionTimeOver() {
+    mayPlanWithoutLease = true;
+    return reconcile();
+  }
+
+  private Behavior<AllocatorCommand> onStanding(Standing standing) {
+    hasRival = standing.hasRival();
+    return reconcile();
+  }
+
+  /** Starts or stops the term, or has it look at the Lease again. */
+  private Behavior<AllocatorCommand> reconcile() {
+    AllocatorLease lease = api.lease();
+    boolean acquired = lease.term() > 0;
+    lastLeaseTerm = acquired ? lease.term() : lastLeaseTerm;
+    mayPlanWithoutLease &= lease.isUncontested();
+    boolean plans = lease.isHeld() || (!hasRival && (acquired || mayPlanWithoutLease));
+    if (plans && term == null) {
+      startTerm();
+    } else if (plans) {
+      term.tell(AllocatorTerm.CheckLease.NOW);
+    } else if (term != null) {
+      stopTerm(hasRival ? "another speaker plans" : "the Lease is renewed elsewhere or unreadable");
+      if (acquired) {
+        // The next term must not share the Lease with pending writes that it does not know.
+        reconnect();
+      }
+    }
+    return Behaviors.same();
+  }
+
+  private void startTerm() {
+    log.atInfo().addKeyValue("term", api.lease().term()).log("allocator acts");
+    int number = ++termCount;
+    ActorRef<AllocatorCommand> self = context.getSelf();
+    AllocatorPorts own =
+        new AllocatorPorts(
+            ports.api(),
+            status -> self.tell(new TermStatus(number, status)),
+            ports.health(),
+            ports.proxies());
+    term = context.spawn(AllocatorTerm.create(settings, api, own), "term-" + number);
+    context.watch(term);
+  }
+
+  private void stopTerm(String reason) {
+    if (term != null) {
+      log.atWarn()
+          .addKeyValue("term", lastLeaseTerm)
+          .addKeyValue("reason", reason)
+          .log("allocator stops acting");
+      context.unwatch(term);
+      context.stop(term);
+      term = null;
+      reportWaiting();
+    }
+  }
+
+  private void reconnect() {
+    // Closing blocks on the network, which must not delay the next connection.
+    Threads.start("herald-close", api::close);
+    mayPlanWithoutLease = false;
+    api = contend();
+  }
+
   private Behavior<AllocatorCommand> onTermStatus(TermStatus reported) {
-    if (reported.api() == api) {
+    if (term != null && reported.termCount() == termCount) {
       ports.status().accept(reported.status());
     }
     return Behaviors.same();
   }
 
-  private Behavior<AllocatorCommand> onLost(
-      long term, ActorRef<AllocatorCommand> actor, Lost lost) {
-    if (lost.api() != api) {
-      return Behaviors.same();
+  private Behavior<AllocatorCommand> onLost(Lost lost) {
+    if (lost.api() == api) {
+      checkConnection();
+      stopTerm(lost.reason());
+      reconnect();
     }
-    log.atWarn()
-        .addKeyValue("term", term)
-        .addKeyValue("reason", lost.reason())
-        .log("allocator stops acting");
-    checkConnection();
-    context.unwatch(actor);
-    context.stop(actor);
-    // Closing blocks on the network, which must not delay the next connection.
-    Threads.start("herald-close", api::close);
-    api = contend();
-    return waiting(term);
+    return Behaviors.same();
   }
 
   /** A term stops by itself only if it fails. The allocator then restarts with a new Lease. */
@@ -181,15 +240,14 @@ final class Allocator {
     throw new IllegalStateException("the term ended: " + cause, cause);
   }
 
-  private Behavior<AllocatorCommand> onHeartbeatWhileWaiting() {
+  private Behavior<AllocatorCommand> onHeartbeat() {
     checkConnection();
-    ports.health().heartbeat();
+    if (term == null) {
+      ports.health().heartbeat();
+    } else {
+      term.tell(Heartbeat.REQUESTED);
+    }
     return Behaviors.same();
-  }
-
-  private Behavior<AllocatorCommand> onHeartbeat(ActorRef<AllocatorCommand> actor) {
-    checkConnection();
-    return forward(actor, Heartbeat.REQUESTED);
   }
 
   /** Fails if the connection is broken, since it would not even report the loss of the Lease. */
@@ -198,12 +256,6 @@ final class Allocator {
     if (!problem.isEmpty()) {
       throw new IllegalStateException(problem);
     }
-  }
-
-  private Behavior<AllocatorCommand> forward(
-      ActorRef<AllocatorCommand> actor, AllocatorCommand message) {
-    actor.tell(message);
-    return Behaviors.same();
   }
 
   /** Waits until the Lease is released, because the next allocator starts once this one stops. */

@@ -16,9 +16,13 @@ import java.util.Set;
 /** Forwards messages to the allocator wherever it runs, and buffers them while there is none. */
 public final class AllocatorRelay {
 
-  /** The receptionist's key for allocators that hold the Lease. */
+  /** The receptionist's key for allocators that plan. */
   static final ServiceKey<AllocatorCommand> ACTING =
       ServiceKey.create(AllocatorCommand.class, "allocator");
+
+  /** The key for those among them that do not hold the Lease. Earlier releases have none. */
+  static final ServiceKey<AllocatorCommand> WITHOUT_LEASE =
+      ServiceKey.create(AllocatorCommand.class, "allocator-without-lease");
 
   /** A full buffer drops its oldest message. That is safe, since claims are resent. */
   private static final int MAX_QUEUED_MESSAGES = 1000;

@@ -15,7 +15,8 @@ import java.util.Map;
  * The current state of the allocator.
  *
  * @param running whether the allocator runs on this node at all
- * @param holding whether it holds the Lease
+ * @param planning whether it places addresses, which it may do without the Lease
+ * @param holding whether it holds the Lease, and therefore allocates addresses too
  * @param term the term of the Lease, 0 before the first
  * @param configured whether a valid configuration was ever read
  * @param problems the problems of the newest configuration
@@ -25,6 +26,7 @@ import java.util.Map;
  */
 public record AllocatorStatus(
     boolean running,
+    boolean planning,
     boolean holding,
     long term,
     boolean apiReachable,
@@ -41,7 +43,7 @@ public record AllocatorStatus(
   /** The status on a node that does not run the allocator. */
   public static final AllocatorStatus ELSEWHERE = inactive(false, 0);
 
-  /** The status while another allocator holds the Lease. */
+  /** The status while another allocator plans. */
   static AllocatorStatus waiting(long term) {
     return inactive(true, term);
   }
@@ -49,6 +51,7 @@ public record AllocatorStatus(
   private static AllocatorStatus inactive(boolean running, long term) {
     return new AllocatorStatus(
         running,
+        false,
         false,
         term,
         false,

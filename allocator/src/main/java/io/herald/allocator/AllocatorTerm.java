@@ -3,12 +3,12 @@ package io.herald.allocator;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
+import akka.actor.typed.PostStop;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.TimerScheduler;
 import akka.actor.typed.receptionist.Receptionist;
 import akka.cluster.typed.Cluster;
-import io.herald.actors.api.ClusterListener;
 import io.herald.actors.api.KubernetesApi;
 import io.herald.actors.api.StatusResult;
 import io.herald.actors.api.StatusUpdate;
@@ -30,29 +30,28 @@ import io.herald.allocator.routing.RoutingTerm;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.concurrent.atomic.AtomicReference;
-import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * One term of the allocator, from gaining the Lease to losing it. It opens its own watch, so it
- * reads every Service after it gained the Lease, and it reads the plan of earlier terms. Then each
- * change of the cluster, the speakers or the claims leads to one pass of allocation and placement.
+ * One period in which this speaker plans. It watches the cluster and reads the previous plan. Then
+ * each change of the cluster, the speakers or the claims leads to one pass. A pass always places
+ * the addresses that statuses name. It allocates and writes only while the Lease is held.
  *
  * <p>This actor only passes messages on. {@link TermInputs} holds what it has seen, {@link
  * PassSchedule} times the passes, {@link TermPlanning} makes the plans, and {@link TermReports}
  * reports the results.
  */
 final class AllocatorTerm {
+  private static final Logger log = LoggerFactory.getLogger(AllocatorTerm.class);
 
   /** The interval for polling a kube-proxy that does not send traffic to a new pod yet. */
   private static final Duration PROXY_POLL_INTERVAL = Duration.ofMillis(100);
 
-  private enum SnapshotChanged implements AllocatorCommand {
-    INSTANCE
+  /** The Lease may have been acquired or renewed, or may have expired. */
+  enum CheckLease implements AllocatorCommand {
+    NOW
   }
-
-  private record Reachable(boolean reachable) implements AllocatorCommand {}
 
   private record Speakers(SpeakerWatch.Live live) implements AllocatorCommand {}
 
@@ -79,7 +78,6 @@ final class AllocatorTerm {
   private final TimerScheduler<AllocatorCommand> timers;
   private final KubernetesApi api;
   private final AllocatorPorts ports;
-  private final long term;
   private final WriteBacklog backlog = new WriteBacklog();
   private final NodeListReplica nodeList;
   private final ActorRef<SpeakerWatch.Command> speakerWatch;
@@ -88,21 +86,22 @@ final class AllocatorTerm {
   private final TermPlanning planning;
   private final TermReports reports;
 
-  /** Only the newest snapshot is kept, so that none pile up during a long pass. */
-  private final AtomicReference<@Nullable ClusterSnapshot> latestSnapshot = new AtomicReference<>();
+  private final TermWatch watch;
+
+  /** Whether this term is registered as holding the Lease. */
+  private boolean holding = true;
 
   private AllocatorTerm(
       ActorContext<AllocatorCommand> context,
       TimerScheduler<AllocatorCommand> timers,
       AllocatorSettings settings,
       KubernetesApi api,
-      AllocatorPorts ports,
-      long term) {
+      AllocatorPorts ports) {
     this.context = context;
     this.timers = timers;
     this.api = api;
     this.ports = ports;
-    this.term = term;
+
     ActorSystem<?> system = context.getSystem();
     nodeList = new NodeListReplica(system);
     speakerWatch =
@@ -112,46 +111,33 @@ final class AllocatorTerm {
     inputs = new TermInputs(NodeFeed.of(system).current());
     schedule = new PassSchedule(context.getSelf(), timers, backlog);
     TermPlanning.Outputs outputs = spawnPublishers(settings);
-    planning =
-        new TermPlanning(term, settings, api, Cluster.get(system), inputs, outputs, schedule);
-    reports = new TermReports(term, settings, api, inputs, planning, ports.status());
+    planning = new TermPlanning(settings, api, Cluster.get(system), inputs, outputs, schedule);
+    reports = new TermReports(settings, api, inputs, planning, ports.status());
+    watch = new TermWatch(api, context.getSelf());
   }
 
-  /** Creates the term; {@code api} must hold the Lease and must not be watching yet. */
+  /** Creates the term; {@code api} must contend for the Lease. */
   static Behavior<AllocatorCommand> create(
-      AllocatorSettings settings, KubernetesApi api, AllocatorPorts ports, long term) {
+      AllocatorSettings settings, KubernetesApi api, AllocatorPorts ports) {
     return Behaviors.setup(
         context ->
             Behaviors.withTimers(
-                timers -> new AllocatorTerm(context, timers, settings, api, ports, term).start()));
+                timers -> new AllocatorTerm(context, timers, settings, api, ports).start()));
   }
 
   private Behavior<AllocatorCommand> start() {
-    ActorRef<AllocatorCommand> self = context.getSelf();
-    api.watch(
-        new ClusterListener() {
-          @Override
-          public void onSnapshot(ClusterSnapshot seen) {
-            if (latestSnapshot.getAndSet(seen) == null) {
-              self.tell(SnapshotChanged.INSTANCE);
-            }
-          }
-
-          @Override
-          public void onReachable(boolean isReachable) {
-            self.tell(new Reachable(isReachable));
-          }
-        });
     NodeFeed.of(context.getSystem()).subscribe(context.messageAdapter(NodeView.class, Nodes::new));
-    context.getSystem().receptionist().tell(Receptionist.register(AllocatorRelay.ACTING, self));
+    updateHolding();
+    tellReceptionist(Receptionist.register(AllocatorRelay.ACTING, context.getSelf()));
     reports.publishStatus();
     return receive();
   }
 
   private Behavior<AllocatorCommand> receive() {
     return Behaviors.receive(AllocatorCommand.class)
-        .onMessageEquals(SnapshotChanged.INSTANCE, this::onSnapshot)
-        .onMessage(Reachable.class, this::onReachable)
+        .onMessageEquals(CheckLease.NOW, this::onCheckLease)
+        .onMessage(TermWatch.Changed.class, this::onChanged)
+        .onMessage(TermWatch.Reachable.class, this::onReachable)
         .onMessage(Speakers.class, this::onSpeakers)
         .onMessage(Nodes.class, this::onNodes)
         .onMessage(Previous.class, this::onPrevious)
@@ -165,20 +151,58 @@ final class AllocatorTerm {
         .onMessage(Conflict.class, this::onConflict)
         .onMessage(PassSchedule.Due.class, this::onDue)
         .onMessageEquals(Allocator.Heartbeat.REQUESTED, this::onHeartbeat)
+        .onSignal(PostStop.class, stopped -> onStop())
         .build();
   }
 
-  private Behavior<AllocatorCommand> onSnapshot() {
-    ClusterSnapshot snapshot = Objects.requireNonNull(latestSnapshot.getAndSet(null));
-    nodeList.publish(NodeList.of(term, snapshot.nodes().values()));
-    inputs.updateSnapshot(snapshot).forEach(this::checkProxy);
-    reports.reportProblems();
-    schedule.request();
+  private Behavior<AllocatorCommand> onCheckLease() {
+    watch.restartIfAcquired();
+    updateHolding();
     return Behaviors.same();
   }
 
-  private Behavior<AllocatorCommand> onReachable(Reachable changed) {
-    reports.reportApiServer(changed.reachable());
+  /** Tells the other speakers whether the Lease is held, so that they contend for it if not. */
+  private void updateHolding() {
+    if (holding == api.lease().isHeld()) {
+      return;
+    }
+    holding = !holding;
+    log.info(
+        holding
+            ? "the allocator holds the Lease, and allocates addresses"
+            : "the allocator does not hold the Lease, and only places existing addresses");
+    tellReceptionist(
+        holding
+            ? Receptionist.deregister(AllocatorRelay.WITHOUT_LEASE, context.getSelf())
+            : Receptionist.register(AllocatorRelay.WITHOUT_LEASE, context.getSelf()));
+    schedule.request();
+  }
+
+  private void tellReceptionist(Receptionist.Command command) {
+    context.getSystem().receptionist().tell(command);
+  }
+
+  private Behavior<AllocatorCommand> onChanged(TermWatch.Changed changed) {
+    watch.take(changed).ifPresent(this::updateSnapshot);
+    return Behaviors.same();
+  }
+
+  private void updateSnapshot(ClusterSnapshot snapshot) {
+    inputs.updateSnapshot(snapshot).forEach(this::checkProxy);
+    reports.reportProblems();
+    schedule.request();
+  }
+
+  private Behavior<AllocatorCommand> onReachable(TermWatch.Reachable changed) {
+    if (watch.isCurrent(changed)) {
+      reports.reportApiServer(changed.reachable());
+      schedule.request();
+    }
+    return Behaviors.same();
+  }
+
+  private Behavior<AllocatorCommand> onStop() {
+    watch.stop();
     return Behaviors.same();
   }
 
@@ -279,30 +303,29 @@ final class AllocatorTerm {
         .snapshot()
         .ifPresent(now -> speakerWatch.tell(new SpeakerWatch.Nodes(now.nodes().keySet())));
     runPass();
-    if (api.lease().isHeld()) {
+    if (watch.mayAllocate()) {
       // This waits for a periodic pass, since the configuration may be applied with the Service.
       inputs.snapshot().ifPresent(reports::reportUnconfigured);
     }
   }
 
   private void runPass() {
-    boolean held = api.lease().isHeld();
+    boolean allocates = watch.mayAllocate();
     if (!planning.canDecide()) {
       planning.clearOutcome();
-      reports.publishStatus();
-    } else if (held) {
+    } else if (reports.isApiReachable()) {
+      // Otherwise the snapshot may be stale, and a speaker that reaches the server may be planning.
       ClusterSnapshot observed = inputs.addObservations(inputs.snapshot().orElseThrow());
       reports.reportKubeProxies(observed);
-      planning.decide(observed);
-      reports.publishStatus();
-      reports.reportPlan(schedule::reportLater);
-    } else {
-      // The Lease is either renewed late, or its loss is reported soon.
-      reports.publishStatus();
-      schedule.retryLater();
+      planning.decide(observed, allocates);
     }
-    if (held) {
-      inputs.snapshot().ifPresent(reports::reportNodes);
+    reports.publishStatus();
+    reports.reportPlan(schedule::reportLater);
+    inputs.snapshot().ifPresent(reports::reportChecks);
+    if (allocates) {
+      ClusterSnapshot now = inputs.snapshot().orElseThrow();
+      reports.reportConfiguration(now);
+      nodeList.publish(NodeList.of(api.lease().term(), now.nodes().values()));
     }
   }
 
@@ -320,10 +343,11 @@ final class AllocatorTerm {
     ActorRef<AllocatorCommand> self = context.getSelf();
     ActorRef<RoutingTerm.State> routed =
         context.messageAdapter(RoutingTerm.State.class, Routed::new);
-    ActorRef<RoutingTerm.Command> routing = spawn(RoutingTerm.create(term, api, routed), "routing");
+    ActorRef<RoutingTerm.Command> routing = spawn(RoutingTerm.create(api, routed), "routing");
     ActorRef<SpreadTerm.Command> spreading =
         spawn(
-            SpreadTerm.create(term, settings, conditions -> self.tell(new Spread(conditions))),
+            SpreadTerm.create(
+                api.lease()::term, settings, conditions -> self.tell(new Spread(conditions))),
             "spreading");
     ActorRef<PlanPublisher.Command> plans =
         spawn(

@@ -48,6 +48,9 @@ final class Decisions {
 
   private static final Logger log = LoggerFactory.getLogger(Decisions.class);
 
+  private static final String WAITS_FOR_LEASE =
+      "the allocator cannot write its status until it holds the Lease";
+
   private final AllocatorSettings settings;
   private final Consumer<StatusUpdate> write;
   private final Consumer<Event> publish;
@@ -64,6 +67,9 @@ final class Decisions {
   private final Set<IpAddress> inUse = new HashSet<>();
 
   private Ledger ledger = Ledger.EMPTY;
+
+  /** The addresses that count as in use after the last pass. */
+  private Ledger usage = Ledger.EMPTY;
 
   /** The result of a pass: reasons for unassigned and unannounced addresses, and BGP routes. */
   record Outcome(
@@ -101,6 +107,9 @@ final class Decisions {
    * Makes one pass over the whole cluster.
    *
    * @param now the cluster, with a configuration
+   * @param mayAllocate whether statuses may be written. If not, the pass only places the addresses
+   *     that statuses name, and forgets its other decisions: they would outrank what the Lease's
+   *     holder writes in the meantime
    * @param mayPlace whether a plan may be made already
    * @param routers the nodes that have a BGP router; empty while that is not known
    */
@@ -108,6 +117,7 @@ final class Decisions {
       ClusterSnapshot now,
       Planner plans,
       Collection<SpeakerReport> speakers,
+      boolean mayAllocate,
       boolean mayPlace,
       Optional<Set<String>> routers,
       Map<IpAddress, Occupant> quarantined,
@@ -117,16 +127,21 @@ final class Decisions {
             settings.loadBalancerClass(), settings.node(), quarantined, multiAddressGate.get());
     Ledger known = ledger.equals(Ledger.EMPTY) ? Ledger.after(plans.plan()) : ledger;
     AllocationResult allocation = Allocation.reconcile(now, known, allocating);
-    ledger = allocation.ledger();
     inUse.addAll(allocation.adoptedAddresses());
-    allocation.events().forEach(publish);
-    // Statuses are written before the plan is computed, because users wait for them.
-    conditions
-        .complete(
-            allocation,
-            mayPlace ? preview(now, allocation, plans, speakers, routers, nanos) : Optional.empty())
-        .forEach(write);
-    Map<ServiceKey, List<IpAddress>> named = allocation.withForeign(ledger.named(now));
+    if (mayAllocate) {
+      ledger = allocation.ledger();
+      allocation.events().forEach(publish);
+      // Statuses are written before the plan is computed, because users wait for them.
+      conditions
+          .complete(
+              allocation,
+              mayPlace
+                  ? preview(now, allocation, plans, speakers, routers, nanos)
+                  : Optional.empty())
+          .forEach(write);
+    }
+    usage = mayAllocate ? ledger : allocation.ledger().onlyNamed(now);
+    Map<ServiceKey, List<IpAddress>> named = allocation.withForeign(allocation.ledger().named(now));
     RoutingResult routing = routes.route(now, named, routers);
     // BGP does not need the plan either.
     announce.accept(new RoutingTerm.Decided(now, routing.addresses()));
@@ -134,15 +149,21 @@ final class Decisions {
         mayPlace
             ? Optional.of(place(now, named, routing, plans, speakers, nanos))
             : Optional.empty();
-    conditions
-        .due(
-            now,
-            service -> Allocation.isOurs(service, settings.loadBalancerClass()),
-            allocation,
-            placement.map(placed -> Reasons.ofServices(placed.unannouncedServices(), routing)),
-            nanos)
-        .forEach(write);
     Map<ServiceKey, String> unassigned = new HashMap<>();
+    if (mayAllocate) {
+      conditions
+          .due(
+              now,
+              service -> Allocation.isOurs(service, settings.loadBalancerClass()),
+              allocation,
+              placement.map(placed -> Reasons.ofServices(placed.unannouncedServices(), routing)),
+              nanos)
+          .forEach(write);
+    } else {
+      allocation.writes().stream()
+          .filter(update -> update.service().ingress().isEmpty() && !update.ingress().isEmpty())
+          .forEach(update -> unassigned.put(update.service().key(), WAITS_FOR_LEASE));
+    }
     allocation.unassigned().forEach((service, why) -> unassigned.put(service, why.toString()));
     return new Outcome(
         unassigned,
@@ -245,6 +266,6 @@ final class Decisions {
 
   /** Returns the usage of each pool; other hosts use the {@code occupied} addresses. */
   List<PoolUsage> pools(Optional<Configuration> configuration, Set<IpAddress> occupied) {
-    return PoolUsage.of(configuration, ledger, occupied);
+    return PoolUsage.of(configuration, usage, occupied);
   }
 }

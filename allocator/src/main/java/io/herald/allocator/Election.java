@@ -5,9 +5,9 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Decides whose allocator contends for the Lease: the one that holds it, else that of the oldest
- * live speaker. If none gets the Lease for a while, the next in line contend as well. The Lease
- * itself makes sure that only one acts. Pure.
+ * Decides whose allocator contends for the Lease, and which one plans while nobody holds it. The
+ * oldest live speaker contends, unless another holds the Lease. If none gets the Lease for a while,
+ * the next in line contend as well. The Lease itself makes sure that only one allocates. Pure.
  */
 final class Election {
 
@@ -23,21 +23,54 @@ final class Election {
   record Voter<M>(M id, boolean lost) {}
 
   /**
+   * The members whose allocators plan.
+   *
+   * @param withoutLease those among them that do not hold the Lease
+   */
+  record Acting<M>(Set<M> all, Set<M> withoutLease) {
+    boolean holds(M member) {
+      return all.contains(member) && !withoutLease.contains(member);
+    }
+  }
+
+  /**
    * Whether the allocator of {@code self} contends.
    *
    * @param byAge the members, the oldest first
-   * @param acting the members whose allocators are known to hold the Lease
-   * @param idle how long no allocator has held it
+   * @param idle how long no allocator has held the Lease
    */
-  static <M> boolean contends(M self, List<Voter<M>> byAge, Set<M> acting, Duration idle) {
-    List<M> alive = byAge.stream().filter(member -> !member.lost()).map(Voter::id).toList();
-    if (!alive.contains(self) || acting.contains(self)) {
+  static <M> boolean contends(M self, List<Voter<M>> byAge, Acting<M> acting, Duration idle) {
+    List<M> alive = alive(byAge);
+    if (!alive.contains(self) || acting.all().contains(self)) {
       return alive.contains(self);
     }
-    boolean anotherActs = alive.stream().anyMatch(acting::contains);
     int place = alive.indexOf(self);
-    return !anotherActs
+    return !isHeld(byAge, acting)
         && place < MAX_CANDIDATES
         && idle.compareTo(ESCALATION_DELAY.multipliedBy(place)) >= 0;
+  }
+
+  /** Whether the allocator of a live member holds the Lease. */
+  static <M> boolean isHeld(List<Voter<M>> byAge, Acting<M> acting) {
+    return alive(byAge).stream().anyMatch(acting::holds);
+  }
+
+  /**
+   * Whether {@code self} must leave planning to another member unless it holds the Lease. Whoever
+   * plans already continues. If several do, as after a partition, a holder wins, or else the
+   * oldest.
+   */
+  static <M> boolean hasRival(M self, List<Voter<M>> byAge, Acting<M> acting) {
+    List<M> planners = alive(byAge).stream().filter(acting.all()::contains).toList();
+    return planners.stream()
+        .filter(acting::holds)
+        .findFirst()
+        .or(() -> planners.stream().findFirst())
+        .filter(winner -> !winner.equals(self))
+        .isPresent();
+  }
+
+  private static <M> List<M> alive(List<Voter<M>> byAge) {
+    return byAge.stream().filter(member -> !member.lost()).map(Voter::id).toList();
   }
 }

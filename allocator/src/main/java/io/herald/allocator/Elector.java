@@ -9,6 +9,7 @@ import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.TimerScheduler;
 import akka.actor.typed.receptionist.Receptionist;
+import akka.actor.typed.receptionist.ServiceKey;
 import akka.cluster.ClusterEvent;
 import akka.cluster.Member;
 import akka.cluster.MemberStatus;
@@ -41,7 +42,7 @@ public final class Elector {
 
   private record Nodes(NodeView view) implements Command {}
 
-  private record Acting(Set<Address> speakers) implements Command {}
+  private record Listed(Receptionist.Listing listing) implements Command {}
 
   private enum Event implements Command {
     RECONCILE,
@@ -55,7 +56,7 @@ public final class Elector {
   private final AllocatorPorts ports;
   private final Consumer<Set<Address>> listener;
   private Set<String> lostHosts = Set.of();
-  private Set<Address> activeAllocators = Set.of();
+  private Election.Acting<Address> acting = new Election.Acting<>(Set.of(), Set.of());
   private long idleSince = System.nanoTime();
   private long steppedDownUntil = System.nanoTime();
   private @Nullable ActorRef<AllocatorCommand> allocator;
@@ -80,24 +81,14 @@ public final class Elector {
                     ClusterEvent.ClusterDomainEvent.class, event -> Event.RECONCILE),
                 ClusterEvent.ClusterDomainEvent.class));
     NodeFeed.of(context.getSystem()).subscribe(context.messageAdapter(NodeView.class, Nodes::new));
-    Address selfAddress = cluster.selfMember().address();
-    context
-        .getSystem()
-        .receptionist()
-        .tell(
-            Receptionist.subscribe(
-                AllocatorRelay.ACTING,
-                context.messageAdapter(
-                    Receptionist.Listing.class,
-                    listing ->
-                        new Acting(
-                            listing.getServiceInstances(AllocatorRelay.ACTING).stream()
-                                .map(allocator -> allocator.path().address())
-                                .map(at -> at.hasLocalScope() ? selfAddress : at)
-                                .collect(Collectors.toSet())))));
+    ActorRef<Receptionist.Listing> listed =
+        context.messageAdapter(Receptionist.Listing.class, Listed::new);
+    for (var key : List.of(AllocatorRelay.WITHOUT_LEASE, AllocatorRelay.ACTING)) {
+      context.getSystem().receptionist().tell(Receptionist.subscribe(key, listed));
+    }
   }
 
-  /** Creates the elector; {@code listener} receives the speakers that hold the Lease. */
+  /** Creates the elector; {@code listener} receives the speakers whose allocators plan. */
   public static Behavior<Command> create(
       AllocatorSettings settings, AllocatorPorts ports, Consumer<Set<Address>> listener) {
     return Behaviors.setup(
@@ -110,7 +101,7 @@ public final class Elector {
     timers.startTimerWithFixedDelay(Event.RECONCILE, POLL_INTERVAL);
     return Behaviors.receive(Command.class)
         .onMessage(Nodes.class, this::onNodes)
-        .onMessage(Acting.class, this::onActing)
+        .onMessage(Listed.class, this::onListed)
         .onMessageEquals(Event.RECONCILE, this::reconcile)
         .onMessageEquals(Event.STOPPED, this::onStopped)
         .onSignal(PostStop.class, signal -> onPostStop())
@@ -122,17 +113,29 @@ public final class Elector {
     return reconcile();
   }
 
-  private Behavior<Command> onActing(Acting now) {
-    activeAllocators = now.speakers();
-    listener.accept(activeAllocators);
+  private Behavior<Command> onListed(Listed listed) {
+    Receptionist.Listing listing = listed.listing();
+    if (listing.isForKey(AllocatorRelay.ACTING)) {
+      acting =
+          new Election.Acting<>(speakers(listing, AllocatorRelay.ACTING), acting.withoutLease());
+      listener.accept(acting.all());
+    } else {
+      acting = new Election.Acting<>(acting.all(), speakers(listing, AllocatorRelay.WITHOUT_LEASE));
+    }
     return reconcile();
+  }
+
+  private Set<Address> speakers(Receptionist.Listing listing, ServiceKey<AllocatorCommand> key) {
+    return listing.getServiceInstances(key).stream()
+        .map(registered -> registered.path().address())
+        .map(at -> at.hasLocalScope() ? cluster.selfMember().address() : at)
+        .collect(Collectors.toSet());
   }
 
   private Behavior<Command> reconcile() {
     long now = System.nanoTime();
     List<Election.Voter<Address>> byAge = voters();
-    if (byAge.stream()
-        .anyMatch(member -> !member.lost() && activeAllocators.contains(member.id()))) {
+    if (Election.isHeld(byAge, acting)) {
       idleSince = now;
     }
     boolean others = byAge.stream().filter(member -> !member.lost()).count() > 1;
@@ -141,19 +144,19 @@ public final class Elector {
           "this speaker's allocator keeps failing or is stuck: leaving the Lease to the others for a while");
       steppedDownUntil = now + STEP_DOWN_TIME.toNanos();
     }
+    Address self = cluster.selfMember().address();
     boolean contends =
         now - steppedDownUntil >= 0
-            && Election.contends(
-                cluster.selfMember().address(),
-                byAge,
-                activeAllocators,
-                Duration.ofNanos(now - idleSince));
+            && Election.contends(self, byAge, acting, Duration.ofNanos(now - idleSince));
     if (contends && allocator == null) {
       startAllocator();
     } else if (!contends && allocator != null && !stopping) {
       log.info("another speaker's allocator contends for the Lease");
       stopping = true;
       context.stop(allocator);
+    }
+    if (allocator != null && !stopping) {
+      allocator.tell(new Allocator.Standing(Election.hasRival(self, byAge, acting)));
     }
     return Behaviors.same();
   }

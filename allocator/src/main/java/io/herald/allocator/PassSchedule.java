@@ -83,10 +83,6 @@ final class PassSchedule {
     startUnlessActive(Due.DELAYED_REQUEST, TAKEOVER_DELAY);
   }
 
-  void retryLater() {
-    timers.startSingleTimer(Due.DELAYED_REQUEST, TAKEOVER_DELAY);
-  }
-
   void awaitFurtherSpeakers() {
     startUnlessActive(Due.FIRST_PLACEMENT, PlacementStart.WAIT);
   }

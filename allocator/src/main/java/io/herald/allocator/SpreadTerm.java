@@ -26,14 +26,15 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Spreads traffic while this allocator holds the Lease. It reads the previous table, and then
- * publishes what {@link SpreadPlanner} decides. It writes nothing if no address was ever spread. It
- * also publishes the {@link ServedTable}, if any speaker uses it.
+ * Spreads traffic while this allocator plans. It reads the previous table, and then publishes what
+ * {@link SpreadPlanner} decides. It writes nothing if no address was ever spread. It also publishes
+ * the {@link ServedTable}, if any speaker uses it.
  */
 final class SpreadTerm {
   /** The time for the local replica to deliver the earlier table, if there is one. */
@@ -70,7 +71,7 @@ final class SpreadTerm {
   private SpreadTerm(
       ActorContext<Command> context,
       TimerScheduler<Command> timers,
-      long term,
+      LongSupplier term,
       AllocatorSettings settings,
       Consumer<Map<ServiceKey, List<ServiceCondition>>> conditions) {
     this.timers = timers;
@@ -94,7 +95,7 @@ final class SpreadTerm {
 
   /** The actor; {@code conditions} gets the condition of each Service after every pass. */
   static Behavior<Command> create(
-      long term,
+      LongSupplier term,
       AllocatorSettings settings,
       Consumer<Map<ServiceKey, List<ServiceCondition>>> conditions) {
     return Behaviors.setup(

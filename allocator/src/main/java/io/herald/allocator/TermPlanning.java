@@ -48,7 +48,6 @@ final class TermPlanning {
       Consumer<RoutingTerm.Decided> routes,
       Consumer<SpreadInput> spreading) {}
 
-  private final long term;
   private final AllocatorSettings settings;
   private final KubernetesApi api;
   private final TermInputs inputs;
@@ -62,14 +61,13 @@ final class TermPlanning {
   private Decisions.Outcome outcome = Decisions.Outcome.NOTHING;
 
   TermPlanning(
-      long term,
       AllocatorSettings settings,
       KubernetesApi api,
       Cluster cluster,
       TermInputs inputs,
       Outputs outputs,
       PassSchedule schedule) {
-    this.term = term;
+
     this.settings = settings;
     this.api = api;
     this.inputs = inputs;
@@ -87,19 +85,14 @@ final class TermPlanning {
             claims);
   }
 
-  /** Called at the start, and when a speaker from another cluster has brought a newer plan. */
+  /** Called at the start, and when another allocator has made a newer plan. */
   void adopt(Plan plan) {
     if (planner.isPresent() && !plan.version().isAfter(planner.get().plan().version())) {
       return;
     }
-    if (plan.version().term() >= term && plan.version().term() < PlanVersion.LAST_TERM) {
-      // Otherwise two allocators could publish the same version, and the old plan might win.
-      log.atWarn()
-          .addKeyValue("version", plan.version())
-          .addKeyValue("term", term)
-          .log("the plan is not of an earlier term: reacquiring the Lease with a higher term");
-      api.lease().restartAbove(plan.version().term());
-      return;
+    if (plan.version().term() < PlanVersion.LAST_TERM) {
+      // The holder's plans should win over those that others made without the Lease.
+      api.lease().raiseTermAbove(plan.version().term());
     }
     log.atInfo()
         .addKeyValue("version", plan.version())
@@ -109,7 +102,7 @@ final class TermPlanning {
     planner =
         Optional.of(
             new Planner(
-                term,
+                api.lease()::term,
                 plan,
                 settings.placement(),
                 inputs::missingSpeakers,
@@ -169,8 +162,8 @@ final class TermPlanning {
     outcome = Decisions.Outcome.NOTHING;
   }
 
-  /** Allocates and places addresses. Call it only with the Lease, and if {@link #canDecide}. */
-  void decide(ClusterSnapshot now) {
+  /** Places addresses, and allocates them if permitted. Call it only if {@link #canDecide}. */
+  void decide(ClusterSnapshot now, boolean mayAllocate) {
     Planner plans = planner.orElseThrow();
     Collection<SpeakerReport> speakers = inputs.speakers().values();
     quarantine.update(now, speakers);
@@ -179,6 +172,7 @@ final class TermPlanning {
             now,
             plans,
             speakers,
+            mayAllocate,
             tryStartPlacing(now, plans),
             inputs.routing().routers(),
             quarantine.addresses(),

@@ -14,7 +14,6 @@ import io.herald.allocator.report.Unconfigured;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -25,7 +24,6 @@ final class TermReports {
 
   private static final Logger log = LoggerFactory.getLogger(TermReports.class);
 
-  private final long term;
   private final AllocatorSettings settings;
   private final KubernetesApi api;
   private final TermInputs inputs;
@@ -40,13 +38,12 @@ final class TermReports {
   private AllocatorStatus status;
 
   TermReports(
-      long term,
       AllocatorSettings settings,
       KubernetesApi api,
       TermInputs inputs,
       TermPlanning planning,
       Consumer<AllocatorStatus> listener) {
-    this.term = term;
+
     this.settings = settings;
     this.api = api;
     this.inputs = inputs;
@@ -56,7 +53,7 @@ final class TermReports {
     nodes = new NodeReports(api::publish);
     problems = new ProblemReports(api::publish, settings.node());
     unconfigured = new Unconfigured(api::publish, settings.node());
-    status = AllocatorStatus.waiting(term);
+    status = AllocatorStatus.waiting(0);
   }
 
   void recordPlanMessageShare(double share) {
@@ -74,6 +71,10 @@ final class TermReports {
     }
   }
 
+  boolean isApiReachable() {
+    return apiReachable;
+  }
+
   void reportProblems() {
     inputs.snapshot().ifPresent(now -> problems.report(allProblems(now), inputs.isConfigured()));
   }
@@ -86,12 +87,14 @@ final class TermReports {
     nodes.reportKubeProxies(observed.nodes().values());
   }
 
-  /** Reports each node's failed checks and the state of its configuration. */
-  void reportNodes(ClusterSnapshot now) {
-    Set<String> speakers = inputs.speakers().keySet();
-    nodes.reportChecks(inputs.view(), now.nodes().keySet(), speakers);
+  void reportChecks(ClusterSnapshot now) {
+    nodes.reportChecks(inputs.view(), now.nodes().keySet(), inputs.speakers().keySet());
+  }
+
+  void reportConfiguration(ClusterSnapshot now) {
     api.reportConfiguration(
-        new ConfigurationReport(speakers, now.nodes().keySet(), allProblems(now)));
+        new ConfigurationReport(
+            inputs.speakers().keySet(), now.nodes().keySet(), allProblems(now)));
   }
 
   void reportUnconfigured(ClusterSnapshot now) {
@@ -102,6 +105,7 @@ final class TermReports {
   void reportPlan(Runnable ifDelayed) {
     Optional<Plan> plan = planning.ownPlan();
     if (plan.isPresent()
+        && api.lease().isHeld()
         && resources.update(plan.get(), inputs.routing(), status.pools(), System.nanoTime())) {
       ifDelayed.run();
     }
@@ -111,8 +115,9 @@ final class TermReports {
     AllocatorStatus next =
         new AllocatorStatus(
             true,
+            true,
             api.lease().isHeld(),
-            term,
+            api.lease().term(),
             apiReachable,
             inputs.isConfigured(),
             planning.planner().map(Planner::plan).orElse(Plan.EMPTY),

@@ -24,6 +24,7 @@ import io.herald.actors.nodes.NodeView;
 import io.herald.actors.plan.Assignment;
 import io.herald.actors.plan.Claim;
 import io.herald.actors.plan.Plan;
+import io.herald.actors.plan.PlanVersion;
 import io.herald.actors.protocol.AllocatorCommand;
 import io.herald.actors.protocol.AllocatorCommand.Announced;
 import io.herald.actors.protocol.AllocatorCommand.Conflict;
@@ -108,8 +109,7 @@ class AllocatorTermTest {
             TestSpeaker.SETTINGS,
             api,
             new AllocatorPorts(
-                () -> api, statuses::add, new AllocatorHealth(), TestSpeaker.PROXIES),
-            server.term()));
+                () -> api, statuses::add, new AllocatorHealth(), TestSpeaker.PROXIES)));
   }
 
   private static ConditionFactory soon() {
@@ -321,17 +321,85 @@ class AllocatorTermTest {
   }
 
   @Test
-  void leaseNoLongerHeld_nothingWrittenNorPlanned() {
+  void leaseNoLongerHeld_namedAddressesArePlanned_andNothingIsAllocated() {
+    server.apply(service("web"));
+    awaitOwner(FIRST, "n1", "n2");
+
+    server.refuseLease();
+    server.apply(service("late"));
+    server.apply(service("restored").assigned("default", THIRD.toString()));
+    server.delete("web");
+
+    soon().untilAsserted(() -> assertThat(speaker.plan().assignments()).containsOnlyKeys(THIRD));
+    soon()
+        .untilAsserted(
+            () ->
+                assertThat(status().unassigned().values())
+                    .containsExactly(
+                        "the allocator cannot write its status until it holds the Lease"));
+    assertThat(status().pools().get(0).assigned()).isEqualTo(1);
+    assertThat(server.ingress("late")).isEmpty();
+    assertThat(server.events("IPAllocated")).hasSize(1);
+  }
+
+  @Test
+  void leaseAcquiredLater_allocatesOnlyAfterReadingTheClusterAgain() {
+    restartWithoutLease();
+    server.apply(service("web").assigned("default", THIRD.toString()));
+    server.apply(service("new"));
+    awaitOwner(THIRD, "n1", "n2");
+    soon().until(() -> !status().unassigned().isEmpty());
+
+    // The previous holder's last write has not reached the watch.
+    server.pauseWatches(true);
+    server.apply(service("other").assigned("default", FIRST.toString()));
+    server.release();
+    term.tell(AllocatorTerm.CheckLease.NOW);
+    soon().until(() -> status().holding());
+    steadily().untilAsserted(() -> assertThat(server.written).isEmpty());
+    assertThat(server.holder().watches).isEqualTo(2);
+
+    server.pauseWatches(false);
+    awaitOwner(SECOND, "n1", "n2");
+    assertThat(server.ingress("new")).containsExactly(SECOND);
+    assertThat(server.ingress("other")).containsExactly(FIRST);
+    assertThat(speaker.plan().version().term()).isEqualTo(server.term());
+  }
+
+  @Test
+  void planWithoutTheLease_continuesThePreviousTermAfterAGap() {
+    server.apply(service("web"));
+    awaitOwner(FIRST, "n1", "n2");
+    PlanVersion before = speaker.plan().version();
+
+    restartWithoutLease();
+    server.apply(service("restored").assigned("default", THIRD.toString()));
+
+    awaitOwner(THIRD, "n1", "n2");
+    assertThat(speaker.plan().version().term()).isEqualTo(before.term());
+    assertThat(speaker.plan().version().sequence()).isGreaterThan(before.sequence() + 1000);
+  }
+
+  @Test
+  void apiServerUnreachable_nothingIsPlannedUntilItAnswers() {
     server.apply(service("web"));
     awaitOwner(FIRST, "n1", "n2");
     Plan before = speaker.plan();
 
-    server.seizeLease();
-    server.apply(service("late"));
+    server.holder().setReachable(false);
+    soon().until(() -> !status().apiReachable());
     server.delete("web");
-
     steadily().untilAsserted(() -> assertThat(speaker.plan()).isEqualTo(before));
-    assertThat(server.ingress("late")).isEmpty();
+
+    server.holder().setReachable(true);
+    awaitOwner(FIRST, "nobody");
+  }
+
+  private void restartWithoutLease() {
+    speaker.kit.stop(term);
+    server.opened.forEach(FakeApiServer.Connection::close);
+    server.refuseLease();
+    term = start();
   }
 
   @Test
@@ -380,20 +448,16 @@ class AllocatorTermTest {
   }
 
   @Test
-  void leaseDeletedSoThatTermsStartOver_anotherNumberIsAskedForBeforeAnythingIsPlanned() {
+  void leaseDeletedSoThatTermsStartOver_theTermIsRaisedAboveThePlan() {
     server.apply(service("web"));
     awaitOwner(FIRST, "n1", "n2");
     Plan before = speaker.plan();
     speaker.kit.stop(term);
-    server = new FakeApiServer(0, "192.0.2.10-192.0.2.19", "n1", "n2");
 
-    term = start();
-    soon().until(() -> server.holder() == null);
-    assertThat(speaker.plan()).isEqualTo(before);
-    speaker.kit.stop(term);
-    term = start();
+    server = new FakeApiServer(0, "192.0.2.10-192.0.2.19", "n1", "n2");
     server.apply(service("web").assigned("default", "192.0.2.10"));
     server.apply(service("mail"));
+    term = start();
 
     awaitOwner(SECOND, "n1", "n2");
     assertThat(speaker.plan().version().term()).isEqualTo(before.version().term() + 1);

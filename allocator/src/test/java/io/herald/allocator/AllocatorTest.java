@@ -96,8 +96,8 @@ class AllocatorTest {
     assertThat(lasting.problem()).isEmpty();
   }
 
-  private void allocate(Supplier<KubernetesApi> api) {
-    speaker.kit.spawn(
+  private ActorRef<AllocatorCommand> allocate(Supplier<KubernetesApi> api) {
+    return speaker.kit.spawn(
         Allocator.create(
             TestSpeaker.SETTINGS,
             new AllocatorPorts(api, statuses::add, health, TestSpeaker.PROXIES)));
@@ -108,7 +108,7 @@ class AllocatorTest {
    * either may stay.
    */
   @Test
-  void leaseWithALowerNumberThanThePlan_isTakenAgainWithAHigherOne() {
+  void leaseWithALowerNumberThanThePlan_getsAHigherOne() {
     FakeApiServer before = new FakeApiServer(50, "192.0.2.10-192.0.2.19", "n1");
     speaker.report("n1");
     before.apply(ServiceBuilder.service("web"));
@@ -129,6 +129,27 @@ class AllocatorTest {
     await().atMost(Duration.ofSeconds(20)).until(() -> speaker.plan().assignments().size() == 2);
     assertThat(speaker.plan().version().term()).isEqualTo(52);
     assertThat(server.term()).isEqualTo(52);
+    assertThat(health.failures()).isZero();
+  }
+
+  @Test
+  void leaseCannotBeWritten_plansUntilAnotherSpeakerDoes_andAllocatesOnceItCan() {
+    speaker.report("n1");
+    server.refuseLease();
+    server.apply(ServiceBuilder.service("web").assigned("default", "192.0.2.10"));
+    server.apply(ServiceBuilder.service("new"));
+    ActorRef<AllocatorCommand> allocator = allocate(() -> server.connect("n1"));
+
+    await().atMost(Duration.ofSeconds(20)).until(() -> speaker.plan().assignments().size() == 1);
+    assertThat(server.written).isEmpty();
+
+    allocator.tell(new Allocator.Standing(true));
+    await().atMost(Duration.ofSeconds(20)).until(() -> !server.opened.get(0).isWatching());
+    assertThat(statuses.get(statuses.size() - 1).planning()).isFalse();
+
+    server.release();
+    await().atMost(Duration.ofSeconds(20)).until(() -> speaker.plan().assignments().size() == 2);
+    assertThat(server.opened).hasSize(1);
     assertThat(health.failures()).isZero();
   }
 

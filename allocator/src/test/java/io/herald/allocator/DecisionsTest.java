@@ -39,7 +39,7 @@ class DecisionsTest {
 
   private final Planner planner =
       new Planner(
-          1,
+          () -> 1,
           Plan.EMPTY,
           new PlacementSettings(false, false, PlacementSettings.DEFAULT_MAX_CANDIDATES, "a"),
           Set::of,
@@ -99,6 +99,7 @@ class DecisionsTest {
         now,
         planner,
         SPEAKERS,
+        true,
         true,
         Optional.of(Set.of()),
         Map.of(),

@@ -70,6 +70,7 @@ final class FakeApiServer {
   private List<ConfigurationProblem> problems = List.of();
   private @Nullable Connection holder;
   private boolean seized;
+  private boolean leaseRefused;
   private boolean writesWait;
   private boolean watchesPaused;
   private long version = 100;
@@ -164,8 +165,15 @@ final class FakeApiServer {
     }
   }
 
+  /** Refuses writes of the Lease until {@link #release}: it expires, and nobody can acquire it. */
+  synchronized void refuseLease() {
+    leaseRefused = true;
+    grant();
+  }
+
   synchronized void release() {
     seized = false;
+    leaseRefused = false;
     grant();
   }
 
@@ -178,9 +186,12 @@ final class FakeApiServer {
   }
 
   private void grant() {
-    if (holder == null && !seized && !contenders.isEmpty()) {
+    if (holder == null && !seized && leaseRefused) {
+      contenders.forEach(each -> thread.execute(() -> each.told().onUncontested()));
+    } else if (holder == null && !seized && !contenders.isEmpty()) {
       Connection next = contenders.remove(0);
       holder = next;
+      term = Math.max(term, next.floor);
       long granted = ++term;
       thread.execute(() -> next.told().onAcquired(granted));
     }
@@ -206,7 +217,7 @@ final class FakeApiServer {
   }
 
   private synchronized StatusResult write(Connection by, StatusUpdate update) {
-    if (holder != by) {
+    if (!by.isHeld()) {
       return new StatusResult.Failed("the Lease is not held");
     }
     StatusResult fault = faults.poll();
@@ -252,6 +263,10 @@ final class FakeApiServer {
     private AllocatorLease.@Nullable Listener listener;
     private @Nullable ClusterListener watcher;
     private boolean closed;
+    private long floor;
+
+    /** The number of watches that were started. */
+    volatile int watches;
 
     /** What is wrong with it. */
     volatile String problem = "";
@@ -289,15 +304,25 @@ final class FakeApiServer {
     }
 
     @Override
-    public void watch(ClusterListener hears) {
+    public Watch watch(ClusterListener hears) {
       synchronized (FakeApiServer.this) {
-        if (watcher != null) {
-          throw new IllegalStateException("watched already");
-        }
+        watches++;
         watcher = hears;
         thread.execute(() -> hears.onReachable(true));
         tell();
+        return () -> stopWatch(hears);
       }
+    }
+
+    private void stopWatch(ClusterListener hears) {
+      synchronized (FakeApiServer.this) {
+        watcher = watcher == hears ? null : watcher;
+      }
+    }
+
+    /** Tells the watch that the server has stopped or started answering. */
+    void setReachable(boolean reachable) {
+      Optional.ofNullable(watcher).orElseThrow().onReachable(reachable);
     }
 
     @Override
@@ -361,21 +386,33 @@ final class FakeApiServer {
     }
 
     @Override
-    public void restartAbove(long above) {
+    public void raiseTermAbove(long above) {
       synchronized (FakeApiServer.this) {
-        if (holder == this) {
-          holder = null;
-          term = Math.max(term, above);
-          thread.execute(() -> told().onLost("another number was asked for"));
-          grant();
+        floor = above;
+        if (holder == this && term <= above) {
+          term = above + 1;
         }
+      }
+    }
+
+    @Override
+    public long term() {
+      synchronized (FakeApiServer.this) {
+        return holder == this ? term : 0;
+      }
+    }
+
+    @Override
+    public boolean isUncontested() {
+      synchronized (FakeApiServer.this) {
+        return !seized && (holder == null || holder == this);
       }
     }
 
     @Override
     public boolean isHeld() {
       synchronized (FakeApiServer.this) {
-        return holder == this;
+        return holder == this && !leaseRefused;
       }
     }
 

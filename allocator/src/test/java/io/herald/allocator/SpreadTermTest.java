@@ -52,7 +52,7 @@ class SpreadTermTest {
             PendingConfiguration.NONE);
     speaker
         .kit
-        .spawn(SpreadTerm.create(2, TestSpeaker.SETTINGS, conditions -> planned.set(true)))
+        .spawn(SpreadTerm.create(() -> 2, TestSpeaker.SETTINGS, conditions -> planned.set(true)))
         .tell(
             new SpreadTerm.Update(
                 new SpreadInput(noServices, Map.of(), Set.of(), Plan.EMPTY, List.of())));
@@ -69,7 +69,7 @@ class SpreadTermTest {
             List.of(),
             Collections.nCopies(SpreadAddress.BUCKETS, List.of()));
     var earlierTerm =
-        speaker.kit.spawn(TablePublisher.create(TableReplica.SPREAD, 1, shared -> {}));
+        speaker.kit.spawn(TablePublisher.create(TableReplica.SPREAD, () -> 1, shared -> {}));
     earlierTerm.tell(new TablePublisher.Publish<>(new Table<>(Done.getInstance(), List.of(stale))));
     await().atMost(TIMEOUT).until(() -> seen.contains(List.of(stale)));
     speaker.kit.stop(earlierTerm);

@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -98,7 +99,10 @@ final class StatusCommand extends OperatorCommand {
     String allocator =
         speakers
             .allocator()
-            .map(view -> view.node() + " allocates")
+            .map(
+                view ->
+                    view.node()
+                        + (view.allocates() ? " allocates" : " plans, and waits for the Lease"))
             .orElse(
                 attendance.lacksAllocator() ? "no speaker allocates" : "the allocator is unknown");
     return "%s, %s; %s"
@@ -162,8 +166,8 @@ final class StatusCommand extends OperatorCommand {
     speakers.failedNodes().values().stream()
         .filter(failed -> !down.containsKey(failed.node()))
         .forEach(failed -> problems.add(problem(failed.node(), failed.line())));
-    new ReportedChecks(speakers)
-        .kubeProxies()
+    Stream.concat(
+            speakers.writeProblems().stream(), new ReportedChecks(speakers).kubeProxies().stream())
         .forEach(one -> problems.add(problem(one.about(), one.reason() + "; " + one.fix())));
     Map<String, String> away = DepartingNodes.describeStandIns(speakers);
     for (SpeakerView view : speakers.all()) {

@@ -33,6 +33,10 @@ class NodeChecksTest {
       "plan": {"version": {"term": 1, "sequence": 1}, "assignments": [{"address": "192.168.1.210",
         "epoch": 1, "services": ["default/web"], "candidates": [{"node": "%s"}]}]}
       """;
+  private static final String WRITES =
+      """
+      "apiWrites": [{"refused": %s, "message": "webhook \\"policy\\" failed", "fix": "check it"}]
+      """;
   private static final String ANNOUNCES = "\"announced\": [{\"address\": \"192.168.1.210\"}]";
   private static final String ALLOCATES = "\"allocator\": {\"holding\": true}";
 
@@ -119,6 +123,34 @@ class NodeChecksTest {
       herald(command, "--output=json");
       assertThat(out.replaceAll("\\s", "")).contains("\"forwardingUnknown\":[\"n1\"]");
     }
+  }
+
+  @Test
+  void writesAreRefused_statusAndDoctorQuoteTheServer_andTheServiceIsAnnounced()
+      throws IOException {
+    says("n1", PLAN.formatted("n2"));
+    says(
+        "n2",
+        "\"allocator\": {\"holding\": false, \"planning\": true}",
+        WRITES.formatted(true),
+        ANNOUNCES,
+        PLAN.formatted("n2"));
+
+    assertThat(herald("status")).as(out).isEqualTo(1);
+    assertThat(out)
+        .contains("n2 plans, and waits for the Lease", "n2 webhook \"policy\" failed; check it");
+    assertThat(herald("doctor")).as(out).isEqualTo(1);
+    assertThat(out).contains("n2: webhook \"policy\" failed", "no speaker allocates");
+    assertThat(herald("explain", "default/web")).as(out).isZero();
+  }
+
+  @Test
+  void writesAreSlow_doctorOnlyWarns() throws IOException {
+    says("n1", PLAN.formatted("n2"));
+    says("n2", ALLOCATES, WRITES.formatted(false), ANNOUNCES, PLAN.formatted("n2"));
+
+    assertThat(herald("doctor")).as(out).isZero();
+    assertThat(out).contains("n2: webhook \"policy\" failed");
   }
 
   @Test

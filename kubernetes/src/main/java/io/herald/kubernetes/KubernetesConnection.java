@@ -10,6 +10,7 @@ import io.herald.actors.api.PasswordAnswer;
 import io.herald.actors.api.StatusReport;
 import io.herald.actors.api.StatusResult;
 import io.herald.actors.api.StatusUpdate;
+import io.herald.actors.api.WriteProblem;
 import io.herald.actors.meta.ObjectRef;
 import io.herald.kubernetes.client.ApiConnection;
 import io.herald.kubernetes.client.Fence;
@@ -25,10 +26,12 @@ import io.herald.kubernetes.secrets.PasswordReader;
 import io.herald.kubernetes.watch.ClusterWatch;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -57,7 +60,7 @@ public final class KubernetesConnection implements KubernetesApi {
   private final ReportWriter reports;
   private final PasswordReader passwords;
   private final ExtrasReader extras;
-  private @Nullable ClusterWatch watch;
+  private final Set<ClusterWatch> watches = ConcurrentHashMap.newKeySet();
 
   private KubernetesConnection(KubernetesSettings settings, ApiConnection connection) {
     this.settings = settings;
@@ -100,22 +103,25 @@ public final class KubernetesConnection implements KubernetesApi {
     return lease;
   }
 
+  /** Returns why writes are slow or refused, if they are. */
+  public Optional<WriteProblem> writeProblem() {
+    return connection.writeHealth().problem();
+  }
+
   public Duration silence() {
     return connection.reachability().silence();
   }
 
   @Override
-  public synchronized String problem() {
-    return Stream.of(lease.problem(), watch == null ? "" : watch.problem())
+  public String problem() {
+
+    return Stream.concat(Stream.of(lease.problem()), watches.stream().map(ClusterWatch::problem))
         .filter(problem -> !problem.isEmpty())
         .collect(Collectors.joining("; "));
   }
 
   @Override
-  public synchronized void watch(ClusterListener listener) {
-    if (watch != null) {
-      throw new IllegalStateException("already watching");
-    }
+  public Watch watch(ClusterListener listener) {
     ObjectRef configMap =
         new ObjectRef("v1", "ConfigMap", settings.namespace(), settings.configMap(), "");
     ActiveConfiguration configuration =
@@ -125,11 +131,18 @@ public final class KubernetesConnection implements KubernetesApi {
             lease.inheritedNote().equals(FROM_RESOURCES),
             () -> !states.exist(),
             resources -> lease.leave(resources ? FROM_RESOURCES : FROM_CONFIG_MAP));
-    watch = new ClusterWatch(connection, settings, configuration, listener);
-    if (lease.isHeld()) {
+    ClusterWatch started = new ClusterWatch(connection, settings, configuration, listener);
+    watches.add(started);
+    if (lease.term() > 0) {
       states.begin();
     }
-    watch.start();
+    started.start();
+    return () -> stop(started);
+  }
+
+  private void stop(ClusterWatch started) {
+    started.close();
+    watches.remove(started);
   }
 
   @Override
@@ -164,9 +177,7 @@ public final class KubernetesConnection implements KubernetesApi {
 
   @Override
   public synchronized void close() {
-    if (watch != null) {
-      watch.close();
-    }
+    watches.forEach(this::stop);
     // No write may be in flight when another speaker takes over.
     statuses.close();
     states.close();

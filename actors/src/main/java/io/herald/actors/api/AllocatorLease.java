@@ -1,8 +1,8 @@
 package io.herald.actors.api;
 
 /**
- * The Lease (coordination.k8s.io/v1) that limits a cluster to one allocator. A holder that cannot
- * renew it in time considers it lost, by its own clock, before another one can acquire it.
+ * The Lease (coordination.k8s.io/v1) that lets only one allocator write to the API. A holder that
+ * cannot renew it in time considers it lost, by its own clock, before another one can acquire it.
  * Thread-safe.
  */
 public interface AllocatorLease extends AutoCloseable {
@@ -20,11 +20,22 @@ public interface AllocatorLease extends AutoCloseable {
   boolean isHeld();
 
   /**
-   * Ends this term and requests one with a number above {@code term}, which usually begins at once.
-   * The Lease's term falls behind the plan's when the Lease was deleted or restored from a backup,
-   * and versions would then no longer order the plans.
+   * Returns the number under which the Lease was acquired, even while a renewal is late. It is 0
+   * before the Lease is acquired and after it is lost.
    */
-  void restartAbove(long term);
+  long term();
+
+  /**
+   * Whether the Lease can be read and no other process appears to renew it. This needs no write,
+   * and it can be true for several processes at once, so it permits planning but not allocating.
+   */
+  boolean isUncontested();
+
+  /**
+   * Requests a {@link #term} above {@code floor}, from the next successful write on. The Lease's
+   * number falls behind the plan's when the Lease was deleted or restored from a backup.
+   */
+  void raiseTermAbove(long floor);
 
   /** Stops and releases the Lease, so that the next allocator need not wait for its expiry. */
   @Override
@@ -38,6 +49,9 @@ public interface AllocatorLease extends AutoCloseable {
      * @param term grows with each change of the holder ({@code spec.leaseTransitions}), at least 1
      */
     void onAcquired(long term);
+
+    /** Called when {@link #isUncontested} becomes true. */
+    default void onUncontested() {}
 
     /** Called when the Lease is lost. The allocator must stop acting at once. */
     void onLost(String reason);

@@ -10,11 +10,11 @@ import java.util.concurrent.CompletionStage;
 public interface KubernetesApi extends AutoCloseable {
 
   /**
-   * Starts to watch; call it once.
+   * Starts a watch, which first reads every object.
    *
    * @param listener called on a thread of the implementation, never concurrently
    */
-  void watch(ClusterListener listener);
+  Watch watch(ClusterListener listener);
 
   /**
    * Writes {@code status.loadBalancer}, Herald's conditions and the pool annotation of a Service in
@@ -69,4 +69,11 @@ public interface KubernetesApi extends AutoCloseable {
    */
   @Override
   void close();
+
+  /** A running watch. */
+  @FunctionalInterface
+  interface Watch {
+    /** Ends the watch without blocking. The listener's last call may still follow. */
+    void stop();
+  }
 }

@@ -1,13 +1,15 @@
 package io.herald.actors.plan;
 
 import java.util.Comparator;
+import java.util.Random;
 
 /**
  * Orders each {@link Plan} without a clock: by the term (period of holding the Lease) of the
- * allocator that made it, then by its number within that term.
+ * allocator that made it, then by its number within that term. An allocator without the Lease
+ * continues the term of the plan that it found.
  *
  * @param term the fencing token of the allocator's Lease; grows with each new holder
- * @param sequence counts the plans of a term from 1
+ * @param sequence grows with each plan of a term, from 1
  */
 public record PlanVersion(long term, long sequence) implements Comparable<PlanVersion> {
 
@@ -21,6 +23,9 @@ public record PlanVersion(long term, long sequence) implements Comparable<PlanVe
 
   public static final long LAST_TERM = MAX_NUMBER;
 
+  private static final int MIN_GAP = 1_000;
+  private static final int MAX_GAP = 100_000;
+
   public PlanVersion {
     if (term < 0 || term > MAX_NUMBER || sequence < 0 || sequence > MAX_NUMBER) {
       throw new IllegalArgumentException("invalid plan version " + term + "." + sequence);
@@ -32,6 +37,17 @@ public record PlanVersion(long term, long sequence) implements Comparable<PlanVe
     return sequence < MAX_NUMBER
         ? new PlanVersion(term, sequence + 1)
         : new PlanVersion(term + 1, 1);
+  }
+
+  /**
+   * Returns a later version for an allocator that continues another one's term. Speakers ignore a
+   * second plan with the same version, and two allocators without the Lease may continue the same
+   * plan. The random gap keeps their versions apart, and above those that the previous allocator
+   * published last.
+   */
+  public PlanVersion nextAfterGap(Random random) {
+    long skipped = sequence + MIN_GAP + random.nextInt(MAX_GAP - MIN_GAP);
+    return new PlanVersion(term, Math.min(skipped, MAX_NUMBER)).next();
   }
 
   public boolean isAfter(PlanVersion other) {

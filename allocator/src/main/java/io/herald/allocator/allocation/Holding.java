@@ -31,6 +31,10 @@ public record Holding(
         service.uid(), addresses, pool, SharingKey.of(service), Set.copyOf(service.ports()));
   }
 
+  Holding with(List<IpAddress> some) {
+    return new Holding(uid, some, pool, sharing, ports);
+  }
+
   /** Whether the Service still wants the same sharing and no further ports. */
   boolean covers(Holding wanted) {
     return sharing.equals(wanted.sharing) && ports.containsAll(wanted.ports);

@@ -82,6 +82,14 @@ public record Ledger(
     return named;
   }
 
+  /** Returns a ledger with only the {@linkplain #named named} addresses. */
+  public Ledger onlyNamed(ClusterSnapshot snapshot) {
+    Map<ServiceKey, Holding> kept = new HashMap<>();
+    named(snapshot)
+        .forEach((service, addresses) -> kept.put(service, holdings.get(service).with(addresses)));
+    return new Ledger(kept, Map.of(), Map.of(), foreignAddresses);
+  }
+
   /** The reason and message of an event about a persistent problem. */
   public record PublishedEvent(String reason, String message) {}
 }

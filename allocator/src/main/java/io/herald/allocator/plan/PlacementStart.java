@@ -3,9 +3,9 @@ package io.herald.allocator.plan;
 import java.time.Duration;
 
 /**
- * Decides when a new Lease holder may first place addresses. A speaker that has not reported yet
- * would count as dead and lose its addresses. And the first speaker of a new cluster would get
- * every address and keep it. So it waits a little for the others. Not thread-safe.
+ * Decides when a new allocator may first place addresses. A speaker that has not reported yet would
+ * count as dead and lose its addresses. And the first speaker of a new cluster would get every
+ * address and keep it. So it waits a little for the others. Not thread-safe.
  */
 public final class PlacementStart {
 

@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Reads the previous {@link Plan} from as many speakers as respond. It then writes the changes of
  * each new plan to all speakers: first the parts, then the head that makes them valid, and then it
- * requests a flush. It also reports a newer plan that a speaker brings from another cluster.
+ * requests a flush. It also reports a newer plan that another allocator has made.
  */
 public final class PlanPublisher {
 
@@ -165,6 +165,10 @@ public final class PlanPublisher {
   // ---- new plans
 
   private Behavior<Command> onPublish(Publish publish) {
+    if (latestPlan.version().isAfter(publish.plan().version())) {
+      // Another allocator's plan has overtaken this one, and the owner is about to adopt it.
+      return Behaviors.same();
+    }
     latestPlan = publish.plan();
     PartedPlan plan = PartedPlan.of(latestPlan, published);
     published = Optional.of(plan);

@@ -24,7 +24,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -34,7 +36,7 @@ public final class Planner {
 
   private static final Logger log = LoggerFactory.getLogger(Planner.class);
 
-  private final long term;
+  private final LongSupplier term;
   private final PlacementSettings settings;
   private final Supplier<Set<String>> missingSpeakers;
   private final Supplier<List<SpeakerReport>> speakersDown;
@@ -43,13 +45,19 @@ public final class Planner {
   private final Moves moves = new Moves();
   private final SteadyPods steadyPods = new SteadyPods();
   private final UnservedAddresses unserved = new UnservedAddresses();
+  private final PlanVersion firstContinuation;
+  private boolean hasPublished;
   private Plan plan;
   private Plan observedPlan;
   private Set<Event> publishedWarnings = Set.of();
 
-  /** Continues from the plan of an earlier term, or from {@link Plan#EMPTY}. */
+  /**
+   * Continues from the plan of another allocator, or from {@link Plan#EMPTY}.
+   *
+   * @param term the current term of the Lease, which is 0 while it has not been acquired
+   */
   public Planner(
-      long term,
+      LongSupplier term,
       Plan previous,
       PlacementSettings settings,
       Supplier<Set<String>> missingSpeakers,
@@ -62,6 +70,7 @@ public final class Planner {
     this.speakersDown = speakersDown;
     this.publishPlan = publishPlan;
     this.publishEvent = publishEvent;
+    firstContinuation = previous.version().nextAfterGap(ThreadLocalRandom.current());
     plan = previous;
     observedPlan = previous;
   }
@@ -123,6 +132,7 @@ public final class Planner {
       logChanges(placement);
       moves.update(plan, placement, Instant.now());
       plan = next;
+      hasPublished = true;
       publishPlan.accept(plan);
     }
     return placement;
@@ -134,11 +144,15 @@ public final class Planner {
   }
 
   /**
-   * Returns the next version, in this term if possible. If the plan is from a later term, counting
-   * continues there, since speakers ignore a lower version.
+   * Returns the next version, in the Lease's term if that is higher than the plan's. Otherwise
+   * counting continues in the plan's term, since speakers ignore a lower version.
    */
   private PlanVersion nextVersion() {
-    return plan.version().term() >= term ? plan.version().next() : new PlanVersion(term, 1);
+    long own = term.getAsLong();
+    if (own > plan.version().term()) {
+      return new PlanVersion(own, 1);
+    }
+    return hasPublished ? plan.version().next() : firstContinuation;
   }
 
   private void logChanges(PlacementResult placement) {

@@ -20,12 +20,13 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes a {@link Table} to every speaker: all of it after gaining the Lease, and then the parts
- * that change. It overwrites anything that an earlier Lease holder writes late, or that a speaker
- * brings from another cluster.
+ * Writes a {@link Table} to every speaker: all of it at first, and then the parts that change. It
+ * overwrites anything that an earlier allocator writes late, or that a speaker brings from another
+ * cluster.
  */
 public final class TablePublisher<S, E extends AddressEntry> {
   public sealed interface Command<S, E extends AddressEntry> {}
@@ -45,7 +46,7 @@ public final class TablePublisher<S, E extends AddressEntry> {
   private static final Duration WRITE_TIMEOUT = Duration.ofSeconds(1);
 
   private final TableReplica<S, E> replica;
-  private final long term;
+  private final LongSupplier term;
   private final Consumer<S> onEarlierData;
   private final MessageSizes sizes;
   private final ActorRef<Replicator.Command> replicator;
@@ -70,7 +71,7 @@ public final class TablePublisher<S, E extends AddressEntry> {
   private TablePublisher(
       ActorContext<Command<S, E>> context,
       TableReplica<S, E> replica,
-      long term,
+      LongSupplier term,
       Consumer<S> onEarlierData) {
     this.term = term;
     this.onEarlierData = onEarlierData;
@@ -102,7 +103,7 @@ public final class TablePublisher<S, E extends AddressEntry> {
 
   /** The publisher; {@code onEarlierData} gets the shared data that earlier terms wrote. */
   public static <S, E extends AddressEntry> Behavior<Command<S, E>> create(
-      TableReplica<S, E> replica, long term, Consumer<S> onEarlierData) {
+      TableReplica<S, E> replica, LongSupplier term, Consumer<S> onEarlierData) {
     return Behaviors.setup(
         context ->
             Behaviors.receiveMessage(
@@ -144,8 +145,9 @@ public final class TablePublisher<S, E extends AddressEntry> {
   }
 
   private void publish(Table<S, E> table) {
+    long own = term.getAsLong();
     PlanVersion version =
-        latestVersion.term() >= term ? latestVersion.next() : new PlanVersion(term, 1);
+        latestVersion.term() >= own ? latestVersion.next() : new PlanVersion(own, 1);
     List<List<E>> next = table.split();
     for (int i = 0; i < next.size(); i++) {
       if (published == null || !next.get(i).equals(parts.get(i))) {

@@ -28,8 +28,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs BGP while this allocator holds the Lease. It adds the neighbours and their passwords to the
- * routes, publishes them, and reports changes of the sessions. It does nothing if BGP is not used.
+ * Runs BGP while this allocator plans. It adds the neighbours and their passwords to the routes,
+ * publishes them, and reports changes of the sessions. It does nothing if BGP is not used.
  */
 public final class RoutingTerm {
 
@@ -86,7 +86,6 @@ public final class RoutingTerm {
   private RoutingTerm(
       ActorContext<Command> context,
       TimerScheduler<Command> timers,
-      long term,
       KubernetesApi api,
       ActorRef<State> owner) {
     this.context = context;
@@ -96,7 +95,9 @@ public final class RoutingTerm {
     publisher =
         context.spawn(
             TablePublisher.create(
-                TableReplica.ROUTING, term, neighbours -> self.tell(new Earlier(neighbours))),
+                TableReplica.ROUTING,
+                api.lease()::term,
+                neighbours -> self.tell(new Earlier(neighbours))),
             "publisher");
     context.watch(publisher);
     context.watch(
@@ -106,12 +107,11 @@ public final class RoutingTerm {
     timers.startSingleTimer(Time.REPORTS_ARE_IN, REPORT_TIMEOUT);
   }
 
-  /** Creates the actor; {@code api} must hold the Lease. */
-  public static Behavior<Command> create(long term, KubernetesApi api, ActorRef<State> owner) {
+  /** Creates the actor, which sends its state to {@code owner}. */
+  public static Behavior<Command> create(KubernetesApi api, ActorRef<State> owner) {
     return Behaviors.setup(
         context ->
-            Behaviors.withTimers(
-                timers -> new RoutingTerm(context, timers, term, api, owner).receive()));
+            Behaviors.withTimers(timers -> new RoutingTerm(context, timers, api, owner).receive()));
   }
 
   private Behavior<Command> receive() {

@@ -90,7 +90,7 @@ class SiblingsTest {
     List<Event> events = new ArrayList<>();
     Planner planner =
         new Planner(
-            1,
+            () -> 1,
             site.plan,
             site.settings,
             () -> missingSpeakers,

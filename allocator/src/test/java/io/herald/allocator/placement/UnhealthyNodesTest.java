@@ -249,7 +249,7 @@ class UnhealthyNodesTest {
         observed.addTo(site.input().snapshot(), links, failures, site.speakers.values()).nodes());
     Planner planner =
         new Planner(
-            1,
+            () -> 1,
             site.plan,
             site.settings,
             () -> missingSpeakers,

@@ -91,7 +91,13 @@ class UnreachableOwnersTest {
     site.dies("a").plan = planned("s", "a", "b", "c");
     var planner =
         new Planner(
-            1, site.plan, site.settings, () -> Set.of("a"), () -> away, plan -> {}, event -> {});
+            () -> 1,
+            site.plan,
+            site.settings,
+            () -> Set.of("a"),
+            () -> away,
+            plan -> {},
+            event -> {});
 
     for (int pass = 0; pass < 2; pass++) {
       site.result = planner.place(site.input(), List.of(), 0);
@@ -136,7 +142,7 @@ class UnreachableOwnersTest {
     site.plan = Plan.of(before.version(), List.of(retiring), List.of());
     var planner =
         new Planner(
-            1,
+            () -> 1,
             site.plan,
             site.settings,
             () -> Set.of(names(missing)),

@@ -101,7 +101,7 @@ class RoutingPublisherTest {
     try {
       AtomicReference<Routing> seen = follow(two);
       ActorRef<TablePublisher.Command<Neighbours, RoutedAddress>> publisher =
-          one.kit.spawn(TablePublisher.create(TableReplica.ROUTING, 7, earlier -> {}));
+          one.kit.spawn(TablePublisher.create(TableReplica.ROUTING, () -> 7, earlier -> {}));
       publisher.tell(new TablePublisher.Publish<>(routing(50_000, "secret").toTable()));
       awaitSame(seen, routing(50_000, "secret"));
       publisher.tell(new TablePublisher.Publish<>(routing(50_001, "other").toTable()));
@@ -114,7 +114,7 @@ class RoutingPublisherTest {
       one.kit.stop(publisher);
       three
           .kit
-          .spawn(TablePublisher.create(TableReplica.ROUTING, 1, earlier -> {}))
+          .spawn(TablePublisher.create(TableReplica.ROUTING, () -> 1, earlier -> {}))
           .tell(new TablePublisher.Publish<>(routing(3, "x").toTable()));
       awaitSame(seen, routing(3, "x"));
     } finally {
@@ -141,7 +141,7 @@ class RoutingPublisherTest {
               .follow(head -> version.set(head.version()), (number, part) -> {}));
 
       one.kit
-          .spawn(TablePublisher.create(TableReplica.ROUTING, 7, earlier -> {}))
+          .spawn(TablePublisher.create(TableReplica.ROUTING, () -> 7, earlier -> {}))
           .tell(new TablePublisher.Publish<>(new Routing(many.neighbours(), sharing).toTable()));
 
       awaitSame(seen, new Routing(many.neighbours(), List.of(first)));

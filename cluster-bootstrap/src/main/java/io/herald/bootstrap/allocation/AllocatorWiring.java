@@ -3,7 +3,10 @@ package io.herald.bootstrap.allocation;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.ActorContext;
+import com.google.gson.JsonElement;
 import io.herald.actors.api.KubernetesApi;
+import io.herald.actors.api.WriteProblem;
+import io.herald.actors.json.Json;
 import io.herald.actors.protocol.AllocatorCommand;
 import io.herald.actors.watchdog.Threads;
 import io.herald.allocator.AllocatorHealth;
@@ -48,6 +51,7 @@ public final class AllocatorWiring {
     if (!settings.kubernetes().enabled()) {
       return system.ignoreRef();
     }
+    state.section("apiWrites", () -> describe(traffic.writeProblem()));
     KubernetesSettings kubernetes = kubernetesSettings(settings);
     ActorRef<Elector.Command> elector =
         context.spawn(
@@ -77,6 +81,17 @@ public final class AllocatorWiring {
     return allocator;
   }
 
+  /** Returns a list, which is empty if there is no problem. */
+  private static JsonElement describe(Optional<WriteProblem> found) {
+    return Json.array(
+        found.stream().toList(),
+        problem ->
+            Json.object(
+                Json.field("refused", problem.kind() == WriteProblem.Kind.REFUSED),
+                Json.field("message", problem.message()),
+                Json.field("fix", problem.fix())));
+  }
+
   static AllocatorSettings allocatorSettings(Settings settings) {
     Settings.Services services = settings.services();
     return new AllocatorSettings(
@@ -91,7 +106,7 @@ public final class AllocatorWiring {
   private static KubernetesApi open(KubernetesSettings settings, ApiTraffic traffic) {
     try {
       KubernetesConnection connection = KubernetesConnection.open(settings);
-      return traffic.observe(connection, connection::silence);
+      return traffic.observe(connection, connection::silence, connection::writeProblem);
     } catch (IOException e) {
       throw new UncheckedIOException("herald.kubernetes: " + e.getMessage(), e);
     }

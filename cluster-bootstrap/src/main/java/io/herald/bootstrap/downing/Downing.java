@@ -54,7 +54,7 @@ final class Downing {
   /**
    * Creates the actor.
    *
-   * @param allocators supplies the reachable speakers whose allocators hold the Lease
+   * @param allocators supplies the reachable speakers whose allocators plan
    * @param lanes supplies the lanes (shards) of the speakers that can announce; empty if unknown
    */
   static Behavior<?> create(

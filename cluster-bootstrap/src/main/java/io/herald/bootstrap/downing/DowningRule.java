@@ -22,12 +22,12 @@ import org.jspecify.annotations.Nullable;
  * removal clears that report, so it counts as blocking that member too.
  *
  * <p><b>By whom.</b> Only one speaker decides, so that two sides of a partition do not remove each
- * other: the one whose allocator holds the Lease. If none has held it for a while, the oldest
- * reachable speaker of the majority decides; in a tie, the side with the oldest member wins. A
- * minority cannot distinguish a partition from the death of all others. So once a member has been
- * blocked for {@link Timeouts#unreachable()} plus {@link #HEAD_START}, the minority's oldest
- * speaker decides, even if it is not a full member, and the next one after each further timeout. If
- * both sides remove each other, they merge when the partition heals.
+ * other: the one whose allocator plans. If none has done so for a while, the oldest reachable
+ * speaker of the majority decides; in a tie, the side with the oldest member wins. A minority
+ * cannot distinguish a partition from the death of all others. So once a member has been blocked
+ * for {@link Timeouts#unreachable()} plus {@link #HEAD_START}, the minority's oldest speaker
+ * decides, even if it is not a full member, and the next one after each further timeout. If both
+ * sides remove each other, they merge when the partition heals.
  *
  * <p><b>When.</b> A member must be continuously unreachable for {@link Timeouts#unreachable()}, or
  * for {@link Timeouts#silent()} if Herald's independent heartbeats have stopped too. An unreachable
@@ -81,13 +81,13 @@ public final class DowningRule<M> {
   /**
    * How long members must be lost before they are removed.
    *
-   * @param unreachable applies if only Akka's failure detector reports them; also how long the
-   *     Lease must have no holder before the majority decides
+   * @param unreachable applies if only Akka's failure detector reports them; also how long no
+   *     allocator must plan before the majority decides
    * @param silent applies if Herald's heartbeats have stopped too
    */
   public record Timeouts(Duration unreachable, Duration silent) {}
 
-  /** The location of a reachable allocator that holds the Lease. */
+  /** The location of a reachable allocator that plans. */
   public enum Allocator {
     HERE,
     ELSEWHERE,

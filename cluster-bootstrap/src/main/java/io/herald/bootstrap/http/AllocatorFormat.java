@@ -22,14 +22,15 @@ import java.util.function.Function;
 final class AllocatorFormat {
   private AllocatorFormat() {}
 
-  /** An allocator that does not hold the Lease reports only that. */
+  /** An allocator that does not plan reports only that. */
   static JsonElement write(AllocatorStatus status) {
     JsonObject state =
         object(
             field("running", status.running()),
             field("holding", status.holding()),
             field("term", status.term()));
-    if (status.holding()) {
+    if (status.planning()) {
+      state.addProperty("planning", true);
       state.addProperty("apiReachable", status.apiReachable());
       state.addProperty("configured", status.configured());
       state.add("problems", array(status.problems(), AllocatorFormat::problem));

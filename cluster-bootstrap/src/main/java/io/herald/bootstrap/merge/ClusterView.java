@@ -40,7 +40,7 @@ public final class ClusterView {
     allocators = Set.copyOf(speakers);
   }
 
-  /** Returns the reachable speakers that report holding the allocator's Lease. */
+  /** Returns the reachable speakers whose allocators plan. */
   public Set<Address> allocators() {
     return allocators;
   }

@@ -56,7 +56,7 @@ public final class AllocatorMetrics {
     // Each reason has a series even at 0, so that an alert can detect an increase.
     registrar.perItem(
         Catalogue.UNANNOUNCED,
-        () -> status.get().holding() ? List.of(Unannounced.Cause.values()) : List.of(),
+        () -> status.get().planning() ? List.of(Unannounced.Cause.values()) : List.of(),
         cause ->
             status.get().unannounced().values().stream()
                 .filter(why -> why.cause() == cause)
@@ -103,7 +103,7 @@ public final class AllocatorMetrics {
   }
 
   private void whileActive(Metric metric, ToDoubleFunction<AllocatorStatus> value) {
-    when(metric, AllocatorStatus::holding, value);
+    when(metric, AllocatorStatus::planning, value);
   }
 
   private void when(

@@ -10,6 +10,7 @@ import io.herald.actors.api.PasswordAnswer;
 import io.herald.actors.api.StatusReport;
 import io.herald.actors.api.StatusResult;
 import io.herald.actors.api.StatusUpdate;
+import io.herald.actors.api.WriteProblem;
 import io.herald.actors.config.ConfigurationProblem;
 import io.herald.actors.snapshot.ClusterSnapshot;
 import java.time.Duration;
@@ -42,8 +43,11 @@ public final class ApiTraffic {
   }
 
   /** Wraps the API to count its traffic. {@code silence} is the time since the last response. */
-  public KubernetesApi observe(KubernetesApi api, Supplier<Duration> silence) {
-    Observed observed = new Observed(api, silence);
+  public KubernetesApi observe(
+      KubernetesApi api,
+      Supplier<Duration> silence,
+      Supplier<Optional<WriteProblem>> writeProblem) {
+    Observed observed = new Observed(api, silence, writeProblem);
     openConnection.set(Optional.of(observed));
     return observed;
   }
@@ -57,6 +61,20 @@ public final class ApiTraffic {
         Catalogue.API_SILENCE,
         () -> openConnection.get().stream().toList(),
         observed -> observed.silence.get().toMillis() / 1000.0);
+    register(registrar, Catalogue.WRITES_FAILING, WriteProblem.Kind.REFUSED);
+    register(registrar, Catalogue.WRITES_SLOW, WriteProblem.Kind.SLOW);
+  }
+
+  private void register(Registrar registrar, Metric metric, WriteProblem.Kind kind) {
+    registrar.perItem(
+        metric,
+        () -> openConnection.get().stream().toList(),
+        observed -> writeProblem().filter(problem -> problem.kind() == kind).isPresent() ? 1 : 0);
+  }
+
+  /** Returns why the writes of this speaker's allocator are slow or refused, if they are. */
+  public Optional<WriteProblem> writeProblem() {
+    return openConnection.get().flatMap(observed -> observed.writeProblem.get());
   }
 
   private static String label(Event.Type type) {
@@ -74,8 +92,13 @@ public final class ApiTraffic {
   private final class Observed implements KubernetesApi {
     private final KubernetesApi api;
     private final Supplier<Duration> silence;
+    private final Supplier<Optional<WriteProblem>> writeProblem;
 
-    Observed(KubernetesApi api, Supplier<Duration> silence) {
+    Observed(
+        KubernetesApi api,
+        Supplier<Duration> silence,
+        Supplier<Optional<WriteProblem>> writeProblem) {
+      this.writeProblem = writeProblem;
       this.api = api;
       this.silence = silence;
     }
@@ -86,8 +109,8 @@ public final class ApiTraffic {
     }
 
     @Override
-    public void watch(ClusterListener listener) {
-      api.watch(new Counting(listener));
+    public Watch watch(ClusterListener listener) {
+      return api.watch(new Counting(listener));
     }
 
     @Override

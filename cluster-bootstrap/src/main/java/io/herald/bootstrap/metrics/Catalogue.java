@@ -180,6 +180,12 @@ public final class Catalogue {
       API.gauge("herald_api_reachable", "1 while the Kubernetes API server answers");
   public static final Metric API_SILENCE =
       API.gauge("herald_api_silence_seconds", "Seconds since the API server last responded");
+  public static final Metric WRITES_FAILING =
+      API.gauge(
+          "herald_api_writes_failing",
+          "1 while the API server refuses writes of the Lease or of a Service's status");
+  public static final Metric WRITES_SLOW =
+      API.gauge("herald_api_writes_slow", "1 while those writes take a second or longer");
   public static final Metric STATUS_WRITES =
       API.counter(
           "herald_api_status_writes_total",

@@ -33,6 +33,7 @@ final class Overview {
           "speaker",
           "announced",
           "allocator",
+          "apiWrites",
           "wire",
           "bgp",
           "spread",

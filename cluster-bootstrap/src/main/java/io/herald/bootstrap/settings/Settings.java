@@ -6,6 +6,7 @@ import io.herald.announcer.wire.WireSettings;
 import io.herald.kubernetes.client.KubernetesSettings.LeaseSettings;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.regex.Pattern;
 
@@ -300,18 +301,19 @@ public record Settings(
     // If the user sets only some of the three, the defaults of the others are adjusted to fit.
     var renewIsDefault = section.isDefault("lease-renew-deadline");
     var durationIsDefault = section.isDefault("lease-duration");
-    var ceiling = !renewIsDefault ? renew : durationIsDefault ? max : duration;
-    if (section.isDefault("lease-retry-period") && retry.compareTo(ceiling) >= 0) {
-      retry = ceiling.dividedBy(3);
+    var ceiling = !renewIsDefault ? renew : duration;
+    if (section.isDefault("lease-retry-period")) {
+      retry = Collections.min(List.of(retry, ceiling.dividedBy(3)));
+    }
+    if (renewIsDefault && !durationIsDefault) {
+      renew = duration.multipliedBy(2).dividedBy(3);
     }
     if (renewIsDefault && renew.compareTo(retry) <= 0) {
-      renew = retry.plusSeconds(1);
+      renew =
+          durationIsDefault ? retry.plusSeconds(1) : retry.plus(duration.minus(retry).dividedBy(2));
     }
-    if (renewIsDefault && !durationIsDefault && renew.compareTo(duration) >= 0) {
-      renew = retry.plus(duration.minus(retry).dividedBy(2));
-    }
-    if (durationIsDefault && duration.compareTo(renew) <= 0) {
-      duration = renew.plusSeconds(1);
+    if (durationIsDefault) {
+      duration = Collections.max(List.of(duration, renew.multipliedBy(3).dividedBy(2)));
     }
     if (renewIsDefault && retry.compareTo(duration) >= 0) {
       section.problem("lease-retry-period", "must be shorter than lease-duration");

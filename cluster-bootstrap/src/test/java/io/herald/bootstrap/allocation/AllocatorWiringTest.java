@@ -32,16 +32,16 @@ class AllocatorWiringTest {
   }
 
   @Test
-  void defaults_holderGivesUpASecondBeforeAnotherMayTakeTheLease() {
+  void defaults_areThoseOfKubernetesControllers() {
     LeaseSettings lease = AllocatorWiring.kubernetesSettings(settings()).lease();
     assertThat(lease)
         .isEqualTo(
             new LeaseSettings(
                 "herald-allocator",
                 "n1",
-                Duration.ofSeconds(3),
-                Duration.ofSeconds(1),
-                Duration.ofSeconds(1)));
+                Duration.ofSeconds(15),
+                Duration.ofSeconds(2),
+                Duration.ofSeconds(5)));
   }
 
   @Test

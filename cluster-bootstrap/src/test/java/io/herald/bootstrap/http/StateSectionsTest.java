@@ -74,6 +74,7 @@ class StateSectionsTest {
         new AllocatorStatus(
             true,
             true,
+            true,
             7,
             true,
             true,
@@ -91,7 +92,7 @@ class StateSectionsTest {
     assertThat(section("allocator"))
         .isEqualTo(
             """
-            {"running":true,"holding":true,"term":7,"apiReachable":true,"configured":true,\
+            {"running":true,"holding":true,"term":7,"planning":true,"apiReachable":true,"configured":true,\
             "problems":[{"severity":"error","object":"IPAddressPool herald/lan","field":"spec.addresses[0]",\
             "message":"is no range","fix":"fix it"}],\
             "pools":[{"pool":"lan","assignedIPv4":2,"assignedIPv6":0,"availableIPv4":9,\

@@ -12,6 +12,7 @@ import io.herald.actors.api.PasswordAnswer;
 import io.herald.actors.api.StatusReport;
 import io.herald.actors.api.StatusResult;
 import io.herald.actors.api.StatusUpdate;
+import io.herald.actors.api.WriteProblem;
 import io.herald.actors.config.ConfigurationProblem;
 import io.herald.actors.config.PendingConfiguration;
 import io.herald.actors.meta.ObjectRef;
@@ -42,7 +43,9 @@ class ApiTrafficTest {
   private final PrometheusRegistry registry = new PrometheusRegistry();
   private final ApiTraffic traffic = new ApiTraffic();
   private final Api server = new Api();
-  private final KubernetesApi observed = traffic.observe(server, () -> Duration.ofMillis(1500));
+  private Optional<WriteProblem> writeProblem = Optional.empty();
+  private final KubernetesApi observed =
+      traffic.observe(server, () -> Duration.ofMillis(1500), () -> writeProblem);
 
   @BeforeEach
   void register() {
@@ -127,13 +130,27 @@ class ApiTrafficTest {
 
   @Test
   void close_olderConnection_leavesTheSilenceOfTheNewerOne() {
-    KubernetesApi next = traffic.observe(new Api(), () -> Duration.ofSeconds(3));
+    KubernetesApi next = traffic.observe(new Api(), () -> Duration.ofSeconds(3), Optional::empty);
 
     observed.close();
     assertThat(scrape().series()).containsEntry("herald_api_silence_seconds", 3.0);
     next.close();
     assertThat(scrape().of(Catalogue.API_SILENCE)).isEmpty();
     assertThat(server.closed).isTrue();
+  }
+
+  @Test
+  void writeProblem_setsTheGaugeOfItsKind() {
+    assertThat(writeGauges()).containsExactly(0.0, 0.0);
+    writeProblem = Optional.of(new WriteProblem(WriteProblem.Kind.REFUSED, "denied"));
+    assertThat(writeGauges()).containsExactly(1.0, 0.0);
+    writeProblem = Optional.of(new WriteProblem(WriteProblem.Kind.SLOW, "3 s"));
+    assertThat(writeGauges()).containsExactly(0.0, 1.0);
+  }
+
+  private List<Double> writeGauges() {
+    Map<String, Double> series = scrape().series();
+    return List.of(series.get("herald_api_writes_failing"), series.get("herald_api_writes_slow"));
   }
 
   private Scrape scrape() {
@@ -202,8 +219,9 @@ class ApiTrafficTest {
     }
 
     @Override
-    public void watch(ClusterListener next) {
+    public Watch watch(ClusterListener next) {
       listener = next;
+      return () -> {};
     }
 
     @Override

@@ -135,6 +135,7 @@ class CollectorsTest {
     return new AllocatorStatus(
         true,
         true,
+        true,
         7,
         true,
         true,

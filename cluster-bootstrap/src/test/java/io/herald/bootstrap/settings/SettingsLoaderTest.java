@@ -139,15 +139,16 @@ class SettingsLoaderTest {
             e -> assertThat(e.problems()).anyMatch(problem -> problem.contains(message)));
   }
 
-  /** They worked alone with the defaults of the first release, which were longer. */
+  /** Each may be set alone, as in earlier releases. */
   @ParameterizedTest
   @CsvSource({
-    "HERALD_ALLOCATOR_LEASE_DURATION, 5s, 5s, 2s, 1s",
-    "HERALD_ALLOCATOR_LEASE_DURATION, 2s, 2s, 1500ms, 1s",
+    "HERALD_ALLOCATOR_LEASE_DURATION, 60s, 60s, 40s, 2s",
+    "HERALD_ALLOCATOR_LEASE_DURATION, 3s, 3s, 2s, 1s",
     "HERALD_ALLOCATOR_LEASE_DURATION, 1s, 1s, 666ms, 333ms",
-    "HERALD_ALLOCATOR_LEASE_RENEW_DEADLINE, 900ms, 3s, 900ms, 300ms",
-    "HERALD_ALLOCATOR_LEASE_RENEW_DEADLINE, 4s, 5s, 4s, 1s",
-    "HERALD_ALLOCATOR_LEASE_RETRY_PERIOD, 3s, 5s, 4s, 3s",
+    "HERALD_ALLOCATOR_LEASE_RENEW_DEADLINE, 900ms, 15s, 900ms, 300ms",
+    "HERALD_ALLOCATOR_LEASE_RENEW_DEADLINE, 20s, 30s, 20s, 2s",
+    "HERALD_ALLOCATOR_LEASE_RETRY_PERIOD, 3s, 15s, 10s, 3s",
+    "HERALD_ALLOCATOR_LEASE_RETRY_PERIOD, 19s, 30s, 20s, 19s",
   })
   void load_oneOfTheLeasesTimes_theOthersFit(
       String variable, String value, String duration, String renewDeadline, String retryPeriod) {
@@ -168,7 +169,7 @@ class SettingsLoaderTest {
     "4500ms, 3500ms, 4s",
     "5s, 4s, 4500ms",
     "1500ms, 1s, 1250ms",
-    "15s, 2s, 3s",
+    "15s, 2s, 10s",
   })
   void load_durationAndRetryPeriodOfTheLease_theDeadlineFitsBetween(
       String duration, String retryPeriod, String renewDeadline) {

@@ -114,7 +114,7 @@ public final class Attendance {
 
   /** Returns whether it is certain that no speaker allocates. */
   public boolean lacksAllocator() {
-    return speakers.allocator().isEmpty() && unknown().isEmpty();
+    return speakers.allocator().map(view -> !view.allocates()).orElseGet(() -> unknown().isEmpty());
   }
 
   /** Reports the speakers that cannot be asked, in one finding if no speaker can. */

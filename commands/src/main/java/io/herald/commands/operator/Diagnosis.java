@@ -184,12 +184,18 @@ public record Diagnosis(String cause, String message, String fix) {
 
   private static Diagnosis unassigned(
       Service service, String about, AllocatorDecisions cluster, Speakers speakers) {
+    Optional<Finding> refusal =
+        speakers.writeProblems().stream().filter(found -> found.error()).findFirst();
     if (speakers.attendance().lacksAllocator()) {
       return new Diagnosis(
           "NoAllocator",
-          about + "no speaker holds the Lease herald-allocator, so no addresses are allocated",
-          "if that lasts longer than 15 s, see in the speakers' logs whether they reach the API"
-              + " server");
+          about
+              + "no speaker holds the Lease herald-allocator, so no addresses are allocated"
+              + refusal.map(found -> "; " + found.reason()).orElse(""),
+          refusal
+              .map(Finding::fix)
+              .orElse(
+                  "if that lasts longer than 20 s, see in the speakers' logs whether they can write to the API server"));
     }
     ClusterSnapshot snapshot = cluster.facts().snapshot();
     Optional<ConfigurationProblem> invalid =
@@ -291,7 +297,7 @@ public record Diagnosis(String cause, String message, String fix) {
       return speakers.allocator().isEmpty()
           ? new Diagnosis(
               "NoAllocator",
-              about + "no speaker holds the Lease herald-allocator, so no node is chosen",
+              about + "no speaker's allocator is active, so no node is chosen",
               "see in the speakers' logs whether they reach the API server")
           : new Diagnosis(
               "NobodyAnswers",

@@ -121,12 +121,12 @@ public final class DoctorChecks {
   }
 
   private void allocators() {
+    findings.addAll(speakers.writeProblems());
     if (!speakers.answering().isEmpty() && attendance.lacksAllocator()) {
       error(
           "cluster",
           "no speaker allocates: new Services get no address",
-          "if that lasts longer than 15 s, see in the speakers' logs whether they reach the API"
-              + " server");
+          "if that lasts longer than 20 s, see in the speakers' logs whether they can write to the API server");
     }
   }
 

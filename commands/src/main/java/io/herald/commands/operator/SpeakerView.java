@@ -26,8 +26,13 @@ public record SpeakerView(SpeakerPod pod, Tree state, String error) {
   }
 
   /** Returns whether the speaker's allocator holds the Lease. */
-  boolean allocates() {
+  public boolean allocates() {
     return state.at("allocator").flag("holding");
+  }
+
+  /** Returns whether the speaker's allocator places addresses, with or without the Lease. */
+  boolean plans() {
+    return allocates() || state.at("allocator").flag("planning");
   }
 
   /** Returns the addresses that the node announces at layer 2. */

@@ -101,11 +101,25 @@ public record Speakers(List<SpeakerView> all, Map<String, String> nodeReadiness)
     return all.stream().filter(view -> view.node().equals(node)).findFirst();
   }
 
-  /** Returns the speaker that holds the Lease. If two claim it, the later term wins. */
+  /** Returns the speaker that plans. If two do, the one with the later term of the Lease wins. */
   public Optional<SpeakerView> allocator() {
     return answering().stream()
-        .filter(SpeakerView::allocates)
+        .filter(SpeakerView::plans)
         .max(Comparator.comparingLong(view -> view.state().at("allocator").number("term")));
+  }
+
+  /** Reports the speakers whose writes to the API server are slow or refused. */
+  public List<Finding> writeProblems() {
+    List<Finding> findings = new ArrayList<>();
+    for (SpeakerView view : answering()) {
+      for (Tree one : view.state().objects("apiWrites")) {
+        findings.add(
+            one.flag("refused")
+                ? Finding.error(view.node(), one.text("message"), one.text("fix"))
+                : Finding.warning(view.node(), one.text("message"), one.text("fix")));
+      }
+    }
+    return findings;
   }
 
   /** Returns the allocator's section of the state, which is empty if there is no allocator. */

@@ -78,6 +78,7 @@ public final class ApiConnection implements AutoCloseable {
 
   private final ApiClient client;
   private final Reachability reachability;
+  private final WriteHealth writeHealth;
   private final Channel requests;
   private final Channel bulk;
 
@@ -86,6 +87,7 @@ public final class ApiConnection implements AutoCloseable {
     this.requests = requests;
     this.bulk = bulk;
     this.reachability = new Reachability(client.getBasePath());
+    this.writeHealth = new WriteHealth(System::nanoTime, reachability::isReachable);
   }
 
   public static ApiConnection open(Kubeconfig kubeconfig) throws IOException {
@@ -156,6 +158,10 @@ public final class ApiConnection implements AutoCloseable {
 
   public Reachability reachability() {
     return reachability;
+  }
+
+  public WriteHealth writeHealth() {
+    return writeHealth;
   }
 
   public String server() {

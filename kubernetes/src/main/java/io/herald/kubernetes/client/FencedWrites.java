@@ -22,8 +22,8 @@ public final class FencedWrites {
   private static final Selection METADATA =
       Selection.of("metadata name", "metadata uid", "metadata resourceVersion");
 
-  /** A healthy server answers within a few milliseconds. */
-  private static final Duration MAX_TIMEOUT = Duration.ofSeconds(2);
+  /** The API server ends a write after about this time anyway. */
+  private static final Duration MAX_TIMEOUT = Duration.ofSeconds(30);
 
   /** With less time left, a write waits for the next renewal. */
   private static final Duration MIN_TIMEOUT = Duration.ofMillis(200);
@@ -37,7 +37,7 @@ public final class FencedWrites {
   }
 
   /**
-   * Sends one request and waits at most 2 s for the response.
+   * Sends one request, and waits for the response as long as the fence allows.
    *
    * @return the object's current name, UID and resource version
    * @throws ApiException if there is no response (code 0) or an error response

@@ -49,8 +49,8 @@ public record KubernetesSettings(
    *     acquires it at once. The node name is unique: only one speaker per node can bind port 7946
    * @param duration how long others must see the Lease unchanged before they acquire it
    * @param renewInterval how often the holder renews the Lease and others poll it
-   * @param margin how long before the end of {@code duration} the holder stops writing, counted
-   *     from when it sent its last successful renewal
+   * @param margin how long before the end of {@code duration} the holder starts no more writes,
+   *     counted from when it sent its last successful renewal
    */
   public record LeaseSettings(
       String name, String identity, Duration duration, Duration renewInterval, Duration margin) {
@@ -80,9 +80,9 @@ public record KubernetesSettings(
       return new LeaseSettings(
           "herald-allocator",
           identity,
-          Duration.ofSeconds(10),
+          Duration.ofSeconds(15),
           Duration.ofSeconds(2),
-          Duration.ofSeconds(2));
+          Duration.ofSeconds(5));
     }
   }
 

@@ -30,6 +30,11 @@ public final class Reachability {
     listeners.add(listener);
   }
 
+  /** Removes a listener, so that a connection that outlives a watch does not retain its cache. */
+  public void remove(Consumer<Boolean> listener) {
+    listeners.remove(listener);
+  }
+
   /** Also returns true before the first request. */
   public synchronized boolean isReachable() {
     return reachable;

@@ -34,7 +34,11 @@ import org.slf4j.spi.LoggingEventBuilder;
  *
  * <p><b>Terms.</b> Each acquisition, even by the previous holder, increments {@code
  * leaseTransitions}, so that no term number is used twice. Old numbers come back if etcd is
- * restored or the Lease is deleted; the allocator then calls {@link #restartAbove}.
+ * restored or the Lease is deleted; the allocator then calls {@link #raiseTermAbove}.
+ *
+ * <p><b>Without writes.</b> Reading the Lease is enough to see whether another process renews it. A
+ * holder that seemed overdue and then renewed is slow, so from then on holders get the whole
+ * duration before the Lease counts as {@linkplain #isUncontested uncontested}.
  *
  * <p><b>Single use.</b> A process that finds its own identity in the Lease acquires it at once,
  * because the entry is from its previous run. That run must have ended, so an instance that has
@@ -47,13 +51,11 @@ public final class KubernetesLease implements AllocatorLease {
   /** This is longer than a transient failure or any single step lasts. */
   private static final Duration PROBLEM_TIMEOUT = Duration.ofSeconds(30);
 
-  /**
-   * An expired term may still resume within this many Lease durations. After that, the connection
-   * itself may be at fault, for example because the server's certificate was replaced.
-   */
-  private static final int MAX_LAPSE_DURATIONS = 10;
+  /** How long {@link #close} waits for the thread, and for a server that may be down. */
+  private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
 
   private final LeaseSettings settings;
+  private final LeaseTimes times;
   private final String namespace;
   private final LeaseObject lease;
   private final Loop loop = new Loop("herald-lease", unused -> round());
@@ -62,6 +64,7 @@ public final class KubernetesLease implements AllocatorLease {
   private volatile boolean finished;
 
   private volatile boolean contending;
+  private volatile boolean uncontested;
   private volatile @Nullable HeldTerm heldTerm;
   private volatile State state = State.IDLE;
   private volatile String inheritedNote = "";
@@ -72,7 +75,7 @@ public final class KubernetesLease implements AllocatorLease {
   private volatile long reportBlockerAt;
   private volatile @Nullable String note;
 
-  /** The next term's number must be above this. It is 0 unless a new term was requested. */
+  /** The term's number must be above this. */
   private volatile long termFloor;
 
   // The fields below are used only by the Lease's thread.
@@ -80,6 +83,8 @@ public final class KubernetesLease implements AllocatorLease {
   private LeaseRecord record;
   private LeaseView view = LeaseView.NONE;
   private long highestTerm;
+  private long lastAnswer = System.nanoTime();
+  private boolean holderIsSlow;
   private String lastFailure = "";
 
   /** The state of this process in the election. */
@@ -98,6 +103,7 @@ public final class KubernetesLease implements AllocatorLease {
 
   public KubernetesLease(ApiConnection connection, KubernetesSettings settings) {
     this.settings = settings.lease();
+    this.times = new LeaseTimes(this.settings);
     this.namespace = settings.namespace();
     this.lease = new LeaseObject(connection, namespace, this.settings.name());
     this.record = lease.fresh();
@@ -111,9 +117,22 @@ public final class KubernetesLease implements AllocatorLease {
   }
 
   @Override
-  public void restartAbove(long term) {
-    termFloor = term;
-    loop.wake();
+  public void raiseTermAbove(long floor) {
+    termFloor = floor;
+    if (heldTerm != null) {
+      loop.wake();
+    }
+  }
+
+  @Override
+  public long term() {
+    HeldTerm now = heldTerm;
+    return now == null ? 0 : now.term;
+  }
+
+  @Override
+  public boolean isUncontested() {
+    return uncontested && !finished;
   }
 
   @Override
@@ -122,11 +141,12 @@ public final class KubernetesLease implements AllocatorLease {
   }
 
   /**
-   * Returns how much longer the Lease is held without a renewal, or zero or less if it is not held.
-   * No other process can acquire it until {@link LeaseSettings#margin} after that.
+   * Returns how long a write that starts now may take, or zero if the Lease is not held. No other
+   * process can acquire the Lease in that time.
    */
   public Duration remainingTime() {
-    return Duration.ofNanos(nanosLeft());
+    long left = nanosLeft();
+    return left <= 0 ? Duration.ZERO : times.writeGrace().plusNanos(left);
   }
 
   private long nanosLeft() {
@@ -188,7 +208,7 @@ public final class KubernetesLease implements AllocatorLease {
     }
   }
 
-  /** Returns early on {@link #close} or {@link #restartAbove}. An extra poll is harmless. */
+  /** Returns early on {@link #close} or {@link #raiseTermAbove}. An extra poll is harmless. */
   private static void pause(long millis) {
     LockSupport.parkNanos(millis * 1_000_000);
     if (Thread.interrupted()) {
@@ -198,38 +218,52 @@ public final class KubernetesLease implements AllocatorLease {
 
   /** Returns how many milliseconds to wait. */
   private long tryToRenew(HeldTerm now) {
-    long sent = System.nanoTime();
-    Duration left = Duration.ofNanos(now.until - sent);
-    if (left.toMillis() < 1) {
+    if (nanosLeft() <= 0) {
       String reason =
           lastFailure.isEmpty() ? "it was not renewed in time" : "not renewed: " + lastFailure;
-      if (left.negated().compareTo(settings.duration().multipliedBy(MAX_LAPSE_DURATIONS)) > 0) {
+      if (isSilentFor(times.maxSilence())) {
         lose(reason);
         return 0;
       }
       lapse(reason);
     }
+    long term = termFloor >= now.term ? termAbove(termFloor) : now.term;
+    highestTerm = Math.max(highestTerm, term);
+    long sent = System.nanoTime();
     try {
-      LeaseRecord renewed = renewed();
-      long floor = termFloor;
-      if (floor >= now.term) {
-        record = lease.replace(renewed.numbered(floor), timeout(left));
-        lose("its number was not above %d, the last term's".formatted(floor));
-        return 0;
-      }
-      record = lease.replace(renewed, timeout(left));
-      if (state == State.UNREACHABLE) {
-        LOG.atInfo()
-            .addKeyValue("lease", lease)
-            .addKeyValue("term", now.term)
-            .log("renewed the Lease after it had expired");
-      }
-      hold(new HeldTerm(now.term, until(sent)));
-      lastFailure = "";
-      return settings.renewInterval().toMillis();
+      Duration timeout = lastFailure.isEmpty() ? times.timeout() : times.longTimeout();
+      record = lease.replace(renewed().numbered(term), timeout);
     } catch (ApiException e) {
-      return onRenewalRefused(now, ApiProblem.of(e));
+      return onRenewalFailed(now, term, ApiProblem.of(e));
     }
+    lastAnswer = System.nanoTime();
+    lastFailure = "";
+    if (state == State.UNREACHABLE) {
+      LOG.atInfo()
+          .addKeyValue("lease", lease)
+          .addKeyValue("term", term)
+          .log("renewed the Lease after it had expired");
+    }
+    hold(new HeldTerm(term, until(sent)));
+    return untilNextRenewal(sent);
+  }
+
+  /**
+   * Counts from the last request rather than its response, because the tenure does too. On a slow
+   * server one renewal therefore follows the other without a pause.
+   */
+  private long untilNextRenewal(long sent) {
+    long interval = settings.renewInterval().toMillis();
+    long jitter = ThreadLocalRandom.current().nextLong(interval / 10 + 1);
+    return Math.max(0, interval + jitter - (System.nanoTime() - sent) / 1_000_000);
+  }
+
+  private boolean isSilentFor(Duration time) {
+    return System.nanoTime() - lastAnswer > time.toNanos();
+  }
+
+  private static long termAbove(long last) {
+    return last < PlanVersion.LAST_TERM ? last + 1 : 1;
   }
 
   private LeaseRecord renewed() {
@@ -246,51 +280,50 @@ public final class KubernetesLease implements AllocatorLease {
     }
   }
 
-  /**
-   * Returns the timeout of a request. A busy server may take seconds, but there must be time for a
-   * second attempt before the Lease expires.
-   */
-  private Duration timeout(Duration left) {
-    boolean lapsed = left.toMillis() < 1;
-    Duration half = (lapsed ? settings.duration() : left).dividedBy(2);
-    Duration timeout = half.compareTo(LeaseObject.TIMEOUT) > 0 ? half : LeaseObject.TIMEOUT;
-    return lapsed || timeout.compareTo(left) < 0 ? timeout : left;
-  }
-
-  private long onRenewalRefused(HeldTerm now, ApiProblem problem) {
+  private long onRenewalFailed(HeldTerm now, long attemptedTerm, ApiProblem problem) {
     lastFailure = describe(problem);
-    switch (problem.kind()) {
-      case CONFLICT -> {
-        return onConflict(now);
-      }
-      case NOT_FOUND -> {
-        lose("the Lease was deleted");
-        return 0;
-      }
-      default -> {
-        long interval = settings.renewInterval().toMillis();
-        long asked = problem.retryAfter().orElse(Duration.ZERO).toMillis();
-        long untilEnd = (now.until - System.nanoTime()) / 1_000_000;
-        return untilEnd <= 0
-            ? jittered(Math.max(interval, Math.min(asked, settings.duration().toMillis())))
-            // Retry soon: the next request uses a new connection, perhaps to another server.
-            : Math.min(untilEnd, Math.max(interval / 10, Math.min(asked, untilEnd / 2)));
-      }
+    long interval = settings.renewInterval().toMillis();
+    if (problem.kind() == ApiProblem.Kind.NOT_FOUND) {
+      lose("the Lease was deleted");
+      return 0;
     }
+    if (problem.kind() == ApiProblem.Kind.CONFLICT) {
+      return checkHolder(now, attemptedTerm) ? 0 : interval / 10;
+    }
+    long asked = problem.retryAfter().orElse(Duration.ZERO).toMillis();
+    long untilEnd = nanosLeft() / 1_000_000;
+    if (untilEnd <= 0) {
+      // A webhook may refuse the write before the server notices that the Lease has changed.
+      checkHolder(now, attemptedTerm);
+      return jittered(Math.max(interval, Math.min(asked, settings.duration().toMillis())));
+    }
+    // Without an answer, retry soon: that uses a new connection, perhaps to another server.
+    long pause = problem.kind() == ApiProblem.Kind.UNREACHABLE ? interval / 10 : interval / 2;
+    return Math.min(untilEnd, Math.max(pause, Math.min(asked, untilEnd / 2)));
   }
 
-  /** Handles a conflict: the Lease was edited, taken, or renewed by a request that timed out. */
-  private long onConflict(HeldTerm now) {
+  /**
+   * Reads the Lease, which may have been edited, taken, or renewed by a request that timed out.
+   *
+   * @return whether it could be read
+   */
+  private boolean checkHolder(HeldTerm now, long attemptedTerm) {
     try {
-      record = lease.get(timeout(Duration.ofNanos(now.until - System.nanoTime())));
-      if (!record.holder().equals(settings.identity()) || record.transitions() != now.term) {
+      Optional<LeaseRecord> found = lease.find(times.timeout());
+      lastAnswer = System.nanoTime();
+      record = found.orElse(record);
+      long term = record.transitions();
+      if (found.isEmpty()) {
+        lose("the Lease was deleted");
+      } else if (!record.holder().equals(settings.identity())
+          || (term != now.term && term != attemptedTerm)) {
         lose("it was taken by " + (record.holder().isEmpty() ? "nobody" : record.holder()));
       }
+      return true;
     } catch (ApiException e) {
       lastFailure = describe(ApiProblem.of(e));
-      return Math.min(200, settings.renewInterval().toMillis() / 4);
+      return false;
     }
-    return 0;
   }
 
   /** Records that the Lease is held, unless this instance has finished. */
@@ -329,65 +362,99 @@ public final class KubernetesLease implements AllocatorLease {
   }
 
   private long tryToAcquire() {
+    Optional<LeaseRecord> found;
     try {
-      Optional<LeaseRecord> found = lease.find(LeaseObject.TIMEOUT);
-      record = found.orElseGet(lease::fresh);
-      if (found.isEmpty()) {
-        if (contending) {
-          acquire(lease::create);
-        }
-        return settings.renewInterval().toMillis();
-      }
-      highestTerm = Math.max(highestTerm, record.transitions());
-      view = view.observe(record, System.nanoTime());
-      if (nanosToWait() <= 0) {
-        acquire(next -> lease.replace(next, LeaseObject.TIMEOUT));
-        return settings.renewInterval().toMillis();
-      }
+      found = lease.find(times.timeout());
+    } catch (ApiException e) {
+      return onReadFailed(ApiProblem.of(e));
+    }
+    lastAnswer = System.nanoTime();
+    blocker = "";
+    record = found.orElseGet(lease::fresh);
+    inheritedNote = record.note();
+    highestTerm = Math.max(highestTerm, record.transitions());
+    view = view.observe(record, lastAnswer);
+    holderIsSlow |= uncontested && nanosUntilUncontested() > 0;
+    setUncontested(nanosUntilUncontested() <= 0);
+    if (nanosToWait() > 0) {
       setState(State.HELD_BY_ANOTHER, "held by " + record.holder());
       return untilNextPoll();
+    }
+    try {
+      return acquire(found.isPresent());
     } catch (ApiException e) {
+      // The connection's WriteHealth reports the cause. It is no reason to restart the allocator.
       ApiProblem problem = ApiProblem.of(e);
-      switch (problem.kind()) {
-        case CONFLICT -> setState(State.HELD_BY_ANOTHER, "another speaker acquired it first");
-        case UNREACHABLE, BUSY -> setState(State.UNREACHABLE, problem.message());
-        default -> setState(State.REFUSED, describe(problem));
-      }
-      return jittered(settings.renewInterval().toMillis());
+      state = problem.kind() == ApiProblem.Kind.CONFLICT ? State.HELD_BY_ANOTHER : State.REFUSED;
+      return untilRetry(problem);
     }
   }
 
+  private long onReadFailed(ApiProblem problem) {
+    if (isSilentFor(settings.duration())) {
+      setUncontested(false);
+    }
+    if (problem.isTransient()) {
+      blocker = "";
+      setState(State.UNREACHABLE, problem.message());
+    } else if (blocker.isEmpty()) {
+      state = State.REFUSED;
+      logReason(LOG.atError(), describe(problem), "the API refuses the Lease");
+      setBlocker("the API refuses the Lease " + lease + ": " + describe(problem), PROBLEM_TIMEOUT);
+    }
+    return untilRetry(problem);
+  }
+
+  private long untilRetry(ApiProblem problem) {
+    long asked = problem.retryAfter().orElse(Duration.ZERO).toMillis();
+    return Math.max(
+        jittered(settings.renewInterval().toMillis()),
+        Math.min(asked, settings.duration().toMillis()));
+  }
+
+  private void setUncontested(boolean now) {
+    boolean before = uncontested;
+    uncontested = now;
+    Listener target = listener;
+    if (now && !before && target != null) {
+      target.onUncontested();
+    }
+  }
+
+  /** Counts from the last read, so that time without an answer is not held against the holder. */
   private long nanosToWait() {
-    return view.nanosToWait(settings.identity(), settings.duration(), System.nanoTime());
+    return view.nanosToWait(settings.identity(), settings.duration(), lastAnswer);
+  }
+
+  private long nanosUntilUncontested() {
+    return holderIsSlow ? nanosToWait() : view.nanosUntilOverdue(settings, lastAnswer);
   }
 
   private long untilNextPoll() {
-    long interval = jittered(settings.renewInterval().toMillis());
-    long left = nanosToWait();
-    return left <= 0 ? interval : Math.min(left / 1_000_000 + 1, interval);
+    long left = uncontested ? nanosToWait() : nanosUntilUncontested();
+    return Math.min(left / 1_000_000 + 1, jittered(settings.renewInterval().toMillis()));
   }
 
   private static long jittered(long millis) {
     return millis - ThreadLocalRandom.current().nextLong(millis / 5 + 1);
   }
 
-  private void acquire(Write write) throws ApiException {
-    long last = Math.max(highestTerm, record.transitions());
-    long term = last < PlanVersion.LAST_TERM ? last + 1 : 1;
+  /** Returns how many milliseconds to wait. */
+  private long acquire(boolean exists) throws ApiException {
+    long term = termAbove(Math.max(highestTerm, termFloor));
+    LeaseRecord next = record.takenBy(settings, term, Instant.now());
     long sent = System.nanoTime();
-    record = write.send(record.takenBy(settings, term, Instant.now()));
+    record =
+        exists ? lease.replace(next, times.longTimeout()) : lease.create(next, times.longTimeout());
+    lastAnswer = System.nanoTime();
     highestTerm = term;
-    inheritedNote = record.note();
     view = LeaseView.NONE;
-    HeldTerm taken = new HeldTerm(term, until(sent));
-    if (taken.until - System.nanoTime() <= 0 || !hold(taken)) {
-      return;
-    }
-    LOG.atInfo().addKeyValue("lease", lease).addKeyValue("term", term).log("acquired the Lease");
     Listener target = listener;
-    if (target != null) {
+    if (hold(new HeldTerm(term, until(sent))) && target != null) {
+      LOG.atInfo().addKeyValue("lease", lease).addKeyValue("term", term).log("acquired the Lease");
       target.onAcquired(term);
     }
+    return untilNextRenewal(sent);
   }
 
   private void setState(State now, String why) {
@@ -395,14 +462,10 @@ public final class KubernetesLease implements AllocatorLease {
       return;
     }
     state = now;
-    blocker = "";
-    switch (now) {
-      case HELD_BY_ANOTHER -> logReason(LOG.atInfo(), why, "waiting for the Lease");
-      case REFUSED -> {
-        logReason(LOG.atError(), why, "the API refuses the Lease");
-        setBlocker("the API refuses the Lease " + lease + ": " + why, PROBLEM_TIMEOUT);
-      }
-      default -> logReason(LOG.atWarn(), why, "cannot determine who holds the Lease");
+    if (now == State.HELD_BY_ANOTHER) {
+      logReason(LOG.atInfo(), why, "waiting for the Lease");
+    } else {
+      logReason(LOG.atWarn(), why, "cannot determine who holds the Lease");
     }
   }
 
@@ -420,7 +483,7 @@ public final class KubernetesLease implements AllocatorLease {
   }
 
   private long until(long sent) {
-    return sent + settings.duration().minus(settings.margin()).toNanos();
+    return sent + times.tenure().toNanos();
   }
 
   @Override
@@ -440,14 +503,14 @@ public final class KubernetesLease implements AllocatorLease {
   /** Stops the thread, and returns whether it ended with no request in flight. */
   private boolean end() {
     loop.close();
-    return loop.join(LeaseObject.TIMEOUT);
+    return loop.join(CLOSE_TIMEOUT);
   }
 
   private void release(HeldTerm last) {
     try {
-      LeaseRecord now = lease.get(LeaseObject.TIMEOUT);
+      LeaseRecord now = lease.get(CLOSE_TIMEOUT);
       if (now.holder().equals(settings.identity()) && now.transitions() == last.term) {
-        lease.replace(now.released(Instant.now()), LeaseObject.TIMEOUT);
+        lease.replace(now.released(Instant.now()), times.timeout());
         LOG.atInfo()
             .addKeyValue("lease", lease)
             .addKeyValue("term", last.term)
@@ -459,12 +522,6 @@ public final class KubernetesLease implements AllocatorLease {
           ApiProblem.of(e).message(),
           "cannot release the Lease; other speakers must wait until it expires");
     }
-  }
-
-  /** Creates or replaces the Lease on the API server. */
-  @FunctionalInterface
-  private interface Write {
-    LeaseRecord send(LeaseRecord next) throws ApiException;
   }
 
   /** A held term. It is valid until {@code until}, as measured by {@link System#nanoTime}. */

@@ -10,9 +10,6 @@ import java.util.Optional;
 /** Reads and writes the Lease object on the API server. */
 final class LeaseObject {
 
-  /** The timeout of requests that are not urgent. */
-  static final Duration TIMEOUT = Duration.ofSeconds(2);
-
   private final ApiConnection connection;
   private final String namespace;
   private final String name;
@@ -30,15 +27,15 @@ final class LeaseObject {
   }
 
   LeaseRecord get(Duration timeout) throws ApiException {
-    return new LeaseRecord(connection.get(collection + "/" + name, Map.of(), atLeast(timeout)));
+    return new LeaseRecord(connection.get(collection + "/" + name, Map.of(), timeout));
   }
 
   LeaseRecord fresh() {
     return LeaseRecord.fresh(namespace, name);
   }
 
-  LeaseRecord create(LeaseRecord object) throws ApiException {
-    return write("POST", collection, object, TIMEOUT);
+  LeaseRecord create(LeaseRecord object, Duration timeout) throws ApiException {
+    return write("POST", collection, object, timeout);
   }
 
   /** Fails with a conflict if the Lease has changed since {@code object} was read. */
@@ -49,12 +46,13 @@ final class LeaseObject {
   private LeaseRecord write(String method, String path, LeaseRecord changed, Duration timeout)
       throws ApiException {
     return new LeaseRecord(
-        connection.write(method, path, changed.object(), ApiConnection.OBJECT, atLeast(timeout)));
-  }
-
-  /** Zero would mean no timeout at all. */
-  private static Duration atLeast(Duration timeout) {
-    return timeout.toMillis() < 1 ? Duration.ofMillis(1) : timeout;
+        connection
+            .writeHealth()
+            .track(
+                "Lease " + this,
+                () ->
+                    connection.write(
+                        method, path, changed.object(), ApiConnection.OBJECT, timeout)));
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.herald.kubernetes.lease;
 
+import io.herald.kubernetes.client.KubernetesSettings.LeaseSettings;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
@@ -12,6 +13,9 @@ import org.jspecify.annotations.Nullable;
  */
 record LeaseView(@Nullable LeaseRecord seen, long since) {
   static final LeaseView NONE = new LeaseView(null, 0);
+
+  /** A renewal is overdue after 1.3 intervals. Up to 0.1 of that is the holder's own jitter. */
+  private static final int OVERDUE_TENTHS = 13;
 
   LeaseView observe(LeaseRecord record, long now) {
     return seen != null && record.isUnchangedSince(seen) ? this : new LeaseView(record, now);
@@ -34,5 +38,14 @@ record LeaseView(@Nullable LeaseRecord seen, long since) {
     // Wait for the holder's Lease duration, but never less than our own.
     long duration = Math.max(record.duration().toNanos(), own.toNanos());
     return duration - (now - since);
+  }
+
+  /**
+   * Returns how long to wait until the holder has missed a renewal. Zero or less means no wait.
+   * This is much sooner than {@link #nanosToWait}, and proves nothing: the holder may only be slow.
+   */
+  long nanosUntilOverdue(LeaseSettings own, long now) {
+    long overdue = own.renewInterval().toNanos() / 10 * OVERDUE_TENTHS - (now - since);
+    return Math.min(overdue, nanosToWait(own.identity(), own.duration(), now));
   }
 }

@@ -91,7 +91,12 @@ public final class StatusWriter implements AutoCloseable {
     String path =
         "/api/v1/namespaces/" + service.namespace() + "/services/" + service.name() + "/status";
     try {
-      JsonObject written = fencedWrites.send("PATCH", path, patch, ApiConnection.STRATEGIC_PATCH);
+      JsonObject written =
+          connection
+              .writeHealth()
+              .track(
+                  "Service " + service,
+                  () -> fencedWrites.send("PATCH", path, patch, ApiConnection.STRATEGIC_PATCH));
       return new StatusResult.Written(
           written.getAsJsonObject("metadata").get("resourceVersion").getAsString());
     } catch (FenceClosedException e) {

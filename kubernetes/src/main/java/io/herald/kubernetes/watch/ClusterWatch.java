@@ -11,6 +11,7 @@ import io.herald.kubernetes.configuration.ActiveConfiguration;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -32,6 +33,7 @@ public final class ClusterWatch implements AutoCloseable {
   private final WatchSettings times;
   private final ClusterStore store;
   private final ServiceGate services;
+  private final Consumer<Boolean> reachabilityListener;
   private final List<ListWatch<?>> watches = new ArrayList<>();
   private final Loop loop = new Loop("herald-snapshots", this::round);
   private final CpuThrottle pace = new CpuThrottle(System.nanoTime());
@@ -49,6 +51,7 @@ public final class ClusterWatch implements AutoCloseable {
     this.listener = listener;
     this.configuration = configuration;
     this.store = new ClusterStore(configuration.isFromResources());
+    this.reachabilityListener = reachable -> store.wake();
     this.times = settings.watch();
     String namespace = settings.namespace();
     this.services =
@@ -68,7 +71,7 @@ public final class ClusterWatch implements AutoCloseable {
   }
 
   public void start() {
-    connection.reachability().onChange(reachable -> store.wake());
+    connection.reachability().onChange(reachabilityListener);
     watches.forEach(ListWatch::start);
     services.start();
     started = System.nanoTime();
@@ -140,6 +143,7 @@ public final class ClusterWatch implements AutoCloseable {
   @Override
   public void close() {
     closed = true;
+    connection.reachability().remove(reachabilityListener);
     watches.forEach(ListWatch::close);
     services.close();
     loop.close();

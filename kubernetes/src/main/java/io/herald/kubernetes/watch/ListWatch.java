@@ -20,6 +20,7 @@ import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import okhttp3.Call;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -55,6 +56,7 @@ public final class ListWatch<T> implements AutoCloseable {
   private final BackOff backOff;
   private final Loop loop;
   private final Semaphore wake = new Semaphore(0);
+  private final Consumer<Boolean> reachabilityListener = this::onReachable;
 
   private volatile boolean closed;
   private volatile @Nullable Call running;
@@ -80,7 +82,7 @@ public final class ListWatch<T> implements AutoCloseable {
   }
 
   public void start() {
-    connection.reachability().onChange(this::onReachable);
+    connection.reachability().onChange(reachabilityListener);
     loop.start();
   }
 
@@ -290,6 +292,7 @@ public final class ListWatch<T> implements AutoCloseable {
   @Override
   public void close() {
     closed = true;
+    connection.reachability().remove(reachabilityListener);
     onReachable(false);
     loop.close();
   }

@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -126,22 +127,57 @@ class KubernetesLeaseTest {
   }
 
   @Test
-  void restartAbove_endsTheTerm_andTheSameNodeHasTheNextOneAtOnce() throws Exception {
+  void raiseTermAbove_renumbersTheLeaseWithoutLosingIt() throws Exception {
+    KubernetesLease lease = lease("node-a");
+    lease.raiseTermAbove(20);
+    RecordingLeaseListener listener = contend(lease);
+    await().until(() -> lease.term() == 21);
+
+    lease.raiseTermAbove(50);
+
+    await().until(() -> lease.term() == 51);
+    assertThat(text("leaseTransitions")).isEqualTo("51");
+    assertThat(listener.losses).isEmpty();
+  }
+
+  @Test
+  void writesRefused_leaseIsUncontestedAndNoProblem_untilAnotherRenewsIt() throws Exception {
+    putHeldBy("dead", 7, "2026-11-23T10:00:00.000000Z");
+    refuseWrites();
+    KubernetesLease lease = lease("node-a");
+    contend(lease);
+
+    await().until(() -> lease.state() == State.REFUSED);
+    assertThat(lease.isUncontested()).isTrue();
+    assertThat(lease.isHeld()).isFalse();
+
+    AtomicInteger renewals = new AtomicInteger();
+    await()
+        .until(
+            () -> {
+              putHeldBy("other", 8, "renewal " + renewals.incrementAndGet());
+              return !lease.isUncontested();
+            });
+  }
+
+  @Test
+  void writesRefused_holderKeepsItsTerm_andNoticesWhenAnotherTakesIt() throws Exception {
     KubernetesLease lease = lease("node-a");
     RecordingLeaseListener listener = contend(lease);
     await().until(lease::isHeld);
-    lease.leave("a word");
 
-    lease.restartAbove(50);
+    refuseWrites();
+    await().until(() -> !lease.isHeld());
+    assertThat(lease.term()).isEqualTo(1);
+    assertThat(lease.remainingTime()).isZero();
 
-    await().until(() -> listener.losses.size() == 1);
-    assertThat(lease.isHeld()).isFalse();
-    assertThat(text("holderIdentity")).as("nobody else comes in between").isEqualTo("node-a");
-    KubernetesLease next = lease("node-a");
-    RecordingLeaseListener hears = contend(next);
-    await().until(next::isHeld);
-    assertThat(hears.terms).containsExactly(51L);
-    assertThat(next.inheritedNote()).isEqualTo("a word");
+    putHeldBy("node-b", 2, "2026-11-23T10:00:00.000000Z");
+    await().until(() -> listener.losses.equals(List.of("it was taken by node-b")));
+  }
+
+  private void refuseWrites() {
+    server.interceptor =
+        request -> request.method().equals("GET") ? null : Answer.status(400, "denied by policy");
   }
 
   /** Somebody may write any number there; the greatest has no successor that the API would take. */
@@ -254,7 +290,7 @@ class KubernetesLeaseTest {
     server.freeze();
     Thread.sleep(DURATION.minus(MARGIN).toMillis());
     assertThat(lease.isHeld()).as("held at most until the margin before the end").isFalse();
-    await().until(() -> listener.losses.size() == 1);
+    await().atMost(Duration.ofMinutes(1)).until(() -> listener.losses.size() == 1);
     assertThat(listener.losses.get(0)).contains("the API does not answer");
     assertThat(lease.state()).isEqualTo(State.IDLE);
     KubernetesLease successor = lease("node-a");

@@ -3,6 +3,7 @@ package io.herald.kubernetes.lease;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonParser;
+import io.herald.kubernetes.client.KubernetesSettings.LeaseSettings;
 import java.time.Duration;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
@@ -40,6 +41,14 @@ class LeaseViewTest {
             .observe(lease(second, seconds, renewal), ns(2000));
 
     assertThat(view.nanosToWait("me", OWN, ns(now))).isEqualTo(ns(expected));
+  }
+
+  @ParameterizedTest(name = "held by {0}: at {1} wait {2}")
+  @CsvSource({"a, 1000, 2600", "a, 3600, 0", "'', 1000, 0", "me, 1000, 0"})
+  void nanosUntilOverdue_isLittleMoreThanOneInterval(String holder, long now, long expected) {
+    LeaseView view = LeaseView.NONE.observe(lease(holder, 15, 1), ns(1000));
+
+    assertThat(view.nanosUntilOverdue(LeaseSettings.heldBy("me"), ns(now))).isEqualTo(ns(expected));
   }
 
   @Test

@@ -252,6 +252,8 @@ class StatusWriterTest {
       results.add(writer.write(update("1")));
     }
     writer.close();
+    connection.close();
+
     for (CompletionStage<StatusResult> result : results) {
       assertThat(result.toCompletableFuture().get(20, TimeUnit.SECONDS))
           .isInstanceOf(StatusResult.Failed.class);
