@@ -3,6 +3,7 @@ package io.herald.lab.apiserver.faults;
 import io.herald.lab.apiserver.store.ObjectStore;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 
 /** What the server is told to do wrong, for tests. Thread-safe. */
 public final class Faults {
@@ -11,6 +12,7 @@ public final class Faults {
   private final AtomicInteger errors = new AtomicInteger();
   private final AtomicInteger conflicts = new AtomicInteger();
   private volatile Duration delay = Duration.ZERO;
+  private volatile Supplier<WriteFault> writes = () -> WriteFault.NONE;
 
   public Faults(ObjectStore store, Gate gate) {
     this.store = store;
@@ -20,6 +22,16 @@ public final class Faults {
   /** Delays each later reply by so much; zero ends that. */
   public void delay(Duration length) {
     delay = length;
+  }
+
+  /** Asks {@code faults} what happens to each later write. It is called on several threads. */
+  public void writes(Supplier<WriteFault> faults) {
+    writes = faults;
+  }
+
+  /** Decides what happens to this write. */
+  public WriteFault takeWriteFault() {
+    return writes.get();
   }
 
   /** Answers the next requests for objects with status 500. */
@@ -65,6 +77,7 @@ public final class Faults {
   /** Ends everything that was asked for above. */
   public void clear() {
     delay = Duration.ZERO;
+    writes = () -> WriteFault.NONE;
     errors.set(0);
     conflicts.set(0);
     gate.thaw();

@@ -37,6 +37,12 @@ public final class Router {
 
   /** Answers; whatever goes wrong becomes a {@code Status}. */
   public CompletionStage<Reply> handle(ApiRequest request) {
+    return request.method().equals("GET")
+        ? answer(request)
+        : FaultyWrites.handle(faults.takeWriteFault(), request, () -> answer(request));
+  }
+
+  private CompletionStage<Reply> answer(ApiRequest request) {
     try {
       return route(request);
     } catch (ApiException e) {
