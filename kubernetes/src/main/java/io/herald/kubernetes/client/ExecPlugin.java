@@ -4,10 +4,12 @@ import com.google.gson.Gson;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParseException;
 import io.herald.actors.json.Json;
+import io.herald.actors.watchdog.Threads;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.time.format.DateTimeParseException;
@@ -19,6 +21,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import okhttp3.Interceptor;
 import okhttp3.Request;
 import okhttp3.Response;
@@ -38,14 +44,19 @@ final class ExecPlugin implements Interceptor {
   /** The cluster extension that holds settings for the plugin. */
   private static final String CONFIG_EXTENSION = "client.authentication.k8s.io/exec";
 
+  /** This leaves time to log in through a browser. */
+  private static final Duration TIMEOUT = Duration.ofMinutes(5);
+
   private final Map<?, ?> exec;
   private final Map<?, ?> cluster;
+  private final Duration timeout;
   private @Nullable Login login;
 
   /** The plugin's credentials. The token may be empty if there is a certificate. */
   record Login(String token, Optional<ClientCertificate> certificate, Optional<Instant> expires) {}
 
-  private ExecPlugin(Map<?, ?> exec, Map<?, ?> cluster) {
+  ExecPlugin(Map<?, ?> exec, Map<?, ?> cluster, Duration timeout) {
+    this.timeout = timeout;
     this.exec = exec;
     this.cluster = cluster;
   }
@@ -57,7 +68,7 @@ final class ExecPlugin implements Interceptor {
         : Optional.of(
             KNOWN.computeIfAbsent(
                 Map.of("exec", exec, "cluster", context.cluster()),
-                key -> new ExecPlugin(exec, context.cluster())));
+                key -> new ExecPlugin(exec, context.cluster(), TIMEOUT)));
   }
 
   /** Logs in, unless an earlier login is still valid. */
@@ -130,12 +141,27 @@ final class ExecPlugin implements Interceptor {
     }
     try {
       process.getOutputStream().close();
-      String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-      int status = process.waitFor();
+      // A read from a pipe has no timeout.
+      var result =
+          new FutureTask<>(
+              () -> {
+                byte[] printed = process.getInputStream().readAllBytes();
+                process.waitFor();
+                return new String(printed, StandardCharsets.UTF_8);
+              });
+      Threads.daemon("herald-login", result).start();
+      String output = result.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
+      int status = process.exitValue();
       if (status != 0) {
         throw failure(command, "exited with status " + status);
       }
       return read(command, output);
+    } catch (TimeoutException e) {
+      process.descendants().forEach(ProcessHandle::destroyForcibly);
+      process.destroyForcibly();
+      throw failure(command, "did not finish within " + timeout.toSeconds() + " s");
+    } catch (ExecutionException e) {
+      throw new IOException("cannot read the output of " + command, e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new IOException("interrupted", e);
