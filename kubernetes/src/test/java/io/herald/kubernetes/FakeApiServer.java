@@ -18,6 +18,7 @@ import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -41,6 +42,11 @@ public final class FakeApiServer implements AutoCloseable {
 
   /** An answer that a test puts in place of the real one. */
   public record Answer(int status, String body, Map<String, String> headers) {
+    /** A 429 that asks for a pause. */
+    public static Answer throttled(int seconds) {
+      return new Answer(429, statusBody(429, "slow down"), Map.of("Retry-After", "" + seconds));
+    }
+
     /** A Status object. */
     public static Answer status(int code, String message) {
       return new Answer(code, statusBody(code, message), Map.of());
@@ -167,6 +173,15 @@ public final class FakeApiServer implements AutoCloseable {
   public synchronized void forgetHistory() {
     forgottenBefore = ++version;
     history.clear();
+  }
+
+  /** For an interceptor that plays a slow server. */
+  public static void delay(Duration time) {
+    try {
+      Thread.sleep(time.toMillis());
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
   }
 
   public void freeze() {

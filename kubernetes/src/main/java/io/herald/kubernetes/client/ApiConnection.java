@@ -24,12 +24,12 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import okhttp3.Call;
-import okhttp3.ConnectionPool;
 import okhttp3.Dispatcher;
 import okhttp3.Interceptor;
 import okhttp3.OkHttpClient;
 import okhttp3.Response;
 import okhttp3.ResponseBody;
+import okhttp3.internal.http2.StreamResetException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -55,19 +55,19 @@ public final class ApiConnection implements AutoCloseable {
 
   public static final String OBJECT = "application/json";
 
-  private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(1);
+  /** The limit for one attempt to connect, including a proxy's tunnel and the TLS handshake. */
+  private static final Duration HANDSHAKE_TIMEOUT = Duration.ofSeconds(15);
 
-  /**
-   * A server that has not answered a ping when the next is due counts as dead, even if it is only
-   * busy. This leaves time to renew the Lease over another connection.
-   */
+  /** A dead server delays a write by twice this time at most. See {@link Channel}. */
   private static final Duration PING_INTERVAL = Duration.ofMillis(500);
 
   /** This interval is longer, because the ping response may be queued behind a page of a list. */
   private static final Duration BULK_PING_INTERVAL = Duration.ofSeconds(3);
 
-  /** The timeout for CLI commands, which may run over a slow connection. */
-  private static final Duration CLI_TIMEOUT = Duration.ofSeconds(10);
+  /** CLI commands often run over a slow connection, and are not repeated after a failure. */
+  private static final Duration CLI_PING_INTERVAL = Duration.ofSeconds(10);
+
+  private static final int TOO_MANY_REQUESTS = 429;
 
   /** The number of bytes that are read from an error response. */
   private static final long MAX_ERROR_BYTES = 1 << 16;
@@ -91,9 +91,11 @@ public final class ApiConnection implements AutoCloseable {
   }
 
   public static ApiConnection open(Kubeconfig kubeconfig) throws IOException {
-    ApiClient client = client(kubeconfig, PING_INTERVAL, CONNECT_TIMEOUT, new ConnectRetries());
+    ApiClient client = client(kubeconfig, PING_INTERVAL, new ConnectRetries());
     return new ApiConnection(
-        client, new Channel(client, PING_INTERVAL), new Channel(client, BULK_PING_INTERVAL));
+        client,
+        new Channel(client.getHttpClient(), PING_INTERVAL),
+        new Channel(client.getHttpClient(), BULK_PING_INTERVAL));
   }
 
   /**
@@ -102,33 +104,30 @@ public final class ApiConnection implements AutoCloseable {
    */
   public static ApiConnection openForUrgentTask(Kubeconfig kubeconfig) throws IOException {
     ApiClient client =
-        client(
-            kubeconfig,
-            BULK_PING_INTERVAL,
-            CONNECT_TIMEOUT,
-            new ServerErrorRetries(),
-            new ConnectRetries());
-    Channel channel = new Channel(client, BULK_PING_INTERVAL);
+        client(kubeconfig, BULK_PING_INTERVAL, new ServerErrorRetries(), new ConnectRetries());
+    Channel channel = new Channel(client.getHttpClient(), BULK_PING_INTERVAL);
     return new ApiConnection(client, channel, channel);
   }
 
   /** Opens a connection for a CLI command, with timeouts that tolerate a slow network. */
   public static ApiConnection openForCli(Kubeconfig kubeconfig) throws IOException {
-    ApiClient client = client(kubeconfig, CLI_TIMEOUT, CLI_TIMEOUT);
+    ApiClient client = client(kubeconfig, CLI_PING_INTERVAL);
     return new ApiConnection(
-        client, new Channel(client, CLI_TIMEOUT), new Channel(client, CLI_TIMEOUT));
+        client,
+        new Channel(client.getHttpClient(), CLI_PING_INTERVAL),
+        new Channel(client.getHttpClient(), CLI_PING_INTERVAL));
   }
 
   private static ApiClient client(
-      Kubeconfig kubeconfig, Duration pingInterval, Duration connectTimeout, Interceptor... retries)
-      throws IOException {
+      Kubeconfig kubeconfig, Duration pingInterval, Interceptor... retries) throws IOException {
     ApiClient client = Credentials.client(kubeconfig, pingInterval);
     client.setUserAgent("herald");
     OkHttpClient.Builder http =
         client
             .getHttpClient()
             .newBuilder()
-            .connectTimeout(connectTimeout)
+            .connectTimeout(Timeouts.CONNECT)
+            .eventListenerFactory(call -> new HandshakeLimit(call, HANDSHAKE_TIMEOUT))
             // Trying two addresses at once takes a thread for each new connection.
             .fastFallback(false)
             // Every call is synchronous, so this dispatcher never starts a thread.
@@ -169,7 +168,9 @@ public final class ApiConnection implements AutoCloseable {
   }
 
   /**
-   * Sends one request and waits for the response.
+   * Sends one request and waits for the response. After a 429 with Retry-After, it sends the
+   * request again if the timeout allows. It does not if the query has a {@code timeout} for the
+   * server, because that time would start anew.
    *
    * @param path starts with {@code /api} and has no query
    * @param body is sent including its JSON nulls
@@ -297,11 +298,11 @@ public final class ApiConnection implements AutoCloseable {
   public Call watchCall(String path, Map<String, String> query, Duration idleTimeout)
       throws ApiException {
     Call call = call("GET", path, query, null, json(OBJECT));
-    return bulk.client.newBuilder().readTimeout(idleTimeout).build().newCall(call.request());
+    return bulk.client().newBuilder().readTimeout(idleTimeout).build().newCall(call.request());
   }
 
   public EventStream watch(Call call, Selection selection) throws ApiException {
-    return track(bulk, bulk.client, () -> new EventStream(accepted(call.execute()), selection));
+    return track(bulk, bulk.client(), () -> new EventStream(accepted(call.execute()), selection));
   }
 
   private <T> T exchange(
@@ -314,17 +315,28 @@ public final class ApiConnection implements AutoCloseable {
       Duration timeout,
       BodyReader<T> content)
       throws ApiException {
-    OkHttpClient used = channel.client;
-    Call call = used.newCall(call(method, path, query, body, headers).request());
-    call.timeout().timeout(timeout.toMillis(), TimeUnit.MILLISECONDS);
-    return track(
-        channel,
-        used,
-        () -> {
-          try (Response response = accepted(call.execute())) {
-            return content.read(response.body());
-          }
-        });
+    Deadline deadline = new Deadline(timeout);
+    while (true) {
+      OkHttpClient used = channel.client();
+      Call call = used.newCall(call(method, path, query, body, headers).request());
+      call.timeout().timeout(deadline.millisLeft(), TimeUnit.MILLISECONDS);
+      try {
+        return track(
+            channel,
+            used,
+            () -> {
+              try (Response response = accepted(call.execute())) {
+                return content.read(response.body());
+              }
+            });
+      } catch (ApiException e) {
+        if (e.getCode() != TOO_MANY_REQUESTS
+            || query.containsKey("timeout")
+            || !ApiProblem.of(e).retryAfter().map(deadline::awaitRetry).orElse(false)) {
+          throw e;
+        }
+      }
+    }
   }
 
   private static Map<String, String> json(String contentType) {
@@ -371,19 +383,22 @@ public final class ApiConnection implements AutoCloseable {
 
   private <T> T track(Channel channel, OkHttpClient used, Request<T> request) throws ApiException {
     try {
+      long sent = System.nanoTime();
       T result = request.send();
+      channel.answered(sent, System.nanoTime());
       reachability.succeeded();
       return result;
     } catch (MalformedJsonException e) {
       reachability.succeeded();
       throw new JsonParseException(server() + " did not return JSON: " + e.getMessage(), e);
     } catch (IOException e) {
-      failed(channel, used, ApiProblem.unreachable(e));
+      // OkHttp reports a missed ping by resetting the streams of the connection.
+      failed(channel, used, ApiProblem.unreachable(e), e instanceof StreamResetException);
       throw new ApiException(e);
     } catch (ApiException e) {
       ApiProblem problem = ApiProblem.of(e);
       if (problem.kind() == ApiProblem.Kind.UNREACHABLE) {
-        failed(channel, used, problem);
+        failed(channel, used, problem, false);
       } else {
         reachability.succeeded();
       }
@@ -392,8 +407,8 @@ public final class ApiConnection implements AutoCloseable {
   }
 
   /** Counts requests that failed on the same connection as one failure. */
-  private void failed(Channel channel, OkHttpClient used, ApiProblem problem) {
-    if (channel.abandon(used)) {
+  private void failed(Channel channel, OkHttpClient used, ApiProblem problem, boolean missedPing) {
+    if (channel.abandon(used, missedPing, System.nanoTime())) {
       reachability.failed(problem.message());
     }
   }
@@ -401,38 +416,8 @@ public final class ApiConnection implements AutoCloseable {
   @Override
   public void close() {
     client.getHttpClient().dispatcher().cancelAll();
-    requests.client.connectionPool().evictAll();
-    bulk.client.connectionPool().evictAll();
-  }
-
-  private static final class Channel {
-    /** The client is replaced when its connection may be dead. */
-    private volatile OkHttpClient client;
-
-    Channel(ApiClient api, Duration pingInterval) {
-      this.client =
-          api.getHttpClient()
-              .newBuilder()
-              .pingInterval(pingInterval)
-              .connectionPool(newPool())
-              .build();
-    }
-
-    private static ConnectionPool newPool() {
-      return new ConnectionPool(2, 1, TimeUnit.MINUTES);
-    }
-
-    /** Switches to a new connection, unless {@code used} has already been replaced. */
-    boolean abandon(OkHttpClient used) {
-      synchronized (this) {
-        if (used != client) {
-          return false;
-        }
-        client = used.newBuilder().connectionPool(newPool()).build();
-      }
-      used.connectionPool().evictAll();
-      return true;
-    }
+    requests.client().connectionPool().evictAll();
+    bulk.client().connectionPool().evictAll();
   }
 
   @FunctionalInterface

@@ -69,7 +69,8 @@ public record ApiProblem(Kind kind, String message, Optional<Duration> retryAfte
     if (cause instanceof ConnectException) {
       return text.contains("timed out") ? "no answer" : text.replaceFirst("^F(.* )/", "f$1");
     }
-    if (cause instanceof InterruptedIOException) {
+    // Herald itself closes the socket of a handshake that takes too long.
+    if (cause instanceof InterruptedIOException || text.equals("Socket closed")) {
       return "no answer in time";
     }
     if (cause instanceof SSLPeerUnverifiedException) {

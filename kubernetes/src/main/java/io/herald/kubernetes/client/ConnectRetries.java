@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.net.ConnectException;
 import java.net.NoRouteToHostException;
 import java.net.SocketTimeoutException;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import okhttp3.Interceptor;
 import okhttp3.Response;
@@ -17,24 +18,24 @@ import okhttp3.Response;
  * request.
  */
 final class ConnectRetries implements Interceptor {
-  /** If one of three servers is dead, all five attempts fail for one connection in 243. */
-  private static final int QUICK_ATTEMPTS = 5;
-
-  private static final int QUICK_TIMEOUT_MILLIS = 100;
+  /**
+   * If one of three servers is dead, the five shortest attempts all fail for one connection in 243.
+   * The others keep that connection from waiting for the whole timeout.
+   */
+  private static final List<Integer> TIMEOUTS_MILLIS = List.of(100, 100, 100, 100, 100, 1000, 1000);
 
   @Override
   public Response intercept(Chain chain) throws IOException {
-    Chain quick = chain.withConnectTimeout(QUICK_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
-    for (int attempt = 0; attempt < QUICK_ATTEMPTS; attempt++) {
+    for (int timeout : TIMEOUTS_MILLIS) {
       try {
-        return quick.proceed(chain.request());
+        return chain.withConnectTimeout(timeout, TimeUnit.MILLISECONDS).proceed(chain.request());
       } catch (IOException e) {
         if (!isConnectFailure(e)) {
           throw e;
         }
       }
     }
-    // A distant server needs the client's whole timeout.
+    // A distant or overloaded server needs the client's whole timeout.
     return chain.proceed(chain.request());
   }
 

@@ -31,7 +31,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * left out (BouncyCastle, Jackson, protobuf and others).
  */
 @Tag("io")
-class ApiConnectionTlsTest {
+public class ApiConnectionTlsTest {
 
   private static final char[] PASSWORD = "secret".toCharArray();
 
@@ -48,13 +48,13 @@ class ApiConnectionTlsTest {
     server.close();
   }
 
-  private static byte[] resource(String name) throws IOException {
+  public static byte[] resource(String name) throws IOException {
     try (InputStream in = ApiConnectionTlsTest.class.getResourceAsStream("/tls/" + name)) {
       return in.readAllBytes();
     }
   }
 
-  static SSLContext serverTls() throws Exception {
+  public static SSLContext serverTls() throws Exception {
     KeyStore store = KeyStore.getInstance("PKCS12");
     try (InputStream in = ApiConnectionTlsTest.class.getResourceAsStream("/tls/server.p12")) {
       store.load(in, PASSWORD);

@@ -61,11 +61,11 @@ class ConnectRetriesTest {
 
   @Test
   void serverThatIsSlowToAccept_getsTheWholeTimeoutInTheEnd() throws IOException {
-    firstTargets.addAll(Collections.nCopies(5, silentServer()));
+    firstTargets.addAll(Collections.nCopies(7, stoppedServer()));
     live.enqueue(new MockResponse.Builder().build());
 
     assertThat(post()).isEqualTo(200);
-    assertThat(timeouts).containsExactly(100, 100, 100, 100, 100, 1000);
+    assertThat(timeouts).containsExactly(100, 100, 100, 100, 100, 1000, 1000, 10_000);
   }
 
   @Test
@@ -79,7 +79,7 @@ class ConnectRetriesTest {
         new OkHttpClient.Builder()
             .socketFactory(new Balancer())
             .fastFallback(false)
-            .connectTimeout(Duration.ofSeconds(1))
+            .connectTimeout(Timeouts.CONNECT)
             .readTimeout(Duration.ofSeconds(3))
             .addInterceptor(new ConnectRetries())
             .build();

@@ -107,9 +107,9 @@ class DeadConnectionTest {
     server.close();
   }
 
-  /** A ping takes longer there and back than a speaker would wait for it. */
+  /** A ping takes longer there and back than a speaker waits for it at first. */
   @Test
-  void slowLine_isNoMatterForACommand() throws Exception {
+  void slowLine_costsACommandNothing_andASpeakerOneRequest() throws Exception {
     wires.delay(Duration.ofMillis(600));
     server.setDispatcher(
         new Dispatcher() {
@@ -126,6 +126,7 @@ class DeadConnectionTest {
     }
     assertThatThrownBy(() -> connection.get("/api/v1/nodes", Map.of(), WAIT_TIMEOUT))
         .isInstanceOf(ApiException.class);
+    assertThat(connection.get("/api/v1/nodes", Map.of(), WAIT_TIMEOUT).has("items")).isTrue();
   }
 
   @Test
