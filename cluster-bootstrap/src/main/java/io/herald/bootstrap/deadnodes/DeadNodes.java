@@ -128,13 +128,15 @@ public final class DeadNodes {
       Function<String, CompletionStage<Kubelet>> kubelets,
       Optional<KubernetesSettings> kubernetes) {
     Executor executor = Threads.pool("herald-dead-nodes", THREADS, Integer.MAX_VALUE);
+    // Probes must not queue behind the requests to a slow API server.
+    Executor apiCalls = Threads.pool("herald-dead-pods", THREADS, Integer.MAX_VALUE);
     Behavior<DeadNodeCommand> behavior =
         create(
             setup,
             new NodeProber(
                 local, wire, kubelets, () -> setup.cluster().speakers().values(), executor),
             Heartbeats.toPort(local.getPort()),
-            kubernetes.map(settings -> PodWithdrawal.create(settings, executor)));
+            kubernetes.map(settings -> PodWithdrawal.create(settings, apiCalls)));
     return Behaviors.setup(
         context -> {
           ActorRef<DeadNodeCommand> self = context.getSelf();

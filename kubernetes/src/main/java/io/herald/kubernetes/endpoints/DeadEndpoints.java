@@ -9,10 +9,10 @@ import io.herald.kubernetes.client.ApiConnection;
 import io.herald.kubernetes.client.ApiProblem;
 import io.herald.kubernetes.client.KubernetesSettings;
 import io.herald.kubernetes.client.Selection;
+import io.herald.kubernetes.client.Timeouts;
 import io.herald.kubernetes.objects.EventWriter;
 import io.kubernetes.client.openapi.ApiException;
 import java.io.IOException;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.HashSet;
@@ -28,12 +28,10 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Marks the pods of a dead node as not ready. An instance is opened when a node fails and closed
- * right afterwards, so that no speaker keeps a connection. Methods block for a few seconds at most.
+ * right afterwards, so that no speaker keeps a connection. Methods block.
  */
 public final class DeadEndpoints implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(DeadEndpoints.class);
-  private static final Duration TIMEOUT = Duration.ofSeconds(3);
-  private static final Duration EVENT_TIMEOUT = Duration.ofSeconds(5);
   private static final Selection NOTHING = Selection.of("kind");
   private static final String SLICES = "/apis/discovery.k8s.io/v1/endpointslices";
   private static final int MAX_IN_FLIGHT = 8;
@@ -57,6 +55,7 @@ public final class DeadEndpoints implements AutoCloseable {
   private final ApiConnection connection;
   private final String node;
 
+  private final UrgentRequests requests = new UrgentRequests();
   private final DeadNodeLease lease;
 
   private DeadEndpoints(ApiConnection connection, KubernetesSettings settings, String node) {
@@ -64,7 +63,7 @@ public final class DeadEndpoints implements AutoCloseable {
     this.node = node;
     lease =
         new DeadNodeLease(
-            connection, TIMEOUT, settings.namespace(), settings.lease().identity(), node);
+            connection, requests, settings.namespace(), settings.lease().identity(), node);
   }
 
   public static DeadEndpoints open(KubernetesSettings settings, String node) throws IOException {
@@ -155,16 +154,19 @@ public final class DeadEndpoints implements AutoCloseable {
   }
 
   public void publish(Event event) {
-    EventWriter.publish(connection, event, EVENT_TIMEOUT);
+    EventWriter.publish(connection, event, Timeouts.REQUEST);
   }
 
   private EndpointSurvey read() throws IOException {
-    EndpointSurvey survey = new EndpointSurvey(node);
     // Read from the server's watch cache, which is fast and recent enough.
     Map<String, String> query = Map.of("resourceVersion", "0");
     try {
-      connection.list(SLICES, query, EndpointSurvey.SLICE, survey::add, TIMEOUT);
-      return survey;
+      return requests.send(
+          timeout -> {
+            EndpointSurvey survey = new EndpointSurvey(node);
+            connection.list(SLICES, query, EndpointSurvey.SLICE, survey::add, timeout);
+            return survey;
+          });
     } catch (ApiException e) {
       throw new IOException("EndpointSlices: " + ApiProblem.of(e).message(), e);
     }
@@ -236,14 +238,11 @@ public final class DeadEndpoints implements AutoCloseable {
 
   private void send(ObjectRef pod, Map<String, String> query, JsonObject patch)
       throws ApiException {
-    connection.send(
-        "PATCH",
-        "/api/v1/namespaces/" + pod.namespace() + "/pods/" + pod.name() + "/status",
-        query,
-        patch,
-        ApiConnection.STRATEGIC_PATCH,
-        NOTHING,
-        TIMEOUT);
+    String path = "/api/v1/namespaces/" + pod.namespace() + "/pods/" + pod.name() + "/status";
+    requests.send(
+        timeout ->
+            connection.send(
+                "PATCH", path, query, patch, ApiConnection.STRATEGIC_PATCH, NOTHING, timeout));
   }
 
   @Override

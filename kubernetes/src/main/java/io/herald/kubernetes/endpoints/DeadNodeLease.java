@@ -41,16 +41,20 @@ final class DeadNodeLease {
   private static final Duration MAX_AGE = Duration.ofMinutes(1);
 
   private final ApiConnection connection;
-  private final Duration timeout;
+  private final UrgentRequests requests;
   private final String leases;
   private final String node;
   private final String key;
 
   /** Manages the entry that the speaker on {@code self} writes about {@code node}. */
   DeadNodeLease(
-      ApiConnection connection, Duration timeout, String namespace, String self, String node) {
+      ApiConnection connection,
+      UrgentRequests requests,
+      String namespace,
+      String self,
+      String node) {
     this.connection = connection;
-    this.timeout = timeout;
+    this.requests = requests;
     this.node = node;
     leases = "/apis/coordination.k8s.io/v1/namespaces/" + namespace + "/leases";
     // A node name can be too long for an annotation key.
@@ -126,7 +130,8 @@ final class DeadNodeLease {
             field("kind", "Lease"),
             field("metadata", object(field("name", NAME), field("annotations", annotations))));
     try {
-      return connection.write("POST", leases, lease, ApiConnection.OBJECT, timeout);
+      return requests.send(
+          timeout -> connection.write("POST", leases, lease, ApiConnection.OBJECT, timeout));
     } catch (ApiException e) {
       rethrowUnless(ApiProblem.Kind.CONFLICT, e);
       return patch(annotations);
@@ -141,7 +146,9 @@ final class DeadNodeLease {
 
   private JsonObject patch(JsonObject annotations) throws ApiException {
     JsonObject patch = object(field("metadata", object(field("annotations", annotations))));
-    return connection.write(
-        "PATCH", leases + "/" + NAME, patch, ApiConnection.MERGE_PATCH, timeout);
+    return requests.send(
+        timeout ->
+            connection.write(
+                "PATCH", leases + "/" + NAME, patch, ApiConnection.MERGE_PATCH, timeout));
   }
 }

@@ -13,6 +13,7 @@ import io.herald.kubernetes.FakeApiServer.Request;
 import io.herald.kubernetes.client.KubernetesSettings;
 import io.herald.kubernetes.endpoints.DeadEndpoints.Outcome;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -192,6 +193,27 @@ class DeadEndpointsTest {
     Outcome outcome = endpoints.survey().withdraw(SILENT, Set.of(), List.of());
     assertThat(outcome.withdrawn()).hasSize(2);
     assertThat(outcome.problem()).isEmpty();
+  }
+
+  @Test
+  void withdraw_slowWrites_areSentAgainWithMoreTime() throws Exception {
+    answer(
+        request -> {
+          FakeApiServer.delay(Duration.ofMillis(3300));
+          return OK;
+        });
+    Outcome outcome = endpoints.survey().withdraw(SILENT, Set.of(), List.of());
+    assertThat(outcome.problem()).isEmpty();
+    assertThat(outcome.withdrawn()).hasSize(2);
+  }
+
+  @Test
+  void withdraw_serverThatThrottles_isWaitedFor() throws Exception {
+    Set<String> tried = ConcurrentHashMap.newKeySet();
+    answer(request -> tried.add(request.path()) ? Answer.throttled(0) : OK);
+    Outcome outcome = endpoints.survey().withdraw(SILENT, Set.of(), List.of());
+    assertThat(outcome.problem()).isEmpty();
+    assertThat(outcome.withdrawn()).hasSize(2);
   }
 
   @Test

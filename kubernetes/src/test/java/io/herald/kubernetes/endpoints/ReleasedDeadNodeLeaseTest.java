@@ -9,7 +9,6 @@ import io.herald.kubernetes.client.ApiConnection;
 import io.herald.kubernetes.client.Kubeconfig;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
@@ -46,7 +45,7 @@ class ReleasedDeadNodeLeaseTest {
   }
 
   private static DeadNodeLease lease(ApiConnection connection, String self, String node) {
-    return new DeadNodeLease(connection, Duration.ofMinutes(1), "herald-system", self, node);
+    return new DeadNodeLease(connection, new UrgentRequests(), "herald-system", self, node);
   }
 
   private static Map<String, String> entries(JsonObject lease) {
