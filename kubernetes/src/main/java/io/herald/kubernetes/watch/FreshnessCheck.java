@@ -3,9 +3,9 @@ package io.herald.kubernetes.watch;
 import io.herald.actors.json.Json;
 import io.herald.kubernetes.client.ApiConnection;
 import io.herald.kubernetes.client.ApiProblem;
+import io.herald.kubernetes.client.Timeouts;
 import io.herald.kubernetes.configuration.ResourceKind;
 import io.kubernetes.client.openapi.ApiException;
-import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
@@ -13,8 +13,6 @@ import java.util.Optional;
 
 /** Checks whether the store has the server's current pools and new namespaces. */
 final class FreshnessCheck {
-
-  private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
   private final ApiConnection connection;
   private final ClusterStore store;
@@ -61,7 +59,7 @@ final class FreshnessCheck {
           var metadata = ObjectReader.metadata(object);
           versions.put(Json.text(metadata, "name"), Json.text(metadata, "resourceVersion"));
         },
-        TIMEOUT);
+        Timeouts.REQUEST);
     return versions;
   }
 }

@@ -9,6 +9,7 @@ import io.herald.kubernetes.client.ApiProblem;
 import io.herald.kubernetes.client.BackOff;
 import io.herald.kubernetes.client.EventStream;
 import io.herald.kubernetes.client.KubernetesSettings.WatchSettings;
+import io.herald.kubernetes.client.Timeouts;
 import io.kubernetes.client.openapi.ApiException;
 import java.io.IOException;
 import java.time.Duration;
@@ -38,7 +39,6 @@ import org.slf4j.event.Level;
 public final class ListWatch<T> implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(ListWatch.class);
-  private static final Duration PAGE_TIMEOUT = Duration.ofSeconds(30);
 
   /** A shorter watch without events counts as failed, because a proxy may have answered it. */
   private static final Duration MIN_WATCH_DURATION = Duration.ofSeconds(1);
@@ -46,8 +46,8 @@ public final class ListWatch<T> implements AutoCloseable {
   /** The kind is relisted after this many consecutive "busy" responses. */
   private static final int MAX_BUSY_RESPONSES = 10;
 
-  /** This is longer than a transient failure or any single step. */
-  private static final Duration STALL_TIMEOUT = Duration.ofSeconds(30);
+  /** This is longer than a transient failure or any single step, such as a page of a list. */
+  private static final Duration STALL_TIMEOUT = Timeouts.REQUEST.multipliedBy(2);
 
   private final ApiConnection connection;
   private final Kind<T> kind;
@@ -93,7 +93,7 @@ public final class ListWatch<T> implements AutoCloseable {
         version = null;
       }
       if (version == null) {
-        list();
+        list(progress);
         progress.recordSuccess();
       }
       watch(progress);
@@ -108,15 +108,19 @@ public final class ListWatch<T> implements AutoCloseable {
     }
   }
 
-  private void list() throws ApiException {
+  private void list(Progress progress) throws ApiException {
     List<T> objects = new ArrayList<>();
     String listed =
         connection.list(
             kind.path(),
             kind.query(),
             kind.selection(),
-            object -> objects.add(kind.read().apply(object)),
-            PAGE_TIMEOUT);
+            object -> {
+              // The pages of a slow server may together take longer than a step is allowed to.
+              progress.markBusy();
+              objects.add(kind.read().apply(object));
+            },
+            Timeouts.REQUEST);
     sink.replaceAll(objects);
     version = listed;
     resetFailures();

@@ -6,6 +6,7 @@ import io.herald.actors.watchdog.Loop;
 import io.herald.actors.watchdog.Progress;
 import io.herald.kubernetes.client.ApiProblem;
 import io.herald.kubernetes.client.BackOff;
+import io.herald.kubernetes.client.Timeouts;
 import io.kubernetes.client.openapi.ApiException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -35,8 +36,11 @@ final class ServiceGate implements Sink<Stored<ServiceKey, Service>>, AutoClosea
   /** After a successful check, the thread pauses this many times as long as the check took. */
   private static final int PAUSE_FACTOR = 10;
 
-  /** This is longer than any request takes. */
-  private static final Duration STALL_TIMEOUT = Duration.ofSeconds(60);
+  /** Without this limit, a slow server would delay the next Service by ten times its latency. */
+  private static final Duration MAX_PAUSE = Duration.ofSeconds(1);
+
+  /** A check lists the pools, the ConfigMap and new namespaces. */
+  private static final Duration STALL_TIMEOUT = Timeouts.REQUEST.multipliedBy(4);
 
   /** Annotations that Herald writes together with the address. */
   private static final Set<String> WRITTEN =
@@ -140,7 +144,8 @@ final class ServiceGate implements Sink<Stored<ServiceKey, Service>>, AutoClosea
           batch.keySet().stream().map(ServiceKey::namespace).collect(Collectors.toSet()))) {
         release(batch.values());
         delays.reset();
-        pause = Duration.ofNanos(PAUSE_FACTOR * (System.nanoTime() - begun));
+        long took = System.nanoTime() - begun;
+        pause = Duration.ofNanos(Math.min(PAUSE_FACTOR * took, MAX_PAUSE.toNanos()));
       } else {
         pause = delays.next();
       }
