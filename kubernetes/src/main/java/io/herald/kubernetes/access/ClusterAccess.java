@@ -6,6 +6,7 @@ import io.herald.kubernetes.client.ApiConnection;
 import io.herald.kubernetes.client.ApiProblem;
 import io.herald.kubernetes.client.Kubeconfig;
 import io.herald.kubernetes.client.Selection;
+import io.herald.kubernetes.client.Timeouts;
 import io.kubernetes.client.openapi.ApiException;
 import java.io.IOException;
 import java.time.Duration;
@@ -16,8 +17,6 @@ import java.util.function.Consumer;
 
 /** Reads and changes objects with the permissions of the CLI's user. Thread-safe. */
 public final class ClusterAccess implements AutoCloseable {
-
-  private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   private final ApiConnection connection;
 
@@ -41,7 +40,7 @@ public final class ClusterAccess implements AutoCloseable {
 
   /** Returns the JSON object at {@code path}. */
   public Tree get(String path) throws AccessException {
-    return ask("read", path, () -> Tree.of(connection.get(path, Map.of(), TIMEOUT)));
+    return ask("read", path, () -> Tree.of(connection.get(path, Map.of(), Timeouts.REQUEST)));
   }
 
   /** Returns all objects of a list. */
@@ -59,7 +58,7 @@ public final class ClusterAccess implements AutoCloseable {
   /** Streams the objects of a list to the consumer as they arrive. */
   public void each(String path, Map<String, String> query, Consumer<JsonObject> take)
       throws AccessException {
-    ask("list", path, () -> connection.list(path, query, Selection.ALL, take, TIMEOUT));
+    ask("list", path, () -> connection.list(path, query, Selection.ALL, take, Timeouts.REQUEST));
   }
 
   /** Applies a merge patch to an object. A null value removes its field. */
@@ -69,7 +68,7 @@ public final class ClusterAccess implements AutoCloseable {
     ask(
         "change",
         path,
-        () -> connection.write("PATCH", path, body, ApiConnection.MERGE_PATCH, TIMEOUT));
+        () -> connection.write("PATCH", path, body, ApiConnection.MERGE_PATCH, Timeouts.REQUEST));
   }
 
   /**

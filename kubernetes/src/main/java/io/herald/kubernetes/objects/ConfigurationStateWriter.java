@@ -9,6 +9,7 @@ import io.herald.kubernetes.client.Fence;
 import io.herald.kubernetes.client.FenceClosedException;
 import io.herald.kubernetes.client.FencedWrites;
 import io.herald.kubernetes.client.Selection;
+import io.herald.kubernetes.client.Timeouts;
 import io.herald.kubernetes.configuration.ResourceKind;
 import io.herald.kubernetes.objects.ConfigurationStates.Change;
 import io.kubernetes.client.openapi.ApiException;
@@ -31,7 +32,6 @@ import org.slf4j.LoggerFactory;
 public final class ConfigurationStateWriter implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(ConfigurationStateWriter.class);
-  private static final Duration LIST_TIMEOUT = Duration.ofSeconds(2);
   private static final Selection NAME_AND_STATUS = Selection.of("metadata name", "status");
 
   /** How long the objects on the server are assumed to be unchanged. */
@@ -178,7 +178,7 @@ public final class ConfigurationStateWriter implements AutoCloseable {
 
   private List<JsonObject> list(String path) throws ApiException {
     List<JsonObject> objects = new ArrayList<>();
-    connection.list(path, Map.of(), NAME_AND_STATUS, objects::add, LIST_TIMEOUT);
+    connection.list(path, Map.of(), NAME_AND_STATUS, objects::add, Timeouts.REQUEST);
     return objects;
   }
 

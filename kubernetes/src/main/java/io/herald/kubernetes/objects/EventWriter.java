@@ -10,6 +10,7 @@ import io.herald.actors.watchdog.Threads;
 import io.herald.kubernetes.client.ApiConnection;
 import io.herald.kubernetes.client.ApiProblem;
 import io.herald.kubernetes.client.PacedRequests;
+import io.herald.kubernetes.client.Timeouts;
 import io.kubernetes.client.openapi.ApiException;
 import java.time.Duration;
 import java.time.Instant;
@@ -32,7 +33,6 @@ public final class EventWriter implements AutoCloseable {
   private static final int QUEUE_SIZE = 20_000;
   private static final int MAX_MESSAGE_LENGTH = 1000;
   private static final int MAX_NAME_LENGTH = 230;
-  private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
   /** An event is delayed so that the more urgent change that it describes is written first. */
   private static final Duration DELAY = Duration.ofMillis(200);
@@ -120,7 +120,9 @@ public final class EventWriter implements AutoCloseable {
     try {
       Retries.send(
           connection,
-          () -> connection.write("POST", path(event), object, ApiConnection.OBJECT, TIMEOUT));
+          () ->
+              connection.write(
+                  "POST", path(event), object, ApiConnection.OBJECT, Timeouts.REQUEST));
     } catch (ApiException e) {
       // A conflict means that an earlier attempt succeeded and its response was lost.
       if (ApiProblem.of(e).kind() != ApiProblem.Kind.CONFLICT) {
@@ -140,7 +142,8 @@ public final class EventWriter implements AutoCloseable {
       String path = path(event) + "/" + earlier.name();
       Retries.send(
           connection,
-          () -> connection.write("PATCH", path, patch, ApiConnection.MERGE_PATCH, TIMEOUT));
+          () ->
+              connection.write("PATCH", path, patch, ApiConnection.MERGE_PATCH, Timeouts.REQUEST));
     } catch (ApiException e) {
       if (ApiProblem.of(e).kind() == ApiProblem.Kind.NOT_FOUND) {
         return false;

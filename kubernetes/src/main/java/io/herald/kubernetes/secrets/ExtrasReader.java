@@ -8,8 +8,8 @@ import io.herald.actors.meta.ObjectRef;
 import io.herald.actors.watchdog.Threads;
 import io.herald.kubernetes.client.ApiConnection;
 import io.herald.kubernetes.client.ApiProblem;
+import io.herald.kubernetes.client.Timeouts;
 import io.kubernetes.client.openapi.ApiException;
-import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -21,7 +21,6 @@ public final class ExtrasReader {
   static final String NAME = "bgpextras";
 
   private static final String KEY = "extras";
-  private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
   private final ApiConnection connection;
   private final String path;
@@ -39,7 +38,7 @@ public final class ExtrasReader {
 
   private ExtrasAnswer ask() {
     try {
-      return extras(connection.get(path, Map.of(), TIMEOUT));
+      return extras(connection.get(path, Map.of(), Timeouts.REQUEST));
     } catch (ApiException e) {
       return problem(ApiProblem.of(e));
     } catch (RuntimeException e) {

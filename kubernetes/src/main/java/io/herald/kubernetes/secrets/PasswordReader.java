@@ -7,9 +7,9 @@ import io.herald.actors.json.Json;
 import io.herald.actors.watchdog.Threads;
 import io.herald.kubernetes.client.ApiConnection;
 import io.herald.kubernetes.client.ApiProblem;
+import io.herald.kubernetes.client.Timeouts;
 import io.kubernetes.client.openapi.ApiException;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.Base64;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -20,7 +20,6 @@ public final class PasswordReader {
 
   private static final String TYPE = "kubernetes.io/basic-auth";
   private static final String KEY = "password";
-  private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
   private final ApiConnection connection;
   private final String namespace;
@@ -38,7 +37,7 @@ public final class PasswordReader {
   private PasswordAnswer ask(String secret) {
     try {
       String path = "/api/v1/namespaces/" + namespace + "/secrets/" + secret;
-      return password(secret, connection.get(path, Map.of(), TIMEOUT));
+      return password(secret, connection.get(path, Map.of(), Timeouts.REQUEST));
     } catch (ApiException e) {
       return problem(secret, ApiProblem.of(e));
     } catch (RuntimeException e) {

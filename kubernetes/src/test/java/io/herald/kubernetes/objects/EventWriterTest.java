@@ -150,4 +150,12 @@ class EventWriterTest {
     assertThat(event.getAsJsonObject("metadata").get("name").getAsString().length())
         .isLessThanOrEqualTo(253);
   }
+
+  @Test
+  void publish_serverThatKeepsThrottling_isWaitedFor() {
+    server.interceptor =
+        request -> server.requests.size() <= 5 ? FakeApiServer.Answer.throttled(0) : null;
+    writer.publish(event(NGINX, "no available IPs"));
+    await().until(() -> events().size() == 1);
+  }
 }
