@@ -38,7 +38,15 @@ public final class ApiSecret implements SharedFiles {
 
   @Override
   public Optional<Content> read() throws IOException {
-    ServiceAccount.Answer answer = account.get(collection() + "/" + name);
+    return found(account.get(collection() + "/" + name));
+  }
+
+  @Override
+  public Optional<Content> readQuickly() throws IOException {
+    return found(account.getQuickly(collection() + "/" + name));
+  }
+
+  private Optional<Content> found(ServiceAccount.Answer answer) throws IOException {
     answer.date().ifPresent(clock::set);
     return answer.status() == HttpURLConnection.HTTP_NOT_FOUND
         ? Optional.empty()

@@ -2,10 +2,13 @@ package io.herald.kubernetes.pods;
 
 import io.herald.actors.net.Hosts;
 import io.herald.kubernetes.client.ApiProblem;
+import io.herald.kubernetes.client.Deadline;
+import io.herald.kubernetes.client.Timeouts;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.Proxy;
+import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.net.URL;
 import java.nio.charset.StandardCharsets;
@@ -30,19 +33,25 @@ import javax.net.ssl.TrustManagerFactory;
  * each request, because the kubelet rotates the token.
  *
  * @param folder the mounted directory with {@code token} and {@code ca.crt}
+ * @param timeout the limit for a request after its first attempt
  */
-public record ServiceAccount(URI server, Path folder) {
+public record ServiceAccount(URI server, Path folder, Duration timeout) {
   private static final Path MOUNTED = Path.of("/var/run/secrets/kubernetes.io/serviceaccount");
-  private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(2);
-  private static final Duration READ_TIMEOUT = Duration.ofSeconds(3);
+  private static final Duration FIRST_CONNECT_TIMEOUT = Duration.ofSeconds(2);
+  private static final int TOO_MANY_REQUESTS = 429;
+
+  public ServiceAccount(URI server, Path folder) {
+    this(server, folder, Timeouts.REQUEST);
+  }
 
   /**
    * A response of the API server.
    *
    * @param body empty unless the request succeeded
    * @param date the server's time, to the second
+   * @param retryAfter the pause that a 429 asks for
    */
-  record Answer(int status, String body, Optional<Instant> date) {}
+  record Answer(int status, String body, Optional<Instant> date, Optional<Duration> retryAfter) {}
 
   /**
    * Returns the service account of this process's pod.
@@ -68,15 +77,44 @@ public record ServiceAccount(URI server, Path folder) {
     return send("GET", pathAndQuery, "");
   }
 
-  /** Sends one request and blocks for a few seconds at most. The JSON content may be empty. */
+  /** Makes only the first attempt, and therefore blocks for a few seconds at most. */
+  Answer getQuickly(String pathAndQuery) throws IOException {
+    return attempt(
+        "GET", pathAndQuery, "", FIRST_CONNECT_TIMEOUT, Timeouts.FIRST_ATTEMPT.toMillis());
+  }
+
+  /**
+   * Sends a request that is safe to repeat. The first attempt is short, because a new connection
+   * may reach another server than a dead one. The JSON content may be empty.
+   */
   Answer send(String method, String pathAndQuery, String content) throws IOException {
+    Optional<Answer> answer;
+    try {
+      long millis = Timeouts.FIRST_ATTEMPT.toMillis();
+      answer = Optional.of(attempt(method, pathAndQuery, content, FIRST_CONNECT_TIMEOUT, millis));
+    } catch (SocketTimeoutException e) {
+      answer = Optional.empty();
+    }
+    Deadline deadline = new Deadline(timeout);
+    while (answer.isEmpty() || answer.get().retryAfter().map(deadline::awaitRetry).orElse(false)) {
+      answer =
+          Optional.of(
+              attempt(method, pathAndQuery, content, Timeouts.CONNECT, deadline.millisLeft()));
+    }
+    return answer.get();
+  }
+
+  /** The read timeout also applies to the TLS handshake. The content fits the socket's buffer. */
+  private Answer attempt(
+      String method, String pathAndQuery, String content, Duration connectTimeout, long readMillis)
+      throws IOException {
     URL url = server.resolve(pathAndQuery).toURL();
     HttpsURLConnection connection = (HttpsURLConnection) url.openConnection(Proxy.NO_PROXY);
     try {
       connection.setSSLSocketFactory(trusting(folder.resolve("ca.crt")));
       connection.setInstanceFollowRedirects(false);
-      connection.setConnectTimeout((int) CONNECT_TIMEOUT.toMillis());
-      connection.setReadTimeout((int) READ_TIMEOUT.toMillis());
+      connection.setConnectTimeout((int) connectTimeout.toMillis());
+      connection.setReadTimeout((int) readMillis);
       connection.setRequestProperty(
           "Authorization", "Bearer " + Files.readString(folder.resolve("token")).strip());
       connection.setRequestProperty("Accept", "application/json");
@@ -91,10 +129,13 @@ public record ServiceAccount(URI server, Path folder) {
       }
       int status = connection.getResponseCode();
       long date = connection.getDate();
+      int pause =
+          status == TOO_MANY_REQUESTS ? connection.getHeaderFieldInt("Retry-After", -1) : -1;
       return new Answer(
           status,
           status / 100 == 2 ? body(connection) : "",
-          date == 0 ? Optional.empty() : Optional.of(Instant.ofEpochMilli(date)));
+          date == 0 ? Optional.empty() : Optional.of(Instant.ofEpochMilli(date)),
+          pause < 0 ? Optional.empty() : Optional.of(Duration.ofSeconds(pause)));
     } catch (SSLException e) {
       throw new IOException(server + ": " + ApiProblem.unreachable(e).message(), e);
     } catch (GeneralSecurityException e) {

@@ -25,7 +25,7 @@ public record SpeakerPods(ServiceAccount account, String namespace, String label
   /**
    * Returns the sorted IP addresses of all speaker pods that have one and have not terminated. A
    * terminating pod is included while it still answers, because it may be the last to have the plan
-   * and the key. Blocks for a few seconds at most per page.
+   * and the key. Blocks.
    *
    * @param answers whether a speaker answers at a terminating pod's address
    * @throws IOException with the cause and how to fix it

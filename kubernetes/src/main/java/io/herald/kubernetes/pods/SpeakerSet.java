@@ -33,7 +33,7 @@ public record SpeakerSet(ServiceAccount account, String namespace, String labelS
   /**
    * Returns whether no speaker will run on this node again: the DaemonSet or the node was deleted,
    * the DaemonSet no longer selects the node, or a taint keeps speakers off it but not off all
-   * others. Blocks for a few seconds at most.
+   * others. Blocks.
    */
   public boolean hasLeft(String node) throws IOException {
     Optional<List<JsonObject>> sets = daemonSets();
@@ -48,7 +48,7 @@ public record SpeakerSet(ServiceAccount account, String namespace, String labelS
     return own.stream().noneMatch(found -> selects(pods, found)) || runsOnlyElsewhere(pods, own);
   }
 
-  /** Returns whether only other nodes get a speaker. Blocks for a few seconds at most. */
+  /** Returns whether only other nodes get a speaker. Blocks. */
   public boolean runsOnlyElsewhere(String node) throws IOException {
     List<JsonObject> pods = pods(daemonSets().orElse(List.of()));
     return !pods.isEmpty() && runsOnlyElsewhere(pods, nodesNamed(node));
@@ -62,7 +62,7 @@ public record SpeakerSet(ServiceAccount account, String namespace, String labelS
 
   /**
    * Returns whether no speaker will run on any node again: the DaemonSet was deleted or selects no
-   * node. Taints do not count, because they come and go. Blocks for a few seconds at most.
+   * node. Taints do not count, because they come and go. Blocks.
    */
   public boolean hasLeftEverywhere() throws IOException {
     Optional<List<JsonObject>> sets = daemonSets();

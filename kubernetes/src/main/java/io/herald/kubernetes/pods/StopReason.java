@@ -22,7 +22,7 @@ public enum StopReason {
       Set.of("node.kubernetes.io/out-of-service", "node.cloudprovider.kubernetes.io/shutdown");
 
   /**
-   * Asks the API server for the reason. Blocks for a few seconds at most.
+   * Asks the API server for the reason. Blocks.
    *
    * @param namespace the namespace of the speaker pods
    * @param labelSelector selects the speaker pods

@@ -172,7 +172,10 @@ class SpeakerPodsTest {
     Files.writeString(folder.resolve("token"), "any");
     try (var silent = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
       var account =
-          new ServiceAccount(URI.create("https://127.0.0.1:" + silent.getLocalPort()), folder);
+          new ServiceAccount(
+              URI.create("https://127.0.0.1:" + silent.getLocalPort()),
+              folder,
+              Duration.ofMillis(200));
       long start = System.nanoTime();
 
       assertThatIOException()
