@@ -56,10 +56,11 @@ final class SharedSecret implements KeySource {
   /** Falls back to the cached keys if the container restarts while the API server is down. */
   @Override
   public Keyring read() throws IOException {
+    boolean hasFallback = knownFiles == null && copy.exists();
     try {
-      return readOrRotate();
+      return readOrRotate(hasFallback ? secret.readQuickly() : secret.read());
     } catch (IOException e) {
-      if (knownFiles != null || !copy.exists()) {
+      if (!hasFallback) {
         throw e;
       }
       LOG.atWarn()
@@ -72,25 +73,37 @@ final class SharedSecret implements KeySource {
     }
   }
 
-  private Keyring readOrRotate() throws IOException {
-    Optional<Content> found = secret.read();
+  private Keyring readOrRotate(Optional<Content> found) throws IOException {
     if (found.isEmpty()) {
       create();
     } else {
       Optional<Keyring> usable = usable(found.get());
-      if (usable.isPresent()) {
-        Optional<Map<String, byte[]>> next = successor(usable.get(), found.get());
-        if (next.isEmpty()) {
-          return accept(found.get(), usable.get());
-        }
-        if (secret.replace(found.get(), next.get())) {
-          LOG.atInfo().addKeyValue("secret", secret).log("rotated the speakers' key");
-        }
+      if (usable.isPresent() && !rotate(usable.get(), found.get())) {
+        return accept(found.get(), usable.get());
       }
     }
     Content content =
         secret.read().orElseThrow(() -> new IOException(secret + " was deleted just now"));
     return accept(content, Keyring.read(content.files()));
+  }
+
+  /**
+   * Rotates the key if that is due, and returns whether the Secret has changed. A failure leaves
+   * the keys usable, so that a speaker can start while the API server refuses writes.
+   */
+  private boolean rotate(Keyring keyring, Content content) {
+    try {
+      Optional<Map<String, byte[]>> next = successor(keyring, content);
+      if (next.isPresent() && secret.replace(content, next.get())) {
+        LOG.atInfo().addKeyValue("secret", secret).log("rotated the speakers' key");
+      }
+      return next.isPresent();
+    } catch (IOException e) {
+      LOG.atWarn()
+          .addKeyValue("reason", e.getMessage())
+          .log("cannot rotate the speakers' key; keeping the current one");
+      return false;
+    }
   }
 
   private Keyring accept(Content content, Keyring keyring) {

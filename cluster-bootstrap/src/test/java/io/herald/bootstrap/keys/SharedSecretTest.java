@@ -77,6 +77,20 @@ class SharedSecretTest {
     assertThat(speaker("two").read().newest()).isEqualTo(next.newest());
   }
 
+  @Test
+  void read_rotationIsDueButWritesAreRefused_startsWithTheOldKey() throws IOException {
+    Keyring first = speaker("one").read();
+    server.now = NOW.plus(Duration.ofDays(91));
+    server.refusesWrites = true;
+    SharedSecret rebooted = speaker("rebooted");
+
+    assertThat(rebooted.read()).isEqualTo(first);
+    assertThat(withIssuedKey(Keys.SECOND).read()).isEqualTo(first);
+
+    server.refusesWrites = false;
+    assertThat(rebooted.read().newest()).isNotEqualTo(first.newest());
+  }
+
   /** To replace a key that has leaked. */
   @Test
   void read_deleted_makesAnotherKey_andAcceptsTheOldOneForAWhile() throws IOException {
@@ -228,6 +242,7 @@ class SharedSecretTest {
     private Instant now = NOW;
     private Runnable beforeCreate = () -> {};
     private boolean down;
+    private boolean refusesWrites;
     private boolean runningEncrypt;
 
     @Override
@@ -254,7 +269,10 @@ class SharedSecretTest {
     }
 
     @Override
-    public boolean replace(Content old, Map<String, byte[]> next) {
+    public boolean replace(Content old, Map<String, byte[]> next) throws IOException {
+      if (refusesWrites) {
+        throw new IOException("refused");
+      }
       boolean same = files.equals(Optional.of(old));
       if (same) {
         files = Optional.of(new Content(next, old.version() + "+"));
