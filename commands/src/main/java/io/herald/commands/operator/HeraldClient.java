@@ -216,6 +216,10 @@ public final class HeraldClient implements AutoCloseable {
             ? pods()
             : discoveredPods.stream().filter(pod -> pod.namespace().equals(namespace)).toList();
     discoveredPods = List.of();
+    // A slow API server must not use up the time that the speakers have for their responses.
+    if (pods.stream().anyMatch(pod -> pod.notRunningReason().isEmpty())) {
+      client.loadToken(namespace);
+    }
     Map<SpeakerPod, SpeakerView> views = scatterGather.ask(pods, this::view, SpeakerView::answers);
     return new Speakers(
         pods.stream()

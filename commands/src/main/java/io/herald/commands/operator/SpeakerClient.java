@@ -101,6 +101,11 @@ final class SpeakerClient {
         });
   }
 
+  /** Reads the token now instead of during the first request. */
+  void loadToken(String namespace) {
+    token(namespace);
+  }
+
   boolean hasToken(String namespace) {
     return !token(namespace).value().isEmpty();
   }
