@@ -1,6 +1,7 @@
 package io.herald.allocator.placement;
 
 import io.herald.actors.snapshot.Service;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -8,8 +9,13 @@ import java.util.Optional;
  *
  * @param requirements its requirements for a node
  * @param obstacle the reason why no node can announce it; empty if there is none
+ * @param withoutSpeaker the nodes that have the pods that it requires, but no working speaker
  */
-record Demand(Service service, Requirements requirements, Optional<Unannounced> obstacle) {
+record Demand(
+    Service service,
+    Requirements requirements,
+    Optional<Unannounced> obstacle,
+    List<String> withoutSpeaker) {
 
   boolean isAnnounced() {
     return obstacle.isEmpty();
@@ -21,7 +27,10 @@ record Demand(Service service, Requirements requirements, Optional<Unannounced> 
       return obstacle;
     }
     Refusal refusal = requirements.covers(owner) ? Refusal.NO_LOCAL_ENDPOINT : Refusal.NOT_SELECTED;
-    return Optional.of(
-        new Unannounced(Unannounced.Cause.NO_ELIGIBLE_NODE, "only from " + owner + ": " + refusal));
+    String message = "only from " + owner + ": " + refusal;
+    if (!withoutSpeaker.isEmpty()) {
+      message += "; " + String.join(", ", withoutSpeaker) + ": " + Refusal.NO_SPEAKER;
+    }
+    return Optional.of(new Unannounced(Unannounced.Cause.NO_ELIGIBLE_NODE, message));
   }
 }

@@ -164,7 +164,12 @@ final class Eligibility {
             matching,
             Optional.of(endpoints).filter(all -> local),
             Optional.of(endpoints).filter(all -> !local && service.prefersSameNode()));
-    return new Demand(service, requirements, obstacle(service, pool, endpoints, matching));
+    List<String> withoutSpeaker =
+        local
+            ? endpoints.servingNodes().stream().filter(node -> !liveNodes.contains(node)).toList()
+            : List.of();
+    return new Demand(
+        service, requirements, obstacle(service, pool, endpoints, matching), withoutSpeaker);
   }
 
   /** Returns the reason why no node can announce the address for the Service, if there is one. */
@@ -216,7 +221,11 @@ final class Eligibility {
 
   private Verdict noEligibleNode(
       IpAddress address, List<Demand> demands, SortedMap<String, Refusal> refusals) {
-    String remark = Unannounced.listed(refusals);
+    SortedMap<String, Refusal> reasons = new TreeMap<>(refusals);
+    demands.stream()
+        .filter(Demand::isAnnounced)
+        .flatMap(demand -> demand.withoutSpeaker().stream())
+        .forEach(node -> reasons.put(node, Refusal.NO_SPEAKER));
     List<String> withoutInterface =
         refusals.keySet().stream()
             .filter(node -> refusals.get(node) == Refusal.NO_SUCH_INTERFACE)
@@ -226,7 +235,7 @@ final class Eligibility {
         demands,
         Contenders.NONE,
         cause(refusals.values()),
-        remark.isEmpty() ? "no speaker is alive" : remark,
+        refusals.isEmpty() ? "no speaker is alive" : Unannounced.listed(reasons),
         withoutInterface.isEmpty()
             ? List.of()
             : interfaceWarnings(address, demands, withoutInterface));

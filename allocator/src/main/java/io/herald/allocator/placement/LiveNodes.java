@@ -62,6 +62,10 @@ final class LiveNodes {
             .collect(Collectors.toUnmodifiableSet());
   }
 
+  boolean contains(String node) {
+    return speakers.containsKey(node);
+  }
+
   Collection<Speaker> speakers() {
     return speakers.values();
   }

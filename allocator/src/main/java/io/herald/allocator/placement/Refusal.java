@@ -2,6 +2,8 @@ package io.herald.allocator.placement;
 
 /** The reason why a node may not announce an address. */
 public enum Refusal {
+  /** This comes first, because a long list of reasons is cut off. */
+  NO_SPEAKER("an endpoint serves there, but it has no working speaker"),
   NOT_SELECTED("no matching L2Advertisement selects it"),
   ON_ANOTHER_NODE("another node has the address on an interface"),
   NETWORK_UNAVAILABLE("its condition NetworkUnavailable is true"),

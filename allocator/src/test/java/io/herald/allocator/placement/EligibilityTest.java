@@ -170,6 +170,36 @@ class EligibilityTest {
   }
 
   @Test
+  void local_onlyPodOnANodeWithoutASpeaker_namesThatNodeFirst() {
+    Site site =
+        Site.with("a", "b")
+            .service(service("s").local(), VIP)
+            .servingOn("s", "b")
+            .dies("b")
+            .place();
+    assertThat(site.silence())
+        .containsEntry(
+            "s",
+            "NoEligibleNode: nobody announces IP \"192.168.1.210\": b: an endpoint serves there, but"
+                + " it has no working speaker; a: externalTrafficPolicy is Local and no endpoint"
+                + " serves there");
+  }
+
+  @Test
+  void sharedAddress_onlyPodOfOneServiceOnANodeWithoutASpeaker_namesThatNode() {
+    Site site =
+        Site.with("a", "b")
+            .service(service("s").local().sharing("k"), VIP)
+            .service(service("t").local().sharing("k"), VIP)
+            .servingOn("s", "a")
+            .servingOn("t", "b")
+            .dies("b")
+            .place();
+    assertThat(site.silence().get("t"))
+        .endsWith("; b: an endpoint serves there, but it has no working speaker");
+  }
+
+  @Test
   void sharedAddress_oneServiceWithoutEndpoints_isAnnouncedForTheOther() {
     Site site =
         Site.with("a")

@@ -378,6 +378,9 @@ public record Diagnosis(String cause, String message, String fix) {
       if (refusals.equals(Set.of(Refusal.NO_LOCAL_ENDPOINT))) {
         cause = "NoLocalEndpoint";
         fix = "run its pods on a node that may announce it, or set externalTrafficPolicy: Cluster";
+        if (why.message().contains(Refusal.NO_SPEAKER.toString())) {
+          fix = "\"doctor\" finds what keeps that speaker from working; otherwise " + fix;
+        }
       } else if (refusals.equals(Set.of(Refusal.NOT_SELECTED))) {
         cause = "NoNodeSelected";
         fix = "correct spec.nodeSelectors of the L2Advertisement, or label a node accordingly";

@@ -1,5 +1,6 @@
 package io.herald.commands.operator;
 
+import io.herald.actors.plan.SpeakerReport;
 import io.herald.actors.snapshot.Node;
 import io.herald.actors.snapshot.Service;
 import io.herald.allocator.placement.Refusal;
@@ -45,9 +46,13 @@ public record NodeEligibility(String node, String may, String reason) {
         .keySet()
         .forEach(node -> problems.put(node, "it has no speaker"));
     Attendance attendance = speakers.attendance();
+    List<String> reporting = speakers.reports().stream().map(SpeakerReport::node).toList();
     for (SpeakerView view : speakers.all()) {
       boolean mayWork = view.answers() || attendance.isUnknown(view.node());
       problems.put(view.node(), mayWork ? "" : "its speaker does not answer");
+      if (view.answers() && !reporting.contains(view.node())) {
+        problems.put(view.node(), "its speaker has not joined the others");
+      }
     }
     problems.putAll(DepartingNodes.describeStandIns(speakers));
     problems.putAll(speakers.deadNodes());

@@ -120,6 +120,24 @@ class DiagnosisTest {
     assertThat(diagnosis.fix()).isNotEmpty();
   }
 
+  @Test
+  void onlyPodOnANodeWhoseSpeakerHasNotJoined_namesThatNode() {
+    String local = web("", TYPE + ", externalTrafficPolicy: Local", ADDRESS);
+    Scene scene =
+        new Scene()
+            .speaker("n1", "\"allocator\": {\"holding\": true}")
+            .outsider("n2")
+            .with(POOL, ADVERTISEMENT, local, ENDPOINTS.formatted("n2"));
+    AllocatorDecisions cluster = scene.cluster();
+    Service web = cluster.facts().snapshot().services().values().iterator().next();
+
+    assertThat(scene.diagnosis().cause()).isEqualTo("NoLocalEndpoint");
+    assertThat(scene.diagnosis().line())
+        .contains("n2: an endpoint serves there, but it has no working speaker", "doctor");
+    assertThat(NodeEligibility.of(web, cluster, scene.asked()))
+        .contains(new NodeEligibility("n2", "no", "its speaker has not joined the others"));
+  }
+
   private static final String ON_REQUEST = "herald.io/announce-foreign: 'true'";
 
   static List<Arguments> foreign() {

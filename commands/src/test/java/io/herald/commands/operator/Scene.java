@@ -69,6 +69,12 @@ final class Scene {
     return this;
   }
 
+  /** A speaker that answers, but has not joined the cluster and therefore has no report. */
+  Scene outsider(String node) {
+    speakers.add(new SpeakerView(pod(node, ""), Tree.parse("{\"speakers\": []}"), ""));
+    return this;
+  }
+
   static SpeakerView view(String node, String state) {
     String host = "192.168.1." + node.substring(1);
     String own =
