@@ -24,9 +24,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /** Decides what is announced over BGP. Pure; every eligible node announces. */
 public final class RoutingDecision {
+  /** A few nodes are enough to show where to look. */
+  private static final int MAX_NAMED_NODES = 3;
 
   private final ClusterSnapshot snapshot;
   private final PlacementSettings settings;
@@ -101,15 +104,25 @@ public final class RoutingDecision {
       if (routers
           .filter(all -> offers.stream().noneMatch(offer -> includesAny(offer, all)))
           .isPresent()) {
-        refuse(
-            service,
-            new Unannounced(Cause.NO_ROUTER, "no node that may announce it has an FRR for Herald"));
+        refuse(service, withoutRouter(offers));
       }
     }
     result.conflict().ifPresent(message -> warn(service, "conflictingAdvertisements", message));
     if (result.excludedOnly()) {
       warn(service, "excludedNodesOnly", excludedOnly(address));
     }
+  }
+
+  private static Unannounced withoutRouter(List<Offer> offers) {
+    String nodes =
+        offers.stream()
+            .flatMap(offer -> offer.nodes().stream())
+            .distinct()
+            .limit(MAX_NAMED_NODES)
+            .collect(Collectors.joining(", "));
+    return new Unannounced(
+        Cause.NO_ROUTER,
+        "no node that may announce it has an FRR for Herald and a working speaker; check " + nodes);
   }
 
   private static boolean includesAny(Offer offer, Set<String> nodes) {

@@ -249,6 +249,7 @@ class RoutingDecisionTest {
     assertThat(site.decide().services()).containsExactly(WEB);
     site.routers = Optional.of(Set.of());
     assertThat(cause(site)).isEqualTo(Cause.NO_ROUTER);
+    assertThat(site.decide().unannounced().get(WEB).message()).contains("speaker; check a, b");
     assertThat(site.decide().services()).isEmpty();
     assertThat(site.routes("a")).hasSize(1);
   }
