@@ -15,6 +15,7 @@ import io.herald.actors.meta.ObjectRef;
 import io.herald.kubernetes.client.ApiConnection;
 import io.herald.kubernetes.client.Fence;
 import io.herald.kubernetes.client.KubernetesSettings;
+import io.herald.kubernetes.client.Timeouts;
 import io.herald.kubernetes.configuration.ActiveConfiguration;
 import io.herald.kubernetes.lease.KubernetesLease;
 import io.herald.kubernetes.objects.ConfigurationStateWriter;
@@ -44,7 +45,6 @@ import org.slf4j.LoggerFactory;
 public final class KubernetesConnection implements KubernetesApi {
 
   private static final Logger LOG = LoggerFactory.getLogger(KubernetesConnection.class);
-  private static final Duration EVENT_TIMEOUT = Duration.ofSeconds(15);
 
   /** These values in the Lease tell the next allocator where the configuration came from. */
   private static final String FROM_RESOURCES = "custom-resources";
@@ -86,10 +86,10 @@ public final class KubernetesConnection implements KubernetesApi {
     return new KubernetesConnection(settings, ApiConnection.open(settings.kubeconfig()));
   }
 
-  /** Publishes one event over a new connection, and waits at most 15 s for the write. */
+  /** Publishes one event over a new connection, and waits for the write. */
   public static void publish(KubernetesSettings settings, Event event) {
     try (ApiConnection connection = ApiConnection.open(settings.kubeconfig())) {
-      EventWriter.publish(connection, event, EVENT_TIMEOUT);
+      EventWriter.publish(connection, event, Timeouts.REQUEST);
     } catch (IOException e) {
       LOG.atWarn()
           .addKeyValue("event", event.reason())

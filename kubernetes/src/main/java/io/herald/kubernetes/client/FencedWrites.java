@@ -22,9 +22,6 @@ public final class FencedWrites {
   private static final Selection METADATA =
       Selection.of("metadata name", "metadata uid", "metadata resourceVersion");
 
-  /** The API server ends a write after about this time anyway. */
-  private static final Duration MAX_TIMEOUT = Duration.ofSeconds(30);
-
   /** With less time left, a write waits for the next renewal. */
   private static final Duration MIN_TIMEOUT = Duration.ofMillis(200);
 
@@ -49,7 +46,7 @@ public final class FencedWrites {
     if (left.compareTo(MIN_TIMEOUT) < 0) {
       throw new FenceClosedException();
     }
-    Duration timeout = left.compareTo(MAX_TIMEOUT) < 0 ? left : MAX_TIMEOUT;
+    Duration timeout = left.compareTo(Timeouts.REQUEST) < 0 ? left : Timeouts.REQUEST;
     return connection.send(
         method,
         path,

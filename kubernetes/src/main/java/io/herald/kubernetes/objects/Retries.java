@@ -3,6 +3,7 @@ package io.herald.kubernetes.objects;
 import io.herald.kubernetes.client.ApiConnection;
 import io.herald.kubernetes.client.ApiProblem;
 import io.herald.kubernetes.client.BackOff;
+import io.herald.kubernetes.client.Timeouts;
 import io.kubernetes.client.openapi.ApiException;
 import java.time.Duration;
 
@@ -37,7 +38,7 @@ final class Retries {
         Duration wait = backOff.next();
         Duration asked = problem.retryAfter().orElse(Duration.ZERO);
         Duration longer = asked.compareTo(wait) > 0 ? asked : wait;
-        Thread.sleep(Math.min(longer.toMillis(), MAX_BACKOFF.toMillis()));
+        Thread.sleep(Math.min(longer.toMillis(), Timeouts.REQUEST.toMillis()));
       }
     }
   }

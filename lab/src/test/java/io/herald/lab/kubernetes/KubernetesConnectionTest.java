@@ -304,7 +304,9 @@ class KubernetesConnectionTest {
     server.faults().freeze();
     long frozen = System.nanoTime();
     await().atMost(SOON).until(() -> !connection.lease().isHeld());
-    assertThat(Duration.ofNanos(System.nanoTime() - frozen)).isLessThan(Duration.ofSeconds(10));
+    assertThat(Duration.ofNanos(System.nanoTime() - frozen))
+        .as("before another process could acquire it")
+        .isLessThan(Duration.ofSeconds(15));
     awaitReachable(false);
     server.faults().thaw();
     awaitReachable(true);
