@@ -15,7 +15,7 @@ COPY . .
 FROM source AS build
 # Arguments of bin/image, such as --arch arm64.
 ARG IMAGE_OPTIONS=
-RUN bin/image --untried -Derror-prone.options=-XepDisableAllChecks $IMAGE_OPTIONS
+RUN bin/image --untried $IMAGE_OPTIONS
 
 # bin/image copies this file out.
 FROM build AS archives

@@ -31,7 +31,7 @@
     <!-- The version that Herald says it is; bin/release gives its own. -->
     <release.version>${project.version}</release.version>
 
-    <!-- The Dockerfile turns the checks off, which CI has run. -->
+    <!-- Further options of Error Prone. -->
     <error-prone.options></error-prone.options>
 
     <!-- Every version of the build stands here and nowhere else. -->
@@ -643,4 +643,32 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <!-- Omits the formatter and Error Prone, which CI has run. With -DskipTests it compiles no tests either. -->
+    <profile>
+      <id>unchecked</id>
+      <properties>
+        <skipTests>false</skipTests>
+        <spotless.check.skip>true</spotless.check.skip>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <configuration>
+              <!-- This skips only the tests. maven.test.skip would omit a jar that Maven then looks for. -->
+              <skip>${skipTests}</skip>
+              <proc>none</proc>
+              <showWarnings>false</showWarnings>
+              <compilerArgs combine.self="override">
+                <arg>-parameters</arg>
+              </compilerArgs>
+              <annotationProcessorPaths combine.self="override"/>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

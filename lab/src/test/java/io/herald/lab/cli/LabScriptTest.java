@@ -47,7 +47,7 @@ class LabScriptTest {
       Files.copy(Checkout.file("bin").resolve(script), copy);
     }
     for (var name : PROGRAMS) {
-      program(name, "echo ran " + name);
+      program(name, "echo ran " + name + " >&3");
     }
     program("id", "echo 0");
     file("lab/target/herald-lab.jar");
@@ -70,7 +70,14 @@ class LabScriptTest {
   }
 
   private String run(String... arguments) throws IOException {
-    var line = new ArrayList<>(List.of("bash", checkout.resolve("bin/lab").toString()));
+    var line =
+        new ArrayList<>(
+            List.of(
+                "bash",
+                "-c",
+                "exec bash \"$@\" 3>&1",
+                "lab",
+                checkout.resolve("bin/lab").toString()));
     line.addAll(List.of(arguments));
     var builder = new ProcessBuilder(line).redirectErrorStream(true);
     builder.environment().remove("JAVA_HOME");
@@ -88,6 +95,25 @@ class LabScriptTest {
   @Test
   void start_sourcesChanged_buildsFirst() throws IOException {
     assertThat(run("--nodes", "3")).containsSubsequence("ran mvn", "ran java");
+  }
+
+  @Test
+  void build_runsNoChecksAndCompilesNoTests() throws IOException {
+    Files.writeString(checkout.resolve("programs/mvn"), "#!/bin/sh\necho \"$@\" >&3\n");
+
+    assertThat(run("--nodes", "3")).contains("-Punchecked -DskipTests package");
+  }
+
+  @Test
+  void build_fails_showsTheErrorAndNamesTheLog() throws IOException {
+    Files.writeString(
+        checkout.resolve("programs/mvn"),
+        "#!/bin/sh\necho '[INFO] chatter'; echo '[ERROR] Broken.java'; exit 1\n");
+
+    assertThat(run("--nodes", "3"))
+        .contains("[ERROR] Broken.java", "building Herald failed", "target/logs/build.log")
+        .doesNotContain("chatter", "ran java");
+    assertThat(checkout.resolve("target/logs/build.log")).content().contains("chatter");
   }
 
   @Test
