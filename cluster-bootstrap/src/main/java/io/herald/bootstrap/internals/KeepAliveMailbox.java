@@ -1,0 +1,71 @@
+package io.herald.bootstrap.internals;
+
+import akka.actor.ActorRef;
+import akka.actor.ActorSystem;
+import akka.dispatch.Envelope;
+import akka.dispatch.MailboxType;
+import akka.dispatch.MessageQueue;
+import akka.dispatch.ProducesMessageQueue;
+import akka.dispatch.UnboundedMailbox;
+import akka.io.Inet.SocketOption;
+import akka.io.Tcp;
+import com.typesafe.config.Config;
+import io.herald.bootstrap.connections.KeepAlive;
+import java.util.ArrayList;
+import java.util.List;
+import scala.Option;
+import scala.jdk.javaapi.CollectionConverters;
+
+/**
+ * Adds {@link KeepAlive} to every TCP connection that an actor system opens or accepts.
+ *
+ * <p>Akka's remoting has no setting for socket options. However, it sends its requests for sockets
+ * to the TCP manager, as Akka HTTP does, and {@code herald-akka.conf} gives that actor this
+ * mailbox.
+ */
+public final class KeepAliveMailbox
+    implements MailboxType, ProducesMessageQueue<UnboundedMailbox.MessageQueue> {
+
+  /** Akka calls this constructor by reflection. */
+  public KeepAliveMailbox(ActorSystem.Settings settings, Config config) {}
+
+  @Override
+  public MessageQueue create(Option<ActorRef> owner, Option<ActorSystem> system) {
+    return new Requests();
+  }
+
+  private static final class Requests extends UnboundedMailbox.MessageQueue {
+    private static final long serialVersionUID = 1;
+
+    @Override
+    public void enqueue(ActorRef receiver, Envelope envelope) {
+      super.enqueue(receiver, envelope.copy(withKeepAlive(envelope.message()), envelope.sender()));
+    }
+  }
+
+  private static Object withKeepAlive(Object request) {
+    if (request instanceof Tcp.Connect connect) {
+      return new Tcp.Connect(
+          connect.remoteAddress(),
+          connect.localAddress(),
+          extended(connect.options()),
+          connect.timeout(),
+          connect.pullMode());
+    } else if (request instanceof Tcp.Bind bind) {
+      return new Tcp.Bind(
+          bind.handler(),
+          bind.localAddress(),
+          bind.backlog(),
+          extended(bind.options()),
+          bind.pullMode());
+    }
+    return request;
+  }
+
+  private static scala.collection.immutable.List<SocketOption> extended(
+      scala.collection.Iterable<SocketOption> options) {
+    List<SocketOption> all = new ArrayList<>(CollectionConverters.asJavaCollection(options));
+    all.add(new KeepAlive());
+    return CollectionConverters.asScala(all).toList();
+  }
+}
