@@ -3,6 +3,7 @@ package io.herald.bgp;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
+import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.channels.SelectionKey;
@@ -43,9 +44,14 @@ final class VtyClient implements AutoCloseable {
 
   /** Connects to a daemon's socket. {@code timeout} applies to each call of {@code ask}. */
   static VtyClient connect(Path socket, Duration timeout) throws IOException {
-    SocketChannel channel = SocketChannel.open(UnixDomainSocketAddress.of(socket));
+    SocketChannel channel = SocketChannel.open(StandardProtocolFamily.UNIX);
     try {
+      // A blocking call would wait forever once the accept queue of a hung daemon is full. A local
+      // socket connects or fails at once.
       channel.configureBlocking(false);
+      if (!channel.connect(UnixDomainSocketAddress.of(socket))) {
+        throw new IOException(socket.getFileName() + " accepts no connection; is FRR overloaded?");
+      }
       Selector selector = Selector.open();
       VtyClient client =
           new VtyClient(channel, selector, timeout, String.valueOf(socket.getFileName()));

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 @Tag("io")
@@ -106,6 +107,20 @@ class VtyClientTest {
           .isInstanceOf(IOException.class);
     }
     assertThat(openFiles()).isLessThan(before + 20);
+  }
+
+  /** Each attempt stays in the accept queue of a daemon that hangs. */
+  @Test
+  @Timeout(30)
+  void connect_acceptQueueIsFull_failsInsteadOfWaiting() throws IOException {
+    Path hung = folder.resolve("zebra.vty");
+    try (var listener = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
+      listener.bind(UnixDomainSocketAddress.of(hung), 1);
+      for (int i = 0; i < 5; i++) {
+        assertThatThrownBy(() -> VtyClient.connect(hung, Duration.ofMillis(1)))
+            .isInstanceOf(IOException.class);
+      }
+    }
   }
 
   private static int openFiles() {
