@@ -28,7 +28,7 @@ public record HelloSettings(Duration interval, Duration deadline, Duration stall
   /** How long to wait for a hello that contradicts an ICMP port-unreachable error. */
   public static final Duration CONFIRM_TIMEOUT = MIN_INTERVAL;
 
-  /** If this node's own tick is later than this, the deadlines of all peers start again. */
+  /** If this node's own tick is later than this, the deadlines of all peers are extended. */
   static final Duration MAX_TICK_DELAY = MIN_DEADLINE;
 
   /** The hello interval if neither side watches the other. Two clusters meet within this time. */

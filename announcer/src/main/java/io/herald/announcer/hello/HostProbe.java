@@ -45,6 +45,15 @@ record HostProbe(long firstAt, long lastAt, long answeredAt) {
     return new HostProbe(firstAt, lastAt, now);
   }
 
+  /** Leaves a pause of this process out of both waits. The next probe is not delayed. */
+  HostProbe postponed(long nanos, long now) {
+    return new HostProbe(later(firstAt, nanos, now), lastAt, later(answeredAt, nanos, now));
+  }
+
+  private static long later(long time, long nanos, long now) {
+    return time == PeerState.NEVER ? time : Math.min(time + nanos, now);
+  }
+
   /**
    * Returns when to check the peer again. Before the first probe, that is the time to send it,
    * since waiting for the next tick would delay the verdict. Afterwards it is the time to suspect

@@ -5,8 +5,8 @@ sealed interface PeerEvent {
   /** Time has passed. */
   record Tick() implements PeerEvent {}
 
-  /** This process was paused, so the peer's silence proves nothing. */
-  record OwnStall() implements PeerEvent {}
+  /** This process was paused for this long, and the peer's silence meanwhile proves nothing. */
+  record OwnStall(long nanos) implements PeerEvent {}
 
   /** An authentic hello came from the peer's address. */
   record Received(Hello hello) implements PeerEvent {}
@@ -21,7 +21,6 @@ sealed interface PeerEvent {
   record Watch(boolean watched) implements PeerEvent {}
 
   Tick TICK = new Tick();
-  OwnStall OWN_STALL = new OwnStall();
   PortUnreachable PORT_UNREACHABLE = new PortUnreachable();
   HostAnswered HOST_ANSWERED = new HostAnswered();
 }

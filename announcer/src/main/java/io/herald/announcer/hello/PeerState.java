@@ -20,7 +20,8 @@ import java.util.List;
  * @param highestSequence the highest sequence number received from {@code incarnation}. Each hello
  *     carries the full state, so older ones are ignored
  * @param echo the peer's incarnation and sequence number to echo in the next hello
- * @param heardAt when its last hello arrived, or its deadline was restarted
+ * @param heardAt when its last hello arrived, or later if its deadline was extended
+ * @param restarted whether a pause of this process has restarted the deadline since that hello
  * @param host the TCP probes of its node since then
  * @param peerIntervalNanos the interval in its last hello
  * @param refusedAt when its port was first reported closed since its last hello, or {@link #NEVER}
@@ -37,6 +38,7 @@ record PeerState(
     long highestSequence,
     Echo echo,
     long heardAt,
+    boolean restarted,
     HostProbe host,
     long peerIntervalNanos,
     long refusedAt,
@@ -82,6 +84,7 @@ record PeerState(
         -1,
         Echo.NONE,
         NEVER,
+        false,
         HostProbe.NONE,
         0,
         NEVER,
@@ -96,8 +99,8 @@ record PeerState(
       return refused(now);
     } else if (event instanceof PeerEvent.HostAnswered) {
       return noOutput(host.equals(HostProbe.NONE) ? this : copy().host(host.answered(now)).build());
-    } else if (event instanceof PeerEvent.OwnStall) {
-      return noOutput(isAlive() ? copy().heardAt(now).refusedAt(NEVER).build() : this);
+    } else if (event instanceof PeerEvent.OwnStall stall) {
+      return noOutput(isAlive() ? afterOwnStall(stall.nanos(), now) : this);
     } else if (event instanceof PeerEvent.Watch watch) {
       return watch(watch.watched(), now);
     }
@@ -187,6 +190,7 @@ record PeerState(
             hello.sequence(),
             new Echo(hello.incarnation(), hello.sequence()),
             now,
+            false,
             HostProbe.NONE,
             hello.intervalMillis() * 1_000_000L,
             NEVER,
@@ -202,6 +206,18 @@ record PeerState(
     return refusedAt == NEVER
         ? new Step(copy().refusedAt(now).build(), List.of(), true)
         : suspect(Suspicion.PORT_UNREACHABLE);
+  }
+
+  /**
+   * The first pause restarts the deadline, because the whole machine may have stood still and lost
+   * packets. Further ones only postpone it, or a starved speaker would never reach a verdict.
+   */
+  private PeerState afterOwnStall(long nanos, long now) {
+    Builder next =
+        restarted
+            ? copy().heardAt(Math.min(heardAt + nanos, now)).host(host.postponed(nanos, now))
+            : copy().heardAt(now);
+    return next.restarted(true).refusedAt(NEVER).build();
   }
 
   private Step watch(boolean watch, long now) {
@@ -283,6 +299,7 @@ record PeerState(
     private long retiredIncarnation;
     private Echo echo;
     private long heardAt;
+    private boolean restarted;
     private HostProbe host;
     private long refusedAt;
     private ClusterIdentity foreignCluster;
@@ -295,6 +312,7 @@ record PeerState(
       retiredIncarnation = from.retiredIncarnation;
       echo = from.echo;
       heardAt = from.heardAt;
+      restarted = from.restarted;
       host = from.host;
       refusedAt = from.refusedAt;
       foreignCluster = from.foreignCluster;
@@ -332,6 +350,11 @@ record PeerState(
       return this;
     }
 
+    Builder restarted(boolean value) {
+      restarted = value;
+      return this;
+    }
+
     Builder host(HostProbe value) {
       host = value;
       return this;
@@ -358,6 +381,7 @@ record PeerState(
           from.highestSequence,
           echo,
           heardAt,
+          restarted,
           host,
           from.peerIntervalNanos,
           refusedAt,

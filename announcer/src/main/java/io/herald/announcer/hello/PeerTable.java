@@ -81,7 +81,7 @@ public final class PeerTable {
     return Math.min(nextTick, nextCheck);
   }
 
-  /** Returns how often a tick was so late that all deadlines were restarted. */
+  /** Returns how often a tick was so late that all deadlines were extended. */
   public long stalls() {
     return stalls;
   }
@@ -92,9 +92,11 @@ public final class PeerTable {
       checkDeadlines(now);
       return;
     }
-    if (now - nextTick > HelloSettings.MAX_TICK_DELAY.toNanos()) {
+    long delay = now - nextTick;
+    if (delay > HelloSettings.MAX_TICK_DELAY.toNanos()) {
       stalls++;
-      peers.values().forEach(entry -> apply(entry, PeerEvent.OWN_STALL, now));
+      PeerEvent stall = new PeerEvent.OwnStall(delay);
+      peers.values().forEach(entry -> apply(entry, stall, now));
     }
     tick(now);
     nextTick = Math.max(nextTick + self.intervalNanos(), now + self.intervalNanos() / 2);

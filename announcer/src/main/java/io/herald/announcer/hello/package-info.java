@@ -27,9 +27,10 @@
  * HostProbe}.
  *
  * <p><b>False alarms.</b> A dedicated thread does all the work, and reads all pending datagrams
- * before it checks deadlines. If its own tick was late, it restarts all deadlines instead. A peer
- * that was never heard stays {@code UNKNOWN}, because a firewall looks the same; the cluster's
- * slower failure detector decides about it.
+ * before it checks deadlines. If its own tick was late, it extends them: the first pause during a
+ * peer's silence restarts the deadline, and each further one adds only its own length. A peer that
+ * was never heard stays {@code UNKNOWN}, because a firewall looks the same; the cluster's slower
+ * failure detector decides about it.
  *
  * <p><b>Watching.</b> {@link WatchPlan} decides who watches whom. While either side of a pair
  * watches the other, both send one hello per interval; {@link Hello#subscribe()} requests that. All

@@ -30,7 +30,7 @@ class LivenessPropertiesTest {
     PeerEvent event(long nowMillis) {
       return switch (kind) {
         case 0 -> PeerEvent.TICK;
-        case 1 -> PeerEvent.OWN_STALL;
+        case 1 -> new PeerEvent.OwnStall(after * 1_000_000L);
         case 2 -> PeerEvent.PORT_UNREACHABLE;
         case 3 -> new PeerEvent.Watch((flags & 1) == 0);
         case 4 -> PeerEvent.HOST_ANSWERED;
@@ -86,8 +86,10 @@ class LivenessPropertiesTest {
       if (event instanceof PeerEvent.HostAnswered && state != before) {
         nodeAnswered = now;
       }
-      if (event instanceof PeerEvent.OwnStall
-          || state.highestSequence() != before.highestSequence()
+      if (event instanceof PeerEvent.OwnStall) {
+        // The time of a pause never counts as silence.
+        evidence = before.restarted() ? evidence + happening.after() : now;
+      } else if (state.highestSequence() != before.highestSequence()
           || state.incarnation() != before.incarnation()) {
         evidence = now;
       }
@@ -122,6 +124,22 @@ class LivenessPropertiesTest {
       network.run(random.nextInt(300));
       network.pause(nodes.get(random.nextInt(size)), random.nextInt(1100));
       network.run(3000);
+    }
+
+    for (InetSocketAddress node : nodes) {
+      assertThat(network.told(node)).isEmpty();
+    }
+  }
+
+  @Property(tries = 30)
+  void tables_allStarvedOnALossyNetwork_suspectNobody(
+      @ForAll Random random, @ForAll @IntRange(min = 2, max = 6) int size) {
+    VirtualNetwork network = new VirtualNetwork(random.nextLong());
+    List<InetSocketAddress> nodes = meet(network, size);
+    network.links((from, to) -> random.nextInt(100) >= 2);
+    for (int round = 0; round < 30; round++) {
+      nodes.forEach(node -> network.pause(node, 100 + random.nextInt(250)));
+      network.run(350);
     }
 
     for (InetSocketAddress node : nodes) {

@@ -2,7 +2,6 @@ package io.herald.announcer.hello;
 
 import static io.herald.announcer.hello.Hellos.at;
 import static io.herald.announcer.hello.PeerEvent.HOST_ANSWERED;
-import static io.herald.announcer.hello.PeerEvent.OWN_STALL;
 import static io.herald.announcer.hello.PeerEvent.PORT_UNREACHABLE;
 import static io.herald.announcer.hello.PeerEvent.TICK;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -209,7 +208,7 @@ class PeerStateTest {
     meet();
     step(TICK, 400);
     step(HOST_ANSWERED, 401);
-    step(OWN_STALL, 3000);
+    stall(2400, 3000);
 
     assertThat(state.host()).isEqualTo(HostProbe.NONE);
   }
@@ -329,7 +328,7 @@ class PeerStateTest {
   void ownStall_aliveAndRefused_getsFreshGrace() {
     meet();
     step(PORT_UNREACHABLE, 60);
-    step(OWN_STALL, 3000);
+    stall(2400, 3000);
     step(TICK, 3400);
     step(TICK, 3499);
     assertThat(told).containsExactly(ALIVE);
@@ -339,11 +338,53 @@ class PeerStateTest {
   }
 
   @Test
+  void ownStall_secondInOneSilence_postponesTheVerdictByItsLength() {
+    meet();
+    stall(2400, 3000);
+    step(TICK, 3300);
+    stall(1000, 4350);
+    step(TICK, 4350);
+    assertThat(probed).isTrue();
+    step(TICK, 4416);
+    assertThat(told).containsExactly(ALIVE);
+    step(TICK, 4417);
+
+    assertThat(told).containsExactly(ALIVE, suspected(FIRST, Suspicion.SILENT));
+  }
+
+  @Test
+  void ownStall_secondInOneSilence_keepsTheAnswerOfTheNodeValid() {
+    meet();
+    stall(2400, 3000);
+    step(TICK, 3300);
+    step(HOST_ANSWERED, 3301);
+    stall(1000, 4500);
+    step(TICK, 4500);
+    step(TICK, 4700);
+
+    assertThat(told).containsExactly(ALIVE);
+  }
+
+  @Test
+  void ownStall_firstSinceAHello_restartsTheDeadlineAgain() {
+    meet();
+    stall(2400, 3000);
+    hello(3010, FIRST, 50).arrives();
+    stall(200, 3500);
+
+    assertThat(state.heardAt()).isEqualTo(3_500_000_000L);
+  }
+
+  private void stall(long millis, long until) {
+    step(new PeerEvent.OwnStall(millis * 1_000_000), until);
+  }
+
+  @Test
   void ownStall_suspected_staysSuspected() {
     meet();
     step(TICK, 400);
     step(TICK, 600);
-    step(OWN_STALL, 3000);
+    stall(2400, 3000);
 
     assertThat(state.status()).isEqualTo(PeerStatus.DEAD);
   }

@@ -12,6 +12,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Several tables that talk to each other over a simulated network in virtual time. */
 class PeerTableTest {
@@ -156,6 +158,41 @@ class PeerTableTest {
     network.run(505);
 
     assertThat(network.told(A)).containsExactly(new Observation.Suspected(B, 2, Suspicion.SILENT));
+  }
+
+  @ParameterizedTest(name = "paused for {0} ms in every {1}")
+  @CsvSource({"130, 250, 3", "200, 350, 3", "300, 350, 6", "340, 350, 9", "1000, 1100, 4"})
+  void powerOff_survivorsAreStarved_isToldLater(int pause, int period, int periods) {
+    for (int phase = 0; phase < 50; phase += 7) {
+      VirtualNetwork lan = new VirtualNetwork(phase);
+      List<InetSocketAddress> all = List.of(A, B, C);
+      all.forEach(node -> lan.start(node, HelloSettings.DEFAULTS));
+      all.forEach(
+          node -> lan.table(node).peersChanged(PeerSet.watchAll(Set.copyOf(all)), lan.now(node)));
+      lan.run(1000 + phase);
+      lan.forgetTold();
+      lan.powerOff(B);
+      for (int i = 0; i < periods; i++) {
+        lan.pause(A, pause);
+        lan.pause(C, pause);
+        lan.run(period);
+      }
+
+      assertThat(List.of(lan.told(A), lan.told(C)))
+          .containsOnly(List.of(new Observation.Suspected(B, 2, Suspicion.SILENT)));
+    }
+  }
+
+  @Test
+  void paused_watcherIsStarved_isSuspectedOnlyAfterTheLongerDeadline() {
+    network.pause(B, 10_000);
+    for (int period = 0; period < 20; period++) {
+      assertThat(period > 5 || network.told(A).isEmpty()).isTrue();
+      network.pause(A, 200);
+      network.run(350);
+    }
+
+    assertThat(network.told(A)).containsExactly(new Observation.Suspected(B, 2, Suspicion.STALLED));
   }
 
   @Test
