@@ -29,6 +29,9 @@ final class NeighborProbe {
   /** After this long without a reply, a check may be late by a whole reply timeout. */
   private static final long BUSY_GRACE = Duration.ofSeconds(1).toNanos();
 
+  /** After that grace and this many repeated waits, a miss counts however late it is checked. */
+  private static final int MAX_REPEATED_WAITS = 2;
+
   /** TCP does not show which machine answers, so it only bridges replies that are read late. */
   private static final long MAX_TCP_ONLY = Duration.ofSeconds(6).toNanos();
 
@@ -43,6 +46,7 @@ final class NeighborProbe {
   private volatile int missedReplies;
   private boolean waiting;
   private int attempt;
+  private int repeatedWaits;
   private long unansweredSince;
 
   /** When the reply is due if one is awaited, and else the earliest time for the next probe. */
@@ -81,6 +85,7 @@ final class NeighborProbe {
     }
     answered = false;
     waiting = true;
+    repeatedWaits = 0;
     dueAt = now + ProbeBudget.REPLY_TIMEOUT;
   }
 
@@ -106,13 +111,20 @@ final class NeighborProbe {
     if (everAnswered && path.targets().size() == 1 && tcpProbes.size() < MAX_MISSED) {
       tcpProbes.add(tcp.apply(address(tcpPort)));
     }
-    if (now - dueAt < (unanswered < BUSY_GRACE ? MAX_LATENESS : ProbeBudget.REPLY_TIMEOUT)) {
+    if (countsAsMiss(now - dueAt, unanswered)) {
       missedReplies = Math.min(missedReplies + 1, MAX_MISSED);
       attempt++;
       waiting = false;
     } else {
+      repeatedWaits++;
       dueAt = now + ProbeBudget.REPLY_TIMEOUT;
     }
+  }
+
+  private boolean countsAsMiss(long lateness, long unanswered) {
+    return unanswered < BUSY_GRACE
+        ? lateness < MAX_LATENESS
+        : lateness < ProbeBudget.REPLY_TIMEOUT || repeatedWaits >= MAX_REPEATED_WAITS;
   }
 
   private boolean answersByTcp() {

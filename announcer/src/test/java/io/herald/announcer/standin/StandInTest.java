@@ -203,6 +203,21 @@ class StandInTest {
     assertThat(told).containsExactly("owner answers", "owner is silent");
   }
 
+  @ParameterizedTest
+  @CsvSource({"true, false, false", "false, true, false", "false, false, true"})
+  void machineIsStarved_everyCheckIsLate_onlyADeadNodeIsSilent(
+      boolean byArp, boolean byTcp, boolean silent) {
+    away(ETH0);
+    kernel = byArp ? kernel : Map.of();
+    tcpAnswers = byTcp;
+    for (int period = 0; period < 12; period++) {
+      now += 300 * MS;
+      pass(50);
+    }
+
+    assertThat(told.contains("owner is silent")).isEqualTo(silent);
+  }
+
   /** A thread may wait for its turn for longer than five questions take. */
   @Test
   void answersAreNotReadAtAll_tcpShowsLife_nodeIsNotSilent() {
