@@ -63,21 +63,27 @@ class KeepAliveTest {
 
       String alive = "http://" + Loopback.host(2) + ":" + network.managementPort() + "/alive";
       var http = Http.get(system);
-      http.singleRequest(HttpRequest.GET(alive))
-          .toCompletableFuture()
-          .join()
-          .discardEntityBytes(system);
-      awaitProbed(REMOTE, network.managementPort());
-      awaitProbed(LOCAL, network.managementPort());
+      await()
+          .atMost(LONG)
+          .ignoreExceptions()
+          .untilAsserted(
+              () -> {
+                // The pool closes an idle connection, so each attempt needs a request.
+                var response = http.singleRequest(HttpRequest.GET(alive));
+                response.toCompletableFuture().join().discardEntityBytes(system);
+                assertProbed(REMOTE, network.managementPort());
+                assertProbed(LOCAL, network.managementPort());
+              });
     }
   }
 
   /** Waits, because the table shows another timer while data is unacknowledged. */
   private static void awaitProbed(int end, int port) {
-    await()
-        .atMost(LONG)
-        .untilAsserted(
-            () -> assertThat(timers(end, port)).isNotEmpty().allMatch(KeepAliveTest::probesSoon));
+    await().atMost(LONG).untilAsserted(() -> assertProbed(end, port));
+  }
+
+  private static void assertProbed(int end, int port) throws IOException {
+    assertThat(timers(end, port)).isNotEmpty().allMatch(KeepAliveTest::probesSoon);
   }
 
   private static boolean probesSoon(String timer) {
