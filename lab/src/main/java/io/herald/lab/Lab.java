@@ -231,6 +231,11 @@ public final class Lab implements Rig, AutoCloseable {
     return Objects.requireNonNull(speakers.get(node.name()));
   }
 
+  @Override
+  public Optional<ProcessHandle> speakerProcess(Node node) {
+    return Optional.ofNullable(speakers.get(node.name())).flatMap(Daemon::process);
+  }
+
   /**
    * The command line of one more speaker, which knows neither peers nor the API server, for what a
    * speaker says when it is started in the wrong way.
@@ -275,6 +280,7 @@ public final class Lab implements Rig, AutoCloseable {
    *
    * @return when the link went down, {@link System#nanoTime()}
    */
+  @Override
   public long powerOff(Node node) {
     long at = node.powerOff();
     if (controlPlaneOnMaster && node == nodes.get(0)) {
@@ -285,6 +291,7 @@ public final class Lab implements Rig, AutoCloseable {
   }
 
   /** Powers a node on: its network, its pods and its speaker come back. */
+  @Override
   public void powerOn(Node node) {
     try {
       node.powerOn();

@@ -49,8 +49,10 @@ import picocli.CommandLine.Parameters;
       NodeCommands.KillSpeaker.class,
       FaultCommands.Inject.class,
       FaultCommands.Repair.class,
+      FaultCommands.Reset.class,
       FaultCommands.Restart.class,
       ApiCommand.class,
+      ClusterCommand.Writes.class,
       ClusterCommand.Load.class,
       ShellCommand.class,
       WatchCommand.class,
@@ -163,6 +165,37 @@ public final class ClusterCommand implements Callable<Integer> {
     @Override
     protected String order() {
       return "power-off-leader";
+    }
+  }
+
+  /** {@code bin/cluster writes}. */
+  @Command(
+      name = "writes",
+      mixinStandardHelpOptions = true,
+      description = "Makes writes to the API server slow, or has it refuse them.",
+      footer = {
+        "",
+        "  writes slow 1.2    an admission webhook delays every write by 1.2 s",
+        "  writes refused     a fail-closed webhook is down; kube-system is exempt",
+        "  writes normal      ends both"
+      })
+  static final class Writes implements Callable<Integer> {
+    @Mixin private RunningLab lab = new RunningLab();
+
+    @Parameters(index = "0", paramLabel = "slow|refused|normal", description = "see below")
+    private String state = "";
+
+    @Parameters(
+        index = "1",
+        arity = "0..1",
+        paramLabel = "SECONDS",
+        description = "the delay of slow writes")
+    private String seconds = "";
+
+    @Override
+    public Integer call() {
+      System.out.println(lab.order("writes", state, seconds));
+      return 0;
     }
   }
 

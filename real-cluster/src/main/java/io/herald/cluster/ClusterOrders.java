@@ -5,6 +5,7 @@ import io.herald.lab.cli.Orders;
 import io.herald.lab.network.Host;
 import io.herald.lab.network.LabException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 
 /** What {@code bin/cluster}'s subcommands can ask of a cluster. */
@@ -54,6 +55,7 @@ record ClusterOrders(RealCluster cluster) implements Orders {
               () -> cluster.machine(cluster.node(subject)).killSpeaker(),
               subject + "'s speaker is killed; the kubelet starts it again");
       case "api" -> api(subject);
+      case "writes" -> writes(subject, words.size() > 2 ? words.get(2) : "");
       case "load" -> Orders.said(() -> cluster.load(Path.of(subject)), "every node has " + subject);
       case "status" -> status();
       case "inside" -> inside(subject);
@@ -70,6 +72,24 @@ record ClusterOrders(RealCluster cluster) implements Orders {
       return Orders.said(cluster.controlPlane()::stop, "the API server is stopped");
     }
     return Orders.said(cluster.controlPlane()::start, "the API server starts");
+  }
+
+  private String writes(String state, String seconds) {
+    var writes = cluster.writes();
+    return switch (state) {
+      case "slow" ->
+          Orders.said(() -> writes.delay(delay(seconds)), "every write takes " + seconds + " s");
+      case "refused" -> Orders.said(writes::refuse, "writes are refused");
+      case "normal" -> Orders.said(writes::repair, "writes are neither slow nor refused");
+      default -> throw new LabException("writes can be slow, refused or normal, not " + state);
+    };
+  }
+
+  private static Duration delay(String seconds) {
+    if (!seconds.matches("\\d{1,6}(\\.\\d{1,3})?")) {
+      throw new LabException("give the delay in seconds, as in: writes slow 1.2");
+    }
+    return Duration.parse("PT" + seconds + "S");
   }
 
   private String status() {

@@ -258,10 +258,13 @@ public final class Machine implements NodeSoftware {
 
   /** The process of Herald's speaker. */
   public ProcessHandle speaker() {
+    return findSpeaker().orElseThrow(() -> new LabException("no speaker runs on " + node));
+  }
+
+  Optional<ProcessHandle> findSpeaker() {
     return node.namespace().processes().stream()
         .filter(process -> process.info().commandLine().orElse("").contains("herald.jar"))
-        .findFirst()
-        .orElseThrow(() -> new LabException("no speaker runs on " + node));
+        .findFirst();
   }
 
   /** The command line that runs a program on the node, in all of its name spaces. */

@@ -54,6 +54,7 @@ public final class RealCluster implements Rig, AutoCloseable {
   private final Credentials credentials = new Credentials();
   private final ControlPlane controlPlane;
   private final Kubectl kubectl;
+  private final WriteFaults writes;
   private final Client client;
   private boolean closed;
 
@@ -100,6 +101,7 @@ public final class RealCluster implements Rig, AutoCloseable {
       machine.start();
     }
     kubectl = new Kubectl(programs.resolve("kubectl").toString(), controlPlane.kubeconfig());
+    writes = opened.add(new WriteFaults(api, kubectl));
     var observer = plan.observer();
     client =
         opened.add(
@@ -245,6 +247,16 @@ public final class RealCluster implements Rig, AutoCloseable {
   @Override
   public NodeSoftware software(Node node) {
     return machine(node);
+  }
+
+  @Override
+  public Optional<ProcessHandle> speakerProcess(Node node) {
+    return machine(node).findSpeaker();
+  }
+
+  /** Makes the API server's writes slow, or has it refuse them. */
+  public WriteFaults writes() {
+    return writes;
   }
 
   /** The client and its stopwatch. */

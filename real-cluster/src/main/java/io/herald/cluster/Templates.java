@@ -13,12 +13,16 @@ final class Templates {
   private Templates() {}
 
   static void write(String resource, Path file, Map<String, String> values) {
+    write(file, read(resource, values));
+  }
+
+  static String read(String resource, Map<String, String> values) {
     try (var in = Objects.requireNonNull(Templates.class.getResourceAsStream(resource), resource)) {
       var text = new String(in.readAllBytes(), StandardCharsets.UTF_8);
       for (var value : values.entrySet()) {
         text = text.replace("${" + value.getKey() + "}", value.getValue());
       }
-      write(file, text);
+      return text;
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

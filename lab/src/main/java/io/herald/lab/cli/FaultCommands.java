@@ -52,7 +52,10 @@ public final class FaultCommands {
         "  firewall           drops the other nodes' probes of Service addresses",
         "  strict-firewall    the same, and their probes of kubelet and kube-proxy",
         "  deaf-pods          the pods stay ready but answer no new connection",
-        "  saturated          the LAN link has 20 Mbit/s, and TCP streams fill it"
+        "  saturated          the LAN link has 20 Mbit/s, and TCP streams fill it",
+        "",
+        "The speaker is short of CPU time:",
+        "  speaker-pauses     SIGSTOP for 200 ms in every 350"
       })
   public static final class Inject extends OnNodes {
     @Parameters(index = "0", paramLabel = "FAULT", description = "see below")
@@ -84,6 +87,30 @@ public final class FaultCommands {
     @Override
     public Integer call() {
       order("repair", fault);
+      return 0;
+    }
+  }
+
+  /** Repairs every fault of a node by a reset. */
+  @Command(
+      name = "reset",
+      mixinStandardHelpOptions = true,
+      description =
+          "Powers a node off and on, which repairs every 'fault' of it. No FIN or RST leaves it.")
+  public static final class Reset implements Callable<Integer> {
+    @Mixin private RunningLab lab = new RunningLab();
+
+    @Parameters(
+        arity = "1..*",
+        paramLabel = "NODE",
+        description = "the node's name, as k8s-node; several at once")
+    private List<String> nodes = List.of();
+
+    @Override
+    public Integer call() {
+      var words = new ArrayList<>(List.of("reset"));
+      words.addAll(nodes);
+      System.out.println(lab.order(words.toArray(String[]::new)));
       return 0;
     }
   }

@@ -10,11 +10,11 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Carries out {@code fault}, {@code repair} and {@code restart} on either rig, and passes all other
- * orders on. Not thread-safe.
+ * Carries out {@code fault}, {@code repair}, {@code reset} and {@code restart} on either rig, and
+ * passes all other orders on. Not thread-safe.
  */
 public final class FaultOrders implements Orders {
-  private static final Set<String> OWN = Set.of("fault", "repair", "restart");
+  private static final Set<String> OWN = Set.of("fault", "repair", "reset", "restart");
 
   private final Rig rig;
   private final Orders others;
@@ -36,14 +36,16 @@ public final class FaultOrders implements Orders {
     if (!OWN.contains(order)) {
       return others.carryOut(words);
     }
-    if (words.size() < 3) {
+    boolean reset = order.equals("reset");
+    if (words.size() < (reset ? 2 : 3)) {
       throw new LabException("see '" + order + " --help' for its arguments");
     }
     var what = words.get(1);
-    var nodes = words.stream().skip(2).distinct().map(rig::node).toList();
+    var nodes = words.stream().skip(reset ? 1 : 2).distinct().map(rig::node).toList();
     return switch (order) {
       case "fault" -> inject(Fault.named(what), nodes);
       case "repair" -> repair(Fault.named(what), nodes);
+      case "reset" -> reset(nodes);
       default -> restart(what, nodes);
     };
   }
@@ -73,6 +75,16 @@ public final class FaultOrders implements Orders {
     }
     nodes.forEach(node -> undo.remove(new Injected(fault, node)).run());
     return names(nodes) + ": " + fault + " is repaired";
+  }
+
+  private String reset(List<Node> nodes) {
+    rig.reset(nodes);
+    for (var injected : List.copyOf(undo.keySet())) {
+      if (nodes.contains(injected.node())) {
+        undo.remove(injected).run();
+      }
+    }
+    return names(nodes) + ": powered off and on";
   }
 
   private String restart(String program, List<Node> nodes) {

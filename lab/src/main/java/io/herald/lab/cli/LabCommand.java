@@ -40,6 +40,7 @@ import picocli.CommandLine.Option;
       NodeCommands.StartSpeaker.class,
       FaultCommands.Inject.class,
       FaultCommands.Repair.class,
+      FaultCommands.Reset.class,
       FaultCommands.Restart.class,
       ApiCommand.class,
       ShellCommand.class,

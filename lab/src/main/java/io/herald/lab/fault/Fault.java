@@ -23,7 +23,8 @@ public enum Fault {
   FIREWALL("a firewall drops the other nodes' probes of Service addresses"),
   STRICT_FIREWALL("a firewall drops the probes of Service addresses, kubelet and kube-proxy"),
   DEAF_PODS("the pods stay ready, but new connections through a Service get no answer"),
-  SATURATED("bulk traffic saturates the LAN link");
+  SATURATED("bulk traffic saturates the LAN link"),
+  SPEAKER_PAUSES("the speaker is paused for 200 ms in every 350");
 
   private final String description;
 
@@ -71,6 +72,7 @@ public enum Fault {
       case STRICT_FIREWALL -> Firewall.dropAllProbes(node, rig.nodes());
       case DEAF_PODS -> Firewall.dropConnectionsToPods(node);
       case SATURATED -> Saturation.start(rig.lan(), node);
+      case SPEAKER_PAUSES -> SpeakerPauses.start(rig, node);
     };
   }
 

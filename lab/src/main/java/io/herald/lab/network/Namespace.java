@@ -125,9 +125,19 @@ public final class Namespace {
     signal(Libc.SIGSTOP);
   }
 
+  /** SIGSTOP to one of its {@link #processes()}. */
+  public void pause(ProcessHandle process) {
+    NamespaceProcesses.signal(process.pid(), Libc.SIGSTOP);
+  }
+
   /** SIGCONT to every process of the namespace. */
   public void resume() {
     signal(Libc.SIGCONT);
+  }
+
+  /** SIGCONT to one of its {@link #processes()}. */
+  public void resume(ProcessHandle process) {
+    NamespaceProcesses.signal(process.pid(), Libc.SIGCONT);
   }
 
   private void signal(int signal) {

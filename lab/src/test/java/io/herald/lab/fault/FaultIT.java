@@ -13,6 +13,8 @@ import io.herald.lab.node.Node;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.nio.ByteBuffer;
+import java.nio.channels.SocketChannel;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -111,6 +113,27 @@ class FaultIT {
       undo.run();
     }
     assertThat(node.namespace().run("tc", "qdisc").output()).doesNotContain("tbf");
+  }
+
+  @Test
+  void reset_repairsEveryFault_andLeavesThePeersConnectionsOpen() throws IOException {
+    var working = new Answers(true, true, true, true);
+    await(working);
+    var kubelet = new InetSocketAddress(node.host().clusterAddresses().ipv4(), 10250);
+    try (var peer = lab.node("k8s-master").namespace().call(() -> SocketChannel.open())) {
+      order("fault", "hung", node.name());
+      // The kernel of a hung node still accepts connections.
+      peer.socket().connect(kubelet, 30_000);
+      order("fault", "dead-port", node.name());
+
+      order("reset", node.name());
+
+      await(working);
+      peer.configureBlocking(false);
+      assertThat(peer.read(ByteBuffer.allocate(1))).as("neither FIN nor RST").isZero();
+    }
+    assertThatThrownBy(() -> order("repair", "hung", node.name()))
+        .hasMessageContaining("does not have the fault");
   }
 
   @Test
