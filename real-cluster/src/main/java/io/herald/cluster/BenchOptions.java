@@ -1,7 +1,6 @@
 package io.herald.cluster;
 
 import io.herald.lab.Checkout;
-import io.herald.lab.apiserver.json.Json;
 import io.herald.lab.network.LabException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -43,13 +42,7 @@ public final class BenchOptions {
 
   /** Installs a folder of {@code manifests}, with the image's name in place of the usual one. */
   public void install(RealCluster cluster, String folder) {
-    var manifest =
-        cluster
-            .clientHost()
-            .namespace()
-            .run("tar", "-xOf", image.toAbsolutePath().toString(), "manifest.json")
-            .orThrow("--image: reading the name in " + image);
-    var name = Json.read("{\"images\": " + manifest + "}").at("/images/0/RepoTags/0").asText();
+    var name = ImageArchive.name(cluster, image);
     cluster.installHerald(folder);
     cluster
         .kubectl("-n", "herald-system", "set", "image", "daemonset/speaker", "speaker=" + name)

@@ -3,12 +3,8 @@ package io.herald.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.herald.lab.apiserver.json.Json;
 import io.herald.lab.network.ProgramResult;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -28,19 +24,6 @@ class RightsIT {
     this.herald = herald;
   }
 
-  private List<ObjectNode> requests() {
-    try (var lines = Files.lines(herald.cluster().controlPlane().auditLog())) {
-      return lines
-          // The last line may not be written to its end yet.
-          .filter(line -> line.endsWith("}"))
-          .map(Json::read)
-          .filter(request -> Json.text(request, "user", "username").equals(SPEAKER))
-          .toList();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-  }
-
   @Test
   void speakers_areRefusedNothing() {
     herald.pool("192.168.1.210-192.168.1.219");
@@ -53,7 +36,7 @@ class RightsIT {
             .map(pod -> Json.text(pod, "metadata", "name"))
             .collect(Collectors.toSet());
     var requests =
-        requests().stream()
+        herald.speakersRequests().stream()
             .filter(
                 request ->
                     speakers.contains(
@@ -77,7 +60,8 @@ class RightsIT {
   /** The lab finds its speakers in a list, and none of its nodes is ever removed. */
   @Test
   void rightsThatTheLabDoesNotUse_areUsed() {
-    Set<String> used = requests().stream().map(RightsIT::describe).collect(Collectors.toSet());
+    Set<String> used =
+        herald.speakersRequests().stream().map(RightsIT::describe).collect(Collectors.toSet());
     assertThat(used).contains("list pods");
   }
 

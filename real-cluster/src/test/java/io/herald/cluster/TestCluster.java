@@ -9,6 +9,9 @@ import io.herald.lab.apiserver.json.Json;
 import io.herald.lab.network.Addresses;
 import io.herald.lab.network.Pages;
 import io.herald.lab.node.Node;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -19,8 +22,12 @@ import java.util.stream.Stream;
 
 /** A real cluster with Herald on it, installed as the manual says, and what tests do with it. */
 public final class TestCluster implements AutoCloseable {
-  /** The image that users get. */
-  static final Path IMAGE = Checkout.file("cluster-bootstrap/target/herald-image.tar");
+  /** The system property that names another image archive to test. */
+  private static final String OTHER_IMAGE = "herald.image";
+
+  /** The image under test, which by default is the one that users get. */
+  static final Path IMAGE =
+      Checkout.file(System.getProperty(OTHER_IMAGE, "cluster-bootstrap/target/herald-image.tar"));
 
   /** The manifests that install it. */
   static final String BASE = "target/manifests/base";
@@ -88,7 +95,7 @@ public final class TestCluster implements AutoCloseable {
   /** Sees to it that Herald runs as the manual installs it. */
   void installAnew() {
     if (installed.isEmpty() || !installed().equals(installed)) {
-      kubectl("apply -k " + BASE);
+      applyManifests(BASE);
       // What runs already is another test's; to replace it node by node would only take longer.
       deleteSpeakers();
       install();
@@ -117,8 +124,29 @@ public final class TestCluster implements AutoCloseable {
             .map(
                 command ->
                     command.startsWith("-n herald-system rollout") ? command + LIMIT : command)
-            .forEach(this::kubectl);
+            .forEach(
+                command -> {
+                  if (command.equals("apply -k " + BASE)) {
+                    applyManifests(BASE);
+                  } else {
+                    kubectl(command);
+                  }
+                });
     installed = installed();
+  }
+
+  /** Applies a folder of this version's manifests, so that the speakers run {@link #IMAGE}. */
+  void applyManifests(String folder) {
+    if (System.getProperty(OTHER_IMAGE) == null) {
+      kubectl("apply -k " + folder);
+    } else {
+      apply(kubectl("kustomize " + folder).replaceAll("image: herald:\\S+", "image: " + image()));
+    }
+  }
+
+  /** The name of {@link #IMAGE}. */
+  public String image() {
+    return ImageArchive.name(cluster, IMAGE);
   }
 
   /** Runs kubectl, which must succeed; words are separated by spaces. */
@@ -247,6 +275,52 @@ public final class TestCluster implements AutoCloseable {
   void awaitStandbys(String address) {
     new SpeakerExpectations(cluster.nodes(), cluster.clientHost(), WAIT_TIMEOUT)
         .awaitStandbys(address);
+  }
+
+  /** Moves an address to a node, and waits until the others can take it over again. */
+  void announceFrom(Node node, String address) {
+    if (awaitAnnouncer(address) != node) {
+      var exclude = "node.kubernetes.io/exclude-from-external-load-balancers";
+      kubectl("label nodes -l kubernetes.io/hostname!=" + node + " " + exclude + "=");
+      try {
+        poll(address + " on " + node, () -> cluster.answerers().of(address).filter(node::equals));
+      } finally {
+        kubectl("label nodes --all " + exclude + "-");
+      }
+    }
+    awaitStandbys(address);
+  }
+
+  /** The node whose speaker holds the allocator's Lease. */
+  Node allocator() {
+    var lease = "/apis/coordination.k8s.io/v1/namespaces/herald-system/leases/herald-allocator";
+    return cluster.node(
+        poll(
+            "a holder of the Lease",
+            () ->
+                api.get(lease)
+                    .map(object -> Json.text(object, "spec", "holderIdentity"))
+                    .filter(holder -> !holder.isEmpty())));
+  }
+
+  /** Whether a Service has an address from which the client gets a page now. */
+  boolean answers(String service) {
+    return addresses(service).stream().anyMatch(address -> page(address, 80).isPresent());
+  }
+
+  /** The speakers' requests so far, from the API server's audit log. */
+  List<ObjectNode> speakersRequests() {
+    var speaker = "system:serviceaccount:herald-system:speaker";
+    try (var lines = Files.lines(cluster.controlPlane().auditLog())) {
+      return lines
+          // The last line may not be written to its end yet.
+          .filter(line -> line.endsWith("}") && line.contains(speaker))
+          .map(Json::read)
+          .filter(request -> Json.text(request, "user", "username").equals(speaker))
+          .toList();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   /** Waits until every speaker is ready. */

@@ -6,8 +6,9 @@ import java.util.OptionalLong;
 /**
  * How soon after a step all must be well. Not thread-safe.
  *
- * <p>Clients of a restarted API server reconnect with a backoff. Until kube-proxy and the
- * controllers have, no load balancer can serve a new Service.
+ * <p>Clients of a restarted API server reconnect with a backoff, and refused writes are retried
+ * with one. Until kube-proxy and the controllers have caught up, no load balancer can serve a new
+ * Service.
  */
 final class Bound {
   /** Less than the 50 s after which Kubernetes notices a silent node by itself. */
@@ -32,7 +33,7 @@ final class Bound {
    * @param end when its last trouble ended, as {@link System#nanoTime}
    */
   Duration after(Step step, long end) {
-    if (step.hits().stream().anyMatch(hit -> hit.trouble() == Trouble.API)) {
+    if (step.hits().stream().anyMatch(hit -> hit.trouble().causesBackoff())) {
       apiBack = OptionalLong.of(end);
     }
     return orUntilCaughtUp(limit, end);

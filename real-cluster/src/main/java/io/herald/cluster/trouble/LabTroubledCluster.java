@@ -1,5 +1,6 @@
 package io.herald.cluster.trouble;
 
+import io.herald.cluster.WriteFaults;
 import io.herald.lab.KeptLogs;
 import io.herald.lab.Kubectl;
 import io.herald.lab.Lab;
@@ -105,6 +106,16 @@ record LabTroubledCluster(Lab lab, WrongClocks clocks) implements TroubledCluste
   @Override
   public void startApi() {
     lab.controlPlane().start();
+  }
+
+  @Override
+  public WriteFaults writes() {
+    throw new LabException("the lab's API server has no admission webhooks");
+  }
+
+  @Override
+  public String image() {
+    throw new LabException("the lab's speakers run without an image");
   }
 
   @Override

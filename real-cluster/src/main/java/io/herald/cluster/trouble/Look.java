@@ -3,6 +3,7 @@ package io.herald.cluster.trouble;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.herald.lab.ClusterApi;
+import io.herald.lab.SpeakerExpectations;
 import io.herald.lab.apiserver.json.Json;
 import io.herald.lab.network.Addresses;
 import io.herald.lab.network.LabException;
@@ -32,6 +33,17 @@ record Look(TroubledCluster cluster, ClusterApi api, Ledger ledger) {
 
   /** What is wrong now; nothing when all is well. */
   List<String> wrongs() {
+    return Stream.concat(wrongsOfServices().stream(), unreadySpeakers()).toList();
+  }
+
+  /** Other nodes hide a speaker that never rejoins, until one of them fails too. */
+  private Stream<String> unreadySpeakers() {
+    return cluster.nodes().stream()
+        .filter(node -> SpeakerExpectations.ask(node, "/ready").isBlank())
+        .map(node -> "the speaker on " + node + " is not ready");
+  }
+
+  private List<String> wrongsOfServices() {
     try {
       var wrongs = services().stream().flatMap(service -> service.wrongs().stream()).toList();
       return wrongs.isEmpty() || anyServerIsReady()

@@ -1,7 +1,9 @@
 package io.herald.cluster.trouble;
 
 import io.herald.cluster.ClusterOptions;
+import io.herald.cluster.ImageArchive;
 import io.herald.cluster.RealCluster;
+import io.herald.cluster.WriteFaults;
 import io.herald.lab.apiserver.json.Json;
 import io.herald.lab.fault.Rig;
 import io.herald.lab.network.Host;
@@ -19,21 +21,22 @@ import java.util.List;
 import java.util.Map;
 
 /** A real Kubernetes, with Herald installed as the README says. */
-record RealTroubledCluster(RealCluster cluster, Map<String, WrongClocks> clocks, boolean spreads)
+record RealTroubledCluster(
+    RealCluster cluster, String image, Map<String, WrongClocks> clocks, boolean spreads)
     implements TroubledCluster {
 
   /** On each node, and in its speaker. */
   private static final String CLOCK = "/var/herald-clock";
 
   /** Speakers of the default installation, without clocks of their own. */
-  RealTroubledCluster(RealCluster cluster) {
-    this(cluster, Map.of(), false);
+  RealTroubledCluster(RealCluster cluster, String image) {
+    this(cluster, image, Map.of(), false);
   }
 
   /**
    * Starts one.
    *
-   * @param images Herald's, and the one of an earlier release if there is one
+   * @param images first the one under test, then the one of an earlier release if there is one
    */
   static RealTroubledCluster start(int nodes, boolean clusterNetwork, List<Path> images) {
     var usual = ClusterOptions.usual();
@@ -43,7 +46,11 @@ record RealTroubledCluster(RealCluster cluster, Map<String, WrongClocks> clocks,
                 .withClusterNetwork(clusterNetwork));
     try {
       cluster.installHerald("overlays/spread");
-      return new RealTroubledCluster(cluster, giveClocks(cluster), true);
+      var image = ImageArchive.name(cluster, images.get(0));
+      cluster
+          .kubectl("-n", "herald-system", "set", "image", "daemonset/speaker", "speaker=" + image)
+          .orThrow("using the image " + image);
+      return new RealTroubledCluster(cluster, image, giveClocks(cluster), true);
     } catch (RuntimeException e) {
       cluster.close();
       throw e;
@@ -138,6 +145,11 @@ record RealTroubledCluster(RealCluster cluster, Map<String, WrongClocks> clocks,
   @Override
   public void startApi() {
     cluster.controlPlane().start();
+  }
+
+  @Override
+  public WriteFaults writes() {
+    return cluster.writes();
   }
 
   /**

@@ -117,7 +117,7 @@ final class SpreadConnections implements AutoCloseable {
     }
     Set<String> failed =
         step.hits().stream()
-            .filter(hit -> hit.trouble().cutsItsNode())
+            .filter(Step.Hit::cutsItsNode)
             .map(hit -> look.cluster().nodes().get(hit.node()).name())
             .collect(Collectors.toSet());
     List<Socket> expected =

@@ -34,11 +34,29 @@ record Step(int number, List<Hit> hits, Duration length, Duration calm) {
    * A trouble and where.
    *
    * @param node the node's index, for troubles that hit a node
+   * @param reset whether it is repaired by a reset of that node
    */
-  record Hit(Trouble trouble, int node) {}
+  record Hit(Trouble trouble, int node, boolean reset) {
+    Hit(Trouble trouble, int node) {
+      this(trouble, node, false);
+    }
 
-  /** The same for the same arguments, whatever steps were played before. */
-  static Step of(long seed, int number, int nodes, List<Trouble> possible) {
+    /** Whether connections to the pods on its node may break. */
+    boolean cutsItsNode() {
+      return reset || trouble.cutsItsNode();
+    }
+
+    String text(List<String> nodes) {
+      return trouble.on(nodes.get(node)) + (reset ? " (repaired by a reset)" : "");
+    }
+  }
+
+  /**
+   * The same for the same arguments, whatever steps were played before.
+   *
+   * @param resetPercent how many of the nodes' faults are repaired by a reset
+   */
+  static Step of(long seed, int number, int nodes, List<Trouble> possible, int resetPercent) {
     var chance = new Random(seed * 1_000_003 + number);
     // The first numbers of neighbouring seeds are alike.
     chance.nextLong();
@@ -50,10 +68,16 @@ record Step(int number, List<Hit> hits, Duration length, Duration calm) {
         hits.add(second);
       }
     }
-    // They begin while the API server answers, and end when it does again.
-    hits.sort(Comparator.comparing(hit -> !hit.trouble().isOrder()));
+    hits.sort(Comparator.comparing(hit -> hit.trouble().phase()));
     var length = Duration.ofMillis(LENGTHS[chance.nextInt(LENGTHS.length)]);
-    return new Step(number, hits, length, Duration.ofSeconds(CALMS[chance.nextInt(CALMS.length)]));
+    var calm = Duration.ofSeconds(CALMS[chance.nextInt(CALMS.length)]);
+    hits.replaceAll(
+        hit ->
+            new Hit(
+                hit.trouble(),
+                hit.node(),
+                chance.nextInt(100) < resetPercent && hit.trouble().canEndInReset()));
+    return new Step(number, hits, length, calm);
   }
 
   private static Trouble any(List<Trouble> possible, Random chance) {
@@ -87,10 +111,7 @@ record Step(int number, List<Hit> hits, Duration length, Duration calm) {
 
   /** What to say of it. */
   String text(List<String> nodes) {
-    var what =
-        hits.stream()
-            .map(hit -> hit.trouble().on(nodes.get(hit.node())))
-            .collect(Collectors.joining(", and "));
+    var what = hits.stream().map(hit -> hit.text(nodes)).collect(Collectors.joining(", and "));
     boolean lasts = hits.stream().anyMatch(hit -> hit.trouble().lasts());
     return lasts ? what + ", for " + length.toMillis() / 1000.0 + " s" : what;
   }

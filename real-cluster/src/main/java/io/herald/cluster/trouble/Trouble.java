@@ -1,6 +1,10 @@
 package io.herald.cluster.trouble;
 
+import io.herald.lab.network.LabException;
 import java.util.EnumSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.Stream;
 
 /** What can go wrong on a cluster, and what its owners do to it. */
 enum Trouble {
@@ -15,6 +19,7 @@ enum Trouble {
   SPEAKERS_SPLIT("%s's speaker and the others do not hear each other", Kind.LASTING),
   STANDSTILL("%s's processes are stopped", Kind.LASTING),
   SPEAKER_STANDSTILL("%s's speaker is stopped", Kind.LASTING),
+  SPEAKER_PAUSES("%s's speaker is paused for 200 ms in every 350", Kind.LASTING),
   STARVATION("%s has no processor time left", Kind.LASTING),
   STOPPED("Kubernetes is stopped on %s", Kind.NODE_FAILURE),
   HUNG("%s hangs, with its pods", Kind.NODE_FAILURE),
@@ -40,14 +45,17 @@ enum Trouble {
   ROLLOUT("the speakers are replaced one by one", Kind.ORDER),
   EARLIER("the speakers are those of the last release", Kind.LASTING_ORDER),
   KEYS("the speakers' key is deleted", Kind.ORDER),
-  DISK("%s's speaker has no room left on its disk", Kind.LASTING);
+  DISK("%s's speaker has no room left on its disk", Kind.LASTING),
+  SLOW_WRITES("writes to the API server are slow", Kind.WRITE_FAULT),
+  REFUSED_WRITES("writes to the API server are refused", Kind.WRITE_FAULT);
 
   private enum Kind {
     MOMENTARY,
     LASTING,
     NODE_FAILURE,
     ORDER,
-    LASTING_ORDER
+    LASTING_ORDER,
+    WRITE_FAULT
   }
 
   private final String text;
@@ -58,6 +66,21 @@ enum Trouble {
     this.kind = kind;
   }
 
+  /**
+   * A trouble by the name that the command line uses.
+   *
+   * @throws LabException when there is none
+   */
+  static Trouble named(String name) {
+    return Stream.of(values())
+        .filter(trouble -> trouble.toString().equals(name))
+        .findFirst()
+        .orElseThrow(
+            () ->
+                new LabException(
+                    "--only: no trouble " + name + "; there are " + List.of(values())));
+  }
+
   /** What to say of it, once it is known which node it has hit. */
   String on(String node) {
     return text.formatted(node);
@@ -65,7 +88,28 @@ enum Trouble {
 
   /** Whether it ends some time after it has begun. */
   boolean lasts() {
-    return kind == Kind.LASTING || kind == Kind.LASTING_ORDER || isNodeFailure();
+    return kind != Kind.MOMENTARY && kind != Kind.ORDER;
+  }
+
+  /** Whether it is a lasting fault of a node that has power, which a reset can repair. */
+  boolean canEndInReset() {
+    return isNodeFailure() || (kind == Kind.LASTING && this != POWER && this != API);
+  }
+
+  /** Whether Kubernetes' own components back off while it lasts, and lag behind afterwards. */
+  boolean causesBackoff() {
+    return this == API || this == REFUSED_WRITES;
+  }
+
+  /**
+   * Troubles begin in this order and end in the reverse one. Orders need working writes, and write
+   * faults need an API server.
+   */
+  int phase() {
+    if (isOrder()) {
+      return 0;
+    }
+    return kind == Kind.WRITE_FAULT ? 1 : 2;
   }
 
   /** Whether the node must give up its addresses while it lasts. */
@@ -104,5 +148,10 @@ enum Trouble {
 
   boolean isForLab() {
     return compareTo(KUBELET) < 0;
+  }
+
+  @Override
+  public String toString() {
+    return name().toLowerCase(Locale.ROOT).replace('_', '-');
   }
 }

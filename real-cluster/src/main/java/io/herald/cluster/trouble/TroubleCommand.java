@@ -13,12 +13,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -35,20 +37,32 @@ import picocli.CommandLine.Option;
           + " the last trouble one node answers for every address, and its page comes; whoever"
           + " was told of a problem had one, and is told no longer when it is gone; within 40 s"
           + " of a node's failure other nodes serve its addresses; no node loses an"
-          + " address to duplicate address detection; and a connection to a spread Service breaks"
+          + " address to duplicate address detection; every speaker is ready again;"
+          + " and a connection to a spread Service breaks"
           + " only if its own pod or its own node has failed.",
       "",
       "Leaves a page as target/bench/trouble.md, and the logs of each broken truth beside it."
           + " Exit status 0 when none broke, 1 when one did."
     })
 public final class TroubleCommand implements Callable<Integer> {
-  /** The commit of version 0.0.3, the last release. */
-  private static final String RELEASE = "97b6f8d2";
+  /** The commit of version 0.2.0, the last release. */
+  private static final String RELEASE = "c4d2f7ad";
 
   private static final Pattern RANGE = Pattern.compile("(\\d{1,6})(?:-(\\d{1,6}))?");
 
   /** A step is slow if it takes more than this part of the limit. */
   private static final int SLOW = 4;
+
+  /** The percentage of the nodes' faults that a reset repairs. */
+  static final int USUAL_RESETS = 33;
+
+  /** The values of {@code --only}. */
+  static final class Names implements Iterable<String> {
+    @Override
+    public Iterator<String> iterator() {
+      return Stream.of(Trouble.values()).map(Trouble::toString).iterator();
+    }
+  }
 
   private enum Place {
     cluster,
@@ -106,6 +120,27 @@ public final class TroubleCommand implements Callable<Integer> {
       description = "give the nodes a separate cluster network, which can be unplugged as well")
   private boolean clusterNetwork;
 
+  @Option(
+      names = "--only",
+      split = ",",
+      paramLabel = "TROUBLE",
+      completionCandidates = Names.class,
+      description = "only these troubles, of: ${COMPLETION-CANDIDATES}")
+  private List<String> only = List.of();
+
+  @Option(
+      names = "--resets",
+      paramLabel = "PERCENT",
+      description =
+          "how many of the nodes' faults are repaired by a reset (default: ${DEFAULT-VALUE})")
+  private int resets = USUAL_RESETS;
+
+  @Option(
+      names = "--image",
+      paramLabel = "TAR",
+      description = "Herald's image archive (default: the one that bin/image makes)")
+  private @Nullable Path image;
+
   private final Machine machine = Machine.now();
 
   /** Runs the command line. */
@@ -115,9 +150,7 @@ public final class TroubleCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws Exception {
-    if (minutes < 1 || limit < 1 || nodes < 2) {
-      throw new LabException("--minutes and --limit must be 1 or more, --nodes 2 or more");
-    }
+    validate();
     var story = new Story(sameTrouble(), System.out);
     story.say("seed " + seed);
     if (steps.isEmpty()) {
@@ -136,10 +169,37 @@ public final class TroubleCommand implements Callable<Integer> {
     return story.isGood() ? 0 : 1;
   }
 
-  /** The steps of a seed depend on the place, the networks and the number of nodes. */
+  /** Refuses wrong values before a cluster is started. */
+  void validate() {
+    if (minutes < 1 || limit < 1 || nodes < 2) {
+      throw new LabException("--minutes and --limit must be 1 or more, --nodes 2 or more");
+    }
+    if (resets < 0 || resets > 100) {
+      throw new LabException("--resets: 0 to 100");
+    }
+    if (image != null && place == Place.lab) {
+      throw new LabException("--image: the lab's speakers run without an image");
+    }
+    if (image != null && !Files.isRegularFile(image)) {
+      throw new LabException("--image: there is no file " + image);
+    }
+    for (var name : only) {
+      var trouble = Trouble.named(name);
+      if (!possible().contains(trouble)) {
+        var needed = trouble.needsClusterNetwork() ? "--cluster-network" : "--on cluster";
+        throw new LabException("--only: " + name + " needs " + needed);
+      }
+    }
+  }
+
+  /** The command line with every option on which the steps of a seed depend. */
   String sameTrouble() {
-    return "bin/bench trouble --on %s --nodes %d --limit %d --seed %d%s"
-        .formatted(place, nodes, limit, seed, clusterNetwork ? " --cluster-network" : "");
+    return "bin/bench trouble --on %s --nodes %d --limit %d --seed %d"
+            .formatted(place, nodes, limit, seed)
+        + (clusterNetwork ? " --cluster-network" : "")
+        + (only.isEmpty() ? "" : " --only " + String.join(",", only))
+        + (resets == USUAL_RESETS ? "" : " --resets " + resets)
+        + (image == null ? "" : " --image " + image);
   }
 
   /** Called after each step, so that a night that ends early leaves its page too. */
@@ -166,7 +226,7 @@ public final class TroubleCommand implements Callable<Integer> {
               && next.hasNext()
               && (played.isEmpty() || System.nanoTime() < end); ) {
         int number = next.next();
-        var step = Step.of(seed, number, nodes, possible());
+        var step = Step.of(seed, number, nodes, possible(), resets);
         long begun = System.nanoTime();
         outcome = trial.play(step);
         played.add(number);
@@ -202,20 +262,24 @@ public final class TroubleCommand implements Callable<Integer> {
     }
   }
 
-  private List<Trouble> possible() {
+  List<Trouble> possible() {
     return Stream.of(Trouble.values())
         .filter(trouble -> place == Place.cluster || trouble.isForLab())
         .filter(trouble -> clusterNetwork || !trouble.needsClusterNetwork())
+        .filter(trouble -> only.isEmpty() || only.contains(trouble.toString()))
         .toList();
   }
 
   private TroubledCluster start() throws IOException, InterruptedException {
-    return place == Place.lab
-        ? LabTroubledCluster.start(nodes, clusterNetwork)
-        : RealTroubledCluster.start(
-            nodes,
-            clusterNetwork,
-            List.of(Checkout.file("cluster-bootstrap/target/herald-image.tar"), earlierImage()));
+    if (place == Place.lab) {
+      return LabTroubledCluster.start(nodes, clusterNetwork);
+    }
+    var images = new ArrayList<Path>();
+    images.add(image == null ? Checkout.file("cluster-bootstrap/target/herald-image.tar") : image);
+    if (possible().contains(Trouble.EARLIER)) {
+      images.add(earlierImage());
+    }
+    return RealTroubledCluster.start(nodes, clusterNetwork, images);
   }
 
   private static Path earlierImage() throws IOException, InterruptedException {

@@ -1,5 +1,6 @@
 package io.herald.cluster.trouble;
 
+import io.herald.cluster.WriteFaults;
 import io.herald.lab.fault.Rig;
 import io.herald.lab.network.Host;
 import io.herald.lab.network.Lan;
@@ -53,6 +54,11 @@ interface TroubledCluster extends AutoCloseable {
   void stopApi();
 
   void startApi();
+
+  WriteFaults writes();
+
+  /** The name of the image under test. */
+  String image();
 
   /** How long Kubernetes' own programs may lag behind an API server that is back. */
   Duration catchingUp();

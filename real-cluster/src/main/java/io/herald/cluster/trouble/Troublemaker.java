@@ -34,6 +34,14 @@ final class Troublemaker {
           Duration.ofDays(-9000),
           Duration.ofDays(400));
 
+  /** Kubernetes' own controllers keep their Leases with the first three, and not with the last. */
+  private static final List<Duration> DELAYS =
+      List.of(
+          Duration.ofMillis(1200),
+          Duration.ofSeconds(3),
+          Duration.ofSeconds(4),
+          Duration.ofSeconds(12));
+
   private final TroubledCluster cluster;
   private final Owners owners;
   private final String earlierImage;
@@ -58,7 +66,12 @@ final class Troublemaker {
     Deque<Runnable> ends = new ArrayDeque<>();
     for (var hit : step.hits()) {
       Node node = cluster.nodes().get(hit.node());
-      attempt(impossible, () -> ends.push(begin(hit.trouble(), node, step)));
+      attempt(
+          impossible,
+          () -> {
+            var end = begin(hit.trouble(), node, step);
+            ends.push(hit.reset() ? () -> reset(hit.trouble(), node, end) : end);
+          });
     }
     long end = System.nanoTime() + step.length().toNanos();
     if (impossible.isEmpty()) {
@@ -71,6 +84,21 @@ final class Troublemaker {
       attempt(impossible, ends.pop());
     }
     return impossible;
+  }
+
+  /** The fault is undone last, so that the node has no moment to close its connections. */
+  private void reset(Trouble trouble, Node node, Runnable undo) {
+    try {
+      // The step's other trouble may have cut the power, and will restore it.
+      if (node.host().powered()) {
+        cluster.rig().reset(List.of(node));
+      }
+    } finally {
+      // A speaker's disk is in memory, so it is empty now.
+      if (trouble != Trouble.DISK) {
+        undo.run();
+      }
+    }
   }
 
   private static void attempt(List<String> impossible, Runnable action) {
@@ -131,6 +159,9 @@ final class Troublemaker {
       case SPEAKER_STANDSTILL -> {
         cluster.pauseSpeaker(node);
         return node::resume;
+      }
+      case SPEAKER_PAUSES -> {
+        return Fault.SPEAKER_PAUSES.inject(cluster.rig(), node);
       }
       case STARVATION -> {
         return BusyLoops.start(List.of(node))::close;
@@ -200,12 +231,20 @@ final class Troublemaker {
       case ROLLOUT -> herald("rollout", "restart", SPEAKER);
       case EARLIER -> {
         herald("set", "image", SPEAKER, "speaker=" + earlierImage);
-        return () -> herald("set", "image", SPEAKER, "speaker=herald:0.2.0");
+        return () -> herald("set", "image", SPEAKER, "speaker=" + cluster.image());
       }
       case KEYS -> herald("delete", "secret", "herald-speakers", "--ignore-not-found");
       case DISK -> {
         cluster.shell(node, SpeakerDisks.OF_A_NODE.fill());
         return () -> cluster.shell(node, SpeakerDisks.OF_A_NODE.free());
+      }
+      case SLOW_WRITES -> {
+        cluster.writes().delay(DELAYS.get(step.number() % DELAYS.size()));
+        return cluster.writes()::endDelay;
+      }
+      case REFUSED_WRITES -> {
+        cluster.writes().refuse();
+        return cluster.writes()::endRefusal;
       }
     }
     return nothing;

@@ -16,13 +16,15 @@ class BoundTest {
       delimiter = '|',
       textBlock =
           """
-          the API server was not away     | 90  | 150 | POWER | 10 | KILL     | 90
-          it is just back                 | 90  | 150 | POWER | 10 | API      | 150
-          it came back a step ago         | 90  | 150 | API   | 10 | SERVICES | 140
-          it came back long ago           | 90  | 150 | API   | 70 | SERVICES | 90
-          it was away again               | 90  | 150 | API   | 70 | API      | 150
-          the limit is longer anyway      | 180 | 150 | POWER | 10 | API      | 180
-          nobody lags behind, as in a lab | 90  | 0   | POWER | 10 | API      | 90
+          the API server was not away     | 90  | 150 | POWER | 10 | KILL           | 90
+          it is just back                 | 90  | 150 | POWER | 10 | API            | 150
+          it came back a step ago         | 90  | 150 | API   | 10 | SERVICES       | 140
+          it came back long ago           | 90  | 150 | API   | 70 | SERVICES       | 90
+          it was away again               | 90  | 150 | API   | 70 | API            | 150
+          writes were refused             | 90  | 150 | POWER | 10 | REFUSED_WRITES | 150
+          writes were only slow           | 90  | 150 | POWER | 10 | SLOW_WRITES    | 90
+          the limit is longer anyway      | 180 | 150 | POWER | 10 | API            | 180
+          nobody lags behind, as in a lab | 90  | 0   | POWER | 10 | API            | 90
           """)
   void bound_isLonger_onlyWhileKubernetesMayLag(
       String what, int limit, int catchingUp, Trouble first, int later, Trouble second, int is) {

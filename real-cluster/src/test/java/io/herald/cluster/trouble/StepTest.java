@@ -12,7 +12,17 @@ class StepTest {
   private static final List<Trouble> ALL = List.of(Trouble.values());
 
   private static List<Step> steps(long seed) {
-    return IntStream.rangeClosed(1, 400).mapToObj(i -> Step.of(seed, i, 3, ALL)).toList();
+    return steps(seed, ALL, TroubleCommand.USUAL_RESETS);
+  }
+
+  private static List<Step> steps(long seed, List<Trouble> possible, int resets) {
+    return IntStream.rangeClosed(1, 400)
+        .mapToObj(i -> Step.of(seed, i, 3, possible, resets))
+        .toList();
+  }
+
+  private static List<Step.Hit> hits(int resets) {
+    return steps(7, ALL, resets).stream().flatMap(step -> step.hits().stream()).toList();
   }
 
   @Test
@@ -34,6 +44,37 @@ class StepTest {
       var orders = step.hits().stream().map(hit -> hit.trouble().isOrder()).toList();
       assertThat(orders).isNotEqualTo(List.of(false, true));
     }
+  }
+
+  @Test
+  void writeFaults_beginAfterOrders_andBeforeTheApiServerGoes() {
+    var inOrder = List.of(Trouble.SERVICES, Trouble.REFUSED_WRITES, Trouble.API);
+    for (var step : steps(7, inOrder, 0)) {
+      assertThat(step.hits().stream().map(hit -> inOrder.indexOf(hit.trouble()))).isSorted();
+    }
+  }
+
+  @Test
+  void aReset_repairsOnlyLastingFaultsOfAPoweredNode() {
+    assertThat(hits(100).stream().filter(Step.Hit::reset).map(Step.Hit::trouble))
+        .contains(Trouble.HUNG, Trouble.STOPPED, Trouble.CABLE, Trouble.SPEAKER_PAUSES)
+        .doesNotContain(
+            Trouble.POWER, Trouble.API, Trouble.KILL, Trouble.DRAIN, Trouble.SLOW_WRITES);
+    assertThat(hits(0)).noneMatch(Step.Hit::reset);
+    assertThat(hits(TroubleCommand.USUAL_RESETS))
+        .filteredOn(hit -> hit.trouble().isNodeFailure())
+        .extracting(Step.Hit::reset)
+        .contains(true, false);
+  }
+
+  @Test
+  void aReset_isNamed_andMayBreakTheConnectionsOfItsNode() {
+    var reset = new Step.Hit(Trouble.SPEAKER_STANDSTILL, 0, true);
+
+    assertThat(step(8, reset).text(List.of("a")))
+        .isEqualTo("a's speaker is stopped (repaired by a reset), for 8.0 s");
+    assertThat(reset.cutsItsNode()).isTrue();
+    assertThat(new Step.Hit(Trouble.SPEAKER_STANDSTILL, 0).cutsItsNode()).isFalse();
   }
 
   @Test

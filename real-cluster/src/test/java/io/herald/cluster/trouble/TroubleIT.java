@@ -7,8 +7,10 @@ import io.herald.cluster.TestCluster;
 import io.herald.lab.Checkout;
 import io.herald.lab.Lab;
 import java.time.Duration;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Executors;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -29,12 +31,16 @@ public class TroubleIT {
   private static final Step NODE_FAILURE =
       new Step(0, List.of(new Step.Hit(Trouble.NO_RULES, 1)), Duration.ofSeconds(8), LAST_CALM);
 
+  /** These have acceptance tests of their own. */
+  private static final Set<Trouble> TESTED_ELSEWHERE =
+      EnumSet.of(Trouble.SPEAKER_PAUSES, Trouble.SLOW_WRITES, Trouble.REFUSED_WRITES);
+
   private final TestCluster herald;
   private final TroubledCluster cluster;
 
   TroubleIT(TestCluster herald) {
     this.herald = herald;
-    cluster = new RealTroubledCluster(herald.cluster());
+    cluster = new RealTroubledCluster(herald.cluster(), herald.image());
   }
 
   /** Both at once: each of them mostly waits. */
@@ -62,11 +68,17 @@ public class TroubleIT {
   private static List<String> play(TroubledCluster place, int steps, Predicate<Trouble> possible)
       throws Exception {
     var troubles =
-        Stream.of(Trouble.values()).filter(possible).filter(any -> !any.isNodeFailure()).toList();
+        Stream.of(Trouble.values())
+            .filter(possible)
+            .filter(any -> !any.isNodeFailure() && !TESTED_ELSEWHERE.contains(any))
+            .toList();
     try (var trial = new Trial(place, LIMIT, "")) {
       var broken = trial.begin().broken();
       for (int i = 1; i <= steps + 1 && broken.isEmpty(); i++) {
-        var step = i <= steps ? Step.of(SEED, i, place.nodes().size(), troubles) : NODE_FAILURE;
+        var step =
+            i <= steps
+                ? Step.of(SEED, i, place.nodes().size(), troubles, TroubleCommand.USUAL_RESETS)
+                : NODE_FAILURE;
         var calm = i <= steps ? Duration.ZERO : step.calm();
         broken =
             trial.play(new Step(i, step.hits(), step.length(), calm)).broken().stream()
@@ -77,7 +89,10 @@ public class TroubleIT {
     }
   }
 
-  /** One for each of the first three truths; Herald mends some of them at once. */
+  /**
+   * One for each of the first three truths, and a speaker that is not ready; Herald mends some of
+   * them at once.
+   */
   @Test
   void plantedFaults_areFound() throws Exception {
     try (var trial = new Trial(cluster, LIMIT, "")) {
@@ -93,6 +108,14 @@ public class TroubleIT {
       impostor.namespace().ip("addr add " + address + "/32 dev eth0");
       assertThat(wrongs(trial)).contains("s0: 2 nodes answer for " + address);
       impostor.powerOff();
+
+      var node = cluster.nodes().get(0);
+      cluster.pauseSpeaker(node);
+      try {
+        assertThat(trial.wrongs()).contains("the speaker on " + node + " is not ready");
+      } finally {
+        node.resume();
+      }
     }
   }
 
