@@ -10,6 +10,7 @@ import org.junit.platform.suite.api.Suite;
   ManifestsIT.class,
   ToolsIT.class,
   OperatorIT.class,
+  ApiWritesIT.class,
   RightsIT.class,
   ManualIT.class,
   RoutedServicesIT.class,

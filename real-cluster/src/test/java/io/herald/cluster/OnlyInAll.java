@@ -8,7 +8,8 @@ import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
 
 /**
  * A test of the way to Herald or away from it: upgrades, Helm, an older Kubernetes, MetalLB,
- * removal. {@code bin/test} without arguments skips it; {@code bin/test all}, and so CI, runs it.
+ * removal; or one that waits for minutes under a fault. {@code bin/test} without arguments skips
+ * it; {@code bin/test all}, and so CI, runs it.
  */
 @Target(ElementType.TYPE)
 @Retention(RetentionPolicy.RUNTIME)

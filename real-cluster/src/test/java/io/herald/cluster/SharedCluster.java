@@ -76,6 +76,11 @@ final class SharedCluster
         .getRoot()
         .getStore(Namespace.create(SharedCluster.class))
         .getOrComputeIfAbsent(
-            "cluster", key -> TestCluster.start(wanted(context).nodes()), TestCluster.class);
+            "cluster", key -> TestCluster.start(nodes(context)), TestCluster.class);
+  }
+
+  /** The system property gives a class more nodes than it needs. */
+  private static int nodes(ExtensionContext context) {
+    return Math.max(wanted(context).nodes(), Integer.getInteger("herald.nodes", 0));
   }
 }

@@ -303,9 +303,14 @@ public final class TestCluster implements AutoCloseable {
                     .filter(holder -> !holder.isEmpty())));
   }
 
-  /** Whether a Service has an address from which the client gets a page now. */
+  /**
+   * Whether a Service's address is announced and serves a page now. A page alone proves too little,
+   * because the client may remember the MAC address of an earlier announcer.
+   */
   boolean answers(String service) {
-    return addresses(service).stream().anyMatch(address -> page(address, 80).isPresent());
+    return addresses(service).stream()
+        .filter(address -> cluster.answerers().of(address).isPresent())
+        .anyMatch(address -> page(address, 80).isPresent());
   }
 
   /** The speakers' requests so far, from the API server's audit log. */

@@ -12,6 +12,7 @@ import org.junit.platform.suite.api.Suite;
   RightsIT.class,
   FailuresIT.class,
   TroubleIT.class,
+  RecoveryIT.class,
   // It removes Herald.
   SpreadIT.class,
   // These have clusters of their own, and stand here so that both suites end together.

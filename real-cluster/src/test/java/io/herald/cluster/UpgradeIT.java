@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -20,20 +21,32 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Upgrades from the last release to this version and rolls back, each with its own manifests. Both
- * versions run side by side during a rollout, while an ordinary and a spread Service have clients.
- * This class runs first, on a cluster that has never had a later version.
+ * Upgrades from earlier releases to this version and rolls back, each with its own manifests. Both
+ * versions run side by side during a rollout, while Services have clients. This class runs first,
+ * on a cluster that has never had a later version.
  */
 @OnCluster(installed = false)
 @OnlyInAll
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class UpgradeIT {
-  /** The commit of version 0.1.0. */
-  private static final String RELEASE = "91a824d9";
+  private record Release(String version, String commit) {}
+
+  private static final Release RELEASE_0_1 = new Release("0.1.0", "91a824d9");
+  private static final Release RELEASE_0_2 = new Release("0.2.0", "c4d2f7ad");
+
+  /** Version 0.2.0 cannot keep its Lease with this delay. */
+  private static final Duration WRITE_DELAY = Duration.ofMillis(1200);
+
+  private static final Duration NEW_SERVICE_LIMIT = Duration.ofSeconds(60);
 
   private static final List<Target> SPREAD =
       Target.ON_LAN.stream()
@@ -57,6 +70,7 @@ class UpgradeIT {
   /** Whatever came of it, the next class begins with speakers of this version alone. */
   @AfterEach
   void removeSpeakers() {
+    herald.cluster().writes().repair();
     herald.kubectl("-n herald-system delete daemonset speaker --cascade=foreground");
     herald.kubectl("-n herald-system delete secret herald-speakers --ignore-not-found");
     TestCluster.poll(
@@ -66,15 +80,15 @@ class UpgradeIT {
                 .filter(nodes -> nodes.stream().noneMatch(Workload::hasRules)));
   }
 
-  private static Path earlierImage() throws IOException, InterruptedException {
+  private static Path earlierImage(String commit) throws IOException, InterruptedException {
     var known =
-        new ProcessBuilder("git", "cat-file", "-e", RELEASE)
+        new ProcessBuilder("git", "cat-file", "-e", commit)
             .directory(Checkout.file(".").toFile())
             .start();
     assertThat(known.waitFor(1, TimeUnit.MINUTES)).isTrue();
-    assumeTrue(known.exitValue() == 0, "the checkout does not reach back to " + RELEASE);
+    assumeTrue(known.exitValue() == 0, "the checkout does not reach back to " + commit);
     var build =
-        new ProcessBuilder(Checkout.file("real-cluster/earlier-image").toString(), RELEASE)
+        new ProcessBuilder(Checkout.file("real-cluster/earlier-image").toString(), commit)
             .redirectError(ProcessBuilder.Redirect.INHERIT)
             .start();
     assertThat(build.waitFor(20, TimeUnit.MINUTES)).as("earlier-image has ended").isTrue();
@@ -84,11 +98,12 @@ class UpgradeIT {
   }
 
   @Test
+  @Order(1)
   void rollingUpgrade_andBack_movesNoServiceToAnotherAddressAndLosesNoRequest(@TempDir Path folder)
       throws Exception {
-    herald.cluster().load(earlierImage());
-    var release = releaseManifests(folder);
-    use(release);
+    herald.cluster().load(earlierImage(RELEASE_0_1.commit()));
+    var release = releaseManifests(RELEASE_0_1, folder);
+    use(release, "overlays/spread");
     var workload = new Workload(herald.cluster(), herald.api());
     workload.create(SPREAD);
     // Only this version knows the annotation, so the MAC address changes in each direction.
@@ -112,7 +127,7 @@ class UpgradeIT {
         var probe = client.start(ProbeSpec.tcp(address, 80).every(20).timeout(3000));
         var spreadProbe = client.start(ProbeSpec.tcp(spreadAddress, 80).every(50).timeout(3000));
         long begun = System.nanoTime();
-        use(manifests);
+        use(manifests, "overlays/spread");
         // A Service that comes when all speakers are new ones.
         herald.service("later", "server");
         herald.awaitAnnouncer(herald.awaitAddress("later"));
@@ -135,8 +150,66 @@ class UpgradeIT {
     }
   }
 
+  @Test
+  @Order(2)
+  void slowWrites_rollingUpgrade_andBack_keepTheServicesAnswering(@TempDir Path folder)
+      throws Exception {
+    herald.cluster().load(earlierImage(RELEASE_0_2.commit()));
+    var release = releaseManifests(RELEASE_0_2, folder);
+    use(release, "base");
+    herald.pool("192.168.1.210-192.168.1.219");
+    herald.web("web", 3);
+    var address = herald.awaitAddress("web");
+    herald.awaitPage(address);
+    herald.awaitStandbys(address);
+    var softly = new SoftAssertions();
+    herald.cluster().writes().delay(WRITE_DELAY);
+
+    rollOut("the update", THIS_VERSION, address, softly);
+    long begun = System.nanoTime();
+    herald.service("updated", "web");
+    var what = "writes are slow, after the update a new Service answers";
+    softly
+        .assertThat(
+            Figures.timeUntil(what, begun, NEW_SERVICE_LIMIT, () -> herald.answers("updated")))
+        .as(what)
+        .isTrue();
+    var before = addresses();
+    rollOut("the rollback", release, address, softly);
+
+    // The release allocates only while writes are fast.
+    herald.cluster().writes().endDelay();
+    herald.service("rolled-back", "web");
+    herald.awaitPage(herald.awaitAddress("rolled-back"));
+    softly.assertThat(addresses()).containsAllEntriesOf(before);
+    softly.assertThat(addresses().values()).doesNotHaveDuplicates();
+    softly.assertAll();
+  }
+
+  private void rollOut(String name, Manifests manifests, String address, SoftAssertions softly) {
+    var requests = ProbeSpec.tcp(address, 80).every(25).timeout(3000);
+    try (var probe = herald.cluster().client().start(requests)) {
+      long begun = System.nanoTime();
+      use(manifests, "base");
+      var took = Figures.seconds(Duration.ofNanos(System.nanoTime() - begun));
+      var result = probe.stop();
+      Figures.print(
+          "writes are slow, " + name,
+          "%s, %d of %d requests lost".formatted(took, result.lost(), result.sent()));
+      softly.assertThat(result.answered()).as("answers during %s", name).isPositive();
+      softly.assertThat(result.lost()).as("lost during %s: %s", name, result).isZero();
+    }
+    // The client's neighbour cache would hide that nobody announces the address any more.
+    softly
+        .assertThatCode(() -> herald.awaitAnnouncer(address))
+        .as("an announcer after %s", name)
+        .doesNotThrowAnyException();
+    softly.assertThat(herald.addresses("web")).as("after %s", name).containsExactly(address);
+  }
+
   /** The release's own manifests, changed only to name the image that this test has built. */
-  private static Manifests releaseManifests(Path folder) throws IOException, InterruptedException {
+  private static Manifests releaseManifests(Release release, Path folder)
+      throws IOException, InterruptedException {
     var extract =
         new ProcessBuilder(
                 "bash",
@@ -144,7 +217,7 @@ class UpgradeIT {
                 "pipefail",
                 "-c",
                 "git archive $0 manifests | tar -x -C \"$1\"",
-                RELEASE,
+                release.commit(),
                 folder.toString())
             .directory(Checkout.file(".").toFile())
             .redirectError(ProcessBuilder.Redirect.INHERIT)
@@ -154,14 +227,20 @@ class UpgradeIT {
     var manifests = folder.resolve("manifests");
     var daemonSet = manifests.resolve("base/daemonset.yaml");
     var text = Files.readString(daemonSet);
-    assertThat(text).contains("image: herald:0.1.0");
-    Files.writeString(daemonSet, text.replace("image: herald:0.1.0", "image: herald:" + RELEASE));
+    var image = "image: herald:" + release.version();
+    assertThat(text).contains(image);
+    Files.writeString(daemonSet, text.replace(image, "image: herald:" + release.commit()));
     return new Manifests(manifests, manifests);
   }
 
   /** The admission policy comes before the permission that it restricts. */
-  private void use(Manifests manifests) {
-    herald.kubectl("apply -k " + manifests.speakers().resolve("overlays/spread"));
+  private void use(Manifests manifests, String variant) {
+    var speakers = manifests.speakers().resolve(variant).toString();
+    if (manifests.equals(THIS_VERSION)) {
+      herald.applyManifests(speakers);
+    } else {
+      herald.kubectl("apply -k " + speakers);
+    }
     herald.kubectl("apply -k " + manifests.policy().resolve("dead-endpoints/policy"));
     herald.kubectl("apply -k " + manifests.policy().resolve("dead-endpoints/right"));
     // Three speakers start one after the other, which takes minutes on a busy machine.
