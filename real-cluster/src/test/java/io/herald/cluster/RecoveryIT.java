@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.herald.lab.SpeakerExpectations;
 import io.herald.lab.apiserver.json.Json;
+import io.herald.lab.cli.Orders;
 import io.herald.lab.fault.Fault;
 import io.herald.lab.network.Sleep;
 import io.herald.lab.node.Node;
@@ -33,8 +34,10 @@ class RecoveryIT {
   /** The target is 3 s. */
   private static final Duration TAKEOVER_LIMIT = Duration.ofSeconds(15);
 
-  /** The survivors give up their connections to the node and open new ones in this time. */
   private static final Duration HANG = Duration.ofSeconds(40);
+
+  /** The survivors replace their connections 30 s after they miss a node, which can take a while. */
+  private static final Duration LONGEST_HANG = Duration.ofSeconds(70);
 
   /** The target is 45 s. */
   private static final Duration REJOIN_LIMIT = Duration.ofSeconds(120);
@@ -137,19 +140,36 @@ class RecoveryIT {
   void hungNodeIsReset_itsSpeakerRejoins() {
     var node = herald.awaitAnnouncer(ADDRESS);
     Fault.HUNG.inject(cluster, node);
+    long hung = System.nanoTime();
     Sleep.during(HANG);
+    Figures.timeUntil(
+        "a node hangs, the survivors wait in a handshake with it",
+        hung,
+        LONGEST_HANG,
+        () -> others(node).stream().allMatch(survivor -> awaitsHandshake(survivor, node)));
 
     long boot = cluster.reset(List.of(node));
 
     assertThat(
             Figures.timeUntil(
-                "a node hangs for 40 s and is reset, its speaker is ready",
+                "a node hangs and is reset, its speaker is ready",
                 boot,
                 REJOIN_LIMIT,
                 () -> !SpeakerExpectations.ask(node, "/ready").isBlank()))
         .as("the speaker on %s is ready", node)
         .isTrue();
     herald.awaitStandbys(ADDRESS);
+  }
+
+  /** Such a connection has nothing in flight, so no packet draws a RST after the reset. */
+  private static boolean awaitsHandshake(Node survivor, Node hung) {
+    var peer = hung.host().clusterAddresses().ipv4() + ":" + Orders.SPEAKERS_PORT;
+    return survivor
+        .namespace()
+        .run("ss", "-HOtni", "state", "established", "dst", peer)
+        .orThrow("listing the connections of " + survivor)
+        .lines()
+        .anyMatch(socket -> socket.contains("bytes_sent:") && !socket.contains("bytes_received:"));
   }
 
   private List<Node> others(Node node) {
