@@ -3,6 +3,7 @@ package io.herald.kubernetes.lease;
 import io.herald.actors.api.AllocatorLease;
 import io.herald.actors.plan.PlanVersion;
 import io.herald.actors.watchdog.Loop;
+import io.herald.actors.watchdog.Progress;
 import io.herald.kubernetes.client.ApiConnection;
 import io.herald.kubernetes.client.ApiProblem;
 import io.herald.kubernetes.client.KubernetesSettings;
@@ -48,7 +49,7 @@ public final class KubernetesLease implements AllocatorLease {
 
   private static final Logger LOG = LoggerFactory.getLogger(KubernetesLease.class);
 
-  /** This is longer than a transient failure or any single step lasts. */
+  /** This is longer than a transient failure lasts. */
   private static final Duration PROBLEM_TIMEOUT = Duration.ofSeconds(30);
 
   /** How long {@link #close} waits for the thread, and for a server that may be down. */
@@ -58,7 +59,7 @@ public final class KubernetesLease implements AllocatorLease {
   private final LeaseTimes times;
   private final String namespace;
   private final LeaseObject lease;
-  private final Loop loop = new Loop("herald-lease", unused -> round());
+  private final Loop loop = new Loop("herald-lease", this::round);
 
   /** Whether the Lease was lost or closed. It is then never held again. */
   private volatile boolean finished;
@@ -119,7 +120,7 @@ public final class KubernetesLease implements AllocatorLease {
   @Override
   public void raiseTermAbove(long floor) {
     termFloor = floor;
-    if (heldTerm != null) {
+    if (term() > 0 && term() <= floor) {
       loop.wake();
     }
   }
@@ -182,7 +183,7 @@ public final class KubernetesLease implements AllocatorLease {
     String known = blocker;
     return !known.isEmpty() && System.nanoTime() - reportBlockerAt >= 0
         ? known
-        : finished ? "" : loop.problem(PROBLEM_TIMEOUT);
+        : finished ? "" : loop.problem(PROBLEM_TIMEOUT.plus(times.maxSilence()));
   }
 
   private void setBlocker(String what, Duration timeout) {
@@ -190,14 +191,16 @@ public final class KubernetesLease implements AllocatorLease {
     blocker = what;
   }
 
-  private void round() {
+  private void round(Progress progress) {
     if (finished) {
       loop.close();
       return;
     }
     try {
       HeldTerm now = heldTerm;
-      pause(now == null ? tryToAcquire() : tryToRenew(now));
+      long millis = now == null ? tryToAcquire() : tryToRenew(now);
+      progress.markIdle();
+      pause(millis);
     } catch (RuntimeException | Error e) {
       // A failing listener or a malformed object must not stop the renewals silently.
       if (heldTerm != null) {
@@ -228,7 +231,6 @@ public final class KubernetesLease implements AllocatorLease {
       lapse(reason);
     }
     long term = termFloor >= now.term ? termAbove(termFloor) : now.term;
-    highestTerm = Math.max(highestTerm, term);
     long sent = System.nanoTime();
     try {
       Duration timeout = lastFailure.isEmpty() ? times.timeout() : times.longTimeout();
