@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import akka.actor.typed.ActorRef;
+import akka.actor.typed.receptionist.Receptionist;
 import akka.cluster.typed.Leave;
 import io.herald.actors.net.IpAddress;
 import io.herald.actors.plan.Assignment;
@@ -51,6 +52,9 @@ class AllocatorsTest {
       TestSpeaker speaker = TestSpeaker.start(node, first);
       first = first == null ? speaker : first;
       SPEAKERS.put(node, speaker);
+      if (speaker != first) {
+        awaitAllocatorListed(speaker);
+      }
       ALLOCATORS.put(
           node,
           speaker.elect(
@@ -60,6 +64,20 @@ class AllocatorsTest {
                   new AllocatorHealth(),
                   TestSpeaker.PROXIES)));
     }
+  }
+
+  /** Otherwise a slow machine could let the member conclude that nobody holds the Lease. */
+  private static void awaitAllocatorListed(TestSpeaker speaker) {
+    var listings = speaker.kit.createTestProbe(Receptionist.Listing.class);
+    speaker
+        .kit
+        .system()
+        .receptionist()
+        .tell(Receptionist.subscribe(AllocatorRelay.ACTING, listings.ref()));
+    Receptionist.Listing listing;
+    do {
+      listing = listings.receiveMessage(Duration.ofMinutes(2));
+    } while (listing.getServiceInstances(AllocatorRelay.ACTING).isEmpty());
   }
 
   @AfterAll

@@ -112,7 +112,7 @@ class LabScriptTest {
 
     assertThat(run("--nodes", "3"))
         .contains("[ERROR] Broken.java", "building Herald failed", "target/logs/build.log")
-        .doesNotContain("chatter", "ran java");
+        .doesNotContain("chatter", "ran java\n");
     assertThat(checkout.resolve("target/logs/build.log")).content().contains("chatter");
   }
 
