@@ -76,9 +76,9 @@ class ApiWritesIT {
       cluster.writes().delay(delay);
       var name = "new-" + delay.toMillis();
       var what = "writes take " + Figures.seconds(delay) + ", a new Service answers";
-      // The figure includes the write that creates the Service.
-      long begun = System.nanoTime();
       herald.service(name, "web");
+      // Creating the Service takes slow writes too, on which no load balancer has any influence.
+      long begun = System.nanoTime();
       softly
           .assertThat(Figures.timeUntil(what, begun, NEW_SERVICE_LIMIT, () -> herald.answers(name)))
           .as(what)
