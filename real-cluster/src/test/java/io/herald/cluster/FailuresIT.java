@@ -28,11 +28,8 @@ class FailuresIT {
    */
   private static final double OUTAGE_MILLIS = 2500;
 
-  /**
-   * The target is 2 s, and the dead node may hold the Lease for 15 s more. Kubernetes itself gives
-   * up a dead node's pods after 40 to 50 s.
-   */
-  private static final Duration USERS_BOUND = Duration.ofSeconds(35);
+  /** The target is 2 s. Kubernetes itself gives up a dead node's pods after 50 s. */
+  private static final Duration USERS_BOUND = Duration.ofSeconds(25);
 
   private final TestCluster herald;
 
