@@ -16,8 +16,8 @@ import org.junit.jupiter.api.Test;
 class ChainIT {
   private static final String SAMPLES = "manifests/samples/article/";
 
-  /** Longer than the Lease lasts, so that the allocator has really stepped back. */
-  private static final Duration API_OUTAGE = Duration.ofSeconds(8);
+  /** Longer than the allocator holds the Lease without a renewal. */
+  private static final Duration API_OUTAGE = Duration.ofSeconds(12);
 
   /**
    * Longest time without an answer while nothing is wrong with the network: far above a scheduling
