@@ -36,7 +36,9 @@ class RecoveryIT {
 
   private static final Duration HANG = Duration.ofSeconds(40);
 
-  /** The survivors replace their connections 30 s after they miss a node, which can take a while. */
+  /**
+   * The survivors replace their connections 30 s after they miss a node, which can take a while.
+   */
   private static final Duration LONGEST_HANG = Duration.ofSeconds(70);
 
   /** The target is 45 s. */
