@@ -97,7 +97,8 @@ record Step(int number, List<Hit> hits, Duration length, Duration calm) {
   }
 
   /**
-   * A rollback may end spreading, and docs/spreading.md states the limit for blocked heartbeats.
+   * A rollback may end spreading, and docs/spreading.md states the limit for blocked heartbeats and
+   * partitions.
    */
   boolean mayBreakAnySpreadConnection() {
     return hits.stream()
@@ -105,7 +106,7 @@ record Step(int number, List<Hit> hits, Duration length, Duration calm) {
         .anyMatch(
             trouble ->
                 trouble == Trouble.EARLIER
-                    || (trouble == Trouble.SPEAKERS_SPLIT
+                    || ((trouble == Trouble.SPEAKERS_SPLIT || trouble == Trouble.SPLIT)
                         && length.compareTo(Backend.DOWN_GRACE) >= 0));
   }
 
