@@ -71,6 +71,7 @@ public final class Workload {
         () ->
             Optional.of(
                     lab.api().list("v1", "Pod", NAMESPACE).stream()
+                        .filter(pod -> Json.at(pod, "metadata", "labels").has(NODE_LABEL))
                         .filter(pod -> Json.at(pod, "status", "conditions").size() > 0)
                         .filter(pod -> !Json.text(pod, "status", "podIP").isEmpty())
                         .count())
