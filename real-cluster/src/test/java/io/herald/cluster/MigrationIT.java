@@ -207,6 +207,10 @@ class MigrationIT {
       Json.fields(Json.at(service, "metadata", "annotations"))
           .forEach(entry -> annotations.put(entry.getKey(), entry.getValue().asText()));
       annotations.remove("kubectl.kubernetes.io/last-applied-configuration");
+      if (Json.text(service, "metadata", "name").equals("upgraded")) {
+        // Herald removes this when it adds the conditions, which a slow machine gives it time for.
+        annotations.remove("metallb.universe.tf/ip-allocated-from-pool");
+      }
       all.put(Json.text(service, "metadata", "name"), annotations);
     }
     return all;
