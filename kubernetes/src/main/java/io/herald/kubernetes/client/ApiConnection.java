@@ -170,7 +170,7 @@ public final class ApiConnection implements AutoCloseable {
   /**
    * Sends one request and waits for the response. After a 429 with Retry-After, it sends the
    * request again if the timeout allows. It does not if the query has a {@code timeout} for the
-   * server, because that time would start anew.
+   * server, because that time would start over.
    *
    * @param path starts with {@code /api} and has no query
    * @param body is sent including its JSON nulls
