@@ -1,5 +1,6 @@
 package io.herald.allocator;
 
+import static io.herald.actors.testing.DefaultTimeouts.TIMEOUT;
 import static io.herald.allocator.ServiceBuilder.addresses;
 import static io.herald.allocator.ServiceBuilder.service;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -113,7 +114,7 @@ class AllocatorTermTest {
   }
 
   private static ConditionFactory soon() {
-    return await().atMost(Duration.ofSeconds(10)).pollInterval(Duration.ofMillis(10));
+    return await().pollInterval(Duration.ofMillis(10));
   }
 
   private static ConditionFactory steadily() {
@@ -190,7 +191,7 @@ class AllocatorTermTest {
 
     // Its subscribers, such as this speaker's plan, hear of it when they have their turn.
     assertThat(new PlanReader(speaker.kit.system()).read(Replicator.readLocal()))
-        .succeedsWithin(Duration.ofSeconds(10))
+        .succeedsWithin(TIMEOUT)
         .satisfies(plan -> assertThat(plan.assignments()).isNotEmpty());
     speaker
         .kit

@@ -63,15 +63,14 @@ class AllocatorTest {
                 this::takeTheLeaseAwayAtFirst,
                 health,
                 TestSpeaker.PROXIES)));
-    await().atMost(Duration.ofSeconds(10)).until(() -> server.opened.size() == 2);
-    await().atMost(Duration.ofSeconds(10)).until(() -> server.opened.get(0).isClosed());
+    await().until(() -> server.opened.size() == 2);
+    await().until(() -> server.opened.get(0).isClosed());
     assertThat(server.opened.get(1).isWatching()).as("does not hold the Lease").isFalse();
 
     server.release();
 
-    await().atMost(Duration.ofSeconds(10)).until(() -> server.opened.get(1).isWatching());
+    await().until(() -> server.opened.get(1).isWatching());
     await()
-        .atMost(Duration.ofSeconds(10))
         .untilAsserted(
             () ->
                 assertThat(statuses.get(statuses.size() - 1))
@@ -88,7 +87,7 @@ class AllocatorTest {
     var ports =
         new AllocatorPorts(() -> server.connect("n1"), statuses::add, lasting, TestSpeaker.PROXIES);
     var elector = speaker.kit.spawn(Elector.create(TestSpeaker.SETTINGS, ports, acting -> {}));
-    await().atMost(Duration.ofSeconds(20)).until(() -> !statuses.isEmpty());
+    await().until(() -> !statuses.isEmpty());
 
     speaker.kit.stop(elector, Duration.ofSeconds(20));
     now.set(AllocatorHealth.HEARTBEAT_TIMEOUT.multipliedBy(2).toNanos());
@@ -118,7 +117,7 @@ class AllocatorTest {
                 TestSpeaker.SETTINGS,
                 new AllocatorPorts(
                     () -> before.connect("n1"), statuses::add, health, TestSpeaker.PROXIES)));
-    await().atMost(Duration.ofSeconds(20)).until(() -> speaker.plan().assignments().size() == 1);
+    await().until(() -> speaker.plan().assignments().size() == 1);
     assertThat(speaker.plan().version().term()).isEqualTo(51);
     speaker.kit.stop(first);
 
@@ -126,7 +125,7 @@ class AllocatorTest {
     server.apply(ServiceBuilder.service("other"));
     allocate(() -> server.connect("n1"));
 
-    await().atMost(Duration.ofSeconds(20)).until(() -> speaker.plan().assignments().size() == 2);
+    await().until(() -> speaker.plan().assignments().size() == 2);
     assertThat(speaker.plan().version().term()).isEqualTo(52);
     assertThat(server.term()).isEqualTo(52);
     assertThat(health.failures()).isZero();
@@ -140,15 +139,15 @@ class AllocatorTest {
     server.apply(ServiceBuilder.service("new"));
     ActorRef<AllocatorCommand> allocator = allocate(() -> server.connect("n1"));
 
-    await().atMost(Duration.ofSeconds(20)).until(() -> speaker.plan().assignments().size() == 1);
+    await().until(() -> speaker.plan().assignments().size() == 1);
     assertThat(server.written).isEmpty();
 
     allocator.tell(new Allocator.Standing(true));
-    await().atMost(Duration.ofSeconds(20)).until(() -> !server.opened.get(0).isWatching());
+    await().until(() -> !server.opened.get(0).isWatching());
     assertThat(statuses.get(statuses.size() - 1).planning()).isFalse();
 
     server.release();
-    await().atMost(Duration.ofSeconds(20)).until(() -> speaker.plan().assignments().size() == 2);
+    await().until(() -> speaker.plan().assignments().size() == 2);
     assertThat(server.opened).hasSize(1);
     assertThat(health.failures()).isZero();
   }
@@ -161,7 +160,6 @@ class AllocatorTest {
           throw new IllegalStateException("no such module");
         });
     await()
-        .atMost(Duration.ofSeconds(30))
         .untilAsserted(
             () ->
                 assertThat(health.problem())
@@ -176,19 +174,17 @@ class AllocatorTest {
         () -> {
           throw new NoClassDefFoundError("java/util/random/RandomGenerator");
         });
-    await().atMost(Duration.ofSeconds(30)).until(() -> health.failures() >= 2);
+    await().until(() -> health.failures() >= 2);
   }
 
   @Test
   void connectionThatIsBroken_isReplacedAndCounts() {
     allocate(() -> server.connect("n1"));
-    await().atMost(Duration.ofSeconds(10)).until(() -> server.opened.get(0).isWatching());
+    await().until(() -> server.opened.get(0).isWatching());
 
     server.opened.get(0).problem = "herald-snapshots has ended";
 
-    await()
-        .atMost(Duration.ofSeconds(30))
-        .until(() -> server.opened.size() == 2 && server.opened.get(1).isWatching());
+    await().until(() -> server.opened.size() == 2 && server.opened.get(1).isWatching());
     assertThat(server.opened.get(0).isClosed()).isTrue();
     assertThat(health.failures()).isEqualTo(1);
     assertThat(health.problem()).as("once is no problem").isEmpty();
@@ -197,10 +193,10 @@ class AllocatorTest {
   @Test
   void termThatFails_isCountedWithItsCause() {
     allocate(() -> server.connect("n1"));
-    await().atMost(Duration.ofSeconds(10)).until(() -> server.opened.get(0).isWatching());
+    await().until(() -> server.opened.get(0).isWatching());
     server.opened.get(0).failsToReport = true;
     server.apply(ServiceBuilder.service("a"));
-    await().atMost(Duration.ofSeconds(30)).until(() -> health.failures() == 1);
-    await().atMost(Duration.ofSeconds(30)).until(() -> server.opened.size() == 2);
+    await().until(() -> health.failures() == 1);
+    await().until(() -> server.opened.size() == 2);
   }
 }

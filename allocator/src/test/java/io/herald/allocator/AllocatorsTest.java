@@ -76,7 +76,7 @@ class AllocatorsTest {
         .tell(Receptionist.subscribe(AllocatorRelay.ACTING, listings.ref()));
     Receptionist.Listing listing;
     do {
-      listing = listings.receiveMessage(Duration.ofMinutes(2));
+      listing = listings.receiveMessage();
     } while (listing.getServiceInstances(AllocatorRelay.ACTING).isEmpty());
   }
 
@@ -86,7 +86,7 @@ class AllocatorsTest {
   }
 
   private static ConditionFactory soon() {
-    return await().atMost(Duration.ofSeconds(20)).pollInterval(Duration.ofMillis(20));
+    return await().pollInterval(Duration.ofMillis(20));
   }
 
   private static TestSpeaker speaker(String node) {

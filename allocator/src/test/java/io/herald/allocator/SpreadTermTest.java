@@ -27,7 +27,6 @@ import org.junit.jupiter.api.Test;
 
 @Tag("actors")
 class SpreadTermTest {
-  private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   private final TestSpeaker speaker = TestSpeaker.start("n1", null);
 
@@ -56,7 +55,7 @@ class SpreadTermTest {
         .tell(
             new SpreadTerm.Update(
                 new SpreadInput(noServices, Map.of(), Set.of(), Plan.EMPTY, List.of())));
-    await().atMost(TIMEOUT).untilTrue(planned);
+    await().untilTrue(planned);
 
     var stale =
         new SpreadAddress(
@@ -71,12 +70,9 @@ class SpreadTermTest {
     var earlierTerm =
         speaker.kit.spawn(TablePublisher.create(TableReplica.SPREAD, () -> 1, shared -> {}));
     earlierTerm.tell(new TablePublisher.Publish<>(new Table<>(Done.getInstance(), List.of(stale))));
-    await().atMost(TIMEOUT).until(() -> seen.contains(List.of(stale)));
+    await().until(() -> seen.contains(List.of(stale)));
     speaker.kit.stop(earlierTerm);
 
-    await()
-        .atMost(TIMEOUT)
-        .during(Duration.ofSeconds(1))
-        .until(() -> seen.get(seen.size() - 1).isEmpty());
+    await().during(Duration.ofSeconds(1)).until(() -> seen.get(seen.size() - 1).isEmpty());
   }
 }

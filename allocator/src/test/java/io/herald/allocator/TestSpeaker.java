@@ -98,9 +98,7 @@ public final class TestSpeaker {
     Cluster cluster = speaker.cluster();
     Cluster first = seed == null ? cluster : seed.cluster();
     cluster.manager().tell(Join.create(first.selfMember().address()));
-    await()
-        .atMost(Duration.ofSeconds(20))
-        .until(() -> cluster.selfMember().status() == MemberStatus.up());
+    await().until(() -> cluster.selfMember().status() == MemberStatus.up());
     return speaker;
   }
 

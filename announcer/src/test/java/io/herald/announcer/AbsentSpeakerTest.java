@@ -30,7 +30,7 @@ class AbsentSpeakerTest extends ThreeSpeakers {
   }
 
   private void awaitNews(String... news) {
-    await().atMost(Duration.ofSeconds(10)).untilAsserted(() -> assertThat(timeline).contains(news));
+    await().untilAsserted(() -> assertThat(timeline).contains(news));
   }
 
   @Test
@@ -41,10 +41,7 @@ class AbsentSpeakerTest extends ThreeSpeakers {
     tellAll(new NodeEvidence.NodeAnswers("a", true));
 
     awaitNews("b stands in for a: [192.0.2.10]", "c stands in for a: [192.0.2.10]");
-    await()
-        .during(Duration.ofMillis(700))
-        .atMost(Duration.ofSeconds(10))
-        .untilAsserted(() -> assertThat(answerers()).isEmpty());
+    await().during(Duration.ofMillis(700)).untilAsserted(() -> assertThat(answerers()).isEmpty());
     assertThat(timeline).noneMatch(line -> line.contains("announce"));
 
     tellAll(new NodeEvidence.NodeAnswers("a", false));
@@ -109,7 +106,7 @@ class AbsentSpeakerTest extends ThreeSpeakers {
     standIn.announcers().tell(new AnnouncementController.ClaimsHeard(claims, false));
     // A node without addresses replies at once, and leaves its stand-in targets alone.
     standIn.announcers().tell(new AnnouncementController.Drain(handled.ref()));
-    handled.receiveMessage(Duration.ofSeconds(10));
+    handled.receiveMessage();
 
     assertThat(timeline).contains("c stands in for a: []");
   }

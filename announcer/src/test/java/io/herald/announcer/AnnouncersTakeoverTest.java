@@ -75,7 +75,6 @@ class AnnouncersTakeoverTest extends ThreeSpeakers {
     tellAll(new NodeEvidence.HelloChanged("c", HelloStatus.LEAVING, 0));
 
     await()
-        .atMost(Duration.ofSeconds(10))
         .untilAsserted(
             // The announcer withdraws while the question is being asked: in either order.
             () ->
@@ -93,9 +92,7 @@ class AnnouncersTakeoverTest extends ThreeSpeakers {
 
     speakers.get("a").announcers().tell(new NodeEvidence.HelloChanged("b", HelloStatus.HEARD, 0));
 
-    await()
-        .atMost(Duration.ofSeconds(10))
-        .until(() -> timeline.contains("a tells b of " + new Claim(VIP, "a", 4, false)));
+    await().until(() -> timeline.contains("a tells b of " + new Claim(VIP, "a", 4, false)));
   }
 
   @Test
@@ -124,7 +121,6 @@ class AnnouncersTakeoverTest extends ThreeSpeakers {
 
     await()
         .during(Duration.ofMillis(700))
-        .atMost(Duration.ofSeconds(10))
         .untilAsserted(() -> assertThat(answerers()).containsExactly("b"));
     assertThat(timeline).doesNotContain("b withdraw 192.0.2.10");
   }

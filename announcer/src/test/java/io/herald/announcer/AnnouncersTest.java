@@ -128,7 +128,6 @@ class AnnouncersTest extends ThreeSpeakers {
 
     await()
         .during(Duration.ofMillis(1200))
-        .atMost(Duration.ofSeconds(10))
         .untilAsserted(() -> assertThat(answerers()).containsExactly("b"));
   }
 
@@ -152,7 +151,7 @@ class AnnouncersTest extends ThreeSpeakers {
 
     speakers.get("a").announcers().tell(new AnnouncementController.Drain(drained.ref()));
 
-    drained.expectMessage(Duration.ofSeconds(10), Done.getInstance());
+    drained.expectMessage(Done.getInstance());
     awaitAnswerers("b");
   }
 
@@ -168,7 +167,7 @@ class AnnouncersTest extends ThreeSpeakers {
     drained.expectNoMessage(Duration.ofMillis(100));
     owner.tell(new NodeEvidence.HelloChanged("b", HelloStatus.HEARD, 0));
 
-    drained.expectMessage(Duration.ofSeconds(10), Done.getInstance());
+    drained.expectMessage(Done.getInstance());
     assertThat(answerers()).containsExactly("b");
   }
 
@@ -191,7 +190,7 @@ class AnnouncersTest extends ThreeSpeakers {
     reports.put("b", new SpeakerReport("b", before.lane(), List.of(link(false)), false));
     tellAll(new AnnouncementController.ReportsChanged(Map.copyOf(reports)));
 
-    drained.expectMessage(Duration.ofSeconds(10), Done.getInstance());
+    drained.expectMessage(Done.getInstance());
     awaitAnswerers("c");
   }
 
@@ -204,7 +203,6 @@ class AnnouncersTest extends ThreeSpeakers {
 
     await()
         .during(Duration.ofMillis(700))
-        .atMost(Duration.ofSeconds(10))
         .untilAsserted(() -> assertThat(answerers()).containsExactly("b"));
   }
 }

@@ -1,5 +1,6 @@
 package io.herald.announcer;
 
+import static io.herald.actors.testing.DefaultTimeouts.TIMEOUT;
 import static org.awaitility.Awaitility.await;
 
 import akka.actor.testkit.typed.javadsl.ActorTestKit;
@@ -35,7 +36,6 @@ class ReplicasTest {
       akka.cluster.distributed-data.notify-subscribers-interval = 50ms
       akka.coordinated-shutdown { exit-jvm = off, run-by-actor-system-terminate = off }
       """;
-  private static final Duration TIMEOUT = Duration.ofSeconds(30);
   private static final Duration REPEAT = Duration.ofMillis(50);
   private static final Lane OTHER = new Lane("127.0.0.2:1#1");
 
@@ -50,7 +50,7 @@ class ReplicasTest {
   @BeforeEach
   void writeOwnReport() {
     cluster.manager().tell(Join.create(cluster.selfMember().address()));
-    await().atMost(TIMEOUT).until(() -> cluster.state().members().nonEmpty());
+    await().until(() -> cluster.state().members().nonEmpty());
     kit.spawn(
         ReplicatedReports.SPEAKERS.follow(
             reports -> {
@@ -58,7 +58,7 @@ class ReplicasTest {
               stored = reports;
             }));
     reporter.tell(new Replicas.Report(own));
-    await().atMost(TIMEOUT).until(() -> own.equals(stored.get("own")));
+    await().until(() -> own.equals(stored.get("own")));
   }
 
   @AfterEach
@@ -72,7 +72,7 @@ class ReplicasTest {
 
     reporter.tell(new Replicas.Report(own));
 
-    await().during(REPEAT.multipliedBy(10)).atMost(TIMEOUT).until(() -> writes() == before);
+    await().during(REPEAT.multipliedBy(10)).until(() -> writes() == before);
   }
 
   @Test
@@ -81,7 +81,7 @@ class ReplicasTest {
 
     write(report("other", OTHER));
 
-    await().atMost(TIMEOUT).until(() -> writes() > before + 3);
+    await().until(() -> writes() > before + 3);
   }
 
   @Test
@@ -96,7 +96,7 @@ class ReplicasTest {
                 Replicator.writeLocal(),
                 kit.system().ignoreRef()));
 
-    await().atMost(TIMEOUT).until(() -> writes() > before + 1 && own.equals(stored.get("own")));
+    await().until(() -> writes() > before + 1 && own.equals(stored.get("own")));
   }
 
   @Test
@@ -105,7 +105,7 @@ class ReplicasTest {
 
     write(report("own", OTHER));
 
-    await().atMost(TIMEOUT).until(() -> writes() > before + 1 && own.equals(stored.get("own")));
+    await().until(() -> writes() > before + 1 && own.equals(stored.get("own")));
   }
 
   private void write(SpeakerReport report) {

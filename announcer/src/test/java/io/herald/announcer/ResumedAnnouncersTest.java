@@ -97,8 +97,7 @@ class ResumedAnnouncersTest {
             Plan.of(new PlanVersion(5, 9), List.of(), List.of())));
     join();
 
-    assertThat(allocator.receiveMessage(Duration.ofSeconds(20)))
-        .isEqualTo(new Announced(List.of(OWN)));
+    assertThat(allocator.receiveMessage()).isEqualTo(new Announced(List.of(OWN)));
     assertThat(timeline).doesNotContain("a withdraw " + VIP);
   }
 
@@ -107,7 +106,7 @@ class ResumedAnnouncersTest {
     announcers.tell(new AnnouncementController.PlanChanged(plan(7, 1, 6, "b")));
     join();
 
-    await().atMost(Duration.ofSeconds(20)).until(() -> ready.getCount() == 0);
+    await().until(() -> ready.getCount() == 0);
     await()
         .during(Duration.ofMillis(1200))
         .untilAsserted(() -> assertThat(wire.answered()).containsExactly(VIP));

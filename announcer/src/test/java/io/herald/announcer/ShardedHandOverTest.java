@@ -1,5 +1,6 @@
 package io.herald.announcer;
 
+import static io.herald.actors.testing.DefaultTimeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.testkit.typed.javadsl.TestProbe;
@@ -12,7 +13,6 @@ import io.herald.actors.protocol.AnnouncerCommand;
 import io.herald.actors.protocol.AnnouncerCommand.HandOverDone;
 import io.herald.actors.protocol.AnnouncerCommand.HandOverRequest;
 import io.herald.announcer.lane.LaneEntityId;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -25,14 +25,13 @@ import org.junit.jupiter.api.Test;
  */
 @Tag("actors")
 class ShardedHandOverTest extends ThreeSpeakers {
-  private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
   @Test
   void senderOwnsTheAddress_isConfirmed() {
     plan(1, "a", "b", "c");
     awaitAnswerers("a");
 
-    handOver().expectMessage(TIMEOUT, new HandOverDone(new Claim(VIP, "b", 2, true)));
+    handOver().expectMessage(new HandOverDone(new Claim(VIP, "b", 2, true)));
 
     awaitAnswerers("b");
   }
@@ -63,7 +62,7 @@ class ShardedHandOverTest extends ThreeSpeakers {
 
     handOver();
 
-    speakers.get("b").kit().createTestProbe().expectTerminated(announcer, TIMEOUT);
+    speakers.get("b").kit().createTestProbe().expectTerminated(announcer);
     assertThat(timeline).doesNotContain("b announce " + VIP);
   }
 

@@ -23,7 +23,6 @@ import io.herald.actors.plan.PlanVersion;
 import io.herald.actors.plan.SpeakerReport;
 import io.herald.actors.protocol.AllocatorCommand;
 import io.herald.actors.snapshot.ServiceKey;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -128,7 +127,6 @@ abstract class ThreeSpeakers {
       speakers.put(node, speaker);
     }
     await()
-        .atMost(Duration.ofSeconds(20))
         .until(
             () -> speakers.values().stream().allMatch(speaker -> speaker.ready().getCount() == 0));
     speakers
@@ -184,8 +182,6 @@ abstract class ThreeSpeakers {
   }
 
   void awaitAnswerers(String... nodes) {
-    await()
-        .atMost(Duration.ofSeconds(10))
-        .untilAsserted(() -> assertThat(answerers()).containsExactly(nodes));
+    await().untilAsserted(() -> assertThat(answerers()).containsExactly(nodes));
   }
 }

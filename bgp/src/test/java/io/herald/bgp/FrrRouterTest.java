@@ -1,5 +1,6 @@
 package io.herald.bgp;
 
+import static io.herald.actors.testing.DefaultTimeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -63,16 +64,16 @@ class FrrRouterTest {
       daemon.bind(UnixDomainSocketAddress.of(folder.resolve("bgpd.vty")));
       Router router = FrrRouter.start(settings(), heard);
       long begin = System.nanoTime();
-      for (int i = 0; i < 100; i++) {
+      for (int i = 0; i < 10_000; i++) {
         router.apply(ROUTING);
       }
-      // If each call waited for FRR's timeout, they would take 20 s.
-      assertThat(Duration.ofNanos(System.nanoTime() - begin)).isLessThan(Duration.ofSeconds(5));
+      // If each call waited for FRR's timeout, they would take half an hour.
+      assertThat(Duration.ofNanos(System.nanoTime() - begin)).isLessThan(TIMEOUT);
       await().until(() -> !heard.problem().isEmpty());
       assertThat(heard.problem()).contains("has not answered for 200 ms");
       begin = System.nanoTime();
       router.close();
-      assertThat(Duration.ofNanos(System.nanoTime() - begin)).isLessThan(Duration.ofSeconds(10));
+      assertThat(Duration.ofNanos(System.nanoTime() - begin)).isLessThan(TIMEOUT);
     }
   }
 
@@ -88,9 +89,7 @@ class FrrRouterTest {
       thread.start();
       try (Router router = FrrRouter.start(settings(true), heard)) {
         router.apply(ROUTING);
-        await()
-            .atMost(Duration.ofSeconds(20))
-            .until(() -> commands.stream().anyMatch(command -> command.startsWith("network ")));
+        await().until(() -> commands.stream().anyMatch(command -> command.startsWith("network ")));
       }
     }
   }

@@ -19,7 +19,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 @Tag("io")
@@ -111,7 +110,6 @@ class VtyClientTest {
 
   /** Each attempt stays in the accept queue of a daemon that hangs. */
   @Test
-  @Timeout(30)
   void connect_acceptQueueIsFull_failsInsteadOfWaiting() throws IOException {
     Path hung = folder.resolve("zebra.vty");
     try (var listener = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {

@@ -1,11 +1,11 @@
 package io.herald.bootstrap;
 
+import static io.herald.actors.testing.DefaultTimeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.testkit.typed.javadsl.ActorTestKit;
 import akka.actor.typed.DispatcherSelector;
 import com.typesafe.config.ConfigFactory;
-import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.junit.jupiter.api.Tag;
@@ -31,7 +31,7 @@ class DispatchersTest {
 
       dispatcher.execute(() -> done.complete(true));
 
-      assertThat(done).succeedsWithin(Duration.ofSeconds(30));
+      assertThat(done).succeedsWithin(TIMEOUT);
     } finally {
       done.complete(false);
       kit.shutdownTestKit();

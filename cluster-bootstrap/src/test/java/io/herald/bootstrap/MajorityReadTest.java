@@ -1,10 +1,10 @@
 package io.herald.bootstrap;
 
+import static io.herald.actors.testing.DefaultTimeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.testkit.typed.javadsl.ActorTestKit;
 import com.typesafe.config.ConfigFactory;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -38,7 +38,7 @@ class MajorityReadTest {
             },
             result::complete));
 
-    assertThat(result).succeedsWithin(Duration.ofSeconds(30)).isEqualTo("plan");
+    assertThat(result).succeedsWithin(TIMEOUT).isEqualTo("plan");
     assertThat(timeouts).containsExactly(1L, 2L, 4L, 8L, 16L, 16L);
   }
 }

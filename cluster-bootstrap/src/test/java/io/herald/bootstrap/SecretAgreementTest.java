@@ -1,5 +1,6 @@
 package io.herald.bootstrap;
 
+import static io.herald.actors.testing.DefaultTimeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -9,7 +10,6 @@ import akka.cluster.ddata.LWWRegister;
 import akka.cluster.ddata.typed.javadsl.DistributedData;
 import akka.cluster.ddata.typed.javadsl.Replicator;
 import io.herald.actors.replication.MeshSecret;
-import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -17,7 +17,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Where the speakers have no keys, whoever can connect can write the secret of their hello. */
 @Tag("actors")
 class SecretAgreementTest {
-  private static final Duration LONG = Duration.ofSeconds(40);
 
   /** Such a value ended every actor system, and the next one read the same from its file. */
   @ParameterizedTest
@@ -25,9 +24,9 @@ class SecretAgreementTest {
   void secretThatIsNone_isReplaced_andNobodyEnds(String text) {
     Loopback network = new Loopback();
     try (var speaker = new SpeakerThread(network.settings(1, 1))) {
-      await().atMost(LONG).until(() -> speaker.up().size() == 1);
+      await().until(() -> speaker.up().size() == 1);
       var system = speaker.system().orElseThrow();
-      await().atMost(LONG).until(() -> secret(system).length() == 64);
+      await().until(() -> secret(system).length() == 64);
 
       var data = DistributedData.get(system);
       data.replicator()
@@ -39,7 +38,7 @@ class SecretAgreementTest {
                   system.ignoreRef(),
                   agreed -> MeshSecret.replacement(agreed, data.selfUniqueAddress(), text)));
 
-      await().atMost(LONG).until(() -> secret(system).length() == 64);
+      await().until(() -> secret(system).length() == 64);
       assertThat(speaker.system()).contains(system);
       assertThat(speaker.up()).hasSize(1);
     }
@@ -50,7 +49,7 @@ class SecretAgreementTest {
     return AskPattern.<Replicator.Command, Replicator.GetResponse<LWWRegister<String>>>ask(
             DistributedData.get(system).replicator(),
             replyTo -> new Replicator.Get<>(MeshSecret.KEY, Replicator.readLocal(), replyTo),
-            LONG,
+            TIMEOUT,
             system.scheduler())
         .thenApply(
             response ->

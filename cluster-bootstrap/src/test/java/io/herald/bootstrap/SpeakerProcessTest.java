@@ -1,5 +1,6 @@
 package io.herald.bootstrap;
 
+import static io.herald.actors.testing.DefaultTimeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -67,7 +68,7 @@ class SpeakerProcessTest {
   void stop_anActorIsStuck_endsAllTheSame() throws Exception {
     var never = new CountDownLatch(1);
     try (var speaker = new SpeakerThread(network.settings(1, 1))) {
-      await().atMost(1, TimeUnit.MINUTES).until(() -> speaker.system().isPresent());
+      await().until(() -> speaker.system().isPresent());
       block(speaker.system().orElseThrow(), never);
     } finally {
       never.countDown();
@@ -83,20 +84,18 @@ class SpeakerProcessTest {
             "akka.coordinated-shutdown.phases.actor-system-terminate.timeout = 100ms", 1, 1);
     try (var speaker = new SpeakerThread(settings)) {
       try {
-        await().atMost(1, TimeUnit.MINUTES).until(() -> speaker.up().size() == 1);
+        await().until(() -> speaker.up().size() == 1);
         var first = speaker.system().orElseThrow();
         block(first, late);
         speaker
             .process()
             .rejoin(Set.of(new Address("akka", "herald", Loopback.host(2), 1)), "test");
-        await().atMost(1, TimeUnit.MINUTES).until(() -> Cluster.get(first).isTerminated());
+        await().until(() -> Cluster.get(first).isTerminated());
         await().during(3, TimeUnit.SECONDS).until(() -> speaker.failure() == null);
 
         late.countDown();
 
-        await()
-            .atMost(1, TimeUnit.MINUTES)
-            .until(() -> speaker.system().filter(next -> next != first).isPresent());
+        await().until(() -> speaker.system().filter(next -> next != first).isPresent());
       } finally {
         late.countDown();
       }
@@ -118,7 +117,7 @@ class SpeakerProcessTest {
             "stuck",
             DispatcherSelector.blocking());
     stuck.tell("wait");
-    assertThat(reached.await(1, TimeUnit.MINUTES)).isTrue();
+    assertThat(reached.await(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
   }
 
   @Test

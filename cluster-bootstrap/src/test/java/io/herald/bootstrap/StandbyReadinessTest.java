@@ -33,7 +33,6 @@ import org.junit.jupiter.api.Test;
 
 @Tag("actors")
 class StandbyReadinessTest {
-  private static final Duration LONG = Duration.ofMinutes(1);
   private static final HttpClient HTTP = HttpClient.newHttpClient();
   private static final Lane LANE = new Lane("127.0.0.1:7946#2");
 
@@ -78,14 +77,11 @@ class StandbyReadinessTest {
   @Test
   void ready_joinsAClusterWithAPlan_knowsThePlanAndIsKnown() {
     try (var one = new SpeakerThread(network.settings(1, 1, 2))) {
-      await().atMost(LONG).until(() -> get(1, "ready").startsWith("200"));
+      await().until(() -> get(1, "ready").startsWith("200"));
       publish(one.system().orElseThrow(), new PlanVersion(1, 17));
 
       try (var two = new SpeakerThread(network.settings(2, 1, 2))) {
-        await()
-            .atMost(LONG)
-            .pollInterval(Duration.ofMillis(2))
-            .until(() -> get(2, "ready").startsWith("200"));
+        await().pollInterval(Duration.ofMillis(2)).until(() -> get(2, "ready").startsWith("200"));
 
         assertThat(get(2, "state")).contains("\"sequence\":17").contains("127.0.0.2:");
         assertThat(two.process().context().state().notReady()).isEmpty();
@@ -98,7 +94,7 @@ class StandbyReadinessTest {
   void joined_withoutAnyGossip_hasTheReportsOfThePlansNodes() {
     var noGossip = "akka.cluster.distributed-data.gossip-interval = 1h";
     try (var one = new SpeakerThread(network.settings(noGossip, 1, 1, 2))) {
-      await().atMost(LONG).until(() -> get(1, "ready").startsWith("200"));
+      await().until(() -> get(1, "ready").startsWith("200"));
       var owned =
           new Assignment(
               IpAddress.parse("192.0.2.1"),
@@ -109,10 +105,10 @@ class StandbyReadinessTest {
       PlanParts.writeAll(one.system().orElseThrow(), plan, Replicator.writeLocal());
 
       try (var two = new SpeakerThread(network.settings(noGossip, 2, 1, 2))) {
-        await().atMost(LONG).until(() -> get(2, "ready").startsWith("200"));
+        await().until(() -> get(2, "ready").startsWith("200"));
 
         // Less than the minute after which node 1 repeats its report.
-        await().atMost(Duration.ofSeconds(15)).until(() -> reported(2).contains("node-1"));
+        await().atMost(Duration.ofSeconds(45)).until(() -> reported(2).contains("node-1"));
       }
     }
   }

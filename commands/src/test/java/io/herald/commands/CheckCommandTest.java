@@ -6,12 +6,11 @@ import static io.herald.commands.Commands.CONFIG_MAP;
 import static io.herald.commands.Commands.POOL;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.herald.actors.testing.CpuLimit;
 import java.io.PrintWriter;
 import java.io.Writer;
-import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeEach;
@@ -343,6 +342,7 @@ class CheckCommandTest {
    */
   @Test
   @Tag("scale")
+  @CpuLimit(seconds = 40)
   void thirtyThousandServices_takeLinearTime() throws Exception {
     var services =
         new StringBuilder(
@@ -350,12 +350,8 @@ class CheckCommandTest {
     for (int i = 0; i < 30_000; i++) {
       services.append("---\n").append(SERVICE.formatted("").replace("name: web", "name: web" + i));
     }
-    long begun = ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime();
 
     assertThat(check(services.toString())).isZero();
-
-    long used = ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime() - begun;
-    assertThat(Duration.ofNanos(used)).as("CPU time").isLessThan(Duration.ofSeconds(40));
   }
 
   @Test

@@ -1,5 +1,6 @@
 package io.herald.commands;
 
+import static io.herald.actors.testing.DefaultTimeouts.TIMEOUT;
 import static io.herald.commands.Commands.ADVERTISEMENT;
 import static io.herald.commands.Commands.CLUSTER;
 import static io.herald.commands.Commands.CONFIG_MAP;
@@ -228,7 +229,7 @@ class FilesAsSavedTest {
     builder.environment().keySet().removeIf(name -> name.startsWith("LC_"));
     builder.environment().put("LANG", "C");
 
-    assertThat(builder.start().waitFor(2, TimeUnit.MINUTES)).isTrue();
+    assertThat(builder.start().waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
 
     assertThat(Files.readString(err, StandardCharsets.UTF_8))
         .contains("büro 会议")

@@ -11,7 +11,6 @@ import io.herald.actors.served.VirtualMacUse;
 import io.herald.datapath.served.MacWire;
 import io.herald.datapath.served.ServedRules;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -90,9 +89,7 @@ class ServedRulesTest {
       rules.updateDeadNodes(Set.of("b"));
       rules.updateTable(List.of(WEB));
 
-      await()
-          .atMost(Duration.ofMinutes(1))
-          .untilAsserted(() -> assertThat(rules.status()).isNotSameAs(initial));
+      await().untilAsserted(() -> assertThat(rules.status()).isNotSameAs(initial));
 
       assertThat(new TreeSet<>(rules.status().problems().keySet())).hasToString(tried);
       assertThat(rules.status().skippedPods()).isEmpty();

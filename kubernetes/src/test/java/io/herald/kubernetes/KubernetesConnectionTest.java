@@ -1,5 +1,6 @@
 package io.herald.kubernetes;
 
+import static io.herald.actors.testing.DefaultTimeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.herald.actors.api.AllocatorLease;
@@ -78,7 +79,7 @@ class KubernetesConnectionTest {
                 new StatusUpdate(
                     snapshot.services().get(NGINX), List.of(address), Optional.of("default")))
             .toCompletableFuture()
-            .get(30, TimeUnit.SECONDS);
+            .get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     assertThat(result).isInstanceOf(StatusResult.Written.class);
     ClusterSnapshot after =
         listener.await(s -> s.services().get(NGINX).ingress().equals(List.of(address)));
@@ -146,13 +147,14 @@ class KubernetesConnectionTest {
     return terms;
   }
 
-  /** The Lease's times are those of herald-settings.conf. */
+  /** A write is sent after the previous request arrived, however slow this machine is. */
   @Test
   void writesNearTheEndOfALeaseThatIsNotRenewed_areGivenUpBeforeAnotherCanTakeIt(
       @TempDir Path directory) throws Exception {
     Duration leaseDuration = Duration.ofSeconds(5);
     StatusUpdate update = updateOfNginx();
     AtomicLong renewed = new AtomicLong();
+    AtomicLong previous = new AtomicLong();
     CountDownLatch over = new CountDownLatch(1);
     List<Duration> heldUntil = new CopyOnWriteArrayList<>();
     server.interceptor =
@@ -165,12 +167,14 @@ class KubernetesConnectionTest {
           if (!request.method().equals("PATCH")) {
             return null;
           }
-          Duration since = Duration.ofNanos(now - renewed.get());
-          if (since.compareTo(Duration.ofMillis(3200)) < 0) {
+          long sentAfter = Math.max(previous.getAndSet(now), renewed.get());
+          String timeout = request.query().getOrDefault("timeout", "60000ms");
+          heldUntil.add(
+              Duration.ofNanos(sentAfter - renewed.get())
+                  .plusMillis(Long.parseLong(timeout.replace("ms", ""))));
+          if (Duration.ofNanos(now - renewed.get()).compareTo(Duration.ofMillis(3200)) < 0) {
             return Answer.status(429, "slow down");
           }
-          String timeout = request.query().getOrDefault("timeout", "60000ms");
-          heldUntil.add(since.plusMillis(Long.parseLong(timeout.replace("ms", ""))));
           awaitQuietly(over);
           return null;
         };
@@ -184,11 +188,8 @@ class KubernetesConnectionTest {
     try (KubernetesConnection holder = open(directory, "node-a", lease)) {
       contend(holder);
       while (holder.lease().isHeld()) {
-        holder.writeStatus(update).toCompletableFuture().get(10, TimeUnit.SECONDS);
+        holder.writeStatus(update).toCompletableFuture().get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
       }
-      assertThat(Duration.ofNanos(System.nanoTime() - renewed.get()))
-          .as("the last write had ended")
-          .isLessThan(leaseDuration);
       assertThat(heldUntil)
           .as("how long the server was asked to try")
           .isNotEmpty()

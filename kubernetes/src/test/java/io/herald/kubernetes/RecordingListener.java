@@ -44,7 +44,6 @@ public final class RecordingListener implements ClusterListener {
   /** Waits for a snapshot that satisfies {@code condition} and returns it. */
   public ClusterSnapshot await(Predicate<ClusterSnapshot> condition) {
     Awaitility.await()
-        .atMost(Duration.ofSeconds(20))
         .pollInterval(Duration.ofMillis(5))
         .until(() -> !snapshots.isEmpty() && condition.test(last()));
     return last();
@@ -52,7 +51,6 @@ public final class RecordingListener implements ClusterListener {
 
   public void awaitReachable(boolean value) {
     Awaitility.await()
-        .atMost(Duration.ofSeconds(20))
         .pollInterval(Duration.ofMillis(5))
         .until(() -> !reachable.isEmpty() && reachable.get(reachable.size() - 1) == value);
   }

@@ -8,15 +8,24 @@ import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
 /**
- * Raises the default timeouts of Awaitility and of Akka's test kit for every test class. Their own
- * defaults of 3 to 10 seconds are too short on a busy machine, and unit tests are not rerun.
+ * Gives Awaitility and Akka's test kit one timeout for every test class. Their own defaults of 3 to
+ * 10 seconds are too short on a busy machine, and unit tests are not rerun.
  */
 public final class DefaultTimeouts implements BeforeAllCallback {
-  private static final Duration TIMEOUT = Duration.ofSeconds(30);
+  /** How long a test waits for what must happen. Only a failing test waits this long. */
+  public static final Duration TIMEOUT = Duration.ofMinutes(3);
 
   static {
     for (var key : List.of("single-expect-default", "default-timeout", "system-shutdown-default")) {
       System.setProperty("akka.actor.testkit.typed." + key, TIMEOUT.toSeconds() + "s");
+    }
+    // An actor system loads thousands of classes while these timeouts of its start are running.
+    for (var key :
+        List.of(
+            "logger-startup-timeout",
+            "actor.creation-timeout",
+            "remote.artery.bind.bind-timeout")) {
+      System.setProperty("akka." + key, TIMEOUT.toSeconds() + "s");
     }
     ConfigFactory.invalidateCaches();
   }

@@ -1,5 +1,6 @@
 package io.herald.actors.watchdog;
 
+import static io.herald.actors.testing.DefaultTimeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -14,7 +15,6 @@ import org.junit.jupiter.api.Test;
 class LoopTest {
 
   private static final Duration LONG = Duration.ofMinutes(1);
-  private static final Duration WAIT_TIMEOUT = Duration.ofSeconds(20);
 
   private final AtomicInteger rounds = new AtomicInteger();
   private Loop loop = new Loop("unused", progress -> {});
@@ -53,8 +53,8 @@ class LoopTest {
           }
           hang(progress);
         });
-    await().atMost(WAIT_TIMEOUT).until(() -> rounds.get() == thrown.length + 1);
-    await().atMost(WAIT_TIMEOUT).until(() -> loop.problem(Duration.ZERO).isEmpty());
+    await().until(() -> rounds.get() == thrown.length + 1);
+    await().until(() -> loop.problem(Duration.ZERO).isEmpty());
   }
 
   @SuppressWarnings("unchecked")
@@ -69,7 +69,6 @@ class LoopTest {
           throw new IllegalStateException("no such thing");
         });
     await()
-        .atMost(WAIT_TIMEOUT)
         .untilAsserted(
             () ->
                 assertThat(loop.problem(Duration.ofMillis(300)))
@@ -83,31 +82,30 @@ class LoopTest {
   void problem_roundThatHangs_isNamedAndOneThatWaitsIsNot() {
     start(progress -> new CountDownLatch(1).await());
     await()
-        .atMost(WAIT_TIMEOUT)
         .untilAsserted(
             () ->
                 assertThat(loop.problem(Duration.ofMillis(20)))
                     .startsWith("worker has been stuck for "));
     loop.close();
     start(LoopTest::hang);
-    await().atMost(WAIT_TIMEOUT).until(() -> loop.problem(Duration.ZERO).isEmpty());
+    await().until(() -> loop.problem(Duration.ZERO).isEmpty());
   }
 
   @Test
   void interrupt_fromSomebodyElse_doesNotEndIt() {
     start(LoopTest::hang);
-    await().atMost(WAIT_TIMEOUT).until(() -> rounds.get() == 1);
+    await().until(() -> rounds.get() == 1);
     Thread.getAllStackTraces().keySet().stream()
         .filter(thread -> thread.getName().equals("worker"))
         .forEach(Thread::interrupt);
-    await().atMost(WAIT_TIMEOUT).until(() -> rounds.get() > 1);
+    await().until(() -> rounds.get() > 1);
   }
 
   @Test
   void close_whileItWaits_endsIt() {
     start(LoopTest::hang);
     loop.close();
-    assertThat(loop.join(WAIT_TIMEOUT)).isTrue();
+    assertThat(loop.join(TIMEOUT)).isTrue();
     assertThat(loop.problem(Duration.ZERO)).as("as asked").isEmpty();
   }
 }

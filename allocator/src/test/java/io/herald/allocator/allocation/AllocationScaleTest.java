@@ -5,9 +5,9 @@ import static io.herald.allocator.ServiceBuilder.service;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.herald.actors.snapshot.ClusterSnapshot;
+import io.herald.actors.testing.CpuLimit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Ten thousand Services. The timeouts are there to end a quadratic pass, not to measure. */
 @Tag("scale")
@@ -16,7 +16,7 @@ class AllocationScaleTest {
   private static final int SERVICES = 10_000;
 
   @Test
-  @Timeout(60)
+  @CpuLimit(seconds = 60)
   void tenThousandServices_coldWarmAndAfterRestart_settleAtOnce() {
     Apiserver api = Apiserver.with(pool("p", "10.0.0.0/16"), pool("q", "::/0"));
     for (int i = 0; i < SERVICES; i++) {
@@ -31,7 +31,7 @@ class AllocationScaleTest {
   }
 
   @Test
-  @Timeout(60)
+  @CpuLimit(seconds = 60)
   void oneKeyAndOnePort_forEveryService_eachGetsAnAddressOfItsOwn() {
     Apiserver api = Apiserver.with(pool("p", "10.0.0.0/16"));
     for (int i = 0; i < SERVICES; i++) {

@@ -1,5 +1,6 @@
 package io.herald.allocator.observation;
 
+import static io.herald.actors.testing.DefaultTimeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -72,7 +73,7 @@ class SpeakerWatchTest {
     victim.stop();
     var told =
         owner.fishForMessage(
-            Duration.ofSeconds(20),
+            TIMEOUT,
             live ->
                 live.missingSpeakers().keySet().equals(Set.of("n2"))
                     ? FishingOutcomes.complete()
@@ -88,7 +89,7 @@ class SpeakerWatchTest {
 
     watch.tell(new SpeakerWatch.Nodes(Set.of("n1")));
     await().until(() -> members() == 1);
-    var removed = owner.receiveMessage(Duration.ofSeconds(20));
+    var removed = owner.receiveMessage();
     assertThat(removed.missingOnLiveNodes(view(HelloStatus.SILENT, false)))
         .as("it is missed")
         .isEmpty();
@@ -127,7 +128,7 @@ class SpeakerWatchTest {
   /** By node name. */
   private void awaitUnreachable(Map<String, Boolean> expected) {
     owner.fishForMessage(
-        Duration.ofSeconds(20),
+        TIMEOUT,
         live ->
             unreachable(live).equals(expected)
                 ? FishingOutcomes.complete()

@@ -2,19 +2,19 @@ package io.herald.allocator.placement;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.herald.actors.testing.CpuLimit;
 import io.herald.allocator.Pools;
 import io.herald.allocator.ServiceBuilder;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Ten thousand addresses on fifty nodes. The timeout is there to end a quadratic pass. */
 @Tag("scale")
 class PlacementScaleTest {
 
   @Test
-  @Timeout(180)
+  @CpuLimit(seconds = 180)
   void tenThousandAddresses_onFiftyNodes_areSpreadEvenlyAndStay() {
     Site site = new Site();
     site.pools = List.of(Pools.pool("p", "10.0.0.0/16"));

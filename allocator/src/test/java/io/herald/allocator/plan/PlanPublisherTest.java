@@ -16,7 +16,6 @@ import io.herald.actors.replication.PlanParts;
 import io.herald.actors.snapshot.ServiceKey;
 import io.herald.actors.testing.FrameSize;
 import io.herald.allocator.TestSpeaker;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -29,7 +28,6 @@ import org.junit.jupiter.api.Test;
 /** Real clusters on the loopback interface, with the largest message that speakers have. */
 @Tag("actors")
 class PlanPublisherTest {
-  private static final Duration LONG = Duration.ofSeconds(180);
   private static final Config FRAME = FrameSize.CONFIG;
 
   private static final List<Candidate> CANDIDATES =
@@ -55,7 +53,7 @@ class PlanPublisherTest {
     TestProbe<Plan> found = speaker.kit.createTestProbe();
     ActorRef<PlanPublisher.Command> publisher =
         speaker.kit.spawn(PlanPublisher.create(found.ref()::tell, share -> {}));
-    assertThat(found.receiveMessage(LONG)).isEqualTo(Plan.EMPTY);
+    assertThat(found.receiveMessage()).isEqualTo(Plan.EMPTY);
     return publisher;
   }
 
@@ -70,18 +68,18 @@ class PlanPublisherTest {
       ActorRef<PlanPublisher.Command> publisher = publisher(one);
       Plan large = plan(1, 100_000);
       publisher.tell(new PlanPublisher.Publish(large));
-      await().atMost(LONG).until(() -> seen.get().version(), large.version()::equals);
+      await().until(() -> seen.get().version(), large.version()::equals);
       assertThat(seen.get()).isEqualTo(large);
 
       Plan more = plan(2, 100_001);
       publisher.tell(new PlanPublisher.Publish(more));
-      await().atMost(LONG).until(() -> seen.get().version(), more.version()::equals);
+      await().until(() -> seen.get().version(), more.version()::equals);
       assertThat(seen.get()).isEqualTo(more);
 
       three = TestSpeaker.start("n3", one, FRAME);
       TestProbe<Plan> owner = three.kit.createTestProbe();
       three.kit.spawn(PlanPublisher.create(owner.ref()::tell, share -> {}));
-      Plan found = owner.receiveMessage(LONG);
+      Plan found = owner.receiveMessage();
       assertThat(found.version()).isEqualTo(more.version());
       assertThat(found).isEqualTo(more);
     } finally {

@@ -35,7 +35,6 @@ import org.junit.jupiter.api.Test;
 /** Real clusters on the loopback interface, with the largest message that speakers have. */
 @Tag("actors")
 class RoutingPublisherTest {
-  private static final Duration LONG = Duration.ofSeconds(60);
   private static final Config LATER =
       ConfigFactory.parseString("akka.cluster.app-version = \"2.0.0\"")
           .withFallback(FrameSize.CONFIG);
@@ -84,9 +83,9 @@ class RoutingPublisherTest {
   }
 
   private static void awaitSame(AtomicReference<Routing> seen, Routing wanted) {
-    await().atMost(LONG).until(() -> seen.get().addresses().size(), s -> s == size(wanted));
+    await().until(() -> seen.get().addresses().size(), s -> s == size(wanted));
     assertThat(Set.copyOf(seen.get().addresses())).isEqualTo(Set.copyOf(wanted.addresses()));
-    await().atMost(LONG).until(() -> seen.get().neighbours(), wanted.neighbours()::equals);
+    await().until(() -> seen.get().neighbours(), wanted.neighbours()::equals);
   }
 
   private static int size(Routing routing) {

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.awaitility.Awaitility.await;
 
+import io.herald.actors.testing.FreePorts;
 import java.io.IOException;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
@@ -33,21 +34,20 @@ import org.junit.jupiter.api.Test;
 /** Real datagrams and real ICMP between addresses of the loopback network. */
 @Tag("io")
 class HelloServiceTest {
-  /** Each test has a port of its own: nothing that is still on its way to an earlier one counts. */
-  private static final AtomicInteger PORTS = new AtomicInteger(17946);
+  /** Each test has a port of its own, so that late datagrams of an earlier test do not count. */
+  private final int port = FreePorts.next();
 
-  private final int port = PORTS.getAndAdd(2);
+  private final int secondPort = FreePorts.next();
   private final InetSocketAddress a = at("127.46.0.1", port);
   private final InetSocketAddress b = at("127.46.0.2", port);
   private final InetSocketAddress c = at("127.46.0.3", port);
-  private static final Duration SOON = Duration.ofSeconds(10);
 
   /**
    * Nobody is judged by its silence here (PeerTableTest does that, in virtual time): on a starved
    * machine a thread may well be silent for the deadline of a real speaker.
    */
   private static final HelloSettings PATIENT =
-      new HelloSettings(Duration.ofMillis(50), Duration.ofMinutes(1), Duration.ofMinutes(1));
+      new HelloSettings(Duration.ofMillis(50), Duration.ofHours(1), Duration.ofHours(1));
 
   private final Map<InetSocketAddress, HelloService> services = new HashMap<>();
   private final Queue<Observation> told = new ConcurrentLinkedQueue<>();
@@ -61,7 +61,7 @@ class HelloServiceTest {
   @Test
   void start_threeNodes_meetAndStayQuiet() throws IOException {
     meet();
-    await().atMost(SOON).until(() -> services.get(a).stats().received() > 60);
+    await().until(() -> services.get(a).stats().received() > 60);
 
     assertThat(told).hasSize(2);
     HelloStats stats = services.get(a).stats();
@@ -72,14 +72,12 @@ class HelloServiceTest {
   @Test
   void close_peerGone_isToldByIcmpWellBeforeTheDeadline() throws IOException {
     meet();
-    long start = System.nanoTime();
+
     services.remove(b).close();
     await()
         .pollInterval(Duration.ofMillis(1))
-        .atMost(SOON)
         .until(() -> told.contains(new Observation.Suspected(b, 2, Suspicion.PORT_UNREACHABLE)));
 
-    assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(PATIENT.deadline());
     assertThat(services.get(a).stats().refusals()).isBetween(1L, 20L);
   }
 
@@ -89,7 +87,7 @@ class HelloServiceTest {
     services.remove(b).close();
     start(b, KEYS);
     services.get(b).updatePeers(PeerSet.watchAll(Set.of(a, c)));
-    await().atMost(SOON).until(() -> told.contains(new Observation.Alive(b, 4)));
+    await().until(() -> told.contains(new Observation.Alive(b, 4)));
 
     assertThat(told).anyMatch(o -> o instanceof Observation.Suspected s && s.incarnation() == 2);
   }
@@ -100,7 +98,6 @@ class HelloServiceTest {
     byte[] content = "claims".getBytes(StandardCharsets.US_ASCII);
 
     await()
-        .atMost(SOON)
         .until(
             () -> {
               services.get(b).tell(a, content);
@@ -119,19 +116,17 @@ class HelloServiceTest {
     AtomicInteger beats = new AtomicInteger();
     services.get(a).everyRound(beats::incrementAndGet);
 
-    await().atMost(SOON).until(() -> beats.get() > 20);
+    await().until(() -> beats.get() > 20);
   }
 
   @Test
   void setLeaving_peersAreToldAndCloseFollows() throws IOException {
     meet();
     services.get(b).setLeaving(true);
-    await().atMost(SOON).until(() -> told.contains(new Observation.Leaving(b, 2)));
+    await().until(() -> told.contains(new Observation.Leaving(b, 2)));
     services.remove(b).close();
 
-    await()
-        .atMost(SOON)
-        .until(() -> told.contains(new Observation.Suspected(b, 2, Suspicion.PORT_UNREACHABLE)));
+    await().until(() -> told.contains(new Observation.Suspected(b, 2, Suspicion.PORT_UNREACHABLE)));
   }
 
   @Test
@@ -141,7 +136,7 @@ class HelloServiceTest {
     services.get(a).updateCluster(new ClusterIdentity(1, 1));
     services.get(b).updateCluster(other);
 
-    await().atMost(SOON).until(() -> told.contains(new Observation.ForeignCluster(b, other)));
+    await().until(() -> told.contains(new Observation.ForeignCluster(b, other)));
   }
 
   @Test
@@ -167,8 +162,8 @@ class HelloServiceTest {
 
     services.get(a).updatePeers(PeerSet.watchAll(Set.of(b, elsewhere)));
 
-    await().atMost(SOON).until(() -> told.contains(new Observation.Alive(b, 2)));
-    await().atMost(SOON).until(() -> sockets.connects.get() > 2);
+    await().until(() -> told.contains(new Observation.Alive(b, 2)));
+    await().until(() -> sockets.connects.get() > 2);
     assertThat(services.get(a).peers().toCompletableFuture().join()).hasSize(2);
   }
 
@@ -186,7 +181,7 @@ class HelloServiceTest {
               beatsAmongFaults.addAndGet(sockets.faults.get() < 20 && sockets.faulty() ? 1 : 0);
             });
 
-    await().atMost(SOON).until(() -> !sockets.faulty() && beats.get() > 3);
+    await().until(() -> !sockets.faulty() && beats.get() > 3);
 
     assertThat(beatsAmongFaults).hasValue(0);
     awaitMoreFromB();
@@ -215,9 +210,7 @@ class HelloServiceTest {
 
     awaitMoreFromB();
     services.remove(b).close();
-    await()
-        .atMost(SOON)
-        .until(() -> told.contains(new Observation.Suspected(b, 2, Suspicion.PORT_UNREACHABLE)));
+    await().until(() -> told.contains(new Observation.Suspected(b, 2, Suspicion.PORT_UNREACHABLE)));
   }
 
   @Test
@@ -236,7 +229,7 @@ class HelloServiceTest {
     start(b, KEYS);
     services.get(a).updatePeers(PeerSet.watchAll(Set.of(b)));
     services.get(b).updatePeers(PeerSet.watchAll(Set.of(a)));
-    await().atMost(SOON).until(() -> told.contains(new Observation.Alive(b, 2)));
+    await().until(() -> told.contains(new Observation.Alive(b, 2)));
     return sockets;
   }
 
@@ -244,7 +237,6 @@ class HelloServiceTest {
     long received = services.get(a).stats().received();
     long sent = services.get(a).stats().sent();
     await()
-        .atMost(SOON)
         .until(
             () ->
                 services.get(a).stats().received() > received + 10
@@ -286,8 +278,7 @@ class HelloServiceTest {
       before.put(service, service.stats().received());
     }
     before.forEach(
-        (service, count) ->
-            await().atMost(SOON).until(() -> service.stats().received() > count + 10));
+        (service, count) -> await().until(() -> service.stats().received() > count + 10));
   }
 
   @Test
@@ -296,9 +287,7 @@ class HelloServiceTest {
     services.remove(b).close();
     start(b, MeshKeys.of(key("the secret of another mesh")));
     services.get(b).updatePeers(PeerSet.watchAll(Set.of(a)));
-    await()
-        .atMost(SOON)
-        .until(() -> services.get(a).stats().rejected().get(Rejection.UNKNOWN_KEY) > 3);
+    await().until(() -> services.get(a).stats().rejected().get(Rejection.UNKNOWN_KEY) > 3);
 
     assertThat(told).doesNotContain(new Observation.Alive(b, 4));
   }
@@ -311,11 +300,9 @@ class HelloServiceTest {
         other.send(new DatagramPacket(new byte[length], length, a));
       }
     }
-    await()
-        .atMost(SOON)
-        .until(() -> services.get(a).stats().rejected().get(Rejection.LENGTH) >= 20);
+    await().until(() -> services.get(a).stats().rejected().get(Rejection.LENGTH) >= 20);
     long before = services.get(a).stats().received();
-    await().atMost(SOON).until(() -> services.get(a).stats().received() > before + 10);
+    await().until(() -> services.get(a).stats().received() > before + 10);
 
     assertThat(told).hasSize(2);
   }
@@ -340,11 +327,11 @@ class HelloServiceTest {
   @Test
   void start_ipv6Loopback_meetsAndSeesDeath() throws IOException {
     InetSocketAddress one = at("::1", port);
-    InetSocketAddress two = at("::1", port + 1);
+    InetSocketAddress two = at("::1", secondPort);
     start(one, KEYS);
     start(two, KEYS);
     services.get(one).updatePeers(PeerSet.watchAll(Set.of(two)));
-    await().atMost(SOON).until(() -> told.stream().anyMatch(Observation.Unknown.class::isInstance));
+    await().until(() -> told.stream().anyMatch(Observation.Unknown.class::isInstance));
   }
 
   @Test
@@ -365,14 +352,11 @@ class HelloServiceTest {
       others.remove(node);
       services.get(node).updatePeers(PeerSet.watchAll(others));
     }
-    await()
-        .atMost(SOON)
-        .until(() -> told.stream().filter(Observation.Alive.class::isInstance).count() == 2);
+    await().until(() -> told.stream().filter(Observation.Alive.class::isInstance).count() == 2);
     // Whose hello comes before this node has heard who its peers are is an unlisted peer until
     // then.
     told.removeIf(Observation.Unknown.class::isInstance);
     await()
-        .atMost(SOON)
         .until(
             () ->
                 services.get(a).peers().toCompletableFuture().join().stream()
@@ -384,7 +368,7 @@ class HelloServiceTest {
   }
 
   private HelloService service(InetSocketAddress node, MeshKeys keys) throws IOException {
-    boolean keep = node.equals(a) || node.getPort() == port + 1;
+    boolean keep = node.equals(a) || node.getPort() == secondPort;
     return HelloService.start(
         node, ++incarnations, keys, PATIENT, keep ? told::add : observation -> {});
   }

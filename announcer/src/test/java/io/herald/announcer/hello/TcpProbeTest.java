@@ -1,5 +1,6 @@
 package io.herald.announcer.hello;
 
+import static io.herald.actors.testing.DefaultTimeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.herald.announcer.hello.TcpProbe.Result;
@@ -21,13 +22,11 @@ import javax.net.ssl.SSLServerSocket;
 import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-@Timeout(60)
 @Tag("io")
 class TcpProbeTest {
-  private static final Duration TIMEOUT = Duration.ofSeconds(5);
+
   private static final Duration SHORT = Duration.ofMillis(300);
   private static final InetAddress LOCAL = InetAddress.getLoopbackAddress();
 
@@ -125,7 +124,7 @@ class TcpProbeTest {
               });
 
       assertThat(TcpProbe.tls(LOCAL, port(server), TIMEOUT)).isEqualTo(Result.ANSWERED);
-      served.get(30, TimeUnit.SECONDS);
+      served.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     }
   }
 
@@ -167,7 +166,7 @@ class TcpProbeTest {
                 "-storepass",
                 password)
             .start();
-    assertThat(keytool.waitFor(30, TimeUnit.SECONDS)).isTrue();
+    assertThat(keytool.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
     KeyManagerFactory keys = KeyManagerFactory.getInstance("PKIX");
     keys.init(KeyStore.getInstance(store.toFile(), password.toCharArray()), password.toCharArray());
     SSLContext context = SSLContext.getInstance("TLS");

@@ -1,5 +1,6 @@
 package io.herald.announcer.peers;
 
+import static io.herald.actors.testing.DefaultTimeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -119,8 +120,7 @@ class PeerLivenessTest {
 
   private static String nextHello(TestProbe<AnnouncementController.Command> announcers) {
     while (true) {
-      if (announcers.receiveMessage(Duration.ofSeconds(30))
-          instanceof NodeEvidence.HelloChanged news) {
+      if (announcers.receiveMessage() instanceof NodeEvidence.HelloChanged news) {
         return news.node();
       }
     }
@@ -141,10 +141,14 @@ class PeerLivenessTest {
 
       InetSocketAddress greeted = new InetSocketAddress("127.0.0.2", hello.local().getPort());
       await()
-          .atMost(Duration.ofSeconds(60))
           .until(
               () ->
-                  hello.service().peers().toCompletableFuture().get(20, TimeUnit.SECONDS).stream()
+                  hello
+                      .service()
+                      .peers()
+                      .toCompletableFuture()
+                      .get(TIMEOUT.toSeconds(), TimeUnit.SECONDS)
+                      .stream()
                       .anyMatch(peer -> peer.listed() && peer.peer().equals(greeted)));
     } finally {
       other.shutdownTestKit();

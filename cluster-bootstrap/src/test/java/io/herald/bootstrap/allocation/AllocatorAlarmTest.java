@@ -10,7 +10,6 @@ import io.prometheus.metrics.model.snapshots.GaugeSnapshot;
 import io.prometheus.metrics.model.snapshots.MetricSnapshot;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
@@ -23,7 +22,6 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("actors")
 class AllocatorAlarmTest {
-  private static final Duration WAIT_TIMEOUT = Duration.ofSeconds(90);
 
   private final Loopback network = new Loopback();
 
@@ -70,18 +68,16 @@ class AllocatorAlarmTest {
             """
                 .formatted(io.herald.actors.testing.FreePorts.next()));
     try (var first = speaker(1, missing)) {
-      await().atMost(WAIT_TIMEOUT).until(() -> first.up().equals(Set.of(Loopback.host(1))));
-      await().atMost(WAIT_TIMEOUT).until(() -> notReady(first).containsKey("allocator"));
+      await().until(() -> first.up().equals(Set.of(Loopback.host(1))));
+      await().until(() -> notReady(first).containsKey("allocator"));
       assertThat(notReady(first).get("allocator")).contains("missing");
       assertThat(first.process().context().state().notAlive())
           .as("a restart would take its addresses away")
           .isEmpty();
       assertThat(metric(first, "herald_allocator_failures")).isGreaterThanOrEqualTo(3);
       try (var second = speaker(2, good)) {
-        await().atMost(WAIT_TIMEOUT).until(() -> metric(second, "herald_allocator_waiting") == 1);
-        await()
-            .atMost(WAIT_TIMEOUT)
-            .until(() -> first.up().equals(Set.of(Loopback.host(1), Loopback.host(2))));
+        await().until(() -> metric(second, "herald_allocator_waiting") == 1);
+        await().until(() -> first.up().equals(Set.of(Loopback.host(1), Loopback.host(2))));
         assertThat(metric(second, "herald_allocator_failures")).isZero();
         assertThat(notReady(second)).doesNotContainKey("allocator");
         assertThat(metric(first, "herald_actor_system_starts")).isEqualTo(1);

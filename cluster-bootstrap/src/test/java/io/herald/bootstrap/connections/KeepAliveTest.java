@@ -13,7 +13,6 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,7 +25,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Reads in the kernel's table of sockets that each kind of connection will be probed soon. */
 @Tag("actors")
 class KeepAliveTest {
-  private static final Duration LONG = Duration.ofSeconds(60);
 
   /** The columns of {@code /proc/net/tcp}. */
   private static final int LOCAL = 1;
@@ -52,7 +50,7 @@ class KeepAliveTest {
     try (var one = new SpeakerThread(network.settings(keys, 1, 1, 2));
         var two = new SpeakerThread(network.settings(keys, 2, 1, 2));
         var hung = new ServerSocket(0, 1, InetAddress.getByName(Loopback.host(1)))) {
-      await().atMost(LONG).until(() -> one.up().size() == 2 && two.up().size() == 2);
+      await().until(() -> one.up().size() == 2 && two.up().size() == 2);
       awaitProbed(REMOTE, network.meshPort());
       awaitProbed(LOCAL, network.meshPort());
 
@@ -64,7 +62,6 @@ class KeepAliveTest {
       String alive = "http://" + Loopback.host(2) + ":" + network.managementPort() + "/alive";
       var http = Http.get(system);
       await()
-          .atMost(LONG)
           .ignoreExceptions()
           .untilAsserted(
               () -> {
@@ -79,7 +76,7 @@ class KeepAliveTest {
 
   /** Waits, because the table shows another timer while data is unacknowledged. */
   private static void awaitProbed(int end, int port) {
-    await().atMost(LONG).untilAsserted(() -> assertProbed(end, port));
+    await().untilAsserted(() -> assertProbed(end, port));
   }
 
   private static void assertProbed(int end, int port) throws IOException {

@@ -38,9 +38,7 @@ class SilentCallersTest {
   /** More than may stay. */
   private static final int MANY = 300;
 
-  private static final Duration LONG = Duration.ofSeconds(40);
-
-  /** The kubelet's for its shortest probe. */
+  /** The timeout of the kubelet's readiness probe. */
   private static final Duration PROBE = Duration.ofSeconds(5);
 
   private final Loopback network = new Loopback();
@@ -80,7 +78,11 @@ class SilentCallersTest {
     var more = new HashMap<>(keys);
     more.put("HERALD_METRICS_PORT", "" + metrics);
     var one = start(1, more);
-    await().atMost(LONG).until(() -> one.up().size() == 1);
+    // The first requests load many classes, which can outlast a probe on a busy machine.
+    await()
+        .ignoreExceptions()
+        .until(
+            () -> get(network.managementPort(), "ready") == 200 && get(metrics, "metrics") == 200);
 
     connect(network.meshPort(), MANY);
     connect(network.managementPort(), MORE_THAN_AKKA_TAKES);
@@ -90,8 +92,8 @@ class SilentCallersTest {
     assertThat(get(network.managementPort(), "ready")).isEqualTo(200);
     assertThat(get(metrics, "metrics")).isEqualTo(200);
     var two = start(2, keys);
-    await().atMost(LONG).until(() -> one.up().size() == 2 && two.up().size() == 2);
-    await().atMost(LONG).until(() -> silent.stream().allMatch(SilentCallersTest::hasEnded));
+    await().until(() -> one.up().size() == 2 && two.up().size() == 2);
+    await().until(() -> silent.stream().allMatch(SilentCallersTest::hasEnded));
   }
 
   /** There the silence comes before anything of HTTP. */
@@ -105,7 +107,7 @@ class SilentCallersTest {
         start(
             1,
             Map.of("HERALD_METRICS_PORT", "" + metrics, "HERALD_METRICS_TLS_FOLDER", "" + folder));
-    await().atMost(LONG).until(() -> one.up().size() == 1);
+    await().until(() -> one.up().size() == 1);
 
     connect(metrics, MANY);
 

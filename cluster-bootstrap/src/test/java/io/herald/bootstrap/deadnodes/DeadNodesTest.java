@@ -221,14 +221,13 @@ class DeadNodesTest {
   private ActorRef<DeadNodeCommand> startWithWorkers() {
     ActorRef<DeadNodeCommand> deadNodes = start("self");
     deadNodes.tell(listed("self", "dead", "third", "fourth"));
-    await().atMost(Duration.ofSeconds(10)).until(() -> answered.size() + poweredOff.size() == 3);
+    await().until(() -> answered.size() + poweredOff.size() == 3);
     return deadNodes;
   }
 
   /** Repeats the votes until the node is dead, since only those within a round count. */
   private void vote(ActorRef<DeadNodeCommand> deadNodes, String node, String... witnesses) {
     await()
-        .atMost(Duration.ofSeconds(10))
         .until(
             () -> {
               for (String witness : witnesses) {
@@ -239,11 +238,11 @@ class DeadNodesTest {
   }
 
   private void expectNothingWritten(Duration time) {
-    await().during(time).atMost(time.plusSeconds(5)).until(kubernetes.withdrawn::isEmpty);
+    await().during(time).until(kubernetes.withdrawn::isEmpty);
   }
 
   private void awaitWithdrawal() {
-    await().atMost(Duration.ofSeconds(10)).until(() -> !withdrawnPods.dead().isEmpty());
+    await().until(() -> !withdrawnPods.dead().isEmpty());
   }
 
   @Test
@@ -258,7 +257,7 @@ class DeadNodesTest {
     // The listing reaches the actor before this does only if it was asked first.
     other.expectNoMessage(Duration.ofMillis(100));
     hello(HelloStatus.SILENT);
-    Withdrawn told = other.expectMessageClass(Withdrawn.class, Duration.ofSeconds(10));
+    Withdrawn told = other.expectMessageClass(Withdrawn.class);
     assertThat(told.node()).isEqualTo("dead");
     assertThat(told.pods()).isEqualTo(1);
     assertThat(kubernetes.withdrawn).containsExactly(Set.of("dead"));
@@ -330,7 +329,7 @@ class DeadNodesTest {
     unanswered = Result.NOT_PROBED;
     TestProbe<DeadNodeCommand> asker = kit.createTestProbe();
     start("self", "dead", "asker").tell(new Examine("dead", false, asker.ref()));
-    await().atMost(Duration.ofSeconds(10)).until(() -> probed.contains("dead"));
+    await().until(() -> probed.contains("dead"));
     asker.expectNoMessage(SHORT);
   }
 
@@ -354,10 +353,7 @@ class DeadNodesTest {
   void lateVote_counts() {
     ActorRef<DeadNodeCommand> deadNodes = start("self", "dead", "third");
     hello(HelloStatus.SILENT);
-    await()
-        .pollInterval(Duration.ofMillis(5))
-        .atMost(Duration.ofSeconds(10))
-        .until(() -> kubernetes.lists.get() == 1);
+    await().pollInterval(Duration.ofMillis(5)).until(() -> kubernetes.lists.get() == 1);
 
     kit.system()
         .scheduler()
@@ -413,7 +409,7 @@ class DeadNodesTest {
 
     hello(back);
 
-    await().atMost(Duration.ofSeconds(5)).until(() -> !kubernetes.released.isEmpty());
+    await().until(() -> !kubernetes.released.isEmpty());
     assertThat(kubernetes.released).containsExactly(Collections.nCopies(pods, POD));
   }
 
@@ -423,12 +419,12 @@ class DeadNodesTest {
     kubernetes.pending = Optional.of(written);
     start("self", "dead");
     hello(HelloStatus.SILENT);
-    await().atMost(Duration.ofSeconds(10)).until(() -> !kubernetes.withdrawn.isEmpty());
+    await().until(() -> !kubernetes.withdrawn.isEmpty());
 
     hello(HelloStatus.HEARD);
     written.complete(ONE_POD);
 
-    await().atMost(Duration.ofSeconds(5)).until(() -> !kubernetes.released.isEmpty());
+    await().until(() -> !kubernetes.released.isEmpty());
     assertThat(kubernetes.released).containsExactly(List.of(POD));
   }
 
@@ -443,7 +439,7 @@ class DeadNodesTest {
 
     poweredOff.clear();
 
-    await().atMost(Duration.ofSeconds(5)).until(() -> !kubernetes.released.isEmpty());
+    await().until(() -> !kubernetes.released.isEmpty());
     assertThat(kubernetes.released).containsExactly(Collections.nCopies(pods, POD));
     assertThat(withdrawnPods.dead()).isEmpty();
   }
@@ -465,7 +461,7 @@ class DeadNodesTest {
     TestProbe<DeadNodeCommand> asker = kit.createTestProbe();
     deadNodes.tell(new Examine("dead", false, asker.ref()));
     deadNodes.tell(new Examine("third", false, asker.ref()));
-    asker.expectMessage(Duration.ofSeconds(5), new Examined("third", "self", false));
+    asker.expectMessage(new Examined("third", "self", false));
   }
 
   @Test
@@ -490,7 +486,7 @@ class DeadNodesTest {
     poweredOff.add(address(4));
     awaitWithdrawal();
     deadNodes.tell(listed("self", "dead", "third"));
-    await().atMost(Duration.ofSeconds(5)).until(() -> withdrawnPods.dead().isEmpty());
+    await().until(() -> withdrawnPods.dead().isEmpty());
   }
 
   @Test

@@ -13,7 +13,6 @@ import com.typesafe.config.ConfigFactory;
 import io.herald.bootstrap.Loopback;
 import io.herald.bootstrap.Members;
 import io.herald.bootstrap.forming.AkkaConfig;
-import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -28,7 +27,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Real actor systems that die without a word; the survivors stay and go on. */
 @Tag("actors")
 class DowningTest {
-  private static final Duration LONG = Duration.ofMinutes(1);
 
   private final Loopback network = new Loopback();
   private final Map<Integer, ActorSystem<?>> nodes = new TreeMap<>();
@@ -49,14 +47,14 @@ class DowningTest {
     var survivors = new TreeSet<String>();
     nodes.keySet().forEach(number -> survivors.add(Loopback.host(number)));
     for (var node : nodes.values()) {
-      await().atMost(LONG).until(() -> Members.up(node).equals(survivors));
+      await().until(() -> Members.up(node).equals(survivors));
       assertThat(Members.all(node)).hasSize(size);
     }
     join(4);
     survivors.add(Loopback.host(4));
     for (var node : nodes.values()) {
-      await().atMost(LONG).until(() -> Members.all(node).equals(survivors));
-      await().atMost(LONG).until(() -> Members.up(node).equals(survivors));
+      await().until(() -> Members.all(node).equals(survivors));
+      await().until(() -> Members.up(node).equals(survivors));
     }
   }
 
@@ -68,7 +66,7 @@ class DowningTest {
     kill(2);
 
     var last = nodes.get(3);
-    await().atMost(LONG).until(() -> Members.up(last).equals(Set.of(Loopback.host(3))));
+    await().until(() -> Members.up(last).equals(Set.of(Loopback.host(3))));
     assertThat(last.getWhenTerminated().toCompletableFuture()).isNotDone();
   }
 
@@ -83,15 +81,15 @@ class DowningTest {
     join(
         3,
         ConfigFactory.parseMap(Map.of(detector, HalfDeaf.class.getName())).withFallback(patient));
-    await().atMost(LONG).until(() -> nodes.values().stream().allMatch(n -> upCount(n) == 3));
+    await().until(() -> nodes.values().stream().allMatch(n -> upCount(n) == 3));
     HalfDeaf.NEXT.set(true);
-    await().atMost(LONG).until(() -> upCount(nodes.get(1)) + upCount(nodes.get(2)) < 6);
+    await().until(() -> upCount(nodes.get(1)) + upCount(nodes.get(2)) < 6);
 
     kill(3);
 
     var survivors = Set.of(Loopback.host(1), Loopback.host(2));
     for (var node : nodes.values()) {
-      await().atMost(LONG).until(() -> Members.up(node).equals(survivors));
+      await().until(() -> Members.up(node).equals(survivors));
     }
   }
 
@@ -123,7 +121,7 @@ class DowningTest {
       join(number);
     }
     for (var node : nodes.values()) {
-      await().atMost(LONG).until(() -> Members.up(node).size() == size);
+      await().until(() -> Members.up(node).size() == size);
     }
   }
 

@@ -1,5 +1,6 @@
 package io.herald.bootstrap.durable;
 
+import static io.herald.actors.testing.DefaultTimeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -22,7 +23,6 @@ import io.herald.bootstrap.SpeakerThread;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -34,7 +34,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** One speaker after the other in the same folder, as a container that restarts. */
 @Tag("actors")
 class FileDurableStoreTest {
-  private static final Duration LONG = Duration.ofMinutes(1);
   private static final String DAMAGED = "no plan";
   private static final Plan PLAN = new Plan(new PlanVersion(3, 17), new TreeMap<>(), List.of());
 
@@ -56,7 +55,6 @@ class FileDurableStoreTest {
       publish(system(speaker));
       secret = value(system(speaker), MeshSecret.KEY);
       await()
-          .atMost(LONG)
           .until(
               () ->
                   Stream.of(PlanParts.TABLE.headKey().id(), MeshSecret.KEY.id(), REPORT)
@@ -89,14 +87,14 @@ class FileDurableStoreTest {
       var file = folder.resolve(ReplicatedReports.SPEAKER_PREFIX + "gone");
       var write = reports.update(self, "gone", report, Replicator.writeLocal(), system.ignoreRef());
       data.replicator().tell(write);
-      await().atMost(LONG).until(() -> Files.exists(file));
+      await().until(() -> Files.exists(file));
 
       data.replicator()
           .tell(reports.forget(self, "gone", Replicator.writeLocal(), system.ignoreRef()));
 
-      await().atMost(LONG).until(() -> Files.notExists(file));
+      await().until(() -> Files.notExists(file));
       data.replicator().tell(write);
-      await().atMost(LONG).until(() -> Files.exists(file));
+      await().until(() -> Files.exists(file));
     }
   }
 
@@ -112,7 +110,7 @@ class FileDurableStoreTest {
       var local = Replicator.writeLocal();
       var first = folder.resolve(ReplicatedReports.SPEAKER_PREFIX + "a");
       data.replicator().tell(reports.update(self, "a", report, local, system.ignoreRef()));
-      await().atMost(LONG).until(() -> Files.exists(first));
+      await().until(() -> Files.exists(first));
       Files.delete(first);
 
       data.replicator()
@@ -126,7 +124,7 @@ class FileDurableStoreTest {
       data.replicator().tell(reports.update(self, "b", report, local, system.ignoreRef()));
 
       var second = folder.resolve(ReplicatedReports.SPEAKER_PREFIX + "b");
-      await().atMost(LONG).until(() -> Files.exists(second));
+      await().until(() -> Files.exists(second));
       assertThat(first).doesNotExist();
     }
   }
@@ -145,7 +143,6 @@ class FileDurableStoreTest {
 
   private static void awaitReady(SpeakerThread speaker) {
     await()
-        .atMost(LONG)
         .until(
             () ->
                 speaker.up().size() == 1
@@ -165,7 +162,7 @@ class FileDurableStoreTest {
     return AskPattern.<Replicator.Command, Replicator.GetResponse<LWWRegister<T>>>ask(
             DistributedData.get(system).replicator(),
             replyTo -> new Replicator.Get<>(key, Replicator.readLocal(), replyTo),
-            LONG,
+            TIMEOUT,
             system.scheduler())
         .thenApply(response -> ((Replicator.GetSuccess<LWWRegister<T>>) response).get(key))
         .thenApply(LWWRegister::getValue)

@@ -25,7 +25,6 @@ import io.herald.actors.testing.ReleasedFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
@@ -103,7 +102,7 @@ class ReleasedStateFolderTest {
                   .tell(DurableStore.LoadAll$.MODULE$, Adapter.toClassic(probe.ref()));
               return Behaviors.empty();
             }));
-    return probe.expectMessageClass(DurableStore.LoadData.class, Duration.ofMinutes(1));
+    return probe.expectMessageClass(DurableStore.LoadData.class);
   }
 
   private static Object value(DurableStore.LoadData loaded, String key) {

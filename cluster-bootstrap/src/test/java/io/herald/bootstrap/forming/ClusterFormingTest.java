@@ -16,6 +16,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -24,8 +25,6 @@ import org.junit.jupiter.api.Test;
 /** Speakers find each other through a list, also when not all of the list is there. */
 @Tag("actors")
 class ClusterFormingTest {
-  /** The quick settings' grace is 3 s; the rest is for starting actor systems on a busy machine. */
-  private static final Duration LONG = Duration.ofSeconds(60);
 
   private final Loopback network = new Loopback();
   private final List<SpeakerThread> speakers = new ArrayList<>();
@@ -39,7 +38,7 @@ class ClusterFormingTest {
   void start_alone_formsAClusterOfOne() {
     var only = start(1, 1);
 
-    await().atMost(LONG).until(() -> only.up().equals(Set.of("127.0.0.1")));
+    await().until(() -> only.up().equals(Set.of("127.0.0.1")));
   }
 
   @Test
@@ -47,52 +46,53 @@ class ClusterFormingTest {
     var one = start(1, 1, 2);
     var two = start(2, 1, 2);
 
-    await().atMost(LONG).until(() -> one.up().size() == 2 && two.up().size() == 2);
+    await().until(() -> one.up().size() == 2 && two.up().size() == 2);
   }
 
   @Test
   void start_lowestOfThreeIsSwitchedOff_othersFormOneClusterAndItJoinsLater() {
     var two = start(2, 1, 2, 3);
     var three = start(3, 1, 2, 3);
-    await().atMost(LONG).until(() -> two.up().size() == 2 && three.up().size() == 2);
+    await().until(() -> two.up().size() == 2 && three.up().size() == 2);
 
     var one = start(1, 1, 2, 3);
 
-    await().atMost(LONG).until(() -> one.up().size() == 3 && three.up().size() == 3);
+    await().until(() -> one.up().size() == 3 && three.up().size() == 3);
   }
 
   @Test
   void restart_anotherListedNodeIsDead_joinsTheLivingCluster() {
     var one = start(1, 1, 2, 3);
     var two = start(2, 1, 2, 3);
-    await().atMost(LONG).until(() -> one.up().size() == 2 && two.up().size() == 2);
+    await().until(() -> one.up().size() == 2 && two.up().size() == 2);
     two.close();
-    await().atMost(LONG).until(() -> one.up().size() == 1);
+    await().until(() -> one.up().size() == 1);
 
     var again = start(2, 1, 2, 3);
 
-    await().atMost(LONG).until(() -> again.up().size() == 2 && one.up().size() == 2);
+    await().until(() -> again.up().size() == 2 && one.up().size() == 2);
     assertThat(one.up()).isEqualTo(again.up());
   }
 
   @Test
-  void start_fifthOfFive_waitsForTheFirstAndThenJoinsIt() throws IOException {
+  void start_fifthOfFive_waitsForItsPredecessorAndThenJoins() throws IOException {
     SpeakerThread five;
-    try (var mute = listen(1, 1000)) {
+    // It waits for the first speaker, or for the fourth if it is short of CPU time.
+    try (var first = listen(1, 1000);
+        var fourth = listen(4, 1000)) {
       five = start(5, 1, 2, 3, 4, 5);
       // Cluster Bootstrap would ask for the seed nodes instead.
-      mute.setSoTimeout((int) LONG.toMillis());
-      try (var asked = mute.accept();
-          var request =
-              new BufferedReader(
-                  new InputStreamReader(asked.getInputStream(), StandardCharsets.UTF_8))) {
-        assertThat(request.readLine()).startsWith("GET /herald/cluster ");
-      }
+
+      String request =
+          await()
+              .until(() -> request(first).or(() -> request(fourth)), Optional::isPresent)
+              .orElseThrow();
+      assertThat(request).startsWith("GET /herald/cluster ");
     }
 
     var one = start(1, 1, 2, 3, 4, 5);
 
-    await().atMost(LONG).until(() -> one.up().size() == 2 && five.up().size() == 2);
+    await().until(() -> one.up().size() == 2 && five.up().size() == 2);
   }
 
   /** It may only be slow, and about to form the cluster; but it is not waited for for ever. */
@@ -105,11 +105,11 @@ class ClusterFormingTest {
       var two = start(grace, 2, 1, 2, 3);
       var three = start(grace, 3, 1, 2, 3);
 
-      await().atMost(LONG).until(() -> !two.up().isEmpty() || !three.up().isEmpty());
+      await().until(() -> !two.up().isEmpty() || !three.up().isEmpty());
       assertThat(Duration.ofNanos(System.nanoTime() - start))
           .as("two turns of three times the grace")
           .isGreaterThan(Duration.ofSeconds(9));
-      await().atMost(LONG).until(() -> two.up().size() == 2 && three.up().size() == 2);
+      await().until(() -> two.up().size() == 2 && three.up().size() == 2);
       assertThat(mute.isBound()).isTrue();
     }
   }
@@ -118,10 +118,10 @@ class ClusterFormingTest {
   @Test
   void start_rivalFormsAtTheSameTime_theFounderFindsItWithoutWaitingForTheInterval() {
     var one = start("herald.cluster { missing-node-grace = 1s, merge-after = 1s }", 1, 1, 2);
-    await().atMost(LONG).until(() -> one.up().size() == 1);
+    await().until(() -> one.up().size() == 1);
     var two = start(2, 2);
 
-    await().atMost(LONG).until(() -> one.up().size() == 2 && two.up().size() == 2);
+    await().until(() -> one.up().size() == 2 && two.up().size() == 2);
   }
 
   @Test
@@ -132,11 +132,26 @@ class ClusterFormingTest {
       var two = start(2, 1, 2, 3);
       var three = start(3, 1, 2, 3);
 
-      await().atMost(LONG).until(() -> two.up().size() == 2 && three.up().size() == 2);
+      await().until(() -> two.up().size() == 2 && three.up().size() == 2);
     } finally {
       for (var socket : waiting) {
         socket.close();
       }
+    }
+  }
+
+  /** The first line of a request, if a client has connected and has not given up. */
+  private static Optional<String> request(ServerSocket server) {
+    try {
+      server.setSoTimeout(10);
+      try (var client = server.accept();
+          var request =
+              new BufferedReader(
+                  new InputStreamReader(client.getInputStream(), StandardCharsets.UTF_8))) {
+        return Optional.ofNullable(request.readLine());
+      }
+    } catch (IOException e) {
+      return Optional.empty();
     }
   }
 

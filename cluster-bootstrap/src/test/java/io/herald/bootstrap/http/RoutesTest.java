@@ -1,5 +1,6 @@
 package io.herald.bootstrap.http;
 
+import static io.herald.actors.testing.DefaultTimeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -42,7 +43,7 @@ class RoutesTest {
     }
     speaker =
         new SpeakerThread(NETWORK.settings(Map.of("HERALD_METRICS_PORT", "" + metricsPort), 1, 1));
-    await().atMost(Duration.ofMinutes(1)).until(() -> speaker.up().size() == 1);
+    await().until(() -> speaker.up().size() == 1);
   }
 
   @AfterAll
@@ -54,7 +55,7 @@ class RoutesTest {
   @ValueSource(
       strings = {"ready", "alive", "cluster/members", "metrics", "state", "herald/cluster"})
   void get_route_answers(String path) throws Exception {
-    await().atMost(Duration.ofSeconds(10)).until(() -> get(path).statusCode() == 200);
+    await().until(() -> get(path).statusCode() == 200);
   }
 
   @Test
@@ -122,13 +123,12 @@ class RoutesTest {
     try {
       await()
           .during(Duration.ofSeconds(1))
-          .atMost(Duration.ofSeconds(20))
           .until(() -> value.getNumberOfDependents() > 0 && get("alive").statusCode() == 200);
     } finally {
       value.complete(1);
     }
     for (var response : blocked) {
-      assertThat(response.get(20, TimeUnit.SECONDS).statusCode()).isEqualTo(200);
+      assertThat(response.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS).statusCode()).isEqualTo(200);
     }
   }
 

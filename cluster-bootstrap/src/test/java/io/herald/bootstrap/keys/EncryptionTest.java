@@ -1,5 +1,6 @@
 package io.herald.bootstrap.keys;
 
+import static io.herald.actors.testing.DefaultTimeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -33,7 +34,6 @@ import org.slf4j.LoggerFactory;
 /** Who becomes a member of a cluster that encrypts. */
 @Tag("actors")
 class EncryptionTest {
-  private static final Duration LONG = Duration.ofSeconds(40);
   private static final Duration QUIET = Duration.ofSeconds(6);
   private static final Logger LOG = (Logger) LoggerFactory.getLogger("io.herald.bootstrap");
 
@@ -72,43 +72,41 @@ class EncryptionTest {
   void strangers_withAnotherKeyOrNone_stayOutside_andTheLogSaysWhy() throws Exception {
     var one = start(1, Keys.FIRST);
     var two = start(2, Keys.FIRST);
-    await().atMost(LONG).until(() -> one.up().size() == 2 && two.up().size() == 2);
+    await().until(() -> one.up().size() == 2 && two.up().size() == 2);
 
     assertThat(MeshTransport.of(Loopback.host(1), network.meshPort()))
         .isEqualTo(MeshTransport.ENCRYPTED);
 
     var otherKey = start(3, Keys.SECOND);
-    await()
-        .atMost(LONG)
-        .until(() -> said("refused a speaker: its key is not one of this cluster's"));
+    await().until(() -> said("refused a speaker: its key is not one of this cluster's"));
     assertThat(one.up()).hasSize(2);
     otherKey.close();
     speakers.remove(otherKey);
 
     start(3, "");
-    await().atMost(LONG).until(() -> said("cannot join the speakers' cluster"));
-    await().during(QUIET).atMost(LONG).until(() -> one.up().size() == 2);
+    await().until(() -> said("cannot join the speakers' cluster"));
+    await().during(QUIET).until(() -> one.up().size() == 2);
     assertThat(sayHello()).as("what is answered to Akka's plain protocol").isEqualTo(-1);
-    await().atMost(LONG).until(() -> said("refused a connection between speakers"));
+    await().until(() -> said("refused a connection between speakers"));
   }
 
   @Test
   void longOutage_olderConnectionsAreReplaced_andOthersCanStillJoin() throws Exception {
     var one = start(1, Keys.FIRST);
     var two = start(2, Keys.FIRST);
-    await().atMost(LONG).until(() -> one.up().size() == 2 && two.up().size() == 2);
+    await().until(() -> one.up().size() == 2 && two.up().size() == 2);
     Set<String> before = connections();
     assertThat(before).isNotEmpty();
 
     var outages = Outages.of(one.system().orElseThrow());
     synchronized (outages) {
       outages.update(Set.of(Loopback.host(2)), System.nanoTime());
-      outages.update(Set.of(Loopback.host(2)), System.nanoTime() + LONG.toNanos());
+      outages.update(Set.of(Loopback.host(2)), System.nanoTime() + TIMEOUT.toNanos());
     }
 
-    await().atMost(LONG).until(() -> !connections().containsAll(before));
+    await().until(() -> !connections().containsAll(before));
     start(3, Keys.FIRST);
-    await().atMost(LONG).until(() -> one.up().size() == 3 && two.up().size() == 3);
+    await().until(() -> one.up().size() == 3 && two.up().size() == 3);
     assertThat(said("a workaround for Akka has failed")).isFalse();
   }
 
@@ -136,7 +134,7 @@ class EncryptionTest {
   private int sayHello() throws IOException {
     try (var socket = new Socket()) {
       socket.connect(new InetSocketAddress(Loopback.host(1), network.meshPort()));
-      socket.setSoTimeout((int) LONG.toMillis());
+      socket.setSoTimeout((int) TIMEOUT.toMillis());
       socket.getOutputStream().write("AKKA\u0001".getBytes(StandardCharsets.US_ASCII));
       return socket.getInputStream().read();
     }
@@ -148,20 +146,18 @@ class EncryptionTest {
     List<Map<String, byte[]>> issued = Keys.issued(folder);
     var one = start(1, issued.get(1));
     var two = start(2, issued.get(1));
-    await().atMost(LONG).until(() -> one.up().size() == 2 && two.up().size() == 2);
+    await().until(() -> one.up().size() == 2 && two.up().size() == 2);
 
     start(3, issued.get(0));
-    await()
-        .atMost(LONG)
-        .until(() -> said("refused a speaker: its key is not one of this cluster's"));
-    await().during(QUIET).atMost(LONG).until(() -> one.up().size() == 2);
+    await().until(() -> said("refused a speaker: its key is not one of this cluster's"));
+    await().during(QUIET).until(() -> one.up().size() == 2);
   }
 
   /** A speaker whose process stands still, or is busy, may encrypt all the same. */
   @Test
   void dialect_ofWhoeverIsThere() throws Exception {
     start(1, "");
-    await().atMost(LONG).until(() -> speakers.get(0).up().size() == 1);
+    await().until(() -> speakers.get(0).up().size() == 1);
     assertThat(MeshTransport.of(Loopback.host(1), network.meshPort()))
         .isEqualTo(MeshTransport.PLAIN);
     assertThat(MeshTransport.of(Loopback.host(3), network.meshPort()))
@@ -176,12 +172,12 @@ class EncryptionTest {
   @Test
   void speakerThatMeetsOthersWithoutKeys_staysOutside_andSaysWhichWayToGo() throws Exception {
     var one = start(1, "");
-    await().atMost(LONG).until(() -> one.up().size() == 1);
+    await().until(() -> one.up().size() == 1);
 
     var two = start(2, Keys.FIRST);
 
-    await().atMost(LONG).until(() -> said("cannot join the speakers' cluster"));
+    await().until(() -> said("cannot join the speakers' cluster"));
     assertThat(log.list.toString()).doesNotContain("refused");
-    await().during(QUIET).atMost(LONG).until(() -> one.up().size() == 1 && two.up().isEmpty());
+    await().during(QUIET).until(() -> one.up().size() == 1 && two.up().isEmpty());
   }
 }

@@ -12,7 +12,6 @@ import ch.qos.logback.core.spi.FilterReply;
 import io.herald.bootstrap.Loopback;
 import io.herald.bootstrap.SpeakerThread;
 import io.herald.bootstrap.forming.AkkaConfig;
-import java.time.Duration;
 import java.util.List;
 import java.util.Queue;
 import java.util.Set;
@@ -27,7 +26,6 @@ import org.slf4j.LoggerFactory;
 /** The log of a real speaker that cannot reach the others. */
 @Tag("actors")
 class FormingLogTest {
-  private static final Duration LONG = Duration.ofMinutes(1);
 
   private final Loopback network = new Loopback();
   private final List<Logger> loggers =
@@ -66,7 +64,7 @@ class FormingLogTest {
     var settings = network.settings("herald.cluster.missing-node-grace = 1s", 1, 1, 2);
     try (var speaker = new SpeakerThread(settings)) {
       awaitLine("without 127.0.0.2: no answer on TCP port " + network.managementPort());
-      await().atMost(LONG).until(() -> speaker.process().context().state().notReady().isEmpty());
+      await().until(() -> speaker.process().context().state().notReady().isEmpty());
 
       var seed = new Address("akka", AkkaConfig.SYSTEM, Loopback.host(2), network.meshPort());
       speaker.process().rejoin(Set.of(seed), "test");
@@ -83,8 +81,6 @@ class FormingLogTest {
   }
 
   private void awaitLine(String text) {
-    await()
-        .atMost(LONG)
-        .until(() -> lines.stream().anyMatch(line -> line.getFormattedMessage().contains(text)));
+    await().until(() -> lines.stream().anyMatch(line -> line.getFormattedMessage().contains(text)));
   }
 }

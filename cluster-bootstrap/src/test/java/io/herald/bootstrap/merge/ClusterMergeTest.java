@@ -39,7 +39,6 @@ import scala.jdk.javaapi.FutureConverters;
 /** What becomes of speakers that could not hear each other: one cluster, without anybody's help. */
 @Tag("actors")
 class ClusterMergeTest {
-  private static final Duration LONG = Duration.ofMinutes(2);
 
   private final Loopback network = new Loopback();
   private final List<SpeakerThread> speakers = new ArrayList<>();
@@ -54,16 +53,15 @@ class ClusterMergeTest {
     start(2);
     var before = List.of(system(0), system(1));
     cut(Blackhole.getInstance());
-    await().atMost(LONG).until(() -> up(0).equals(Set.of("127.0.0.1")));
-    await().atMost(LONG).until(() -> up(1).equals(Set.of("127.0.0.2")));
+    await().until(() -> up(0).equals(Set.of("127.0.0.1")));
+    await().until(() -> up(1).equals(Set.of("127.0.0.2")));
     await()
         .during(Duration.ofSeconds(5))
-        .atMost(LONG)
         .until(() -> Members.all(system(0)).size() == 2 && Members.all(system(1)).size() == 2);
 
     cut(Unthrottled.getInstance());
 
-    await().atMost(LONG).until(() -> up(0).size() == 2 && up(1).size() == 2);
+    await().until(() -> up(0).size() == 2 && up(1).size() == 2);
     assertThat(List.of(system(0), system(1))).isEqualTo(before);
   }
 
@@ -71,9 +69,9 @@ class ClusterMergeTest {
   private void startApart() {
     speakers.add(new SpeakerThread(network.settings(1, 1)));
     speakers.add(new SpeakerThread(network.settings(2, 2)));
-    await().atMost(LONG).until(() -> up(0).size() == 1 && up(1).size() == 1);
-    await().atMost(LONG).until(() -> clusterView(0).own().members().size() == 1);
-    await().atMost(LONG).until(() -> clusterView(1).own().members().size() == 1);
+    await().until(() -> up(0).size() == 1 && up(1).size() == 1);
+    await().until(() -> clusterView(0).own().members().size() == 1);
+    await().until(() -> clusterView(1).own().members().size() == 1);
   }
 
   @Test
@@ -89,11 +87,11 @@ class ClusterMergeTest {
     clusterView(0).foreign("127.0.0.2");
     clusterView(1).foreign("127.0.0.1");
 
-    await().atMost(LONG).until(() -> up(0).size() == 2 && up(1).size() == 2);
+    await().until(() -> up(0).size() == 2 && up(1).size() == 2);
     assertThat(List.of(system(0) == before.get(0), system(1) == before.get(1)))
         .as("exactly one side gave way")
         .containsExactlyInAnyOrder(true, false);
-    await().atMost(LONG).until(() -> plan(0).equals(newest) && plan(1).equals(newest));
+    await().until(() -> plan(0).equals(newest) && plan(1).equals(newest));
   }
 
   /** The second knows of nobody but itself, so it can only be found. */
@@ -101,10 +99,10 @@ class ClusterMergeTest {
   void clustersFormedApart_helloCannotBeRead_discoveryFindsTheOther() {
     var more = Map.of("HERALD_CLUSTER_OUTSIDER_CHECK_INTERVAL", "500ms");
     speakers.add(new SpeakerThread(network.settings(more, 1, 1, 2)));
-    await().atMost(LONG).until(() -> up(0).size() == 1);
+    await().until(() -> up(0).size() == 1);
     speakers.add(new SpeakerThread(network.settings(more, 2, 2)));
 
-    await().atMost(LONG).until(() -> up(0).size() == 2 && up(1).size() == 2);
+    await().until(() -> up(0).size() == 2 && up(1).size() == 2);
   }
 
   /** Leaving takes seconds, in which the other side must not decide to come here instead. */
@@ -120,7 +118,7 @@ class ClusterMergeTest {
     try {
       clusterView(weaker).foreign(Loopback.host(2 - weaker));
 
-      await().atMost(LONG).until(() -> clusterView(weaker).own().equals(ClusterSummary.NONE));
+      await().until(() -> clusterView(weaker).own().equals(ClusterSummary.NONE));
       assertThat(Members.up(leaving)).hasSize(1);
     } finally {
       leave.complete(Done.getInstance());
@@ -133,7 +131,7 @@ class ClusterMergeTest {
         system(index), Plan.of(version, List.of(), List.of()), Replicator.writeLocal());
     // Its speaker hears of it at once.
     data.replicator().tell(Replicator.flushChanges());
-    await().atMost(LONG).until(() -> plan(index).equals(version));
+    await().until(() -> plan(index).equals(version));
   }
 
   /** The plan in a speaker's replica. */
@@ -151,8 +149,8 @@ class ClusterMergeTest {
     akka.cluster.Cluster.get(system(0)).down(system(1).address());
 
     var downed = system(1);
-    await().atMost(LONG).until(() -> downed.getWhenTerminated().toCompletableFuture().isDone());
-    await().atMost(LONG).until(() -> up(0).size() == 2 && up(1).size() == 2);
+    await().until(() -> downed.getWhenTerminated().toCompletableFuture().isDone());
+    await().until(() -> up(0).size() == 2 && up(1).size() == 2);
   }
 
   /**
@@ -163,13 +161,13 @@ class ClusterMergeTest {
     for (int number = 1; number <= size; number++) {
       int[] listed = IntStream.rangeClosed(1, number).toArray();
       speakers.add(new SpeakerThread(network.settings(number, listed)));
-      await().atMost(LONG).until(() -> up(0).size() == speakers.size());
+      await().until(() -> up(0).size() == speakers.size());
     }
     for (int index = 0; index < size; index++) {
       int node = index;
-      await().atMost(LONG).until(() -> up(node).size() == size);
+      await().until(() -> up(node).size() == size);
       // A member without a lane is still waiting for the others, and would remove a lost one.
-      await().atMost(LONG).until(() -> clusterView(node).lanes().size() == size);
+      await().until(() -> clusterView(node).lanes().size() == size);
     }
   }
 

@@ -13,7 +13,6 @@ import ch.qos.logback.core.AppenderBase;
 import io.herald.bootstrap.Loopback;
 import io.herald.bootstrap.SpeakerThread;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
@@ -33,7 +32,6 @@ import scala.jdk.javaapi.FutureConverters;
 /** What an operator hears of a discovery that fails. */
 @Tag("actors")
 class OutsiderWatchTest {
-  private static final Duration LONG = Duration.ofMinutes(1);
   private static final Loopback NETWORK = new Loopback();
   private static final AtomicInteger FAILED = new AtomicInteger();
   private static final AtomicInteger ANSWERED = new AtomicInteger();
@@ -98,12 +96,12 @@ class OutsiderWatchTest {
             1,
             1);
     try (var speaker = new SpeakerThread(settings)) {
-      await().atMost(LONG).until(() -> speaker.up().size() == 1);
+      await().until(() -> speaker.up().size() == 1);
       failing = true;
-      await().atMost(LONG).until(() -> FAILED.get() > 3);
+      await().until(() -> FAILED.get() > 3);
       failing = false;
       int answered = ANSWERED.get();
-      await().atMost(LONG).until(() -> ANSWERED.get() > answered + 1 && lines.size() > 1);
+      await().until(() -> ANSWERED.get() > answered + 1 && lines.size() > 1);
     }
 
     assertThat(lines).extracting(ILoggingEvent::getLevel).containsExactly(Level.WARN, Level.INFO);

@@ -33,7 +33,6 @@ import scala.jdk.javaapi.FutureConverters;
  */
 @Tag("actors")
 class ReturningNodeTest {
-  private static final Duration LONG = Duration.ofSeconds(120);
 
   /** In this time each member has gossiped with the others several times. */
   private static final Duration SETTLED = Duration.ofSeconds(5);
@@ -62,7 +61,7 @@ class ReturningNodeTest {
     speakers.add(new SpeakerThread(network.settings(settings(4), 4, 1, 2, 4)));
     awaitMembers(3, 0, 1, 3);
     // Meanwhile the three prune what the member that is gone has written.
-    await().during(SETTLED).atMost(LONG).until(() -> !Members.all(system(0)).contains("127.0.0.3"));
+    await().during(SETTLED).until(() -> !Members.all(system(0)).contains("127.0.0.3"));
     // The hello is not cut, so by now it may know of its removal, and be waiting to join again.
     var seen = speakers.get(2).system().map(Members::all).orElse(Set.of());
     if (!seen.isEmpty()) {
@@ -74,7 +73,6 @@ class ReturningNodeTest {
     awaitReady();
     await()
         .during(SETTLED)
-        .atMost(LONG)
         .untilAsserted(
             () ->
                 assertThat(speakers)
@@ -99,14 +97,13 @@ class ReturningNodeTest {
 
   private void awaitMembers(int size, int... indexes) {
     for (int index : indexes) {
-      await().atMost(LONG).until(() -> speakers.get(index).up().size() == size);
+      await().until(() -> speakers.get(index).up().size() == size);
     }
   }
 
   /** That takes, among other things, that the others know of it. */
   private void awaitReady() {
     await()
-        .atMost(LONG)
         .until(
             () ->
                 speakers.stream()

@@ -11,7 +11,6 @@ import io.herald.bootstrap.Loopback;
 import io.herald.bootstrap.Members;
 import io.herald.bootstrap.SpeakerThread;
 import io.herald.bootstrap.forming.AkkaConfig;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -26,7 +25,6 @@ import org.junit.jupiter.api.Test;
  */
 @Tag("actors")
 class StuckGroupTest {
-  private static final Duration LONG = Duration.ofMinutes(2);
   private static final String NEVER_REMOVES =
       "herald.cluster { remove-after = 10m, remove-silent-after = 10m }\n";
 
@@ -56,7 +54,7 @@ class StuckGroupTest {
     var newcomer = strand(NEVER_REMOVES);
     // A speaker that reports no cluster is only queried again after discovery has listed it.
     var summary = working.process().context().cluster();
-    await().atMost(LONG).until(() -> summary.own().identity().isPresent());
+    await().until(() -> summary.own().identity().isPresent());
     var before = working.system().orElseThrow();
 
     newcomer.process().context().cluster().foreign(Loopback.host(3));
@@ -77,11 +75,11 @@ class StuckGroupTest {
   void mostMembersDie_oneReturnsAsAClusterOfItsOwn_theTwoMerge() {
     // On a busy machine a shorter time would remove a slow member while the others join.
     var survivor = start("herald.cluster { remove-after = 5s, remove-silent-after = 5s }\n", 1, 1);
-    await().atMost(LONG).until(() -> survivor.up().size() == 1);
+    await().until(() -> survivor.up().size() == 1);
     for (int number = 2; number <= 4; number++) {
       Cluster.get(startOther(number, "")).join(survivor.system().orElseThrow().address());
     }
-    await().atMost(LONG).until(() -> survivor.up().size() == 4);
+    await().until(() -> survivor.up().size() == 4);
     killOthers();
 
     start("", 2, 2);
@@ -94,9 +92,9 @@ class StuckGroupTest {
     var newcomer = start(settings, 2, NOBODY);
     var founder = startOther(1, "akka.cluster.leader-actions-interval = 1h");
     Cluster.get(founder).join(founder.address());
-    await().atMost(LONG).until(() -> newcomer.system().isPresent());
+    await().until(() -> newcomer.system().isPresent());
     Cluster.get(newcomer.system().orElseThrow()).join(founder.address());
-    await().atMost(LONG).until(() -> Members.all(newcomer.system().orElseThrow()).size() == 2);
+    await().until(() -> Members.all(newcomer.system().orElseThrow()).size() == 2);
     killOthers();
     return newcomer;
   }
@@ -104,7 +102,6 @@ class StuckGroupTest {
   private void awaitReadyCluster(int... numbers) {
     var hosts = Set.copyOf(Arrays.stream(numbers).mapToObj(Loopback::host).toList());
     await()
-        .atMost(LONG)
         .untilAsserted(
             () ->
                 assertThat(speakers)
@@ -133,7 +130,7 @@ class StuckGroupTest {
   private void killOthers() {
     others.forEach(ActorSystem::terminate);
     for (var system : others) {
-      await().atMost(LONG).until(system.getWhenTerminated().toCompletableFuture()::isDone);
+      await().until(system.getWhenTerminated().toCompletableFuture()::isDone);
     }
     others.clear();
   }

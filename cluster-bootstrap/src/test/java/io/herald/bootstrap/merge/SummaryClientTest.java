@@ -1,5 +1,6 @@
 package io.herald.bootstrap.merge;
 
+import static io.herald.actors.testing.DefaultTimeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -89,7 +90,10 @@ class SummaryClientTest {
     // A speaker asks again, too: a cold JVM on a busy machine outlasts the client's patience.
     for (int attempt = 1; ; attempt++) {
       try {
-        return client.ask("127.0.0.1").toCompletableFuture().get(20, TimeUnit.SECONDS);
+        return client
+            .ask("127.0.0.1")
+            .toCompletableFuture()
+            .get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
       } catch (ExecutionException e) {
         if (attempt == ATTEMPTS || !(e.getCause() instanceof TimeoutException)) {
           throw e;
@@ -121,7 +125,11 @@ class SummaryClientTest {
     var client = new SummaryClient(kit.system(), server.getAddress().getPort(), keys);
 
     assertThatThrownBy(
-            () -> client.ask("127.0.0.1").toCompletableFuture().get(10, TimeUnit.SECONDS))
+            () ->
+                client
+                    .ask("127.0.0.1")
+                    .toCompletableFuture()
+                    .get(TIMEOUT.toSeconds(), TimeUnit.SECONDS))
         .hasRootCauseInstanceOf(TimeoutException.class);
   }
 

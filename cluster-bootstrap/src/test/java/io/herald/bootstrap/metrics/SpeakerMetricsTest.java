@@ -32,7 +32,6 @@ import org.junit.jupiter.api.Test;
 /** What two running speakers show of themselves over HTTP. */
 @Tag("actors")
 class SpeakerMetricsTest {
-  private static final Duration LONG = Duration.ofSeconds(90);
   private static final IpAddress VIP = IpAddress.parse("192.0.2.10");
   private static final IpAddress OTHER = IpAddress.parse("192.0.2.11");
   private static final ServiceKey WEB = new ServiceKey("default", "web");
@@ -46,7 +45,7 @@ class SpeakerMetricsTest {
   static void start() {
     first = new SpeakerThread(NETWORK.settings(1, 1, 2));
     second = new SpeakerThread(NETWORK.settings(2, 1, 2));
-    await().atMost(LONG).until(() -> first.up().size() == 2 && second.up().size() == 2);
+    await().until(() -> first.up().size() == 2 && second.up().size() == 2);
   }
 
   @AfterAll
@@ -58,7 +57,7 @@ class SpeakerMetricsTest {
   @Test
   void scrape_everyMetric_isAsTheCatalogueSays() throws Exception {
     publish(assignment(VIP, "node-1"));
-    await().atMost(LONG).until(() -> !scrape(1).of(Catalogue.EPOCH).isEmpty());
+    await().until(() -> !scrape(1).of(Catalogue.EPOCH).isEmpty());
     Map<String, Metric> catalogue =
         Catalogue.metrics().collect(Collectors.toMap(Metric::name, metric -> metric));
 
@@ -94,14 +93,14 @@ class SpeakerMetricsTest {
   @Test
   void announced_addressMovesAndServiceGoes_seriesFollow() throws Exception {
     publish(assignment(OTHER, "node-1"));
-    await().atMost(LONG).until(() -> announces(1, OTHER) && !announces(2, OTHER));
+    await().until(() -> announces(1, OTHER) && !announces(2, OTHER));
     assertThat(scrape(1).of(Catalogue.EPOCH)).containsKey("{ip=\"" + OTHER + "\"}");
 
     publish(assignment(OTHER, "node-2"));
-    await().atMost(LONG).until(() -> announces(2, OTHER) && !announces(1, OTHER));
+    await().until(() -> announces(2, OTHER) && !announces(1, OTHER));
 
     publish();
-    await().atMost(LONG).until(() -> !announces(2, OTHER));
+    await().until(() -> !announces(2, OTHER));
     assertThat(scrape(2).of(Catalogue.ANNOUNCED)).isEmpty();
     assertThat(scrape(2).series()).containsEntry("herald_takeovers_total", 0.0);
   }
@@ -109,7 +108,6 @@ class SpeakerMetricsTest {
   @Test
   void peers_other_isAliveAndSaidHello() throws Exception {
     await()
-        .atMost(LONG)
         .untilAsserted(
             () ->
                 assertThat(scrape(1).series())
@@ -123,7 +121,7 @@ class SpeakerMetricsTest {
   @Test
   void state_sections_showPlanAnnouncementsAndAllocator() throws Exception {
     publish(assignment(VIP, "node-1"));
-    await().atMost(LONG).until(() -> announces(1, VIP));
+    await().until(() -> announces(1, VIP));
 
     assertThat(get(1, "state"))
         .contains("\"plan\":{\"version\":{\"term\":1,\"sequence\":" + sequence + "}")

@@ -8,7 +8,6 @@ import io.herald.bootstrap.Loopback;
 import io.herald.bootstrap.SpeakerThread;
 import io.herald.bootstrap.http.StateRegistry;
 import java.nio.file.Path;
-import java.time.Duration;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -22,8 +21,8 @@ import org.openqa.selenium.Keys;
 /** The page of a running speaker, in a real browser. */
 @EnabledIf("io.herald.bootstrap.page.Browser#isInstalled")
 @Tag("actors")
+@Tag("tools")
 class PageTest {
-  private static final Duration LONG = Duration.ofSeconds(40);
   private static final Path PICTURES = Path.of("target/page");
   private static final Loopback NETWORK = new Loopback();
 
@@ -38,7 +37,7 @@ class PageTest {
   static void start() {
     first = new SpeakerThread(NETWORK.settings(1, 1, 2));
     second = new SpeakerThread(NETWORK.settings(2, 1, 2));
-    await().atMost(LONG).until(() -> first.up().size() == 2 && second.up().size() == 2);
+    await().until(() -> first.up().size() == 2 && second.up().size() == 2);
     browser = new Browser();
   }
 
@@ -93,9 +92,9 @@ class PageTest {
         """);
     browser.look(1280, 900, "light");
     browser.open("http://%s:%d/herald/ui".formatted(Loopback.host(1), NETWORK.managementPort()));
-    await().atMost(LONG).until(() -> browser.text("#freshness").equals("Live"));
+    await().until(() -> browser.text("#freshness").equals("Live"));
     // The speaker caches its overview, which may still show the previous test's state.
-    await().atMost(LONG).until(() -> "(2) Herald".equals(browser.run("return document.title")));
+    await().until(() -> "(2) Herald".equals(browser.run("return document.title")));
   }
 
   @Test
@@ -127,7 +126,7 @@ class PageTest {
           "fix": "check whether Kubernetes is stopped"}]
         """);
 
-    await().atMost(LONG).until(() -> browser.text("#problems tbody").contains("node-3"));
+    await().until(() -> browser.text("#problems tbody").contains("node-3"));
     assertThat(browser.text("#problems tbody"))
         .contains(
             "node-1 it fails the forwarding check; check kube-proxy's rules",
@@ -150,7 +149,7 @@ class PageTest {
     say(second, "downNodes", "[\"node-3\"]");
     say(second, "failedNodes", "[{\"node\": \"node-3\", \"check\": \"kubelet\"}]");
 
-    await().atMost(LONG).until(() -> browser.text("#problems tbody").contains("withdrawn"));
+    await().until(() -> browser.text("#problems tbody").contains("withdrawn"));
     assertThat(browser.text("#problems tbody"))
         .containsOnlyOnce("node-3")
         .contains("node-3 the node is down", "power");
@@ -167,7 +166,7 @@ class PageTest {
               throw new IllegalStateException("makes the request fail");
             });
 
-    await().atMost(LONG).until(() -> browser.text("#problems tbody").contains("it answers 500"));
+    await().until(() -> browser.text("#problems tbody").contains("it answers 500"));
     assertThat(browser.text("#summary")).endsWith("the allocator is unknown");
     assertThat(browser.text("#problems tbody")).doesNotContain("no speaker allocates");
     assertThat(browser.text("#nodes tbody")).contains("node-2 unknown unknown");
@@ -177,7 +176,7 @@ class PageTest {
   @Test
   void speakerThatIsNotReady_isCalledAsInStatus() {
     say(second, "ready", "false");
-    await().atMost(LONG).until(() -> browser.text("#nodes tbody").contains("node-2 not ready"));
+    await().until(() -> browser.text("#nodes tbody").contains("node-2 not ready"));
   }
 
   @Test
@@ -186,7 +185,6 @@ class PageTest {
     say(second, "standsInFor", "[\"node-1\"]");
 
     await()
-        .atMost(LONG)
         .until(
             () ->
                 browser
@@ -206,7 +204,7 @@ class PageTest {
           {"pool": "free", "assignedIPv4": 2, "availableIPv4": 1,
            "assignedIPv6": 0, "availableIPv6": 0}]}
         """);
-    await().atMost(LONG).until(() -> browser.text("#pools tbody").contains("2 in use, 0 free"));
+    await().until(() -> browser.text("#pools tbody").contains("2 in use, 0 free"));
     assertThat(browser.run("return document.querySelectorAll('progress.full').length"))
         .isEqualTo(1L);
   }
@@ -221,7 +219,6 @@ class PageTest {
         "[{\"address\": \"192.168.1.210\"}, {\"address\": \"192.168.1.211\"}]");
 
     await()
-        .atMost(LONG)
         .until(
             () ->
                 browser

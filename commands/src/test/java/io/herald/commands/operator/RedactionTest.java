@@ -1,14 +1,13 @@
 package io.herald.commands.operator;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
+import io.herald.actors.testing.CpuLimit;
 import io.herald.kubernetes.access.Tree;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
@@ -159,10 +158,11 @@ class RedactionTest {
         "token 1a",
         "a: |\n "
       })
+  @CpuLimit(seconds = 20)
   void time_growsWithTheLengthAlone(String part) {
     String text = part.repeat(500_000 / part.length());
     Redaction redaction = new Redaction();
 
-    assertTimeoutPreemptively(Duration.ofSeconds(20), () -> redaction.log(text));
+    assertThat(redaction.log(text)).isNotEmpty();
   }
 }

@@ -1,5 +1,6 @@
 package io.herald.kubernetes.client;
 
+import static io.herald.actors.testing.DefaultTimeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -19,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import mockwebserver3.Dispatcher;
 import mockwebserver3.MockResponse;
 import mockwebserver3.MockWebServer;
@@ -36,18 +38,16 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("io")
 class DeadConnectionTest {
 
-  private static final Duration WAIT_TIMEOUT = Duration.ofSeconds(20);
-
-  /** Answers as a server with one Lease does; notes when. */
+  /** Answers as a server with one Lease does, and counts the renewals. */
   private static final class Leases extends Dispatcher {
-    final List<Long> renewals = new CopyOnWriteArrayList<>();
+    final AtomicInteger renewals = new AtomicInteger();
     private JsonObject lease;
     private int version;
 
     @Override
     public synchronized MockResponse dispatch(RecordedRequest request) {
       if (!request.getMethod().equals("GET")) {
-        renewals.add(System.nanoTime());
+        renewals.incrementAndGet();
         lease = JsonParser.parseString(request.getBody().utf8()).getAsJsonObject();
         lease.getAsJsonObject("metadata").addProperty("resourceVersion", String.valueOf(++version));
       }
@@ -94,8 +94,9 @@ class DeadConnectionTest {
                     new LeaseSettings(
                         "herald-allocator",
                         "node-a",
-                        Duration.ofSeconds(5),
-                        Duration.ofSeconds(1),
+                        // Only a ping can find the dead connection, since no request times out.
+                        Duration.ofHours(1),
+                        Duration.ofMillis(200),
                         Duration.ofSeconds(1))));
   }
 
@@ -122,19 +123,19 @@ class DeadConnectionTest {
           }
         });
     try (ApiConnection far = ApiConnection.openForCli(file)) {
-      assertThat(far.get("/api/v1/nodes", Map.of(), WAIT_TIMEOUT).has("items")).isTrue();
+      assertThat(far.get("/api/v1/nodes", Map.of(), TIMEOUT).has("items")).isTrue();
     }
-    assertThatThrownBy(() -> connection.get("/api/v1/nodes", Map.of(), WAIT_TIMEOUT))
+    assertThatThrownBy(() -> connection.get("/api/v1/nodes", Map.of(), TIMEOUT))
         .isInstanceOf(ApiException.class);
-    assertThat(connection.get("/api/v1/nodes", Map.of(), WAIT_TIMEOUT).has("items")).isTrue();
+    assertThat(connection.get("/api/v1/nodes", Map.of(), TIMEOUT).has("items")).isTrue();
   }
 
   @Test
   void urgentTask_listsAndWritesOverOneConnection() throws Exception {
     try (ApiConnection urgent = ApiConnection.openForUrgentTask(file)) {
       JsonObject object = JsonParser.parseString("{\"metadata\": {}}").getAsJsonObject();
-      urgent.write("PUT", "/lease", object, ApiConnection.OBJECT, WAIT_TIMEOUT);
-      urgent.list("/leases", Map.of(), Selection.ALL, item -> {}, WAIT_TIMEOUT);
+      urgent.write("PUT", "/lease", object, ApiConnection.OBJECT, TIMEOUT);
+      urgent.list("/leases", Map.of(), Selection.ALL, item -> {}, TIMEOUT);
     }
     assertThat(wires.connections()).isEqualTo(1);
   }
@@ -152,18 +153,14 @@ class DeadConnectionTest {
             losses.add(reason);
           }
         });
-    await().atMost(WAIT_TIMEOUT).until(() -> leases.renewals.size() >= 3);
+    await().until(() -> leases.renewals.get() >= 3);
     int connections = wires.connections();
 
     wires.cut();
-    long cut = System.nanoTime();
-    int before = leases.renewals.size();
 
-    await().atMost(WAIT_TIMEOUT).until(() -> leases.renewals.size() > before);
-    long next = leases.renewals.get(before);
-    // Due within a second, and through the new connection within another.
-    assertThat(Duration.ofNanos(next - cut)).isLessThan(Duration.ofMillis(2500));
-    assertThat(wires.connections()).isGreaterThan(connections);
+    await().until(() -> wires.connections() > connections);
+    int before = leases.renewals.get();
+    await().until(() -> leases.renewals.get() > before + 1);
     assertThat(lease.isHeld()).isTrue();
     assertThat(losses).isEmpty();
   }

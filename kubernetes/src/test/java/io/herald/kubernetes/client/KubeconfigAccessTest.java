@@ -1,5 +1,6 @@
 package io.herald.kubernetes.client;
 
+import static io.herald.actors.testing.DefaultTimeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -129,7 +130,7 @@ class KubeconfigAccessTest {
               "token: t")) {
         assertThatThrownBy(() -> ask(connection)).isInstanceOf(ApiException.class);
       }
-      assertThat(login.get(20, TimeUnit.SECONDS)).isEqualTo("ann:secret");
+      assertThat(login.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isEqualTo("ann:secret");
     }
   }
 

@@ -1,7 +1,6 @@
 package io.herald.kubernetes.configuration;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assertions.assertTimeout;
 
 import io.herald.actors.config.AddressPool;
 import io.herald.actors.config.BgpConfiguration;
@@ -10,8 +9,8 @@ import io.herald.actors.config.L2Advertisement;
 import io.herald.actors.net.IpAddress;
 import io.herald.actors.net.IpFamily;
 import io.herald.actors.net.IpRange;
+import io.herald.actors.testing.CpuLimit;
 import io.herald.kubernetes.configuration.ConfigurationRules.Entry;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -75,6 +74,7 @@ class ConfigurationRulesTest {
   }
 
   @Test
+  @CpuLimit(seconds = 5)
   void overlaps_amongManyRanges_isQuickAndReportsFew() {
     List<Entry> entries = new ArrayList<>();
     for (int i = 0; i < 50_000; i++) {
@@ -82,9 +82,8 @@ class ConfigurationRulesTest {
       IpAddress last = new IpAddress(IpFamily.IPV4, 0, i + 50_000);
       entries.add(new Entry(ConfigMapReaderTest.REF, "p", "f" + i, new IpRange(first, last)));
     }
-    long start = System.nanoTime();
+
     assertThat(ConfigurationRules.overlaps(entries)).hasSize(Problems.MAX_PROBLEMS);
-    assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(Duration.ofSeconds(5));
   }
 
   @Test
@@ -116,6 +115,7 @@ class ConfigurationRulesTest {
   }
 
   @Test
+  @CpuLimit(seconds = 10)
   void losesSomething_manyDisjointRanges_isQuick() {
     String[] ranges =
         IntStream.range(0, 60_000)
@@ -124,15 +124,13 @@ class ConfigurationRulesTest {
     Configuration before = configuration(List.of(pool("a", ranges)));
     Configuration after =
         configuration(List.of(pool("a", Arrays.copyOf(ranges, ranges.length - 1))));
-    assertTimeout(
-        Duration.ofSeconds(5),
-        () -> {
-          assertThat(ConfigurationRules.losesSomething(before, before)).isFalse();
-          assertThat(ConfigurationRules.losesSomething(before, after)).isTrue();
-        });
+
+    assertThat(ConfigurationRules.losesSomething(before, before)).isFalse();
+    assertThat(ConfigurationRules.losesSomething(before, after)).isTrue();
   }
 
   @Test
+  @CpuLimit(seconds = 10)
   void losesSomething_manyPoolsWithAnAdvertisementEach_isQuick() {
     List<AddressPool> pools = new ArrayList<>();
     List<L2Advertisement> ads = new ArrayList<>();
@@ -143,12 +141,9 @@ class ConfigurationRulesTest {
     Configuration before = new Configuration(pools, ads, BgpConfiguration.NONE);
     Configuration after =
         new Configuration(pools, ads.subList(0, ads.size() - 1), BgpConfiguration.NONE);
-    assertTimeout(
-        Duration.ofSeconds(5),
-        () -> {
-          assertThat(ConfigurationRules.losesSomething(before, before)).isFalse();
-          assertThat(ConfigurationRules.losesSomething(before, after)).isTrue();
-        });
+
+    assertThat(ConfigurationRules.losesSomething(before, before)).isFalse();
+    assertThat(ConfigurationRules.losesSomething(before, after)).isTrue();
   }
 
   @Test

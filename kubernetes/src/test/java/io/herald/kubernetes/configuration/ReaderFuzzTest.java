@@ -12,7 +12,7 @@ import com.google.gson.JsonPrimitive;
 import io.herald.actors.config.BgpCommunity;
 import io.herald.actors.config.ConfigurationProblem;
 import io.herald.actors.meta.ObjectRef;
-import java.time.Duration;
+import io.herald.actors.testing.CpuLimit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -223,6 +223,7 @@ class ReaderFuzzTest {
 
   /** Many objects that all meet: the rules among them neither hang nor flood. */
   @Example
+  @CpuLimit(seconds = 15)
   void rules_amongManyObjects_areQuickAndReportFew() {
     List<ResourceSource> resources = new ArrayList<>();
     for (int i = 0; i < 1000; i++) {
@@ -236,9 +237,9 @@ class ReaderFuzzTest {
       resources.add(named("BGPAdvertisement", "a" + i, ad));
       resources.add(named("BGPPeer", "n" + i, JsonParser.parseString(PEER).getAsJsonObject()));
     }
-    long start = System.nanoTime();
+
     ParseResult reading = CustomResourceReaderTest.read(resources);
-    assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(Duration.ofSeconds(10));
+
     assertThat(reading.errors()).hasSizeBetween(1, Problems.MAX_PROBLEMS);
   }
 

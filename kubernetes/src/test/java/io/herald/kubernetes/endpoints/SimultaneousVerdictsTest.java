@@ -1,5 +1,6 @@
 package io.herald.kubernetes.endpoints;
 
+import static io.herald.actors.testing.DefaultTimeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonObject;
@@ -112,7 +113,7 @@ class SimultaneousVerdictsTest {
       }
       List<List<ObjectRef>> withdrawn = new ArrayList<>();
       for (var verdict : verdicts) {
-        withdrawn.add(verdict.get(30, TimeUnit.SECONDS).withdrawn());
+        withdrawn.add(verdict.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS).withdrawn());
       }
 
       for (List<String> pods : services) {

@@ -36,12 +36,17 @@ class KubernetesLeaseTest {
 
   private static final String PATH =
       "/apis/coordination.k8s.io/v1/namespaces/herald-system/leases/herald-allocator";
-  private static final Duration DURATION = Duration.ofSeconds(1);
+
+  /** For the tests in which a Lease expires. In the others no pause of this machine may end it. */
+  private static final Duration SHORT = Duration.ofSeconds(1);
+
+  private static final Duration LONG_ENOUGH = Duration.ofHours(1);
   private static final Duration RENEW = Duration.ofMillis(100);
   private static final Duration MARGIN = Duration.ofMillis(200);
 
   @TempDir Path directory;
   private FakeApiServer server;
+  private Duration duration = LONG_ENOUGH;
   private final List<AutoCloseable> opened = new ArrayList<>();
 
   @BeforeEach
@@ -64,7 +69,7 @@ class KubernetesLeaseTest {
     ApiConnection connection = ApiConnection.open(Kubeconfig.at(server.kubeconfig(directory)));
     KubernetesSettings settings =
         KubernetesSettings.of(Objects.NAMESPACE, identity)
-            .withLease(new LeaseSettings("herald-allocator", identity, DURATION, RENEW, MARGIN));
+            .withLease(new LeaseSettings("herald-allocator", identity, duration, RENEW, MARGIN));
     KubernetesLease lease = new KubernetesLease(connection, settings);
     opened.add(lease);
     return lease;
@@ -74,6 +79,12 @@ class KubernetesLeaseTest {
     RecordingLeaseListener listener = new RecordingLeaseListener();
     lease.contend(listener);
     return listener;
+  }
+
+  /** The listener is told a moment after the Lease counts as held. */
+  private static void awaitTerm(RecordingLeaseListener listener, long term) {
+    await().until(() -> !listener.terms.isEmpty());
+    assertThat(listener.terms).containsExactly(term);
   }
 
   private JsonObject spec() {
@@ -89,9 +100,9 @@ class KubernetesLeaseTest {
         PATH,
         """
         {"metadata":{"name":"herald-allocator"},"spec":{"holderIdentity":"%s",
-         "leaseDurationSeconds":1,"leaseTransitions":%d,"renewTime":"%s","future":1}}
+         "leaseDurationSeconds":%d,"leaseTransitions":%d,"renewTime":"%s","future":1}}
         """
-            .formatted(holder, transitions, renewTime));
+            .formatted(holder, duration.toSeconds(), transitions, renewTime));
   }
 
   @Test
@@ -101,9 +112,9 @@ class KubernetesLeaseTest {
     RecordingLeaseListener listener = contend(lease);
     await().until(() -> listener.terms.equals(List.of(1L)));
     assertThat(lease.isHeld()).isTrue();
-    assertThat(lease.state()).isEqualTo(State.HELD);
+    await().until(() -> lease.state() == State.HELD);
     assertThat(text("holderIdentity")).isEqualTo("node-a");
-    assertThat(text("leaseDurationSeconds")).isEqualTo("1");
+    assertThat(text("leaseDurationSeconds")).isEqualTo("3600");
     String first = text("renewTime");
     assertThat(first).matches("\\d{4}-\\d\\d-\\d\\dT\\d\\d:\\d\\d:\\d\\d\\.\\d{6}Z");
     await().until(() -> !text("renewTime").equals(first));
@@ -122,8 +133,7 @@ class KubernetesLeaseTest {
     assertThat(second.isHeld()).isFalse();
     first.close();
     assertThat(first.isHeld()).isFalse();
-    await().until(second::isHeld);
-    assertThat(listener.terms).containsExactly(2L);
+    awaitTerm(listener, 2L);
   }
 
   @Test
@@ -142,6 +152,7 @@ class KubernetesLeaseTest {
 
   @Test
   void writesRefused_leaseIsUncontestedAndNoProblem_untilAnotherRenewsIt() throws Exception {
+    duration = SHORT;
     putHeldBy("dead", 7, "2026-11-23T10:00:00.000000Z");
     refuseWrites();
     KubernetesLease lease = lease("node-a");
@@ -162,9 +173,10 @@ class KubernetesLeaseTest {
 
   @Test
   void writesRefused_holderKeepsItsTerm_andNoticesWhenAnotherTakesIt() throws Exception {
+    duration = SHORT;
     KubernetesLease lease = lease("node-a");
     RecordingLeaseListener listener = contend(lease);
-    await().until(lease::isHeld);
+    awaitTerm(listener, 1L);
 
     refuseWrites();
     await().until(() -> !lease.isHeld());
@@ -188,9 +200,7 @@ class KubernetesLeaseTest {
     KubernetesLease lease = lease("node-a");
     RecordingLeaseListener listener = contend(lease);
 
-    await().until(lease::isHeld);
-
-    assertThat(listener.terms).containsExactly(term);
+    awaitTerm(listener, term);
   }
 
   @Test
@@ -215,29 +225,30 @@ class KubernetesLeaseTest {
 
   @Test
   void deadHolder_whoseClockIsFarAhead_isSucceededAfterAFullDurationByOurs() throws Exception {
+    duration = SHORT;
     putHeldBy("dead", 7, "2099-01-01T00:00:00.000000Z");
     long start = System.nanoTime();
     KubernetesLease lease = lease("node-a");
     RecordingLeaseListener listener = contend(lease);
-    await().until(lease::isHeld);
-    assertThat(Duration.ofNanos(System.nanoTime() - start)).isGreaterThanOrEqualTo(DURATION);
-    assertThat(listener.terms).containsExactly(8L);
+    awaitTerm(listener, 8L);
+    assertThat(Duration.ofNanos(System.nanoTime() - start)).isGreaterThanOrEqualTo(SHORT);
     assertThat(spec().get("future")).as("fields of others stay").isNotNull();
   }
 
   @Test
   void livingHolder_whoseClockIsFarBehind_isNeverSucceeded() throws Exception {
-    putHeldBy("slow", 3, "2001-01-01T00:00:00.000000Z");
-    KubernetesLease lease = lease("node-a");
-    RecordingLeaseListener listener = contend(lease);
-    long looksAtFirst = server.count("GET", "/leases/");
-    for (int i = 0; i < 30; i++) {
-      String renewed = "2001-01-01T00:00:%02d.000000Z".formatted(i);
-      putHeldBy("slow", 3, renewed);
-      long looks = server.count("GET", "/leases/");
-      await().until(() -> server.count("GET", "/leases/") > looks);
-    }
-    assertThat(server.count("GET", "/leases/")).isGreaterThan(looksAtFirst + 20);
+    duration = SHORT;
+    AtomicInteger looks = new AtomicInteger();
+    // The holder renews before each look, so that no pause of this test lets the Lease expire.
+    server.interceptor =
+        request -> {
+          putHeldBy("slow", 3, "2001-01-01T00:00:00.%06dZ".formatted(looks.incrementAndGet()));
+          return null;
+        };
+
+    RecordingLeaseListener listener = contend(lease("node-a"));
+
+    await().until(() -> looks.get() > 3 * SHORT.dividedBy(RENEW));
     assertThat(listener.terms).isEmpty();
     assertThat(text("holderIdentity")).isEqualTo("slow");
   }
@@ -247,22 +258,22 @@ class KubernetesLeaseTest {
     putHeldBy("node-a", 4, "2026-11-23T10:00:00.000000Z");
     KubernetesLease lease = lease("node-a");
     RecordingLeaseListener listener = contend(lease);
-    await().until(lease::isHeld);
-    assertThat(listener.terms).containsExactly(5L);
+    awaitTerm(listener, 5L);
   }
 
   @Test
   void frozenServer_holderStopsBeforeTheEndAndGoesOnWhereNobodyElseHadIt() throws Exception {
+    duration = SHORT;
     KubernetesLease lease = lease("node-a");
     RecordingLeaseListener listener = contend(lease);
-    await().until(lease::isHeld);
+    awaitTerm(listener, 1L);
     server.freeze();
-    Thread.sleep(DURATION.minus(MARGIN).toMillis());
+    Thread.sleep(SHORT.minus(MARGIN).toMillis());
     assertThat(lease.isHeld()).as("held at most until the margin before the end").isFalse();
     await().until(() -> lease.state() == State.UNREACHABLE);
     server.thaw();
-    await().until(lease::isHeld);
-    assertThat(lease.state()).isEqualTo(State.HELD);
+
+    await().until(() -> lease.isHeld() && lease.state() == State.HELD);
     assertThat(listener.terms).containsExactly(1L);
     assertThat(listener.losses).isEmpty();
     assertThat(text("leaseTransitions")).isEqualTo("1");
@@ -270,9 +281,10 @@ class KubernetesLeaseTest {
 
   @Test
   void frozenServer_anotherTakesIt_holderHasLostIt() throws Exception {
+    duration = SHORT;
     KubernetesLease lease = lease("node-a");
     RecordingLeaseListener listener = contend(lease);
-    await().until(lease::isHeld);
+    awaitTerm(listener, 1L);
     server.freeze();
     await().until(() -> !lease.isHeld());
     putHeldBy("node-b", 2, "2026-11-23T10:00:00.000000Z");
@@ -284,13 +296,14 @@ class KubernetesLeaseTest {
 
   @Test
   void serverFrozenForLong_holderGivesUpAndItsSuccessorTakesItOnce() throws Exception {
+    duration = SHORT;
     KubernetesLease lease = lease("node-a");
     RecordingLeaseListener listener = contend(lease);
-    await().until(lease::isHeld);
+    awaitTerm(listener, 1L);
     server.freeze();
-    Thread.sleep(DURATION.minus(MARGIN).toMillis());
+    Thread.sleep(SHORT.minus(MARGIN).toMillis());
     assertThat(lease.isHeld()).as("held at most until the margin before the end").isFalse();
-    await().atMost(Duration.ofMinutes(1)).until(() -> listener.losses.size() == 1);
+    await().until(() -> listener.losses.size() == 1);
     assertThat(listener.losses.get(0)).contains("the API does not answer");
     assertThat(lease.state()).isEqualTo(State.IDLE);
     KubernetesLease successor = lease("node-a");
@@ -312,7 +325,7 @@ class KubernetesLeaseTest {
   void takenByAnother_isLostAtTheNextRenewal() throws Exception {
     KubernetesLease lease = lease("node-a");
     RecordingLeaseListener listener = contend(lease);
-    await().until(lease::isHeld);
+    awaitTerm(listener, 1L);
     putHeldBy("thief", 9, "2026-11-23T10:00:00.000000Z");
     await().until(() -> listener.losses.size() == 1);
     assertThat(listener.losses.get(0)).contains("taken by thief");
@@ -324,7 +337,7 @@ class KubernetesLeaseTest {
   void twinWithOurIdentity_tookItWithANewTerm_isNotTakenForOurs() throws Exception {
     KubernetesLease lease = lease("node-a");
     RecordingLeaseListener listener = contend(lease);
-    await().until(lease::isHeld);
+    awaitTerm(listener, 1L);
     putHeldBy("node-a", 2, "2026-11-23T10:00:00.000000Z");
     await().until(() -> listener.losses.size() == 1);
     KubernetesLease successor = lease("node-a");
@@ -337,7 +350,7 @@ class KubernetesLeaseTest {
   void operatorsLabel_onTheLease_isKeptAndCostsNothing() throws Exception {
     KubernetesLease lease = lease("node-a");
     RecordingLeaseListener listener = contend(lease);
-    await().until(lease::isHeld);
+    awaitTerm(listener, 1L);
     JsonObject edited = server.get(PATH).deepCopy();
     JsonObject labels = new JsonObject();
     labels.addProperty("team", "net");
@@ -354,7 +367,7 @@ class KubernetesLeaseTest {
   void deletedLease_isLostAndMadeAnewByTheSuccessor() throws Exception {
     KubernetesLease lease = lease("node-a");
     RecordingLeaseListener listener = contend(lease);
-    await().until(lease::isHeld);
+    awaitTerm(listener, 1L);
     server.delete(PATH);
     await().until(() -> listener.losses.size() == 1);
     assertThat(listener.losses.get(0)).contains("deleted");
@@ -369,7 +382,7 @@ class KubernetesLeaseTest {
   void answerToARenewalGetsLost_tenureGoesOn() throws Exception {
     KubernetesLease lease = lease("node-a");
     RecordingLeaseListener listener = contend(lease);
-    await().until(lease::isHeld);
+    awaitTerm(listener, 1L);
     // The server renews, but a proxy swallows the answer: our resource version is old now.
     server.interceptor =
         request -> {
@@ -407,13 +420,14 @@ class KubernetesLeaseTest {
 
   @Test
   void threeContenders_withAFlakyServer_neverTwoHoldersAndEveryTermOnce() throws Exception {
+    duration = SHORT;
     Random random = new Random(7);
     List<KubernetesLease> all = new ArrayList<>();
     Map<String, RecordingLeaseListener> contenders = new HashMap<>();
     List<RecordingLeaseListener> listeners = new ArrayList<>();
     long end = System.nanoTime() + Duration.ofSeconds(6).toNanos();
     int phase = 0;
-    while (System.nanoTime() - end < 0) {
+    while (System.nanoTime() - end < 0 || listeners.stream().allMatch(l -> l.terms.isEmpty())) {
       if (phase++ % 400 == 0) {
         int kind = random.nextInt(3);
         server.thaw();
@@ -436,7 +450,7 @@ class KubernetesLeaseTest {
       java.util.concurrent.locks.LockSupport.parkNanos(2_000_000);
     }
     List<Long> terms = listeners.stream().flatMap(l -> l.terms.stream()).toList();
-    assertThat(terms).isNotEmpty();
+
     assertThat(new TreeSet<>(terms)).as("no term twice").hasSize(terms.size());
   }
 }

@@ -59,12 +59,11 @@ class ReleasedLeaseTest {
       RecordingLeaseListener listener = new RecordingLeaseListener();
 
       connection.lease().contend(listener);
-      Awaitility.await().atMost(Duration.ofMinutes(1)).until(() -> !listener.terms.isEmpty());
+      Awaitility.await().until(() -> !listener.terms.isEmpty());
       connection.watch(new RecordingListener());
 
       assertThat(listener.terms.get(0)).isEqualTo(8);
       Awaitility.await()
-          .atMost(Duration.ofMinutes(1))
           .until(() -> new LeaseRecord(server.get(PATH)).note(), lease.note()::equals);
     }
   }

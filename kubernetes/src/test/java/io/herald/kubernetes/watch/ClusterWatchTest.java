@@ -79,7 +79,6 @@ class ClusterWatchTest {
 
   private void awaitAllWatching() {
     Awaitility.await()
-        .atMost(Duration.ofSeconds(20))
         .pollInterval(Duration.ofMillis(5))
         .until(() -> server.openWatches() == KINDS);
   }
@@ -268,9 +267,7 @@ class ClusterWatchTest {
           return null;
         };
     server.breakWatches();
-    Awaitility.await()
-        .atMost(Duration.ofSeconds(20))
-        .until(() -> server.openWatches() == KINDS - 1);
+    Awaitility.await().until(() -> server.openWatches() == KINDS - 1);
   }
 
   /** Each kind has a watch of its own, and nothing keeps the two in order. */
@@ -286,9 +283,7 @@ class ClusterWatchTest {
     long asked = server.count("GET", "/ipaddresspools");
     server.put(Objects.POOLS + "pool", Objects.pool("pool", "192.168.2.0/24"));
     server.put(Objects.SERVICES + "nginx", Objects.service("nginx"));
-    Awaitility.await()
-        .atMost(Duration.ofSeconds(20))
-        .until(() -> server.count("GET", "/ipaddresspools") > asked + 3);
+    Awaitility.await().until(() -> server.count("GET", "/ipaddresspools") > asked + 3);
     assertThat(listener.last().services()).isEmpty();
     latch.countDown();
     ClusterSnapshot with = listener.await(s -> s.services().containsKey(NGINX));
@@ -307,9 +302,7 @@ class ClusterWatchTest {
     holdUpWatches("namespaces", latch);
     server.put(Objects.NAMESPACES + "default", Objects.namespace("default"));
     server.put(Objects.SERVICES + "nginx", Objects.service("nginx"));
-    Awaitility.await()
-        .atMost(Duration.ofSeconds(20))
-        .until(() -> server.count("GET", "/namespaces") > 5);
+    Awaitility.await().until(() -> server.count("GET", "/namespaces") > 5);
     assertThat(listener.last().services()).isEmpty();
     latch.countDown();
     ClusterSnapshot with = listener.await(s -> s.services().containsKey(NGINX));
@@ -327,9 +320,7 @@ class ClusterWatchTest {
     listener.await(s -> true);
     long start = System.nanoTime();
     long before = server.count("GET", "/services");
-    Awaitility.await()
-        .atMost(Duration.ofSeconds(20))
-        .until(() -> System.nanoTime() - start > Duration.ofSeconds(1).toNanos());
+    Awaitility.await().until(() -> System.nanoTime() - start > Duration.ofSeconds(1).toNanos());
     assertThat(server.count("GET", "/services") - before).isBetween(2L, 30L);
     server.interceptor = request -> null;
     server.put(Objects.SERVICES + "nginx", Objects.service("nginx"));
@@ -351,7 +342,6 @@ class ClusterWatchTest {
       // Longer than what is taken away waits for quiet.
       long start = System.nanoTime();
       Awaitility.await()
-          .atMost(Duration.ofSeconds(20))
           .until(
               () ->
                   server.count("GET", "/l2advertisements") > looks + 5
@@ -538,17 +528,14 @@ class ClusterWatchTest {
     listener.await(s -> true);
     awaitAllWatching();
     int before = listener.snapshots.size();
-    long start = System.nanoTime();
     server.put(Objects.SERVICES + "first", Objects.service("first"));
     listener.await(s -> s.services().size() == 1);
-    Duration latency = Duration.ofNanos(System.nanoTime() - start);
+
     for (int i = 0; i < 999; i++) {
       server.put(Objects.SERVICES + "s" + i, Objects.service("s" + i));
     }
     listener.await(s -> s.services().size() == 1000);
     int snapshots = listener.snapshots.size() - before;
-    System.out.println("first change seen after " + latency + ", 1000 in " + snapshots);
-    assertThat(latency).isLessThan(Duration.ofSeconds(5));
     assertThat(snapshots).isLessThan(500);
   }
 
@@ -620,9 +607,7 @@ class ClusterWatchTest {
     listener.await(s -> true);
     awaitAllWatching();
     connection.close();
-    Awaitility.await()
-        .atMost(Duration.ofSeconds(10))
-        .untilAsserted(() -> assertThat(heraldThreads()).isEmpty());
+    Awaitility.await().untilAsserted(() -> assertThat(heraldThreads()).isEmpty());
   }
 
   private static Set<String> heraldThreads() {

@@ -35,14 +35,11 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What the official Java client does with the server, when all is well and when it is not. */
-@Timeout(60)
 @Tag("actors")
 class InformerTest {
-  private static final Duration SOON = Duration.ofSeconds(20);
 
   @TempDir Path folder;
   private ApiServer server;
@@ -98,7 +95,7 @@ class InformerTest {
           }
         });
     factory.startAllRegisteredInformers();
-    await().atMost(SOON).until(informer::hasSynced);
+    await().until(informer::hasSynced);
     return informer;
   }
 
@@ -110,7 +107,7 @@ class InformerTest {
   }
 
   private void awaitSeen(String... events) {
-    await().atMost(SOON).untilAsserted(() -> assertThat(seen).contains(events));
+    await().untilAsserted(() -> assertThat(seen).contains(events));
   }
 
   @Test

@@ -22,11 +22,9 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What clients see on the wire that neither kubectl's nor the Java client's tests show. */
-@Timeout(60)
 @Tag("actors")
 class RestTest {
   private static final String SERVICES = "/api/v1/namespaces/default/services";

@@ -1,5 +1,6 @@
 package io.herald.lab.kubernetes;
 
+import static io.herald.actors.testing.DefaultTimeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -42,17 +43,14 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Herald's side of the Kubernetes API against the lab's server: HTTPS, its rules, its faults. */
-@Timeout(120)
 @Tag("actors")
 class KubernetesConnectionTest {
 
   private static final String NAMESPACE = "herald-system";
   private static final ServiceKey NGINX = new ServiceKey("default", "nginx");
-  private static final Duration SOON = Duration.ofSeconds(30);
 
   @TempDir Path folder;
   private ApiServer server;
@@ -147,7 +145,6 @@ class KubernetesConnectionTest {
 
   private ClusterSnapshot awaitSnapshot(Predicate<ClusterSnapshot> condition) {
     await()
-        .atMost(SOON)
         .pollInterval(Duration.ofMillis(2))
         .until(() -> !snapshots.isEmpty() && condition.test(last()));
     return last();
@@ -158,13 +155,11 @@ class KubernetesConnectionTest {
   }
 
   private void awaitReachable(boolean value) {
-    await()
-        .atMost(SOON)
-        .until(() -> !reachable.isEmpty() && reachable.get(reachable.size() - 1) == value);
+    await().until(() -> !reachable.isEmpty() && reachable.get(reachable.size() - 1) == value);
   }
 
   private static StatusResult get(CompletionStage<StatusResult> stage) throws Exception {
-    return stage.toCompletableFuture().get(30, TimeUnit.SECONDS);
+    return stage.toCompletableFuture().get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
   }
 
   private static StatusUpdate assigns(Service service, String address) {
@@ -218,7 +213,6 @@ class KubernetesConnectionTest {
               "node-a"));
     }
     await()
-        .atMost(SOON)
         .until(
             () ->
                 server.list("v1", "Event", "default").stream()
@@ -300,10 +294,10 @@ class KubernetesConnectionTest {
     awaitSnapshot(s -> true);
     List<String> told = new CopyOnWriteArrayList<>();
     connection.lease().contend(recording(told));
-    await().atMost(SOON).until(() -> connection.lease().isHeld());
+    await().until(() -> connection.lease().isHeld());
     server.faults().freeze();
     long frozen = System.nanoTime();
-    await().atMost(SOON).until(() -> !connection.lease().isHeld());
+    await().until(() -> !connection.lease().isHeld());
     assertThat(Duration.ofNanos(System.nanoTime() - frozen))
         .as("before another process could acquire it")
         .isLessThan(Duration.ofSeconds(15));
@@ -312,7 +306,7 @@ class KubernetesConnectionTest {
     awaitReachable(true);
     server.applyYaml(service("after-thaw"));
     awaitSnapshot(s -> s.services().size() == 1);
-    await().atMost(SOON).until(() -> connection.lease().isHeld());
+    await().until(() -> connection.lease().isHeld());
     assertThat(told).containsExactly("acquired 1");
   }
 
@@ -335,13 +329,13 @@ class KubernetesConnectionTest {
     List<String> first = new CopyOnWriteArrayList<>();
     List<String> second = new CopyOnWriteArrayList<>();
     connection.lease().contend(recording(first));
-    await().atMost(SOON).until(() -> connection.lease().isHeld());
+    await().until(() -> connection.lease().isHeld());
     try (KubernetesConnection other =
         KubernetesConnection.open(
             KubernetesSettings.of(NAMESPACE, "node-b").withKubeconfig(server.kubeconfig()))) {
       other.lease().contend(recording(second));
       connection.close();
-      await().atMost(SOON).until(() -> other.lease().isHeld());
+      await().until(() -> other.lease().isHeld());
     }
     assertThat(first).containsExactly("acquired 1");
     assertThat(second).containsExactly("acquired 2");
@@ -354,7 +348,7 @@ class KubernetesConnectionTest {
     connection.watch(listener);
     Service nginx = awaitSnapshot(s -> s.services().containsKey(NGINX)).services().get(NGINX);
     connection.lease().contend(recording(new ArrayList<>()));
-    await().atMost(SOON).until(() -> connection.lease().isHeld());
+    await().until(() -> connection.lease().isHeld());
     connection.lease().close();
     assertThat(get(connection.writeStatus(assigns(nginx, "192.168.1.210"))))
         .isInstanceOf(StatusResult.Failed.class);
@@ -410,21 +404,20 @@ class KubernetesConnectionTest {
     connection.watch(listener);
     Service nginx = awaitSnapshot(s -> s.services().containsKey(NGINX)).services().get(NGINX);
     connection.lease().contend(recording(new ArrayList<>()));
-    await().atMost(SOON).until(() -> connection.lease().isHeld());
+    await().until(() -> connection.lease().isHeld());
     get(connection.writeStatus(assigns(nginx, "192.168.1.210")));
     server.applyYaml(pool("pool", "10.0.0.0/24"));
     L2Announcement announced = new L2Announcement(NGINX, "node-a", LinkSelection.ALL);
     connection.report(
         new StatusReport(
             Set.of(announced), Set.of(), Map.of("pool", new PoolStatus(1, 0, 255, 0))));
-    await().atMost(SOON).until(() -> calls().contains("metallb.io/ipaddresspools/status patch"));
-    await().atMost(SOON).until(() -> calls().contains("metallb.io/servicel2statuses/status patch"));
+    await().until(() -> calls().contains("metallb.io/ipaddresspools/status patch"));
+    await().until(() -> calls().contains("metallb.io/servicel2statuses/status patch"));
     connection.report(new StatusReport(Set.of(), Set.of(), Map.of()));
     Event event = new Event(nginx.ref(), Event.Type.NORMAL, "r", "m", Event.ALLOCATOR, "node-a");
     connection.publish(event);
     connection.publish(event);
     await()
-        .atMost(SOON)
         .untilAsserted(
             () ->
                 assertThat(calls())

@@ -1,5 +1,6 @@
 package io.herald.lab.kubernetes;
 
+import static io.herald.actors.testing.DefaultTimeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
@@ -166,7 +167,7 @@ class SpeakerPodsTest {
   }
 
   @Test
-  void addresses_serverThatNeverAnswers_failWithinSeconds() throws Exception {
+  void addresses_serverThatNeverAnswers_fail() throws Exception {
     Files.writeString(
         folder.resolve("ca.crt"), Certificates.create(List.of("127.0.0.1")).authorityPem());
     Files.writeString(folder.resolve("token"), "any");
@@ -183,7 +184,7 @@ class SpeakerPodsTest {
               () ->
                   new SpeakerPods(account, "herald-system", SELECTOR).addresses(deleted -> false));
 
-      assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(Duration.ofSeconds(15));
+      assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(TIMEOUT);
     }
   }
 

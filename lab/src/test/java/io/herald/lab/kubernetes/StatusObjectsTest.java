@@ -25,11 +25,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** ServiceL2Status objects and the status of pools, against a server that knows their schemas. */
-@Timeout(120)
 @Tag("actors")
 class StatusObjectsTest {
   private static final String NAMESPACE = "herald-system";
@@ -71,7 +69,7 @@ class StatusObjectsTest {
   }
 
   private static ConditionFactory soon() {
-    return await().atMost(Duration.ofSeconds(30)).pollInterval(Duration.ofMillis(20));
+    return await().pollInterval(Duration.ofMillis(20));
   }
 
   private void report(L2Announcement... announcements) {
@@ -143,7 +141,6 @@ class StatusObjectsTest {
 
     await()
         .during(Duration.ofSeconds(2))
-        .atMost(Duration.ofSeconds(10))
         .untilAsserted(() -> assertThat(writes()).isEqualTo(before));
   }
 

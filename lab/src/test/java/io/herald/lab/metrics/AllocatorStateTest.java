@@ -14,7 +14,6 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;
@@ -23,15 +22,12 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What the speaker whose allocator acts tells of pools, configuration and refused wishes. */
-@Timeout(120)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("actors")
 class AllocatorStateTest {
-  private static final Duration LONG = Duration.ofSeconds(40);
   private static final String HOST = "127.0.0.1";
 
   private ApiServer server;
@@ -157,13 +153,12 @@ class AllocatorStateTest {
 
   private void metricsShow(String... lines) {
     await()
-        .atMost(LONG)
         .ignoreExceptionsInstanceOf(IOException.class)
         .untilAsserted(() -> assertThat(get("metrics").lines()).contains(lines));
   }
 
   private void stateShows(String part) {
-    await().atMost(LONG).untilAsserted(() -> assertThat(get("state")).contains(part));
+    await().untilAsserted(() -> assertThat(get("state")).contains(part));
   }
 
   private String get(String path) throws IOException, InterruptedException {
