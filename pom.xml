@@ -47,8 +47,8 @@
     <bouncycastle.version>1.84</bouncycastle.version>
     <cel.version>0.14.0</cel.version>
     <client-java.version>27.0.0</client-java.version>
-    <!-- Error Prone 2.43 and later need JDK 21 to run. -->
     <cyclonedx-plugin.version>2.9.3</cyclonedx-plugin.version>
+    <!-- Error Prone 2.43 and later need JDK 21 to run. -->
     <error-prone.version>2.42.0</error-prone.version>
     <!-- 1.29 and later need JDK 21 to run. -->
     <google-java-format.version>1.28.0</google-java-format.version>
@@ -89,10 +89,14 @@
     <test.jvm>
       -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote
     </test.jvm>
-    <!-- Each costs seconds to warm up: a module whose tests seldom wait sets fewer. -->
-    <test.forks>5</test.forks>
+    <!-- Each costs seconds to warm up: a module sets more only if its tests mostly wait. -->
+    <test.forks>3</test.forks>
+    <!-- The same for the integration tests that measure no time. -->
+    <test.it-forks>3</test.it-forks>
     <!-- A module's longest class must not come last, when the other processor has nothing left. -->
     <test.order>alphabetical</test.order>
+    <!-- Only integration tests are rerun, and bin/test lists each rerun at its end. -->
+    <test.reruns>2</test.reruns>
     <!-- No test waits for ever, not even for something that cannot be interrupted. -->
     <test.junit>
       junit.jupiter.execution.timeout.default = 20 m
@@ -532,8 +536,9 @@
           <artifactId>maven-failsafe-plugin</artifactId>
           <version>${maven-failsafe-plugin.version}</version>
           <configuration>
-            <!-- Only integration tests are rerun, and bin/test lists each rerun at its end. -->
-            <rerunFailingTestsCount>2</rerunFailingTestsCount>
+            <!-- In this order the lab's longest classes do not come last, when one process has nothing left. -->
+            <runOrder>alphabetical</runOrder>
+            <rerunFailingTestsCount>${test.reruns}</rerunFailingTestsCount>
             <argLine>${test.jvm}</argLine>
             <properties>
               <configurationParameters>${test.junit}</configurationParameters>
@@ -547,7 +552,7 @@
               </goals>
               <configuration>
                 <excludedGroups>timed</excludedGroups>
-                <forkCount>2</forkCount>
+                <forkCount>${test.it-forks}</forkCount>
               </configuration>
             </execution>
             <!-- What reads a stopwatch does so when little else runs. -->
@@ -559,9 +564,9 @@
               </goals>
               <configuration>
                 <groups>timed</groups>
+                <!-- A class can have tests of both kinds, and each execution writes a report for it. -->
+                <reportsDirectory>${project.build.directory}/failsafe-reports/timed</reportsDirectory>
                 <forkCount>2</forkCount>
-                <!-- In this order the lab's longest classes do not come last, when one process has nothing left. -->
-                <runOrder>alphabetical</runOrder>
               </configuration>
             </execution>
           </executions>

@@ -13,7 +13,7 @@
   <description>The vocabulary: domain records, the messages that actors exchange, their serialization. No I/O.</description>
 
   <properties>
-    <test.forks>2</test.forks>
+    <test.forks>1</test.forks>
     <!-- The version that client-java brings. -->
     <gson.version>2.14.0</gson.version>
   </properties>

@@ -13,7 +13,7 @@
   <description>BGP on a node: what FRR is told, and what its sessions say.</description>
 
   <properties>
-    <test.forks>2</test.forks>
+    <test.forks>1</test.forks>
   </properties>
 
   <dependencies>

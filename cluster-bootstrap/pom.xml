@@ -14,7 +14,7 @@
 
   <properties>
     <test.order>reversealphabetical</test.order>
-    <test.forks>8</test.forks>
+    <test.forks>6</test.forks>
   </properties>
 
   <dependencies>

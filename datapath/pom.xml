@@ -12,6 +12,10 @@
   <artifactId>herald-datapath</artifactId>
   <description>The nftables rules that spread an address over several nodes.</description>
 
+  <properties>
+    <test.forks>1</test.forks>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.herald</groupId>

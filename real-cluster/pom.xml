@@ -13,7 +13,7 @@
   <description>A real Kubernetes on one machine, and the acceptance tests of the image on it.</description>
 
   <properties>
-    <test.forks>2</test.forks>
+    <test.forks>1</test.forks>
   </properties>
 
   <dependencies>
@@ -53,7 +53,7 @@
 
   <build>
     <plugins>
-      <!-- The two suites run side by side, each with a cluster of its own. -->
+      <!-- The suites run side by side, each with clusters of its own. -->
       <plugin>
         <artifactId>maven-failsafe-plugin</artifactId>
         <executions>

@@ -21,7 +21,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** What Herald does while writes to the API server are slow or refused, and how few it needs. */
 @OnCluster(nodes = 2)
-@OnlyInAll
 class ApiWritesIT {
   private static final List<Duration> DELAYS =
       List.of(Duration.ofMillis(1200), Duration.ofSeconds(3), Duration.ofSeconds(4));

@@ -19,7 +19,6 @@ import org.junit.jupiter.api.io.TempDir;
  * are removed lose their rights before they end.
  */
 @OnCluster(nodes = 2)
-@OnlyInAll
 class ChartIT {
   private static final Path FRR = Checkout.file("cluster-bootstrap/target/herald-frr-image.tar");
   private static final Path RELEASE = Checkout.file("real-cluster/target/release");

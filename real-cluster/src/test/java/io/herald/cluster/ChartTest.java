@@ -26,6 +26,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** What Helm makes of the chart; no cluster is asked. */
 @Tag("io")
+@Tag("tools")
 final class ChartTest {
   private static final String FOLDER = Checkout.file("real-cluster/target").toString();
   private static final String FILE = FOLDER + "/herald-0.3.0.tgz";

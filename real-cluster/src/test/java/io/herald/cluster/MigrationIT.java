@@ -28,7 +28,6 @@ import org.junit.jupiter.api.io.TempDir;
  * to remove thousands of Services takes longer than the migration.
  */
 @OnCluster(installed = false, nodes = 2)
-@OnlyInAll
 class MigrationIT {
   private static final String PAGE = "manifests/overlays/metallb-system/MIGRATION.md";
   private static final String SERVICES = "/api/v1/namespaces/default/services";

@@ -19,7 +19,6 @@ import org.junit.jupiter.params.provider.MethodSource;
  * what MetalLB left. No node runs there.
  */
 @NeedsRoot
-@OnlyInAll
 class OlderKubernetesIT {
   private static final String LEAST = "1.29.4";
   private static final String LEFT = "lab/src/test/resources/metallb/";

@@ -21,7 +21,6 @@ import org.junit.jupiter.api.TestMethodOrder;
 
 /** How Herald recovers when the allocator dies, when survivors are slow, and after a reset. */
 @OnCluster
-@OnlyInAll
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class RecoveryIT {
   private static final String ADDRESS = "192.168.1.210";

@@ -8,17 +8,19 @@ import org.junit.jupiter.api.Test;
 import org.junit.platform.commons.support.ReflectionSupport;
 import org.junit.platform.suite.api.SelectClasses;
 
-/** The build runs the suites, so a class that is in neither would never run. */
+/** The build runs the suites, so a class that is in none of them would never run. */
 @Tag("io")
 class SuitesTest {
   @Test
   void everyAcceptanceTest_isInASuite() {
     var all =
         ReflectionSupport.findAllClassesInPackage(
-            getClass().getPackageName(), any -> true, name -> name.endsWith("IT"));
+            getClass().getPackageName(),
+            any -> true,
+            name -> name.endsWith("IT") && !name.contains(".conformance."));
 
     assertThat(
-            Stream.of(TrafficSuite.class, InstallationSuite.class)
+            Stream.of(TrafficSuite.class, InstallationSuite.class, ApiServerSuite.class)
                 .<Class<?>>flatMap(
                     suite -> Stream.of(suite.getAnnotation(SelectClasses.class).value())))
         .hasSameElementsAs(all);

@@ -14,9 +14,6 @@ import org.junit.platform.suite.api.Suite;
   TroubleIT.class,
   RecoveryIT.class,
   // It removes Herald.
-  SpreadIT.class,
-  // These have clusters of their own, and stand here so that both suites end together.
-  InstallIT.class,
-  OlderKubernetesIT.class
+  SpreadIT.class
 })
 class TrafficSuite {}

@@ -17,7 +17,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** Herald is removed, and installed again. */
 @OnCluster(nodes = 2)
 @TestMethodOrder(OrderAnnotation.class)
-@OnlyInAll
 class UninstallIT {
   private final TestCluster herald;
 

@@ -35,7 +35,6 @@ import org.junit.jupiter.api.io.TempDir;
  * on a cluster that has never had a later version.
  */
 @OnCluster(installed = false)
-@OnlyInAll
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class UpgradeIT {
   private record Release(String version, String commit) {}

@@ -1,5 +1,6 @@
 package io.herald.lab.cli;
 
+import static io.herald.actors.testing.DefaultTimeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.herald.lab.Checkout;
@@ -25,7 +26,7 @@ class OtherWorkstationTest {
 
   @BeforeEach
   void imitateAMac() throws IOException {
-    for (var script : List.of(".setup", ".images", "image", "load", "demo", "test")) {
+    for (var script : List.of(".setup", ".images", ".results", "image", "load", "demo", "test")) {
       program("bin/" + script, Files.readString(Checkout.file("bin/" + script)));
     }
     for (var tool : List.of("bash", "dirname", "readlink", "sed", "awk", "sort", "paste")) {
@@ -80,7 +81,7 @@ class OtherWorkstationTest {
     builder.environment().clear();
     builder.environment().put("PATH", checkout.resolve("programs").toString());
     var process = builder.start();
-    assertThat(process.waitFor(1, TimeUnit.MINUTES)).isTrue();
+    assertThat(process.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
     return new Result(process.exitValue(), Files.readString(output));
   }
 }

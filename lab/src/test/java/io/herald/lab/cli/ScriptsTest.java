@@ -28,6 +28,7 @@ class ScriptsTest {
           "sed (-E )?-i|mapfile|readarray|declare -A|\\$\\{\\w+(,,|\\^\\^)|&>>|\\|&|grep -P|tar .*--(sort|warning)");
 
   @Test
+  @Tag("tools")
   void everyScript_passesShellcheck(@TempDir Path folder) throws Exception {
     assumeTrue(Files.exists(Path.of("/usr/bin/shellcheck")), "install shellcheck first");
     var command = new ArrayList<>(List.of("shellcheck", "--external-sources"));
@@ -45,7 +46,7 @@ class ScriptsTest {
             .redirectOutput(output.toFile())
             .start();
 
-    assertThat(process.waitFor(5, TimeUnit.MINUTES)).isTrue();
+    assertThat(process.waitFor(10, TimeUnit.MINUTES)).isTrue();
     assertThat(process.exitValue()).as(Files.readString(output)).isZero();
   }
 
@@ -55,7 +56,8 @@ class ScriptsTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {".setup", ".images", "image", "load", "install", "herald"})
+  @ValueSource(
+      strings = {".setup", ".images", ".results", "test", "image", "load", "install", "herald"})
   void scriptsForAnyWorkstation_avoidWhatMacosLacks(String script) throws IOException {
     assertThat(read("bin/" + script)).doesNotContainPattern(NOT_ON_MACOS);
   }

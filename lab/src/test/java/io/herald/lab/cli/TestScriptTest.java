@@ -1,5 +1,6 @@
 package io.herald.lab.cli;
 
+import static io.herald.actors.testing.DefaultTimeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.herald.lab.Checkout;
@@ -16,6 +17,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs {@code bin/test} without root, with a Maven that only prints its arguments. */
 @Tag("io")
@@ -38,13 +41,28 @@ class TestScriptTest {
       </testsuite>
       """;
 
+  private static final String PASSED_AND_SKIPPED =
+      """
+      <testcase name="steady" classname="a.MeshIT" time="1.0"/>
+      <testcase name="rare" classname="a.MeshIT" time="0">
+        <skipped message="it needs root"/>
+      </testcase>
+      """;
+
+  private static final String FAILED =
+      """
+      <testcase name="broken" classname="a.MeshIT" time="1.0">
+        <failure message="&#10;expected: &quot;&lt;1&gt;&quot;&#10; but was: 2" type="AssertionError"/>
+      </testcase>
+      """;
+
   @TempDir Path checkout;
 
-  private record Result(int status, String output) {}
+  private record Result(int status, String output, String log) {}
 
   @BeforeEach
   void makeCheckout() throws IOException {
-    for (var script : List.of("bin/test", "bin/.setup")) {
+    for (var script : List.of("bin/test", "bin/.setup", "bin/.results", "pom.xml")) {
       write(script, Files.readString(Checkout.file(script)));
     }
     program("programs/id", "echo 1000");
@@ -53,6 +71,7 @@ class TestScriptTest {
     program("programs/docker", "exit 1");
     program("programs/podman", "exit 1");
     program("real-cluster/helm/install", "echo built Helm >&2");
+    program("real-cluster/programs/install", "echo built Kubernetes >&2");
     maven(0);
   }
 
@@ -61,7 +80,7 @@ class TestScriptTest {
     maven(3);
     report("failsafe", RERUNS, Instant.now().plusSeconds(3600));
 
-    var result = run();
+    var result = run("all");
 
     assertThat(result.status()).isEqualTo(3);
     assertThat(result.output())
@@ -85,7 +104,8 @@ class TestScriptTest {
     var result = run("all");
 
     assertThat(result.status()).isZero();
-    assertThat(result.output()).contains("mvn -B -T 2 verify").doesNotContain("RERUN");
+    assertThat(result.log()).contains("mvn -B -T 2 verify").doesNotContain("unchecked");
+    assertThat(result.output()).doesNotContain("RERUN");
   }
 
   @Test
@@ -95,9 +115,115 @@ class TestScriptTest {
     var result = run("quick");
 
     assertThat(result.status()).isZero();
+    assertThat(result.log()).contains("mvn -B -T 2 test ", "-DexcludedGroups=actors,io,scale");
+    assertThat(result.output()).doesNotContain("built Helm");
+  }
+
+  @Test
+  void withoutArguments_buildsNoTools_andSaysWhatItLeftOut() throws Exception {
+    report("surefire", PASSED_AND_SKIPPED, Instant.now().plusSeconds(3600));
+
+    var result = run();
+
+    assertThat(result.status()).isZero();
+    assertThat(result.log()).contains("mvn -B -T 2 test -Punchecked");
     assertThat(result.output())
-        .contains("mvn -B -T 2 test ", "-DexcludedGroups=actors,io,scale")
-        .doesNotContain("Helm");
+        .containsSubsequence(
+            "lab                    1 passed, 0 failed, 1 skipped\n",
+            "PASSED after ",
+            "left out",
+            "the network tests (they need root)",
+            "\"bin/test all\" runs them")
+        .doesNotContain("mvn", "built Helm", "built Kubernetes");
+  }
+
+  /** Maven is told to ignore failed tests, so that it goes on to the later modules. */
+  @Test
+  void failedTest_failsTheRun_andIsShownWithItsMessage() throws Exception {
+    report("surefire", FAILED, Instant.now().plusSeconds(3600));
+
+    var result = run();
+
+    assertThat(result.status()).isEqualTo(1);
+    assertThat(result.log()).contains("-Dmaven.test.failure.ignore");
+    assertThat(result.output())
+        .containsSubsequence(
+            "0 passed, 1 failed, 0 skipped",
+            """
+            FAILED: a.MeshIT.broken
+              expected: "<1>"
+               but was: 2
+              lab/target/surefire-reports/TEST-a.MeshIT.xml
+            """,
+            "FAILED after ",
+            "target/logs/test.log");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "[ERROR] Tests run: 9, Failures: 0, Errors: 1, Skipped: 0",
+        "[ERROR] There was a timeout in the fork"
+      })
+  void failureThatNoReportHolds_failsTheRun(String line) throws Exception {
+    program("programs/mvn", "echo '" + line + "'");
+
+    var result = run();
+
+    assertThat(result.status()).isEqualTo(1);
+    assertThat(result.output()).contains(line);
+  }
+
+  @Test
+  void moduleThatDoesNotCompile_isNamedWithTheError_andSoAreThoseThatNeedIt() throws Exception {
+    program(
+        "programs/mvn",
+        """
+        echo '[INFO] herald-bgp ......... FAILURE [  1.2 s]'
+        echo '[INFO] herald-lab ......... SKIPPED'
+        echo '[ERROR] Router.java:[3,1] cannot find symbol'
+        exit 1
+        """);
+
+    var result = run();
+
+    assertThat(result.status()).isEqualTo(1);
+    assertThat(result.output())
+        .containsPattern("bgp .*its build failed")
+        .containsPattern("lab .*not built")
+        .contains("Router.java:[3,1] cannot find symbol");
+  }
+
+  @Test
+  void mavenArguments_arePassedOn_andItsOutputIsShown() throws Exception {
+    assertThat(run("-pl", "allocator", "-am").output())
+        .containsPattern("mvn -B -T 2 verify .*-pl allocator -am");
+  }
+
+  /** Maven ignores a name that matches no test. */
+  @Test
+  void shortSet_namesTestsThatExist() throws IOException {
+    var set =
+        Files.readString(Checkout.file("bin/test")).replaceAll("(?s).*SHORT_SET='([^']*)'.*", "$1");
+    assertThat(set).contains("WireIT");
+    for (var entry : set.split(",", -1)) {
+      var names = List.of(entry.replace("*", "").split("[#+]", -1));
+      var source = Files.readString(source(names.get(0)));
+      assertThat(source).as(entry).doesNotContain("@Tag(\"timed\")\nclass");
+      names.stream().skip(1).forEach(method -> assertThat(source).contains("void " + method));
+    }
+  }
+
+  private static Path source(String test) throws IOException {
+    for (var module : List.of("announcer", "bgp", "lab")) {
+      try (var files = Files.walk(Checkout.file(module + "/src/test/java"))) {
+        var found = files.filter(file -> file.endsWith(test + ".java")).findAny();
+        if (found.isPresent()) {
+          return found.get();
+        }
+      }
+    }
+    throw new AssertionError("there is no " + test);
   }
 
   @Test
@@ -136,8 +262,12 @@ class TestScriptTest {
     var builder =
         new ProcessBuilder(line).redirectErrorStream(true).redirectOutput(output.toFile());
     builder.environment().put("PATH", checkout.resolve("programs") + ":/usr/bin:/bin");
+    builder.environment().remove("CI");
     var process = builder.start();
-    assertThat(process.waitFor(1, TimeUnit.MINUTES)).isTrue();
-    return new Result(process.exitValue(), Files.readString(output));
+    assertThat(process.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
+    return new Result(
+        process.exitValue(),
+        Files.readString(output),
+        Files.readString(checkout.resolve("target/logs/test.log")));
   }
 }

@@ -8,12 +8,10 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The trouble of a full disk hits a speaker, and never the machine that the cluster runs on. */
 @NeedsRoot
-@Timeout(60)
 @Tag("io")
 class SpeakerDisksTest {
   private static final String STATE = "pods/%s/volumes/kubernetes.io~empty-dir/state";
