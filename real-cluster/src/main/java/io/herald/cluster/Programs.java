@@ -17,7 +17,7 @@ public final class Programs {
   }
 
   /** The folder that holds what an install script builds, if it was built. */
-  static Optional<Path> installedBy(String script) {
+  public static Optional<Path> installedBy(String script) {
     return folderBy(script, "--where");
   }
 

@@ -209,6 +209,11 @@ public final class RealCluster implements Rig, AutoCloseable {
     return directory.path();
   }
 
+  /** A folder for large files, which is removed with the cluster. */
+  public Path disk() {
+    return directory.disk();
+  }
+
   /** Who has which address. */
   public AddressPlan addresses() {
     return plan;

@@ -9,14 +9,14 @@ import java.util.Map;
 import java.util.Objects;
 
 /** Files of this package's resources, with their <code>${NAME}</code> filled in. */
-final class Templates {
+public final class Templates {
   private Templates() {}
 
   static void write(String resource, Path file, Map<String, String> values) {
     write(file, read(resource, values));
   }
 
-  static String read(String resource, Map<String, String> values) {
+  public static String read(String resource, Map<String, String> values) {
     try (var in = Objects.requireNonNull(Templates.class.getResourceAsStream(resource), resource)) {
       var text = new String(in.readAllBytes(), StandardCharsets.UTF_8);
       for (var value : values.entrySet()) {
@@ -28,7 +28,7 @@ final class Templates {
     }
   }
 
-  static void write(Path file, String text) {
+  public static void write(Path file, String text) {
     try {
       Files.createDirectories(file.getParent());
       Files.writeString(file, text);

@@ -26,11 +26,11 @@ public final class TestCluster implements AutoCloseable {
   private static final String OTHER_IMAGE = "herald.image";
 
   /** The image under test, which by default is the one that users get. */
-  static final Path IMAGE =
+  public static final Path IMAGE =
       Checkout.file(System.getProperty(OTHER_IMAGE, "cluster-bootstrap/target/herald-image.tar"));
 
   /** The manifests that install it. */
-  static final String BASE = "target/manifests/base";
+  public static final String BASE = "target/manifests/base";
 
   static final Duration WAIT_TIMEOUT = Duration.ofSeconds(90);
   private static final String LIMIT = " --timeout=240s";
