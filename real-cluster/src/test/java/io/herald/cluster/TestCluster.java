@@ -49,7 +49,7 @@ public final class TestCluster implements AutoCloseable {
     this.api = ClusterApi.open(Optional.of(cluster.controlPlane().kubeconfig()));
   }
 
-  static TestCluster start(int nodes) {
+  public static TestCluster start(int nodes) {
     var options = new ClusterOptions(nodes, ProxyMode.iptables, List.of(IMAGE), "");
     return new TestCluster(RealCluster.start(options));
   }
@@ -58,7 +58,7 @@ public final class TestCluster implements AutoCloseable {
     return cluster;
   }
 
-  ClusterApi api() {
+  public ClusterApi api() {
     return api;
   }
 
@@ -136,7 +136,7 @@ public final class TestCluster implements AutoCloseable {
   }
 
   /** Applies a folder of this version's manifests, so that the speakers run {@link #IMAGE}. */
-  void applyManifests(String folder) {
+  public void applyManifests(String folder) {
     if (System.getProperty(OTHER_IMAGE) == null) {
       kubectl("apply -k " + folder);
     } else {
@@ -150,7 +150,7 @@ public final class TestCluster implements AutoCloseable {
   }
 
   /** Runs kubectl, which must succeed; words are separated by spaces. */
-  String kubectl(String command) {
+  public String kubectl(String command) {
     return cluster.kubectl(command.split(" ")).orThrow("kubectl " + command);
   }
 
@@ -160,7 +160,7 @@ public final class TestCluster implements AutoCloseable {
   }
 
   /** A pool of the LAN's addresses, as a MetalLB user writes it. */
-  void pool(String... ranges) {
+  public void pool(String... ranges) {
     apply(
         """
         apiVersion: metallb.io/v1beta1
@@ -234,7 +234,7 @@ public final class TestCluster implements AutoCloseable {
     return api.get(SERVICES + "/" + service).map(TestCluster::addresses).orElse(List.of());
   }
 
-  static List<String> addresses(ObjectNode service) {
+  public static List<String> addresses(ObjectNode service) {
     return Json.at(service, "status", "loadBalancer", "ingress").findValuesAsText("ip");
   }
 
@@ -329,7 +329,7 @@ public final class TestCluster implements AutoCloseable {
   }
 
   /** Waits until every speaker is ready. */
-  void awaitSpeakers() {
+  public void awaitSpeakers() {
     kubectl("-n herald-system rollout status daemonset/speaker --timeout=180s");
   }
 

@@ -159,7 +159,7 @@ public record Workload(RealCluster cluster, ClusterApi api) {
     }
   }
 
-  static boolean isSpread(JsonNode service) {
+  public static boolean isSpread(JsonNode service) {
     return service.path("status").findParents("type").stream()
         .anyMatch(
             condition ->
