@@ -32,7 +32,14 @@ class ScriptsTest {
   void everyScript_passesShellcheck(@TempDir Path folder) throws Exception {
     assumeTrue(Files.exists(Path.of("/usr/bin/shellcheck")), "install shellcheck first");
     var command = new ArrayList<>(List.of("shellcheck", "--external-sources"));
-    for (var directory : List.of("bin", ".ci", "commands/image", "real-cluster/earlier-image")) {
+    for (var directory :
+        List.of(
+            "bin",
+            ".ci",
+            "commands/image",
+            "real-cluster/earlier-image",
+            "real-cluster/conformance",
+            "real-cluster/ipvs")) {
       try (Stream<Path> files = Files.walk(Checkout.file(directory))) {
         files.filter(ScriptsTest::isScript).forEach(file -> command.add(file.toString()));
       }

@@ -6,6 +6,8 @@ import io.herald.lab.network.ProgramResult;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Random;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * What the cluster's owners do: they make, change and delete pools, Services and their pods. Each
@@ -81,9 +83,10 @@ final class Owners {
   /** Makes what is there before the first trouble. */
   void begin() {
     apply(POOLS);
-    for (int i = 0; i < FIRST_SERVICES; i++) {
-      makeService();
-    }
+    apply(
+        Stream.generate(this::nextService)
+            .limit(FIRST_SERVICES)
+            .collect(Collectors.joining("---\n")));
     if (cluster.spreads()) {
       ledger.add(SPREAD);
       apply(
@@ -96,16 +99,15 @@ final class Owners {
   }
 
   /** Every fourth answers on its pods' nodes only, every third has an IPv6 address as well. */
-  private void makeService() {
+  private String nextService() {
     int number = made++;
     String name = "s" + number;
     ledger.add(name);
-    apply(
-        service(
-            name,
-            "",
-            number % 4 == 3 ? "Local" : "Cluster",
-            number % 3 == 2 ? "PreferDualStack" : "SingleStack"));
+    return service(
+        name,
+        "",
+        number % 4 == 3 ? "Local" : "Cluster",
+        number % 3 == 2 ? "PreferDualStack" : "SingleStack");
   }
 
   private static String service(String name, String annotations, String policy, String families) {
@@ -129,7 +131,7 @@ final class Owners {
       String name = anyService(chance);
       ledger.remove(name);
       kubectl("delete", "service", name, "--ignore-not-found", "--wait=false");
-      makeService();
+      apply(nextService());
     }
   }
 
