@@ -54,3 +54,26 @@ apiVersion: admissionregistration.k8s.io/v1
 kind: MutatingAdmissionPolicyBinding
 metadata: {name: dual-stack}
 spec: {policyName: dual-stack}
+---
+# The pods of the rolling updates have no readiness probe, and so refuse connections until they listen. Without a share
+# of the processor, that takes many seconds on a busy machine.
+apiVersion: admissionregistration.k8s.io/v1
+kind: MutatingAdmissionPolicy
+metadata: {name: processor-share}
+spec:
+  matchConstraints:
+    objectSelector:
+      matchLabels: {name: test-lb-rolling-update}
+    resourceRules:
+      - {apiGroups: [""], apiVersions: [v1], operations: [CREATE], resources: [pods]}
+  reinvocationPolicy: Never
+  mutations:
+    - patchType: JSONPatch
+      jsonPatch:
+        expression: >
+          [JSONPatch{op: "add", path: "/spec/containers/0/resources", value: {"requests": {"cpu": "300m"}}}]
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: MutatingAdmissionPolicyBinding
+metadata: {name: processor-share}
+spec: {policyName: processor-share}

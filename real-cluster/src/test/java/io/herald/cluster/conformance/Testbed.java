@@ -23,8 +23,8 @@ import java.util.concurrent.TimeUnit;
 final class Testbed {
   private static final int NODES = 3;
 
-  /** Beside the two rolling updates, three at a time finish the other tests well before them. */
-  private static final int AT_ONCE = 5;
+  /** Beside the two rolling updates, two at a time still finish the other tests before them. */
+  private static final int AT_ONCE = 4;
 
   private static final Duration LIMIT = Duration.ofMinutes(5);
 
