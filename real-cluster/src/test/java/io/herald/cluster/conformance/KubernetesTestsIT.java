@@ -49,8 +49,8 @@ class KubernetesTestsIT {
         }
         var reason = Choice.reasonToSkip(spec, installation);
         if (reason.isPresent()) {
-          System.out.printf("%s: skipped: %s: %s%n", installation, spec.name(), reason.get());
-          tests.add(dynamicTest(name, () -> abort(reason.get())));
+          // Maven's reports number dynamic tests instead of naming them.
+          tests.add(dynamicTest(name, () -> abort(name + ": " + reason.get())));
         } else {
           var outcome = testbed(installation, program).submit(spec);
           tests.add(dynamicTest(name, () -> assertPasses(name, outcome)));
