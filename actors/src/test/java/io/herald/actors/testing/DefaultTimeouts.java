@@ -35,5 +35,7 @@ public final class DefaultTimeouts implements BeforeAllCallback {
     // Classes share a JVM, so an earlier one may have changed the defaults.
     Awaitility.reset();
     Awaitility.setDefaultTimeout(TIMEOUT);
+    // Many conditions look at an element of a list that another thread has yet to add.
+    Awaitility.ignoreExceptionsByDefaultMatching(IndexOutOfBoundsException.class::isInstance);
   }
 }
