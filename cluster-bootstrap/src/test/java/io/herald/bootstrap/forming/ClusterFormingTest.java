@@ -3,6 +3,12 @@ package io.herald.bootstrap.forming;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import akka.actor.ExtendedActorSystem;
+import akka.cluster.Cluster;
+import akka.cluster.MemberStatus;
+import akka.discovery.Lookup;
+import akka.discovery.ServiceDiscovery;
+import akka.dispatch.Futures;
 import io.herald.bootstrap.Loopback;
 import io.herald.bootstrap.SpeakerThread;
 import java.io.BufferedReader;
@@ -18,9 +24,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import scala.Option;
+import scala.concurrent.Future;
+import scala.concurrent.duration.FiniteDuration;
+import scala.jdk.javaapi.CollectionConverters;
 
 /** Speakers find each other through a list, also when not all of the list is there. */
 @Tag("actors")
@@ -117,11 +128,35 @@ class ClusterFormingTest {
   /** The second one lists only itself, so nothing but the first one's own check can find it. */
   @Test
   void start_rivalFormsAtTheSameTime_theFounderFindsItWithoutWaitingForTheInterval() {
-    var one = start("herald.cluster { missing-node-grace = 1s, merge-after = 1s }", 1, 1, 2);
-    await().until(() -> one.up().size() == 1);
     var two = start(2, 2);
+    await().until(() -> two.up().size() == 1);
+
+    var one =
+        start("akka.discovery.config.class = \"%s\"".formatted(LateRival.class.getName()), 1, 1);
 
     await().until(() -> one.up().size() == 2 && two.up().size() == 2);
+  }
+
+  /** Lists node 2 only once node 1 has formed its cluster, however slowly either of them starts. */
+  public static final class LateRival extends ServiceDiscovery {
+    private final ExtendedActorSystem system;
+
+    /** Called by Akka Discovery through reflection. */
+    public LateRival(ExtendedActorSystem system) {
+      this.system = system;
+    }
+
+    @Override
+    public Future<Resolved> lookup(Lookup lookup, FiniteDuration timeout) {
+      boolean formed = Cluster.get(system).selfMember().status().equals(MemberStatus.up());
+      int port = system.settings().config().getInt("akka.management.http.port");
+      var targets =
+          (formed ? Stream.of(1, 2) : Stream.of(1))
+              .map(n -> new ResolvedTarget(Loopback.host(n), Option.apply(port), Option.empty()))
+              .toList();
+      return Futures.successful(
+          new Resolved(lookup.serviceName(), CollectionConverters.asScala(targets).toVector()));
+    }
   }
 
   @Test
