@@ -93,7 +93,10 @@ class SilentCallersTest {
     assertThat(get(metrics, "metrics")).isEqualTo(200);
     var two = start(2, keys);
     await().until(() -> one.up().size() == 2 && two.up().size() == 2);
-    await().until(() -> silent.stream().allMatch(SilentCallersTest::hasEnded));
+    // Akka's default for idle connections is a minute.
+    await()
+        .atMost(Duration.ofSeconds(45))
+        .until(() -> silent.stream().allMatch(SilentCallersTest::hasEnded));
   }
 
   /** There the silence comes before anything of HTTP. */
