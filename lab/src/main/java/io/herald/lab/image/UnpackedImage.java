@@ -14,10 +14,11 @@ import java.util.List;
  * @param root the folder with its files
  * @param configuration its entry point, variables, platform and the like
  */
-record UnpackedImage(Path root, JsonNode configuration) {
+public record UnpackedImage(Path root, JsonNode configuration) {
 
   /** Unpacks what {@code docker save} writes. */
-  static UnpackedImage of(Path archive, Path folder) throws IOException, InterruptedException {
+  public static UnpackedImage of(Path archive, Path folder)
+      throws IOException, InterruptedException {
     var parts = Files.createDirectories(folder.resolve("parts"));
     var root = Files.createDirectories(folder.resolve("root"));
     unpack(archive, parts);
@@ -30,19 +31,19 @@ record UnpackedImage(Path root, JsonNode configuration) {
   }
 
   /** The variables that the image sets, as {@code NAME=VALUE}. */
-  List<String> environment() {
+  public List<String> environment() {
     return Json.texts(Json.at(configuration, "config", "Env"));
   }
 
   /** What a container runs. */
-  List<String> command() {
+  public List<String> command() {
     var command = new ArrayList<>(Json.texts(Json.at(configuration, "config", "Entrypoint")));
     command.addAll(Json.texts(Json.at(configuration, "config", "Cmd")));
     return command;
   }
 
   /** Where it runs that. */
-  String workingDirectory() {
+  public String workingDirectory() {
     return Json.text(configuration, "config", "WorkingDir");
   }
 

@@ -10,6 +10,7 @@ import io.herald.cluster.Templates;
 import io.herald.lab.Checkout;
 import io.herald.lab.DaemonSetPods;
 import io.herald.lab.HostNames;
+import io.herald.lab.image.UnpackedImage;
 import io.herald.lab.network.AddressPlan;
 import io.herald.lab.network.Addresses;
 import io.herald.lab.network.Daemon;
@@ -97,7 +98,7 @@ final class Guest {
             "KERNEL", installed().orElseThrow(),
             "PROGRAMS", Programs.installed().orElseThrow(),
             "IMAGE", image.root(),
-            "WORKING_DIR", image.workingDir(),
+            "WORKING_DIR", image.workingDirectory(),
             "LOGS", logs,
             "SHELL_PORT", SHELL_PORT);
     write(

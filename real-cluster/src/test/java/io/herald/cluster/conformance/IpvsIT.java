@@ -14,6 +14,7 @@ import io.herald.lab.ClusterApi;
 import io.herald.lab.Lab;
 import io.herald.lab.Opened;
 import io.herald.lab.apiserver.json.Json;
+import io.herald.lab.image.UnpackedImage;
 import io.herald.lab.network.Addresses;
 import io.herald.lab.network.Pages;
 import io.herald.lab.probe.AnswerReport.Stretch;
@@ -88,7 +89,8 @@ class IpvsIT {
   }
 
   @Test
-  void story_withStrictArp_hasOneAnswerer_andSurvivesAPowerFailure() throws IOException {
+  void story_withStrictArp_hasOneAnswerer_andSurvivesAPowerFailure()
+      throws IOException, InterruptedException {
     bootWithHerald();
 
     kubectl("apply -f " + STORY);
@@ -127,10 +129,10 @@ class IpvsIT {
     }
   }
 
-  private void bootWithHerald() throws IOException {
+  private void bootWithHerald() throws IOException, InterruptedException {
     guests.forEach(guest -> opened.add(StandInKubelet.start(api, guest, cluster.clientHost())));
     cluster.installHerald();
-    var image = UnpackedImage.of(TestCluster.IMAGE, cluster);
+    var image = UnpackedImage.of(TestCluster.IMAGE, cluster.disk().resolve("image"));
     for (var guest : guests) {
       guest.boot(guests, image, speakersAccount(guest));
     }
