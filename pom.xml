@@ -14,6 +14,7 @@
   <modules>
     <module>actors</module>
     <module>allocator</module>
+    <module>health</module>
     <module>announcer</module>
     <module>bgp</module>
     <module>datapath</module>
@@ -115,6 +116,11 @@
       <dependency>
         <groupId>io.herald</groupId>
         <artifactId>herald-allocator</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.herald</groupId>
+        <artifactId>herald-health</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

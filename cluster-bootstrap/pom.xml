@@ -24,6 +24,10 @@
     </dependency>
     <dependency>
       <groupId>io.herald</groupId>
+      <artifactId>herald-health</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.herald</groupId>
       <artifactId>herald-allocator</artifactId>
     </dependency>
     <dependency>

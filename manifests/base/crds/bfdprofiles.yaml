@@ -77,7 +77,7 @@ spec:
                   description: Use the echo function. IPv4 only.
                   type: boolean
                 passiveMode:
-                  description: Wait for the neighbour to start the session.
+                  description: Wait for the neighbor to start the session.
                   type: boolean
                 minimumTtl:
                   description: The smallest TTL accepted in packets over several hops.

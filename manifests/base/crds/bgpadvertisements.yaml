@@ -39,7 +39,7 @@ spec:
           jsonPath: .spec.nodeSelectors
       schema:
         openAPIV3Schema:
-          description: Which addresses are announced to which BGP neighbours, and with which attributes.
+          description: Which addresses are announced to which BGP neighbors, and with which attributes.
           type: object
           properties:
             apiVersion:
@@ -66,7 +66,7 @@ spec:
                   maximum: 128
                   default: 128
                 localPref:
-                  description: LOCAL_PREF, sent to internal neighbours only.
+                  description: LOCAL_PREF, sent to internal neighbors only.
                   type: integer
                   format: int64
                   minimum: 0

@@ -45,7 +45,7 @@ spec:
           jsonPath: .spec.ebgpMultiHop
       schema:
         openAPIV3Schema:
-          description: A BGP neighbour of the nodes.
+          description: A BGP neighbor of the nodes.
           type: object
           properties:
             apiVersion:
@@ -68,31 +68,31 @@ spec:
                     - rule: self != 0
                       message: myASN must not be 0
                 peerASN:
-                  description: The neighbour's AS number. Exactly one of peerASN and dynamicASN is given.
+                  description: The neighbor's AS number. Exactly one of peerASN and dynamicASN is given.
                   type: integer
                   format: int64
                   minimum: 0
                   maximum: 4294967295
                 dynamicASN:
-                  description: Accept any AS number of the neighbour that makes the session internal or external.
+                  description: Accept any AS number of the neighbor that makes the session internal or external.
                   type: string
                   maxLength: 8
                   enum: [internal, external]
                 localASN:
-                  description: An AS number to show the neighbour in place of myASN.
+                  description: An AS number to show the neighbor in place of myASN.
                   type: integer
                   format: int64
                   minimum: 1
                   maximum: 4294967295
                 peerAddress:
-                  description: The neighbour's address. Exactly one of peerAddress and interface is given.
+                  description: The neighbor's address. Exactly one of peerAddress and interface is given.
                   type: string
                   maxLength: 45
                   x-kubernetes-validations:
                     - rule: self == '' || self.matches('^((25[0-5]|2[0-4][0-9]|1[0-9][0-9]|[1-9]?[0-9])[.]){3}(25[0-5]|2[0-4][0-9]|1[0-9][0-9]|[1-9]?[0-9])$') || self.matches('^[0-9A-Fa-f]*:[0-9A-Fa-f:]*(:(25[0-5]|2[0-4][0-9]|1[0-9][0-9]|[1-9]?[0-9])([.](25[0-5]|2[0-4][0-9]|1[0-9][0-9]|[1-9]?[0-9])){3})?$') && !self.matches('[0-9A-Fa-f]{5}|:::|::.*::') && self.matches('::|^([0-9A-Fa-f]{1,4}:){7}[0-9A-Fa-f]{1,4}$|[.]')
                       message: must be an IP address such as 10.0.0.1 or 2001:db8::1
                 interface:
-                  description: The node's interface that leads to an unnumbered neighbour.
+                  description: The node's interface that leads to an unnumbered neighbor.
                   type: string
                   maxLength: 15
                 sourceAddress:
@@ -110,13 +110,13 @@ spec:
                     - rule: self == '' || self.matches('^((25[0-5]|2[0-4][0-9]|1[0-9][0-9]|[1-9]?[0-9])[.]){3}(25[0-5]|2[0-4][0-9]|1[0-9][0-9]|[1-9]?[0-9])$') || self.matches('^[0-9A-Fa-f]*:[0-9A-Fa-f:]*(:(25[0-5]|2[0-4][0-9]|1[0-9][0-9]|[1-9]?[0-9])([.](25[0-5]|2[0-4][0-9]|1[0-9][0-9]|[1-9]?[0-9])){3})?$') && !self.matches('[0-9A-Fa-f]{5}|:::|::.*::') && self.matches('::|^([0-9A-Fa-f]{1,4}:){7}[0-9A-Fa-f]{1,4}$|[.]')
                       message: must be an IP address such as 10.0.0.1 or 2001:db8::1
                 peerPort:
-                  description: The neighbour's TCP port.
+                  description: The neighbor's TCP port.
                   type: integer
                   minimum: 0
                   maximum: 16384
                   default: 179
                 holdTime:
-                  description: The hold time proposed to the neighbour, such as 90s. 0s, or 3s at least.
+                  description: The hold time proposed to the neighbor, such as 90s. 0s, or 3s at least.
                   type: string
                   maxLength: 32
                   x-kubernetes-validations:
@@ -139,7 +139,7 @@ spec:
                     - rule: self.matches('^(([0-9]+([.][0-9]*)?|[.][0-9]+)(ns|us|ms|s|m|h))+$') && duration(self) >= duration('1s') && duration(self) <= duration('65535s') && duration(self).getMilliseconds() % 1000 == 0
                       message: connectTime must be a duration between 1s and 65535s, in whole seconds
                 nodeSelectors:
-                  description: Nodes that match any of these connect to the neighbour. Empty means every node.
+                  description: Nodes that match any of these connect to the neighbor. Empty means every node.
                   type: array
                   maxItems: 1024
                   x-kubernetes-list-type: set
@@ -207,7 +207,7 @@ spec:
                     - rule: self == oldSelf
                       message: enableGracefulRestart cannot be changed, delete the BGPPeer and create it anew
                 ebgpMultiHop:
-                  description: The neighbour of an external session is more than one hop away.
+                  description: The neighbor of an external session is more than one hop away.
                   type: boolean
                 vrf:
                   description: The VRF of the node that the session lives in.
@@ -283,7 +283,7 @@ spec:
           jsonPath: .spec.ebgpMultiHop
       schema:
         openAPIV3Schema:
-          description: A BGP neighbour of the nodes.
+          description: A BGP neighbor of the nodes.
           type: object
           properties:
             apiVersion:
@@ -306,31 +306,31 @@ spec:
                     - rule: self != 0
                       message: myASN must not be 0
                 peerASN:
-                  description: The neighbour's AS number. Exactly one of peerASN and dynamicASN is given.
+                  description: The neighbor's AS number. Exactly one of peerASN and dynamicASN is given.
                   type: integer
                   format: int64
                   minimum: 0
                   maximum: 4294967295
                 dynamicASN:
-                  description: Accept any AS number of the neighbour that makes the session internal or external.
+                  description: Accept any AS number of the neighbor that makes the session internal or external.
                   type: string
                   maxLength: 8
                   enum: [internal, external]
                 localASN:
-                  description: An AS number to show the neighbour in place of myASN.
+                  description: An AS number to show the neighbor in place of myASN.
                   type: integer
                   format: int64
                   minimum: 1
                   maximum: 4294967295
                 peerAddress:
-                  description: The neighbour's address. Exactly one of peerAddress and interface is given.
+                  description: The neighbor's address. Exactly one of peerAddress and interface is given.
                   type: string
                   maxLength: 45
                   x-kubernetes-validations:
                     - rule: self == '' || self.matches('^((25[0-5]|2[0-4][0-9]|1[0-9][0-9]|[1-9]?[0-9])[.]){3}(25[0-5]|2[0-4][0-9]|1[0-9][0-9]|[1-9]?[0-9])$') || self.matches('^[0-9A-Fa-f]*:[0-9A-Fa-f:]*(:(25[0-5]|2[0-4][0-9]|1[0-9][0-9]|[1-9]?[0-9])([.](25[0-5]|2[0-4][0-9]|1[0-9][0-9]|[1-9]?[0-9])){3})?$') && !self.matches('[0-9A-Fa-f]{5}|:::|::.*::') && self.matches('::|^([0-9A-Fa-f]{1,4}:){7}[0-9A-Fa-f]{1,4}$|[.]')
                       message: must be an IP address such as 10.0.0.1 or 2001:db8::1
                 interface:
-                  description: The node's interface that leads to an unnumbered neighbour.
+                  description: The node's interface that leads to an unnumbered neighbor.
                   type: string
                   maxLength: 15
                 sourceAddress:
@@ -348,13 +348,13 @@ spec:
                     - rule: self == '' || self.matches('^((25[0-5]|2[0-4][0-9]|1[0-9][0-9]|[1-9]?[0-9])[.]){3}(25[0-5]|2[0-4][0-9]|1[0-9][0-9]|[1-9]?[0-9])$') || self.matches('^[0-9A-Fa-f]*:[0-9A-Fa-f:]*(:(25[0-5]|2[0-4][0-9]|1[0-9][0-9]|[1-9]?[0-9])([.](25[0-5]|2[0-4][0-9]|1[0-9][0-9]|[1-9]?[0-9])){3})?$') && !self.matches('[0-9A-Fa-f]{5}|:::|::.*::') && self.matches('::|^([0-9A-Fa-f]{1,4}:){7}[0-9A-Fa-f]{1,4}$|[.]')
                       message: must be an IP address such as 10.0.0.1 or 2001:db8::1
                 peerPort:
-                  description: The neighbour's TCP port.
+                  description: The neighbor's TCP port.
                   type: integer
                   minimum: 0
                   maximum: 16384
                   default: 179
                 holdTime:
-                  description: The hold time proposed to the neighbour, such as 90s. 0s, or 3s at least.
+                  description: The hold time proposed to the neighbor, such as 90s. 0s, or 3s at least.
                   type: string
                   maxLength: 32
                   x-kubernetes-validations:
@@ -377,7 +377,7 @@ spec:
                     - rule: self.matches('^(([0-9]+([.][0-9]*)?|[.][0-9]+)(ns|us|ms|s|m|h))+$') && duration(self) >= duration('1s') && duration(self) <= duration('65535s') && duration(self).getMilliseconds() % 1000 == 0
                       message: connectTime must be a duration between 1s and 65535s, in whole seconds
                 nodeSelectors:
-                  description: Nodes that match any of these connect to the neighbour. Empty means every node.
+                  description: Nodes that match any of these connect to the neighbor. Empty means every node.
                   type: array
                   maxItems: 1024
                   x-kubernetes-list-type: set
@@ -445,7 +445,7 @@ spec:
                     - rule: self == oldSelf
                       message: enableGracefulRestart cannot be changed, delete the BGPPeer and create it anew
                 ebgpMultiHop:
-                  description: The neighbour of an external session is more than one hop away.
+                  description: The neighbor of an external session is more than one hop away.
                   type: boolean
                 vrf:
                   description: The VRF of the node that the session lives in.

@@ -1,4 +1,4 @@
-# One per Service and node: the BGP neighbours that the node announces the Service to. Herald announces
+# One per Service and node: the BGP neighbors that the node announces the Service to. Herald announces
 # nothing over BGP so far, so it writes none, and removes those that another program left.
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
@@ -37,7 +37,7 @@ spec:
           jsonPath: .status.serviceNamespace
       schema:
         openAPIV3Schema:
-          description: The BGP neighbours that a node announces a Service to.
+          description: The BGP neighbors that a node announces a Service to.
           type: object
           properties:
             apiVersion:

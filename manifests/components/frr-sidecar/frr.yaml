@@ -43,7 +43,7 @@ spec:
               mountPath: /var/run/frr
             - name: frr-tmp
               mountPath: /var/tmp
-        # Speaks BGP. It connects to the neighbours and listens to nobody, so port 179 stays free.
+        # Speaks BGP. It connects to the neighbors and listens to nobody, so port 179 stays free.
         - name: bgpd
           image: herald-frr:0.3.0
           imagePullPolicy: IfNotPresent
@@ -74,7 +74,7 @@ spec:
               mountPath: /var/run/frr
             - name: frr-tmp
               mountPath: /var/tmp
-        # Watches the neighbours, where a BGPPeer names a BFDProfile: UDP 3784, 3785 and 4784.
+        # Watches the neighbors, where a BGPPeer names a BFDProfile: UDP 3784, 3785 and 4784.
         - name: bfdd
           image: herald-frr:0.3.0
           imagePullPolicy: IfNotPresent

@@ -10,11 +10,9 @@ import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.TimerScheduler;
 import akka.actor.typed.receptionist.Receptionist;
 import akka.actor.typed.receptionist.ServiceKey;
-import akka.cluster.ClusterEvent;
 import akka.cluster.Member;
 import akka.cluster.MemberStatus;
 import akka.cluster.typed.Cluster;
-import akka.cluster.typed.Subscribe;
 import io.herald.actors.nodes.NodeFeed;
 import io.herald.actors.nodes.NodeView;
 import io.herald.actors.protocol.AllocatorCommand;
@@ -32,8 +30,6 @@ import org.slf4j.LoggerFactory;
 public final class Elector {
 
   private static final Logger log = LoggerFactory.getLogger(Elector.class);
-
-  private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
   /** How long a failing allocator leaves the Lease to others. */
   private static final Duration STEP_DOWN_TIME = Duration.ofMinutes(1);
@@ -73,13 +69,6 @@ public final class Elector {
     this.ports = ports;
     this.listener = listener;
     cluster = Cluster.get(context.getSystem());
-    cluster
-        .subscriptions()
-        .tell(
-            Subscribe.create(
-                context.messageAdapter(
-                    ClusterEvent.ClusterDomainEvent.class, event -> Event.RECONCILE),
-                ClusterEvent.ClusterDomainEvent.class));
     NodeFeed.of(context.getSystem()).subscribe(context.messageAdapter(NodeView.class, Nodes::new));
     ActorRef<Receptionist.Listing> listed =
         context.messageAdapter(Receptionist.Listing.class, Listed::new);
@@ -98,7 +87,7 @@ public final class Elector {
   }
 
   private Behavior<Command> receive(TimerScheduler<Command> timers) {
-    timers.startTimerWithFixedDelay(Event.RECONCILE, POLL_INTERVAL);
+    Members.poll(context, timers, Event.RECONCILE);
     return Behaviors.receive(Command.class)
         .onMessage(Nodes.class, this::onNodes)
         .onMessage(Listed.class, this::onListed)

@@ -1,9 +1,6 @@
 package io.herald.announcer;
 
 import akka.actor.typed.ActorRef;
-import akka.actor.typed.Behavior;
-import akka.actor.typed.javadsl.Behaviors;
-import akka.cluster.sharding.typed.javadsl.EntityTypeKey;
 import io.herald.actors.net.IpAddress;
 import io.herald.actors.plan.Assignment;
 import io.herald.actors.plan.Claim;
@@ -21,7 +18,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Announces one address on one node: a sharded entity in that node's own shard.
+ * Announces one address on one node: the logic of a sharded entity in that node's own shard.
  *
  * <p>{@link io.herald.announcer.takeover.Takeover} decides whether this node answers. The wire
  * keeps what it answers for, so a restarted announcer goes on where the last one stopped, and
@@ -30,10 +27,6 @@ import org.slf4j.LoggerFactory;
  * confirmed.
  */
 public final class Announcer {
-
-  /** The sharding type of announcers; {@code GET /cluster/shards/announcer} lists the lanes. */
-  public static final EntityTypeKey<AnnouncerCommand> TYPE =
-      EntityTypeKey.create(AnnouncerCommand.class, "announcer");
 
   private static final Logger log = LoggerFactory.getLogger(Announcer.class);
 
@@ -94,58 +87,49 @@ public final class Announcer {
   private final IpAddress address;
   private Optional<PendingHandOver> pendingHandOver = Optional.empty();
 
-  private Announcer(ActorRef<AnnouncerCommand> self, AnnouncerContext speaker, IpAddress address) {
+  /** {@code self} delivers messages to {@link #handle}. */
+  public Announcer(ActorRef<AnnouncerCommand> self, AnnouncerContext speaker, IpAddress address) {
     this.self = self;
     this.speaker = speaker;
     this.address = address;
   }
 
-  static Behavior<AnnouncerCommand> create(AnnouncerContext speaker, String entityId) {
-    LaneEntityId id = LaneEntityId.parse(entityId);
-    return Behaviors.setup(
-        context ->
-            // This drops a message for the lane of a speaker that is gone. See
-            // LaneAllocationStrategy.
-            id.lane().equals(speaker.lane())
-                ? new Announcer(context.getSelf(), speaker, id.address()).receive()
-                : Behaviors.stopped());
-  }
-
-  private Behavior<AnnouncerCommand> receive() {
-    return Behaviors.receive(AnnouncerCommand.class)
-        .onMessage(Announce.class, this::onAnnounce)
-        .onMessage(HandOverRequest.class, this::onHandOverRequest)
-        .onMessage(AcceptHandOver.class, this::onAcceptHandOver)
-        .onMessage(RefuseHandOver.class, refused -> whileAnswering())
-        .onMessage(HandOver.class, this::onHandOver)
-        .onMessage(HandOverDone.class, this::onHandOverDone)
-        .onMessage(StopAnswering.class, this::onStopAnswering)
-        .onMessage(StandBy.class, this::onStandBy)
-        .onMessage(Stop.class, stop -> Behaviors.stopped())
-        .build();
+  /** Handles a message, and returns whether the announcer goes on running. */
+  public boolean handle(AnnouncerCommand message) {
+    if (message instanceof StandBy command) {
+      command.onReady().accept(self);
+      return true;
+    } else if (message instanceof HandOverRequest request) {
+      // The controller knows whether it is outdated. A message to a stopping entity would be lost.
+      speaker
+          .out()
+          .toController(new ControllerCommand.HandOverRequested(request, Optional.of(self)));
+      return true;
+    } else if (message instanceof Announce command) {
+      onAnnounce(command);
+    } else if (message instanceof AcceptHandOver command) {
+      onAcceptHandOver(command);
+    } else if (message instanceof HandOver command) {
+      onHandOver(command);
+    } else if (message instanceof HandOverDone done) {
+      onHandOverDone(done);
+    } else if (message instanceof StopAnswering command) {
+      onStopAnswering(command);
+    }
+    return message != Stop.INSTANCE && announcedAddress().isPresent();
   }
 
   private Optional<AnnouncedAddress> announcedAddress() {
     return speaker.announcedAddress(address);
   }
 
-  private Behavior<AnnouncerCommand> whileAnswering() {
-    return announcedAddress().isPresent() ? Behaviors.same() : Behaviors.stopped();
-  }
-
-  private Behavior<AnnouncerCommand> onStandBy(StandBy command) {
-    command.onReady().accept(self);
-    return Behaviors.same();
-  }
-
-  private Behavior<AnnouncerCommand> onAnnounce(Announce command) {
+  private void onAnnounce(Announce command) {
     boolean takesOver = command.provisional() && announcedAddress().isEmpty();
     announce(command.assignment(), command.epoch(), command.provisional(), command.reason());
     if (takesOver) {
       // The listener is called last, because nobody answers until the wire has the address.
       speaker.listener().tookOver(address);
     }
-    return Behaviors.same();
   }
 
   /** Announces the address and returns the claim, whose epoch never decreases. */
@@ -160,7 +144,7 @@ public final class Announcer {
         before
             .filter(own -> own.claim().equals(claim))
             .map(AnnouncedAddress::since)
-            .orElseGet(System::nanoTime);
+            .orElseGet(speaker::now);
     speaker.wire().announce(new AnnouncedAddress(claim, assignment, since));
     pendingHandOver = Optional.empty();
     log.atInfo()
@@ -171,26 +155,15 @@ public final class Announcer {
         .addKeyValue("services", assignment.services())
         .addKeyValue("reason", reason)
         .log("announcing");
-    speaker.announcers().tell(new AnnouncementController.ClaimChanged(claim));
+    speaker.out().toController(new ControllerCommand.ClaimChanged(claim));
     return claim;
-  }
-
-  /**
-   * Passes a request that came through the sharding to the controller, which knows whether it is
-   * outdated. The announcer waits for the result, since a message to a stopping entity is lost.
-   */
-  private Behavior<AnnouncerCommand> onHandOverRequest(HandOverRequest hand) {
-    speaker
-        .announcers()
-        .tell(new AnnouncementController.HandOverRequested(hand, Optional.of(self)));
-    return Behaviors.same();
   }
 
   /**
    * Takes an address from another speaker if this node can announce it. A speaker that gets no
    * confirmation goes on answering, and asks again.
    */
-  private Behavior<AnnouncerCommand> onAcceptHandOver(AcceptHandOver command) {
+  private void onAcceptHandOver(AcceptHandOver command) {
     Assignment handed = command.request().assignment();
     Optional<Claim> existing =
         announcedAddress()
@@ -200,11 +173,10 @@ public final class Announcer {
       Claim claim = existing.orElseGet(() -> announce(handed, handed.epoch(), true, "handed over"));
       command.request().replyTo().tell(new HandOverDone(claim));
     }
-    return whileAnswering();
   }
 
-  private Behavior<AnnouncerCommand> onHandOver(HandOver command) {
-    long now = System.nanoTime();
+  private void onHandOver(HandOver command) {
+    long now = speaker.now();
     boolean waits =
         pendingHandOver
             .filter(one -> !one.lane().equals(command.to()))
@@ -214,29 +186,26 @@ public final class Announcer {
       pendingHandOver = Optional.of(new PendingHandOver(command.to(), now));
       speaker.wire().stopAnnouncing(address);
       speaker
-          .send()
-          .accept(
+          .out()
+          .toAnnouncer(
               new LaneEntityId(command.to(), address),
               new HandOverRequest(command.assignment(), self));
     }
-    return whileAnswering();
   }
 
   /** Withdraws the address, unless this node has resumed announcing or has the higher claim. */
-  private Behavior<AnnouncerCommand> onHandOverDone(HandOverDone handOk) {
+  private void onHandOverDone(HandOverDone done) {
     announcedAddress()
         .filter(AnnouncedAddress::announcementsStopped)
         .map(AnnouncedAddress::claim)
-        .filter(own -> !ClaimOrder.outranks(own, handOk.claim()))
-        .ifPresent(own -> speaker.stop(own, "handed over to node=" + handOk.claim().node()));
-    return whileAnswering();
+        .filter(own -> !ClaimOrder.outranks(own, done.claim()))
+        .ifPresent(own -> speaker.stop(own, "handed over to node=" + done.claim().node()));
   }
 
-  private Behavior<AnnouncerCommand> onStopAnswering(StopAnswering command) {
+  private void onStopAnswering(StopAnswering command) {
     announcedAddress()
         .map(AnnouncedAddress::claim)
         .filter(own -> own.epoch() <= command.epoch())
         .ifPresent(own -> speaker.stop(own, command.reason()));
-    return whileAnswering();
   }
 }

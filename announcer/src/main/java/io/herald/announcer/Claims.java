@@ -12,7 +12,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
@@ -28,19 +27,14 @@ final class Claims {
   private final AnnouncerContext speaker;
   private final SituationTracker tracker;
   private final Reconciliation reconciliation;
-  private final Consumer<List<Claim>> cluster;
+
   private final Set<IpAddress> changedAddresses = new HashSet<>();
   private OptionalLong membersChangedAt = OptionalLong.empty();
 
-  Claims(
-      AnnouncerContext speaker,
-      SituationTracker tracker,
-      Reconciliation reconciliation,
-      Consumer<List<Claim>> cluster) {
+  Claims(AnnouncerContext speaker, SituationTracker tracker, Reconciliation reconciliation) {
     this.speaker = speaker;
     this.tracker = tracker;
     this.reconciliation = reconciliation;
-    this.cluster = cluster;
   }
 
   /**
@@ -56,7 +50,7 @@ final class Claims {
   /** Holds back doubtful claims, since the plan would follow them even if the owner is alive. */
   private void tellAllocator(List<Claim> claims) {
     OtherSpeakers.messages(claims.stream().filter(tracker.own()::isCertain).toList())
-        .forEach(message -> speaker.allocator().tell(new Announced(message)));
+        .forEach(message -> speaker.out().toAllocator(new Announced(message)));
   }
 
   /** Sends the changed claims. Other speakers learn the confirmed ones from the plan. */
@@ -99,13 +93,13 @@ final class Claims {
   private void answer(String node, Claim claim, boolean viaHello) {
     tellCluster(List.of(claim));
     if (viaHello || tracker.peers().disconnected().contains(node)) {
-      speaker.courier().tell(node, List.of(claim));
+      speaker.out().toNode(node, List.of(claim));
     }
   }
 
   /** Sends all claims to a node that is back, since it may answer for the same addresses. */
   void tellAll(String node) {
-    speaker.courier().tell(node, tracker.own().claims());
+    speaker.out().toNode(node, tracker.own().claims());
   }
 
   /** Handles a speaker that was seen announcing one of this node's addresses. */
@@ -118,12 +112,12 @@ final class Claims {
     if (unheard.isPresent()) {
       onClaim(unheard.get(), true);
     } else {
-      speaker.courier().tell(node, tracker.own().claim(address).stream().toList());
+      speaker.out().toNode(node, tracker.own().claim(address).stream().toList());
     }
   }
 
   void recordMembersChanged() {
-    membersChangedAt = OptionalLong.of(System.nanoTime());
+    membersChangedAt = OptionalLong.of(speaker.now());
   }
 
   /**
@@ -133,7 +127,7 @@ final class Claims {
    */
   void tellNewcomers(Supplier<List<Claim>> downClaims) {
     if (membersChangedAt.isPresent()
-        && System.nanoTime() - membersChangedAt.getAsLong() < NEW_MEMBER_PERIOD.toNanos()) {
+        && speaker.now() - membersChangedAt.getAsLong() < NEW_MEMBER_PERIOD.toNanos()) {
       tellCluster(tracker.own().provisional());
       tellCluster(downClaims.get());
     }
@@ -152,13 +146,13 @@ final class Claims {
 
   private void tellCluster(List<Claim> claims) {
     if (!claims.isEmpty()) {
-      cluster.accept(claims);
+      speaker.out().toCluster(claims);
     }
   }
 
   private void tellDisconnected(List<Claim> claims) {
     if (!claims.isEmpty()) {
-      tracker.peers().disconnected().forEach(node -> speaker.courier().tell(node, claims));
+      tracker.peers().disconnected().forEach(node -> speaker.out().toNode(node, claims));
     }
   }
 }

@@ -39,15 +39,16 @@ final class OtherSpeakers {
   private volatile Set<ActorRef<TakeoverCommand>> takeovers = Set.of();
 
   /** Registers this speaker, and subscribes the actor to the list of speakers. */
-  void join(ActorContext<AnnouncementController.Command> context) {
+  void join(ActorContext<ControllerCommand> context) {
     ActorRef<Receptionist.Command> receptionist = context.getSystem().receptionist();
-    ActorRef<AnnouncementController.Command> self = context.getSelf();
+    ActorRef<ControllerCommand> self = context.getSelf();
     // The receptionist refuses a subscriber that is registered itself.
     ActorRef<Receptionist.Listing> listings =
         context.spawn(
             Behaviors.receiveMessage(
                 listing -> {
-                  self.tell(new AnnouncementController.SpeakersListed(listing));
+                  update(listing);
+                  self.tell(new ControllerCommand.Connected(hostPorts()));
                   return Behaviors.same();
                 }),
             "listings");
@@ -57,7 +58,7 @@ final class OtherSpeakers {
             context
                 .messageAdapter(
                     AnnouncerCommand.HandOverRequest.class,
-                    hand -> new AnnouncementController.HandOverRequested(hand, Optional.empty()))
+                    hand -> new ControllerCommand.HandOverRequested(hand, Optional.empty()))
                 .unsafeUpcast()));
     receptionist.tell(
         Receptionist.register(
@@ -65,13 +66,13 @@ final class OtherSpeakers {
             context
                 .messageAdapter(
                     TakeoverCommand.Claims.class,
-                    heard -> new AnnouncementController.ClaimsHeard(heard.claims(), false))
+                    heard -> new ControllerCommand.ClaimsHeard(heard.claims(), false))
                 .unsafeUpcast()));
     receptionist.tell(Receptionist.subscribe(ANNOUNCERS, listings));
     receptionist.tell(Receptionist.subscribe(TAKEOVERS, listings));
   }
 
-  void update(Receptionist.Listing listing) {
+  private void update(Receptionist.Listing listing) {
     if (listing.isForKey(ANNOUNCERS)) {
       announcers = listing.getServiceInstances(ANNOUNCERS);
     } else {
@@ -80,7 +81,7 @@ final class OtherSpeakers {
   }
 
   /** Returns the {@code host:port} of every speaker that can receive claims. */
-  Set<String> hostPorts() {
+  private Set<String> hostPorts() {
     return takeovers.stream()
         .flatMap(speaker -> hostPort(speaker).stream())
         .collect(Collectors.toSet());

@@ -12,39 +12,34 @@ final class OwnLane {
    */
   private static final IpAddress STARTER = IpAddress.first(IpFamily.IPV4);
 
-  private enum State {
-    STARTING,
-    STARTED
-  }
-
   private final AnnouncerContext speaker;
   private final Runnable onStarted;
-  private State state = State.STARTING;
+  private boolean started;
 
   OwnLane(AnnouncerContext speaker, Runnable onStarted) {
     this.speaker = speaker;
     this.onStarted = onStarted;
   }
 
-  /** Asks for the shard. If it starts, {@code reply} runs on another actor's thread. */
-  void requestStart(Runnable reply) {
+  /** Asks for the shard. The controller is told when it runs. */
+  void requestStart() {
     speaker
-        .send()
-        .accept(
+        .out()
+        .toAnnouncer(
             new LaneEntityId(speaker.lane(), STARTER),
             new Announcer.StandBy(
                 announcer -> {
                   announcer.tell(Announcer.Stop.INSTANCE);
-                  reply.run();
+                  speaker.out().toController(ControllerCommand.Signal.LANE_STARTED);
                 }));
   }
 
   void markStarted() {
-    state = State.STARTED;
+    started = true;
     onStarted.run();
   }
 
   boolean hasStarted() {
-    return state == State.STARTED;
+    return started;
   }
 }

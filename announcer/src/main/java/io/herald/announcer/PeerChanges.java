@@ -3,14 +3,16 @@ package io.herald.announcer;
 import io.herald.actors.net.IpAddress;
 import io.herald.actors.net.Link;
 import io.herald.actors.net.MacAddress;
-import io.herald.actors.nodes.NodeFeed;
 import io.herald.actors.nodes.NodeStatus;
 import io.herald.actors.nodes.NodeView;
 import io.herald.actors.plan.Claim;
 import io.herald.actors.plan.SpeakerReport;
 import io.herald.actors.snapshot.NodeFailure;
-import io.herald.announcer.liveness.NodeStates;
 import io.herald.announcer.takeover.SituationTracker;
+import io.herald.health.NodeEvidence;
+import io.herald.health.NodeHealthView;
+import io.herald.health.liveness.NodeState;
+import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -21,37 +23,35 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Acts on what changes about other nodes: it publishes the new view, and decides again for the
- * addresses that they share with this node. It runs on the thread of {@link
- * AnnouncementController}.
+ * Acts on what changes about other nodes: it decides again for the addresses that they share with
+ * this node. It runs on the thread of {@link AnnouncementController}.
  */
 final class PeerChanges {
 
   private static final Logger log = LoggerFactory.getLogger(PeerChanges.class);
 
+  /** By then a returning node has received the claims, and the lower epoch has yielded. */
+  private static final Duration REANNOUNCE_AFTER = Duration.ofMillis(200);
+
   private final AnnouncerContext speaker;
   private final SituationTracker tracker;
-  private final NodeStates nodes;
-  private final NodeFeed feed;
   private final Reconciliation reconciliation;
   private final Claims claims;
-  private final Runnable onNodeReturned;
+  private Map<String, NodeState> states = Map.of();
 
   PeerChanges(
       AnnouncerContext speaker,
       SituationTracker tracker,
-      NodeStates nodes,
-      NodeFeed feed,
       Reconciliation reconciliation,
-      Claims claims,
-      Runnable onNodeReturned) {
+      Claims claims) {
     this.speaker = speaker;
     this.tracker = tracker;
-    this.nodes = nodes;
-    this.feed = feed;
     this.reconciliation = reconciliation;
     this.claims = claims;
-    this.onNodeReturned = onNodeReturned;
+  }
+
+  Map<String, NodeState> states() {
+    return states;
   }
 
   void applyReports(Map<String, SpeakerReport> reports) {
@@ -69,28 +69,25 @@ final class PeerChanges {
         .peers()
         .updateReports(reports)
         .forEach(node -> affected.addAll(tracker.sharedWith(node)));
-    nodes.reports(reports);
-    refreshView();
+
     affected.forEach(reconciliation::reconcile);
   }
 
-  /** Records that the nodes of these claims are running. */
+  /** Reports that the nodes of these claims are running. */
   void confirmClaimants(List<Claim> heard) {
     heard.stream()
         .map(Claim::node)
         .filter(node -> !node.equals(speaker.node()))
         .distinct()
-        .forEach(nodes::confirmed);
+        .forEach(node -> speaker.out().toHealthMonitor(new NodeEvidence.Confirmed(node)));
   }
 
-  /** Decides again for the nodes that have changed, and publishes the new view. */
-  void refreshView() {
+  /** Decides again for the nodes that have changed. */
+  void applyHealth(NodeHealthView health) {
+    states = health.states();
     NodeView before = tracker.peers().nodes();
-    NodeView now = nodes.view();
-    if (!now.equals(before)) {
-      feed.publish(now);
-      tracker.updateNodes(now).forEach(node -> onNodeChanged(node, before.status(node), now));
-    }
+    NodeView now = health.view();
+    tracker.updateNodes(now).forEach(node -> onNodeChanged(node, before.status(node), now));
   }
 
   private void onNodeChanged(String node, NodeStatus before, NodeView now) {
@@ -111,7 +108,7 @@ final class PeerChanges {
       // It may answer for the same addresses: the node with the lower epoch yields at once.
       claims.tellAll(node);
       if (before == NodeStatus.NODE_DOWN) {
-        onNodeReturned.run();
+        speaker.out().toController(ControllerCommand.Signal.REANNOUNCE, REANNOUNCE_AFTER);
       }
     }
   }

@@ -1,9 +1,11 @@
 package io.herald.announcer;
 
 import akka.Done;
-import io.herald.announcer.liveness.NodeStates;
 import io.herald.announcer.standin.PodShutdownState;
+import io.herald.health.liveness.NodeState;
+import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -15,18 +17,18 @@ final class PodShutdown {
 
   private static final Logger log = LoggerFactory.getLogger(PodShutdown.class);
 
-  private record Terminating(AnnouncementController.StepAside request, PodShutdownState state) {}
+  private record Terminating(ControllerCommand.StepAside request, PodShutdownState state) {}
 
-  private final String node;
-  private final NodeStates nodes;
+  private final AnnouncerContext speaker;
+  private final Supplier<Map<String, NodeState>> nodes;
   private Optional<Terminating> terminating = Optional.empty();
 
-  PodShutdown(String node, NodeStates nodes) {
-    this.node = node;
+  PodShutdown(AnnouncerContext speaker, Supplier<Map<String, NodeState>> nodes) {
+    this.speaker = speaker;
     this.nodes = nodes;
   }
 
-  void begin(AnnouncementController.StepAside next) {
+  void begin(ControllerCommand.StepAside next) {
     log.info("the pod is terminating; the node keeps its addresses");
     PodShutdownState state = new PodShutdownState(PodShutdownState.Step.LEAVING, next.since());
     terminating = Optional.of(new Terminating(next, state));
@@ -37,8 +39,8 @@ final class PodShutdown {
     terminating.ifPresent(now -> advance(now.request(), now.state()));
   }
 
-  private void advance(AnnouncementController.StepAside pending, PodShutdownState state) {
-    PodShutdownState next = state.next(node, nodes.states(), System.nanoTime());
+  private void advance(ControllerCommand.StepAside pending, PodShutdownState state) {
+    PodShutdownState next = state.next(speaker.node(), nodes.get(), speaker.now());
     if (next.step() == state.step()) {
       return;
     }

@@ -14,7 +14,7 @@ import io.herald.announcer.takeover.Situation;
 import io.herald.announcer.takeover.SituationTracker;
 import io.herald.announcer.takeover.Takeover;
 import io.herald.announcer.takeover.WireProbe;
-import io.herald.announcer.wire.Evidence;
+import io.herald.announcer.wire.HolderEvidence;
 import io.herald.announcer.wire.ProbePlan;
 import io.herald.announcer.wire.ProbeResult;
 import java.util.HashSet;
@@ -22,9 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -40,7 +38,7 @@ final class Reconciliation {
 
   private final AnnouncerContext speaker;
   private final SituationTracker tracker;
-  private final BiConsumer<IpAddress, CompletionStage<ProbeResult>> onProbeStarted;
+
   private final BooleanSupplier laneStarted;
 
   /** Addresses that wait for a probe result or a confirmation, and are reconciled on each tick. */
@@ -50,15 +48,11 @@ final class Reconciliation {
   private final Map<IpAddress, ActorRef<AnnouncerCommand>> standbyAnnouncers =
       new ConcurrentHashMap<>();
 
-  /** {@code onProbeStarted} receives the future result of each probe. */
-  Reconciliation(
-      AnnouncerContext speaker,
-      SituationTracker tracker,
-      BiConsumer<IpAddress, CompletionStage<ProbeResult>> onProbeStarted,
-      BooleanSupplier laneStarted) {
+  Reconciliation(AnnouncerContext speaker, SituationTracker tracker, BooleanSupplier laneStarted) {
+
     this.speaker = speaker;
     this.tracker = tracker;
-    this.onProbeStarted = onProbeStarted;
+
     this.laneStarted = laneStarted;
   }
 
@@ -152,8 +146,9 @@ final class Reconciliation {
           .ifPresent(announcer -> announcer.tell(new Announcer.RefuseHandOver()));
     } else {
       speaker
-          .send()
-          .accept(new LaneEntityId(speaker.lane(), address), new Announcer.AcceptHandOver(hand));
+          .out()
+          .toAnnouncer(
+              new LaneEntityId(speaker.lane(), address), new Announcer.AcceptHandOver(hand));
     }
   }
 
@@ -193,7 +188,11 @@ final class Reconciliation {
     }
     standbyAnnouncers.remove(address);
     send(address, new Announcer.StandBy(announcer -> standbyAnnouncers.put(address, announcer)));
-    onProbeStarted.accept(address, speaker.wire().probe(address, links, plan));
+    speaker
+        .wire()
+        .probe(address, links, plan)
+        .exceptionally(failure -> new ProbeResult.NotProbed(address, failure.toString()))
+        .thenAccept(result -> speaker.out().toController(new ControllerCommand.Probed(result)));
   }
 
   private ProbePlan plan(IpAddress address, Situation now) {
@@ -233,7 +232,7 @@ final class Reconciliation {
       return WireProbe.NOBODY;
     }
     if (held.speaker()) {
-      return held.evidence() == Evidence.ANSWER ? WireProbe.PROXY : WireProbe.SPEAKER;
+      return held.evidence() == HolderEvidence.ANSWER ? WireProbe.PROXY : WireProbe.SPEAKER;
     }
     if (tracker.peers().nodeOf(held.mac()).isPresent()) {
       // The wire may not know a new speaker's MAC address yet.
@@ -246,7 +245,9 @@ final class Reconciliation {
         .addKeyValue("link", held.link())
         .addKeyValue("defended", inUse)
         .log("address conflict");
-    speaker.allocator().tell(new Conflict(address, speaker.node(), held.link(), held.mac(), inUse));
+    speaker
+        .out()
+        .toAllocator(new Conflict(address, speaker.node(), held.link(), held.mac(), inUse));
     if (inUse) {
       speaker.listener().claimed(address, held.mac());
     }
@@ -256,7 +257,7 @@ final class Reconciliation {
   /** Sends to the address's announcer. Does nothing until the lane has started. */
   private void send(IpAddress address, AnnouncerCommand message) {
     if (laneStarted.getAsBoolean()) {
-      speaker.send().accept(new LaneEntityId(speaker.lane(), address), message);
+      speaker.out().toAnnouncer(new LaneEntityId(speaker.lane(), address), message);
     }
   }
 }

@@ -2,12 +2,13 @@ package io.herald.announcer;
 
 import io.herald.actors.plan.Claim;
 import io.herald.actors.plan.SpeakerReport;
-import io.herald.announcer.liveness.NodeStates;
 import io.herald.announcer.standin.StandInTargets;
 import io.herald.announcer.takeover.SituationTracker;
 import io.herald.announcer.wire.AddressWire;
+import io.herald.health.liveness.NodeState;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 
 /**
  * Tells the wire what to answer for without a claim: the addresses of nodes whose speakers are
@@ -16,22 +17,19 @@ import java.util.Map;
  */
 final class StandInDuty {
 
-  private enum Targets {
-    CURRENT,
-    /** Another speaker was seen announcing an address since the last update. */
-    OUTDATED
-  }
-
   private final AddressWire wire;
   private final SituationTracker tracker;
   private final StandInTargets targets;
   private Map<String, SpeakerReport> reports = Map.of();
-  private Targets state = Targets.CURRENT;
 
-  StandInDuty(AnnouncerContext speaker, SituationTracker tracker, NodeStates nodes) {
+  /** Whether another speaker was seen announcing an address since the last update. */
+  private boolean outdated;
+
+  StandInDuty(
+      AnnouncerContext speaker, SituationTracker tracker, Supplier<Map<String, NodeState>> nodes) {
     this.wire = speaker.wire();
     this.tracker = tracker;
-    targets = new StandInTargets(speaker.node(), nodes, System::nanoTime, wire::standIn);
+    targets = new StandInTargets(speaker.node(), nodes, speaker.nanoTime(), wire::standIn);
   }
 
   void update(Map<String, SpeakerReport> next) {
@@ -41,7 +39,7 @@ final class StandInDuty {
 
   /** Scans the whole plan, so call it once for a batch of changes. */
   void update() {
-    state = Targets.CURRENT;
+    outdated = false;
     if (wire.canStandIn()) {
       targets.update(tracker.plan(), reports, tracker::isWithItsOwner);
     }
@@ -49,11 +47,11 @@ final class StandInDuty {
   }
 
   void markOutdated() {
-    state = Targets.OUTDATED;
+    outdated = true;
   }
 
   boolean isOutdated() {
-    return state == Targets.OUTDATED;
+    return outdated;
   }
 
   /** Returns one claim on behalf of each speaker that is down. */

@@ -10,6 +10,7 @@ import io.herald.actors.net.MacAddress;
 import io.herald.actors.nodes.HelloStatus;
 import io.herald.actors.plan.Claim;
 import io.herald.actors.plan.SpeakerReport;
+import io.herald.health.NodeEvidence;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -76,12 +77,12 @@ class AbsentSpeakerTest extends ThreeSpeakers {
     ownerIsKilled();
     speakers
         .get("c")
-        .announcers()
-        .tell(new NodeEvidence.HelloChanged("a", HelloStatus.NO_PROCESS, 0));
+        .health()
+        .record(new NodeEvidence.HelloChanged("a", HelloStatus.NO_PROCESS, 0));
     awaitNews("c stands in for a: [192.0.2.10]");
 
     // Of an older release, perhaps, or it has not watched the node.
-    speakers.get("b").announcers().tell(new NodeEvidence.HelloChanged("a", HelloStatus.SILENT, 0));
+    speakers.get("b").health().record(new NodeEvidence.HelloChanged("a", HelloStatus.SILENT, 0));
     awaitAnswerers("b");
 
     awaitNews("c stands in for a: []");
@@ -95,17 +96,17 @@ class AbsentSpeakerTest extends ThreeSpeakers {
     Link link = new Link("eth0", 2, rival, true, true, List.of());
     Map<String, SpeakerReport> next = new TreeMap<>(reports);
     next.put("b", new SpeakerReport("b", reports.get("b").lane(), List.of(link), false));
-    standIn.announcers().tell(new AnnouncementController.ReportsChanged(next));
-    standIn.announcers().tell(new NodeEvidence.HelloChanged("a", HelloStatus.NO_PROCESS, 0));
+    standIn.announcers().tell(new ControllerCommand.ReportsChanged(next));
+    standIn.health().record(new NodeEvidence.HelloChanged("a", HelloStatus.NO_PROCESS, 0));
     awaitNews("c stands in for a: [192.0.2.10]");
     TestProbe<Done> handled = standIn.kit().createTestProbe();
 
     // The claim equals the one that is assumed from the announcement, so it looks repeated.
     List<Claim> claims = List.of(new Claim(VIP, "b", 5, true));
-    standIn.announcers().tell(new AnnouncementController.RivalSeen(VIP, rival));
-    standIn.announcers().tell(new AnnouncementController.ClaimsHeard(claims, false));
+    standIn.announcers().tell(new ControllerCommand.RivalSeen(VIP, rival));
+    standIn.announcers().tell(new ControllerCommand.ClaimsHeard(claims, false));
     // A node without addresses replies at once, and leaves its stand-in targets alone.
-    standIn.announcers().tell(new AnnouncementController.Drain(handled.ref()));
+    standIn.announcers().tell(new ControllerCommand.Drain(handled.ref()));
     handled.receiveMessage();
 
     assertThat(timeline).contains("c stands in for a: []");

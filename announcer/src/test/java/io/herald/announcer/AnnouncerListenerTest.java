@@ -11,11 +11,9 @@ import io.herald.actors.plan.Candidate;
 import io.herald.actors.plan.Claim;
 import io.herald.actors.plan.Lane;
 import io.herald.actors.plan.LinkSelection;
-import io.herald.actors.protocol.AllocatorCommand;
 import io.herald.actors.protocol.AnnouncerCommand;
 import io.herald.actors.snapshot.ServiceKey;
 import io.herald.announcer.lane.LaneEntityId;
-import io.herald.announcer.takeover.OwnLinks;
 import java.util.List;
 import java.util.TreeSet;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -93,16 +91,8 @@ class AnnouncerListenerTest {
   private ActorRef<AnnouncerCommand> announcer() {
     AnnouncerContext context =
         new AnnouncerContext(
-            "a",
-            LANE,
-            wire,
-            ClaimCourier.NONE,
-            KIT.createTestProbe(AllocatorCommand.class).ref(),
-            KIT.createTestProbe(AnnouncementController.Command.class).ref(),
-            listener,
-            () -> OwnLinks.UNKNOWN,
-            (id, message) -> {});
-    return KIT.spawn(Announcer.create(context, new LaneEntityId(LANE, VIP).toString()));
+            "a", LANE, wire, new RecordingOutput((id, message) -> {}), listener, System::nanoTime);
+    return KIT.spawn(AnnouncerSharding.entity(context, new LaneEntityId(LANE, VIP).toString()));
   }
 
   private static Assignment assignment(long epoch) {

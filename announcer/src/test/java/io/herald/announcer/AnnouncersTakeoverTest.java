@@ -8,6 +8,7 @@ import io.herald.actors.nodes.HelloStatus;
 import io.herald.actors.plan.Claim;
 import io.herald.actors.plan.SpeakerReport;
 import io.herald.actors.protocol.AllocatorCommand;
+import io.herald.health.NodeEvidence;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -41,7 +42,7 @@ class AnnouncersTakeoverTest extends ThreeSpeakers {
     Speaker standby = speakers.get("b");
     standby.wire().putOtherHost(VIP, otherHost);
 
-    standby.announcers().tell(new NodeEvidence.HelloChanged("a", HelloStatus.SILENT, 0));
+    standby.health().record(new NodeEvidence.HelloChanged("a", HelloStatus.SILENT, 0));
 
     awaitAnswerers("b");
     assertThat(standby.allocator().receiveMessage())
@@ -56,7 +57,7 @@ class AnnouncersTakeoverTest extends ThreeSpeakers {
     speakers
         .get("a")
         .announcers()
-        .tell(new AnnouncementController.ClaimsHeard(List.of(new Claim(VIP, "b", 5, false)), true));
+        .tell(new ControllerCommand.ClaimsHeard(List.of(new Claim(VIP, "b", 5, false)), true));
 
     awaitAnswerers();
   }
@@ -67,11 +68,11 @@ class AnnouncersTakeoverTest extends ThreeSpeakers {
     awaitAnswerers("a");
     timeline.clear();
 
-    speakers.get("a").announcers().tell(new NodeEvidence.HelloChanged("b", HelloStatus.SILENT, 0));
+    speakers.get("a").health().record(new NodeEvidence.HelloChanged("b", HelloStatus.SILENT, 0));
     speakers
         .get("a")
         .announcers()
-        .tell(new AnnouncementController.ClaimsHeard(List.of(new Claim(VIP, "b", 5, false)), true));
+        .tell(new ControllerCommand.ClaimsHeard(List.of(new Claim(VIP, "b", 5, false)), true));
     tellAll(new NodeEvidence.HelloChanged("c", HelloStatus.LEAVING, 0));
 
     await()
@@ -87,10 +88,10 @@ class AnnouncersTakeoverTest extends ThreeSpeakers {
   void peerIsBack_isToldEveryClaim() {
     plan(4, "a", "b", "c");
     awaitAnswerers("a");
-    speakers.get("a").announcers().tell(new NodeEvidence.HelloChanged("b", HelloStatus.SILENT, 0));
+    speakers.get("a").health().record(new NodeEvidence.HelloChanged("b", HelloStatus.SILENT, 0));
     timeline.clear();
 
-    speakers.get("a").announcers().tell(new NodeEvidence.HelloChanged("b", HelloStatus.HEARD, 0));
+    speakers.get("a").health().record(new NodeEvidence.HelloChanged("b", HelloStatus.HEARD, 0));
 
     await().until(() -> timeline.contains("a tells b of " + new Claim(VIP, "a", 4, false)));
   }
@@ -102,7 +103,7 @@ class AnnouncersTakeoverTest extends ThreeSpeakers {
     timeline.clear();
 
     speakers.get("a").wire().withdraw(VIP);
-    speakers.get("a").announcers().tell(new AnnouncementController.Silenced(Set.of(VIP)));
+    speakers.get("a").announcers().tell(new ControllerCommand.Silenced(Set.of(VIP)));
 
     awaitAnswerers("a");
     assertThat(timeline)
@@ -114,7 +115,7 @@ class AnnouncersTakeoverTest extends ThreeSpeakers {
   void takeoverConfirmedByPlan_staysWhereItIs() {
     plan(4, "a", "b", "c");
     awaitAnswerers("a");
-    speakers.get("b").announcers().tell(new NodeEvidence.HelloChanged("a", HelloStatus.SILENT, 0));
+    speakers.get("b").health().record(new NodeEvidence.HelloChanged("a", HelloStatus.SILENT, 0));
     awaitAnswerers("b");
 
     plan(5, "b", "a", "c");
@@ -130,13 +131,10 @@ class AnnouncersTakeoverTest extends ThreeSpeakers {
     plan(4, "a", "b", "c");
     awaitAnswerers("a");
 
-    speakers
-        .get("a")
-        .announcers()
-        .tell(new AnnouncementController.LinksChanged(List.of(link(false))));
+    speakers.get("a").announcers().tell(new ControllerCommand.LinksChanged(List.of(link(false))));
     SpeakerReport before = reports.get("a");
     reports.put("a", new SpeakerReport("a", before.lane(), List.of(link(false)), false));
-    tellAll(new AnnouncementController.ReportsChanged(Map.copyOf(reports)));
+    tellAll(new ControllerCommand.ReportsChanged(Map.copyOf(reports)));
 
     awaitAnswerers("b");
   }

@@ -14,6 +14,7 @@ import io.herald.actors.plan.Plan;
 import io.herald.actors.plan.PlanVersion;
 import io.herald.actors.plan.SpeakerReport;
 import io.herald.actors.protocol.AllocatorCommand;
+import io.herald.health.NodeEvidence;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -90,7 +91,7 @@ class AnnouncersTest extends ThreeSpeakers {
     planRetiring(1, "a", "b", "c");
     await().until(() -> timeline.contains("b welcomes [" + VIP + "]"));
 
-    speakers.get("b").announcers().tell(new NodeEvidence.HelloChanged("a", HelloStatus.SILENT, 0));
+    speakers.get("b").health().record(new NodeEvidence.HelloChanged("a", HelloStatus.SILENT, 0));
 
     await().until(() -> answerers().contains("b"));
     assertThat(speakers.get("b").wire().announced().get(VIP).retiring()).isFalse();
@@ -100,7 +101,7 @@ class AnnouncersTest extends ThreeSpeakers {
     Plan lasting = planOf(1, epoch, candidates);
     Assignment retiring = lasting.assignment(VIP).orElseThrow().retiring(true);
     tellAll(
-        new AnnouncementController.PlanChanged(
+        new ControllerCommand.PlanChanged(
             Plan.of(lasting.version(), List.of(retiring), List.of())));
   }
 
@@ -109,10 +110,7 @@ class AnnouncersTest extends ThreeSpeakers {
     plan(1, "a", "b", "c");
     awaitAnswerers("a");
 
-    speakers
-        .get("a")
-        .announcers()
-        .tell(new AnnouncementController.PlanChanged(planOf(1, 2, "b", "a")));
+    speakers.get("a").announcers().tell(new ControllerCommand.PlanChanged(planOf(1, 2, "b", "a")));
 
     awaitAnswerers("b");
   }
@@ -122,9 +120,9 @@ class AnnouncersTest extends ThreeSpeakers {
     plan(4, "a", "b", "c");
     awaitAnswerers("a");
 
-    speakers.get("b").announcers().tell(new NodeEvidence.HelloChanged("a", HelloStatus.SILENT, 0));
+    speakers.get("b").health().record(new NodeEvidence.HelloChanged("a", HelloStatus.SILENT, 0));
     awaitAnswerers("b");
-    speakers.get("b").announcers().tell(new NodeEvidence.HelloChanged("a", HelloStatus.HEARD, 0));
+    speakers.get("b").health().record(new NodeEvidence.HelloChanged("a", HelloStatus.HEARD, 0));
 
     await()
         .during(Duration.ofMillis(1200))
@@ -137,7 +135,7 @@ class AnnouncersTest extends ThreeSpeakers {
     awaitAnswerers("a");
 
     tellAll(
-        new AnnouncementController.PlanChanged(
+        new ControllerCommand.PlanChanged(
             Plan.of(new PlanVersion(1, ++sequence), List.of(), List.of())));
 
     awaitAnswerers();
@@ -149,7 +147,7 @@ class AnnouncersTest extends ThreeSpeakers {
     awaitAnswerers("a");
     TestProbe<Done> drained = speakers.get("a").kit().createTestProbe(Done.class);
 
-    speakers.get("a").announcers().tell(new AnnouncementController.Drain(drained.ref()));
+    speakers.get("a").announcers().tell(new ControllerCommand.Drain(drained.ref()));
 
     drained.expectMessage(Done.getInstance());
     awaitAnswerers("b");
@@ -159,13 +157,13 @@ class AnnouncersTest extends ThreeSpeakers {
   void drain_onlyStandbySuspectedForAMoment_isWaitedFor() {
     plan(1, "a", "b");
     awaitAnswerers("a");
-    ActorRef<AnnouncementController.Command> owner = speakers.get("a").announcers();
+    ActorRef<ControllerCommand> owner = speakers.get("a").announcers();
     TestProbe<Done> drained = speakers.get("a").kit().createTestProbe(Done.class);
 
-    owner.tell(new NodeEvidence.HelloChanged("b", HelloStatus.SILENT, 0));
-    owner.tell(new AnnouncementController.Drain(drained.ref()));
+    speakers.get("a").health().record(new NodeEvidence.HelloChanged("b", HelloStatus.SILENT, 0));
+    owner.tell(new ControllerCommand.Drain(drained.ref()));
     drained.expectNoMessage(Duration.ofMillis(100));
-    owner.tell(new NodeEvidence.HelloChanged("b", HelloStatus.HEARD, 0));
+    speakers.get("a").health().record(new NodeEvidence.HelloChanged("b", HelloStatus.HEARD, 0));
 
     drained.expectMessage(Done.getInstance());
     assertThat(answerers()).containsExactly("b");
@@ -176,19 +174,16 @@ class AnnouncersTest extends ThreeSpeakers {
     plan(1, "a", "b", "c");
     awaitAnswerers("a");
     // The others do not know of it yet.
-    speakers
-        .get("b")
-        .announcers()
-        .tell(new AnnouncementController.LinksChanged(List.of(link(false))));
+    speakers.get("b").announcers().tell(new ControllerCommand.LinksChanged(List.of(link(false))));
     SpeakerReport before = reports.get("b");
     TestProbe<Done> drained = speakers.get("a").kit().createTestProbe(Done.class);
 
-    speakers.get("a").announcers().tell(new AnnouncementController.Drain(drained.ref()));
+    speakers.get("a").announcers().tell(new ControllerCommand.Drain(drained.ref()));
     await()
         .during(Duration.ofMillis(700))
         .untilAsserted(() -> assertThat(answerers()).as("refused").containsExactly("a"));
     reports.put("b", new SpeakerReport("b", before.lane(), List.of(link(false)), false));
-    tellAll(new AnnouncementController.ReportsChanged(Map.copyOf(reports)));
+    tellAll(new ControllerCommand.ReportsChanged(Map.copyOf(reports)));
 
     drained.expectMessage(Done.getInstance());
     awaitAnswerers("c");
@@ -196,10 +191,10 @@ class AnnouncersTest extends ThreeSpeakers {
 
   @Test
   void olderPlan_ignored() {
-    tellAll(new AnnouncementController.PlanChanged(planOf(2, 1, "b", "a")));
+    tellAll(new ControllerCommand.PlanChanged(planOf(2, 1, "b", "a")));
     awaitAnswerers("b");
 
-    tellAll(new AnnouncementController.PlanChanged(planOf(1, 9, "a", "b")));
+    tellAll(new ControllerCommand.PlanChanged(planOf(1, 9, "a", "b")));
 
     await()
         .during(Duration.ofMillis(700))

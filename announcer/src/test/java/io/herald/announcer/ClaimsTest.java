@@ -2,7 +2,6 @@ package io.herald.announcer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import akka.actor.testkit.typed.javadsl.ActorTestKit;
 import io.herald.actors.net.IpAddress;
 import io.herald.actors.net.Link;
 import io.herald.actors.net.MacAddress;
@@ -15,10 +14,8 @@ import io.herald.actors.plan.LinkSelection;
 import io.herald.actors.plan.Plan;
 import io.herald.actors.plan.PlanVersion;
 import io.herald.actors.plan.SpeakerReport;
-import io.herald.actors.protocol.AllocatorCommand;
 import io.herald.actors.protocol.AnnouncerCommand;
 import io.herald.announcer.takeover.AnnouncedAddress;
-import io.herald.announcer.takeover.OwnLinks;
 import io.herald.announcer.takeover.SituationTracker;
 import io.herald.announcer.takeover.Views;
 import java.time.Duration;
@@ -26,47 +23,28 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Node "b" took an address over from "a", which is seen on the LAN announcing it. */
-@Tag("actors")
 class ClaimsTest {
-  private static final ActorTestKit KIT = ActorTestKit.create();
+
   private static final IpAddress VIP = IpAddress.parse("192.0.2.10");
   private static final MacAddress OWNERS = MacAddress.parse("02:00:00:00:00:0a");
   private static final Claim TAKEN = new Claim(VIP, "b", 5, true);
 
   private long now;
   private final List<AnnouncerCommand> sent = new ArrayList<>();
-  private final List<Claim> told = new ArrayList<>();
+  private final RecordingOutput out = new RecordingOutput((id, message) -> sent.add(message));
+  private final List<Claim> told = out.toldToNodes;
   private final List<String> timeline = RecordingWire.newTimeline();
   private final RecordingWire wire = new RecordingWire("b", timeline);
   private final SituationTracker tracker = new SituationTracker("b", wire.announced(), () -> now);
   private final AnnouncerContext speaker =
       new AnnouncerContext(
-          "b",
-          new Lane("127.0.0.2:7946#2"),
-          wire,
-          (node, claims) -> told.addAll(claims),
-          KIT.createTestProbe(AllocatorCommand.class).ref(),
-          KIT.createTestProbe(AnnouncementController.Command.class).ref(),
-          AnnouncerListener.NONE,
-          () -> OwnLinks.UNKNOWN,
-          (id, message) -> sent.add(message));
+          "b", new Lane("127.0.0.2:7946#2"), wire, out, AnnouncerListener.NONE, () -> now);
   private final Claims claims =
-      new Claims(
-          speaker,
-          tracker,
-          new Reconciliation(speaker, tracker, (address, answer) -> {}, () -> true),
-          all -> {});
-
-  @AfterAll
-  static void stop() {
-    KIT.shutdownTestKit();
-  }
+      new Claims(speaker, tracker, new Reconciliation(speaker, tracker, () -> true));
 
   @BeforeEach
   void takeOver() {

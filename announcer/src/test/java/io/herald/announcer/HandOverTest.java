@@ -11,14 +11,12 @@ import io.herald.actors.plan.Candidate;
 import io.herald.actors.plan.Claim;
 import io.herald.actors.plan.Lane;
 import io.herald.actors.plan.LinkSelection;
-import io.herald.actors.protocol.AllocatorCommand;
 import io.herald.actors.protocol.AnnouncerCommand;
 import io.herald.actors.protocol.AnnouncerCommand.HandOverDone;
 import io.herald.actors.protocol.AnnouncerCommand.HandOverRequest;
 import io.herald.actors.snapshot.ServiceKey;
 import io.herald.announcer.lane.LaneEntityId;
 import io.herald.announcer.takeover.AnnouncedAddress;
-import io.herald.announcer.takeover.OwnLinks;
 import java.time.Duration;
 import java.util.List;
 import java.util.TreeSet;
@@ -124,13 +122,10 @@ class HandOverTest {
             "a",
             OURS,
             wire,
-            ClaimCourier.NONE,
-            KIT.createTestProbe(AllocatorCommand.class).ref(),
-            KIT.createTestProbe(AnnouncementController.Command.class).ref(),
+            new RecordingOutput((id, message) -> sent.ref().tell(new Sent(id.lane(), message))),
             AnnouncerListener.NONE,
-            () -> OwnLinks.UNKNOWN,
-            (id, message) -> sent.ref().tell(new Sent(id.lane(), message)));
-    return KIT.spawn(Announcer.create(context, new LaneEntityId(OURS, VIP).toString()));
+            System::nanoTime);
+    return KIT.spawn(AnnouncerSharding.entity(context, new LaneEntityId(OURS, VIP).toString()));
   }
 
   private static Announcer.HandOver handOver(Lane to) {

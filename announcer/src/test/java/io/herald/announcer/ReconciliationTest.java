@@ -16,13 +16,11 @@ import io.herald.actors.plan.LinkSelection;
 import io.herald.actors.plan.Plan;
 import io.herald.actors.plan.PlanVersion;
 import io.herald.actors.plan.SpeakerReport;
-import io.herald.actors.protocol.AllocatorCommand;
 import io.herald.actors.protocol.AnnouncerCommand;
 import io.herald.announcer.takeover.AnnouncedAddress;
-import io.herald.announcer.takeover.OwnLinks;
 import io.herald.announcer.takeover.SituationTracker;
 import io.herald.announcer.takeover.Views;
-import io.herald.announcer.wire.Evidence;
+import io.herald.announcer.wire.HolderEvidence;
 import io.herald.announcer.wire.ProbePlan;
 import io.herald.announcer.wire.ProbeResult;
 import java.time.Duration;
@@ -54,19 +52,15 @@ class ReconciliationTest {
               "a",
               new Lane("127.0.0.1:7946#1"),
               wire,
-              ClaimCourier.NONE,
-              KIT.createTestProbe(AllocatorCommand.class).ref(),
-              KIT.createTestProbe(AnnouncementController.Command.class).ref(),
+              new RecordingOutput((id, message) -> sent.add(message)),
               new AnnouncerListener() {
                 @Override
                 public void claimed(IpAddress address, MacAddress mac) {
                   otherHosts.add(mac);
                 }
               },
-              () -> OwnLinks.UNKNOWN,
-              (id, message) -> sent.add(message)),
+              () -> now),
           tracker,
-          (address, answer) -> {},
           () -> true);
 
   @AfterAll
@@ -111,7 +105,7 @@ class ReconciliationTest {
   void ownerThatAnsweredOnTheLan_isAskedSeveralTimes_untilASpeakerIsKnownToBeGone() {
     var owner =
         new ProbeResult.Held(
-            VIP, MacAddress.parse("02:00:00:00:00:02"), "eth0", true, Evidence.QUESTION);
+            VIP, MacAddress.parse("02:00:00:00:00:02"), "eth0", true, HolderEvidence.QUESTION);
     wire.withdraw(VIP);
     Views.set(tracker, "b", NodeStatus.NODE_DOWN, 0);
     reconciliation.reconcile(VIP);
@@ -160,7 +154,7 @@ class ReconciliationTest {
     MacAddress otherHost = MacAddress.parse("02:00:00:00:00:99");
 
     reconciliation.applyProbeResult(
-        VIP, new ProbeResult.Held(VIP, otherHost, "eth0", false, Evidence.ANSWER));
+        VIP, new ProbeResult.Held(VIP, otherHost, "eth0", false, HolderEvidence.ANSWER));
 
     assertThat(otherHosts).containsExactly(otherHost);
   }

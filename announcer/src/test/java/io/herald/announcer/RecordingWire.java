@@ -7,7 +7,7 @@ import io.herald.actors.plan.LinkSelection;
 import io.herald.announcer.standin.StandInTarget;
 import io.herald.announcer.takeover.AnnouncedAddress;
 import io.herald.announcer.wire.AddressWire;
-import io.herald.announcer.wire.Evidence;
+import io.herald.announcer.wire.HolderEvidence;
 import io.herald.announcer.wire.ProbePlan;
 import io.herald.announcer.wire.ProbeResult;
 import java.util.Collection;
@@ -115,6 +115,6 @@ final class RecordingWire implements AddressWire {
     return CompletableFuture.completedFuture(
         mac == null
             ? new ProbeResult.Free(address)
-            : new ProbeResult.Held(address, mac, "eth0", false, Evidence.ANSWER));
+            : new ProbeResult.Held(address, mac, "eth0", false, HolderEvidence.ANSWER));
   }
 }

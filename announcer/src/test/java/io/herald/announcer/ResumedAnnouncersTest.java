@@ -21,9 +21,9 @@ import io.herald.actors.snapshot.ServiceKey;
 import io.herald.announcer.takeover.AnnouncedAddress;
 import java.time.Duration;
 import java.util.List;
-import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CountDownLatch;
+import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -44,26 +44,24 @@ class ResumedAnnouncersTest {
   private final RecordingWire wire = new RecordingWire("a", timeline);
   private final TestProbe<AllocatorCommand> allocator = kit.createTestProbe(AllocatorCommand.class);
   private final CountDownLatch ready = new CountDownLatch(1);
-  private ActorRef<AnnouncementController.Command> announcers;
+  private ActorRef<ControllerCommand> announcers;
 
   @BeforeEach
   void resume() {
     Plan last = plan(6, 2, 5, "a", "b");
     wire.announce(new AnnouncedAddress(OWN, last.assignment(VIP).orElseThrow(), 0));
     timeline.clear();
-    ClaimCourier courier =
+    BiConsumer<String, List<Claim>> courier =
         (node, claims) -> claims.forEach(claim -> timeline.add("tells " + node + " of " + claim));
     announcers =
         kit.spawn(
             AnnouncementController.create(
                 "a",
                 wire,
-                courier,
-                allocator.ref(),
-                new FakeKubelets(Set.of()),
-                ready::countDown,
-                AnnouncerListener.NONE));
-    announcers.tell(new AnnouncementController.Resume(last));
+                new AnnouncementController.Receivers(allocator.ref(), evidence -> {}, courier),
+                AnnouncerListener.NONE,
+                ready::countDown));
+    announcers.tell(new ControllerCommand.Resume(last));
   }
 
   @AfterEach
@@ -74,7 +72,7 @@ class ResumedAnnouncersTest {
   @Test
   void higherClaimHeard_beforeThereIsACluster_stopsAnswering() {
     announcers.tell(
-        new AnnouncementController.ClaimsHeard(List.of(new Claim(VIP, "b", 6, false)), true));
+        new ControllerCommand.ClaimsHeard(List.of(new Claim(VIP, "b", 6, false)), true));
 
     await().untilAsserted(() -> assertThat(wire.answered()).isEmpty());
   }
@@ -82,7 +80,7 @@ class ResumedAnnouncersTest {
   @Test
   void lowerClaimHeard_beforeThereIsACluster_announcesAgainAndTellsTheOther() {
     announcers.tell(
-        new AnnouncementController.ClaimsHeard(List.of(new Claim(VIP, "b", 4, false)), true));
+        new ControllerCommand.ClaimsHeard(List.of(new Claim(VIP, "b", 4, false)), true));
 
     await()
         .untilAsserted(
@@ -93,8 +91,7 @@ class ResumedAnnouncersTest {
   @Test
   void clusterHasAnOlderPlanWithoutTheAddress_goesOnAnsweringWithItsEpoch() {
     announcers.tell(
-        new AnnouncementController.PlanChanged(
-            Plan.of(new PlanVersion(5, 9), List.of(), List.of())));
+        new ControllerCommand.PlanChanged(Plan.of(new PlanVersion(5, 9), List.of(), List.of())));
     join();
 
     assertThat(allocator.receiveMessage()).isEqualTo(new Announced(List.of(OWN)));
@@ -103,7 +100,7 @@ class ResumedAnnouncersTest {
 
   @Test
   void planNamesAnother_whoHasNotReported_goesOnAnswering() {
-    announcers.tell(new AnnouncementController.PlanChanged(plan(7, 1, 6, "b")));
+    announcers.tell(new ControllerCommand.PlanChanged(plan(7, 1, 6, "b")));
     join();
 
     await().until(() -> ready.getCount() == 0);

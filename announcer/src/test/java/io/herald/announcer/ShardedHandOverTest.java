@@ -39,7 +39,7 @@ class ShardedHandOverTest extends ThreeSpeakers {
   @Test
   void serviceWasDeleted_isRefused() throws Exception {
     tellAll(
-        new AnnouncementController.PlanChanged(
+        new ControllerCommand.PlanChanged(
             Plan.of(new PlanVersion(1, ++sequence), List.of(), List.of())));
 
     assertRefused();

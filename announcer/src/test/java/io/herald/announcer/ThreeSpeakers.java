@@ -16,6 +16,7 @@ import io.herald.actors.net.MacAddress;
 import io.herald.actors.nodes.HelloStatus;
 import io.herald.actors.plan.Assignment;
 import io.herald.actors.plan.Candidate;
+import io.herald.actors.plan.Claim;
 import io.herald.actors.plan.Lane;
 import io.herald.actors.plan.LinkSelection;
 import io.herald.actors.plan.Plan;
@@ -23,6 +24,7 @@ import io.herald.actors.plan.PlanVersion;
 import io.herald.actors.plan.SpeakerReport;
 import io.herald.actors.protocol.AllocatorCommand;
 import io.herald.actors.snapshot.ServiceKey;
+import io.herald.health.NodeEvidence;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -30,6 +32,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
+import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -77,7 +80,8 @@ abstract class ThreeSpeakers {
       RecordingWire wire,
       TestProbe<AllocatorCommand> allocator,
       CountDownLatch ready,
-      ActorRef<AnnouncementController.Command> announcers) {
+      TestHealth health,
+      ActorRef<ControllerCommand> announcers) {
 
     static Speaker start(String node, List<String> timeline, Set<String> up, Cluster first) {
       ActorTestKit kit = ActorTestKit.create("herald", CONFIG);
@@ -86,25 +90,20 @@ abstract class ThreeSpeakers {
       CountDownLatch ready = new CountDownLatch(1);
       RecordingWire wire = new RecordingWire(node, timeline);
       TestProbe<AllocatorCommand> allocator = kit.createTestProbe(AllocatorCommand.class);
-      return new Speaker(
-          node,
-          kit,
-          wire,
-          allocator,
-          ready,
+      TestHealth health = new TestHealth(node, up);
+      var receivers =
+          new AnnouncementController.Receivers(
+              allocator.ref(), health::record, courier(node, timeline));
+      var controller =
           kit.spawn(
               AnnouncementController.create(
-                  node,
-                  wire,
-                  courier(node, timeline),
-                  allocator.ref(),
-                  new FakeKubelets(up),
-                  ready::countDown,
-                  AnnouncerListener.NONE),
-              "announcers"));
+                  node, wire, receivers, AnnouncerListener.NONE, ready::countDown),
+              "announcers");
+      health.start(kit.system(), controller);
+      return new Speaker(node, kit, wire, allocator, ready, health, controller);
     }
 
-    private static ClaimCourier courier(String node, List<String> timeline) {
+    private static BiConsumer<String, List<Claim>> courier(String node, List<String> timeline) {
       return (other, claims) ->
           claims.forEach(claim -> timeline.add(node + " tells " + other + " of " + claim));
     }
@@ -140,7 +139,8 @@ abstract class ThreeSpeakers {
                         Lane.of(speaker.cluster().selfMember().uniqueAddress()),
                         List.of(link(true)),
                         false)));
-    tellAll(new AnnouncementController.ReportsChanged(reports));
+    tellAll(new NodeEvidence.Reports(Map.copyOf(reports)));
+    tellAll(new ControllerCommand.ReportsChanged(reports));
     for (String node : speakers.keySet()) {
       tellAll(new NodeEvidence.HelloChanged(node, HelloStatus.HEARD, 0));
     }
@@ -156,12 +156,16 @@ abstract class ThreeSpeakers {
     return new Link("eth0", 2, mac, carrier, true, List.of());
   }
 
-  void tellAll(AnnouncementController.Command command) {
+  void tellAll(ControllerCommand command) {
     speakers.values().forEach(speaker -> speaker.announcers().tell(command));
   }
 
+  void tellAll(NodeEvidence evidence) {
+    speakers.values().forEach(speaker -> speaker.health().record(evidence));
+  }
+
   void plan(long epoch, String... candidates) {
-    tellAll(new AnnouncementController.PlanChanged(planOf(1, epoch, candidates)));
+    tellAll(new ControllerCommand.PlanChanged(planOf(1, epoch, candidates)));
   }
 
   Plan planOf(long term, long epoch, String... candidates) {

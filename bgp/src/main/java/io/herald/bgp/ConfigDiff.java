@@ -49,9 +49,9 @@ final class ConfigDiff {
       if (old == null
           || !old.identity().equals(part.identity())
           || (part.kind() == Kind.EXTRA
-              && recreated.stream().anyMatch(neighbour -> configures(part, neighbour)))) {
+              && recreated.stream().anyMatch(neighbor -> configures(part, neighbor)))) {
         changes.add(new Change(Optional.ofNullable(old), Optional.of(part)));
-        if (part.kind() == Kind.NEIGHBOUR) {
+        if (part.kind() == Kind.NEIGHBOR) {
           recreated.add(part);
         }
       }
@@ -64,9 +64,9 @@ final class ConfigDiff {
     return changes;
   }
 
-  /** An extra line on a neighbour is lost when the neighbour is recreated. */
-  private static boolean configures(Part extra, Part neighbour) {
-    return extra.path().containsAll(neighbour.path())
-        && (neighbour.path().get(0) + " " + extra.lines().get(0)).startsWith(neighbour.key() + " ");
+  /** An extra line on a neighbor is lost when the neighbor is recreated. */
+  private static boolean configures(Part extra, Part neighbor) {
+    return extra.path().containsAll(neighbor.path())
+        && (neighbor.path().get(0) + " " + extra.lines().get(0)).startsWith(neighbor.key() + " ");
   }
 }

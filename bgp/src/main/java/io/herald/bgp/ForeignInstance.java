@@ -8,14 +8,14 @@ import java.util.Set;
  * @param header its first line, as FRR shows it
  * @param asn its AS number; 0 if Herald cannot parse the header
  * @param vrf its VRF; empty for the default one
- * @param neighbours the neighbours that Herald does not own
+ * @param neighbors the neighbors that Herald does not own
  * @param checksNetworks whether it announces only prefixes that the node has a route for
  */
 record ForeignInstance(
-    String header, long asn, String vrf, Set<String> neighbours, boolean checksNetworks) {
+    String header, long asn, String vrf, Set<String> neighbors, boolean checksNetworks) {
 
   ForeignInstance {
-    neighbours = Set.copyOf(neighbours);
+    neighbors = Set.copyOf(neighbors);
   }
 
   /** Returns whether the header could be parsed. Otherwise Herald adds nothing to the instance. */

@@ -107,12 +107,12 @@ final class Frr implements AutoCloseable {
     foreignInstances = Map.copyOf(running.others);
   }
 
-  /** Lines added externally to a neighbour or an instance are tolerated; missing lines are not. */
+  /** Lines added externally to a neighbor or an instance are tolerated; missing lines are not. */
   private boolean isUnchanged(Part applied, Part now, Set<String> lines) {
     Set<String> first = displayedLines.computeIfAbsent(applied.key(), key -> Set.copyOf(lines));
     return switch (applied.kind()) {
       case POLICY -> now.identity().equals(applied.identity()) || lines.equals(first);
-      case NEIGHBOUR -> now.hasSameDescription(applied) && lines.containsAll(first);
+      case NEIGHBOR -> now.hasSameDescription(applied) && lines.containsAll(first);
       case INSTANCE, BFD_PROFILE -> lines.containsAll(first);
       default -> now.identity().equals(applied.identity());
     };
@@ -159,7 +159,7 @@ final class Frr implements AutoCloseable {
       return List.of();
     }
     connectBfdd();
-    List<Part> leaving = removedNeighbours(changes);
+    List<Part> leaving = removedNeighbors(changes);
     if (!leaving.isEmpty()) {
       Withdrawal.from(leaving, client(Daemon.BGPD));
     }
@@ -254,15 +254,15 @@ final class Frr implements AutoCloseable {
     return refusals;
   }
 
-  /** Returns the neighbours that are removed for good, as opposed to recreated. */
-  private List<Part> removedNeighbours(List<Change> changes) {
+  /** Returns the neighbors that are removed for good, as opposed to recreated. */
+  private List<Part> removedNeighbors(List<Change> changes) {
     return changes.stream()
         .filter(change -> change.desired().isEmpty())
         .flatMap(change -> change.old().stream())
         .flatMap(
             gone ->
                 appliedParts.values().stream()
-                    .filter(part -> part.kind() == Part.Kind.NEIGHBOUR)
+                    .filter(part -> part.kind() == Part.Kind.NEIGHBOR)
                     .filter(part -> part.key().equals(gone.key()) || part.isWithin(gone)))
         .distinct()
         .toList();
@@ -347,8 +347,8 @@ final class Frr implements AutoCloseable {
             SecretText.redact(line), where, SecretText.redact(answer.replaceAll("\\s+", " ")));
   }
 
-  /** Returns bgpd's description of its neighbours as JSON. */
-  String neighbours() throws IOException {
+  /** Returns bgpd's description of its neighbors as JSON. */
+  String neighbors() throws IOException {
     VtyClient bfd = daemons.get(Daemon.BFDD);
     if (bfd != null) {
       // This no-op detects that bfdd has stopped and lost its profiles.

@@ -229,11 +229,11 @@ public final class FrrRouter implements Router {
 
   private void poll(Frr frr) throws IOException {
     prepareZebra();
-    List<Session> current = Sessions.read(frr.neighbours(), rendering.peers());
+    List<Session> current = Sessions.read(frr.neighbors(), rendering.peers());
     boolean missing =
         current.stream().anyMatch(session -> session.state().equals(Sessions.MISSING));
     if (missing && System.nanoTime() - retryAt >= 0) {
-      log.info("FRR has lost some neighbours; reapplying the configuration");
+      log.info("FRR has lost some neighbors; reapplying the configuration");
       applied = null;
     }
     report(current);
@@ -307,7 +307,7 @@ public final class FrrRouter implements Router {
 
   @Override
   public void close() {
-    // Do not interrupt the thread, which could leave a neighbour half configured.
+    // Do not interrupt the thread, which could leave a neighbor half configured.
     thread.shutdown();
     try {
       if (!thread.awaitTermination(settings.answerTimeout().toMillis(), TimeUnit.MILLISECONDS)) {

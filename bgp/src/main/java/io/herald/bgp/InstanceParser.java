@@ -25,7 +25,7 @@ final class InstanceParser {
 
   private static final Pattern VRF = Pattern.compile(".* vrf (\\S+).*");
 
-  private static final Pattern NEIGHBOUR = Pattern.compile("neighbor (\\S+) (.+)");
+  private static final Pattern NEIGHBOR = Pattern.compile("neighbor (\\S+) (.+)");
   private static final Pattern NETWORK =
       Pattern.compile("network (\\S+) route-map (" + Markers.HERALD + "-\\d+)");
 
@@ -39,9 +39,9 @@ final class InstanceParser {
   private final String header;
   private final String vrf;
   private final long asn;
-  private final Set<String> neighbours = new HashSet<>();
+  private final Set<String> neighbors = new HashSet<>();
 
-  /** The lines that belong neither to a neighbour nor to Herald. */
+  /** The lines that belong neither to a neighbor nor to Herald. */
   private final Set<String> otherLines = new HashSet<>();
 
   private boolean marked;
@@ -50,7 +50,7 @@ final class InstanceParser {
   /** Herald's parts of the block. */
   final List<Part> parts = new ArrayList<>();
 
-  /** The lines of the instance's settings and of each of Herald's neighbours, by part key. */
+  /** The lines of the instance's settings and of each of Herald's neighbors, by part key. */
   final Map<String, Set<String>> lines = new HashMap<>();
 
   private InstanceParser(String header, String vrf, long asn) {
@@ -89,14 +89,14 @@ final class InstanceParser {
     Set<String> unnumbered = new HashSet<>();
     String family = "";
     for (String line : body) {
-      Matcher neighbour = NEIGHBOUR.matcher(line);
+      Matcher neighbor = NEIGHBOR.matcher(line);
       Matcher network = NETWORK.matcher(line);
       if (line.equals(Markers.INSTANCE)) {
         marked = true;
-      } else if (neighbour.matches()) {
-        String name = neighbour.group(1);
-        String setting = neighbour.group(2);
-        neighbours.add(name);
+      } else if (neighbor.matches()) {
+        String name = neighbor.group(1);
+        String setting = neighbor.group(2);
+        neighbors.add(name);
         lines.computeIfAbsent(name, key -> new HashSet<>()).add(family + " " + setting);
         if (setting.startsWith(DESCRIPTION)) {
           descriptions.put(name, setting.substring(DESCRIPTION.length()));
@@ -114,7 +114,7 @@ final class InstanceParser {
         addOther(line);
       }
     }
-    neighbours.stream()
+    neighbors.stream()
         .filter(name -> made.contains(PeerRendering.key(key(), name)))
         .forEach(name -> descriptions.putIfAbsent(name, ""));
     Map<String, Set<String>> settings = Map.copyOf(lines);
@@ -135,8 +135,8 @@ final class InstanceParser {
     Set<String> own = new HashSet<>(body);
     own.retainAll(Rendering.INSTANCE_SETTINGS);
     lines.put(key(), own);
-    neighbours.removeAll(descriptions.keySet());
-    neighbours.remove(Markers.HERALD);
+    neighbors.removeAll(descriptions.keySet());
+    neighbors.remove(Markers.HERALD);
     checksNetworks = !body.contains(Rendering.NO_IMPORT_CHECK);
   }
 
@@ -150,12 +150,12 @@ final class InstanceParser {
 
   /**
    * Returns the instance as a foreign one, or empty if Herald created it and it contains only
-   * Herald's lines. Herald may then remove it with its last neighbour.
+   * Herald's lines. Herald may then remove it with its last neighbor.
    *
    * @param extras the instance's lines from the extra configuration
    */
   Optional<ForeignInstance> asForeign(Set<String> extras) {
-    Set<String> foreign = new HashSet<>(neighbours);
+    Set<String> foreign = new HashSet<>(neighbors);
     foreign.removeIf(
         name -> extras.stream().anyMatch(line -> line.startsWith("neighbor " + name + " ")));
     boolean isHeralds =

@@ -7,7 +7,7 @@ import java.util.zip.CRC32;
 /** The names that identify Herald's parts in an FRR configuration that others may share. */
 final class Markers {
 
-  /** The prefix of route map names, BFD profile names and neighbour descriptions. */
+  /** The prefix of route map names, BFD profile names and neighbor descriptions. */
   static final String HERALD = "herald";
 
   /** This empty peer group marks a BGP instance that Herald created. */
@@ -23,7 +23,7 @@ final class Markers {
 
   private Markers() {}
 
-  /** Returns the name of a neighbour's outbound route map. */
+  /** Returns the name of a neighbor's outbound route map. */
   static String outbound(String peer) {
     return HERALD + "-to-" + peer;
   }

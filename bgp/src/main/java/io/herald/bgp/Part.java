@@ -32,9 +32,9 @@ record Part(
     BFD_PROFILE(Daemon.BFDD, true),
     POLICY(Daemon.BGPD, false),
     INSTANCE(Daemon.BGPD, true),
-    /** Networks precede neighbours, so that a neighbour's first update is complete. */
+    /** Networks precede neighbors, so that a neighbor's first update is complete. */
     NETWORK(Daemon.BGPD, true),
-    NEIGHBOUR(Daemon.BGPD, false),
+    NEIGHBOR(Daemon.BGPD, false),
     EXTRA(Daemon.BGPD, true),
     EXTRA_BFD(Daemon.BFDD, true);
 
@@ -93,7 +93,7 @@ record Part(
     return new Part(kind, key, path, lines, removal, UNKNOWN);
   }
 
-  /** Compares the descriptions of two neighbours, ignoring their passwords. */
+  /** Compares the descriptions of two neighbors, ignoring their passwords. */
   boolean hasSameDescription(Part other) {
     return identity.lines().findFirst().equals(other.identity.lines().findFirst());
   }

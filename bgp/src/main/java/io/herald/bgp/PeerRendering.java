@@ -2,7 +2,7 @@ package io.herald.bgp;
 
 import io.herald.actors.config.BgpPeer;
 import io.herald.actors.config.BgpPeer.Authentication;
-import io.herald.actors.config.BgpPeer.Neighbour;
+import io.herald.actors.config.BgpPeer.Neighbor;
 import io.herald.actors.config.BgpPeer.RemoteAs;
 import io.herald.actors.net.IpFamily;
 import java.time.Duration;
@@ -11,7 +11,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 
-/** Renders one BGP peer as an FRR neighbour. */
+/** Renders one BGP peer as an FRR neighbor. */
 final class PeerRendering {
 
   /** FRR's default of 180 s would keep a dead node's routes for twice as long. */
@@ -23,12 +23,12 @@ final class PeerRendering {
   private PeerRendering() {}
 
   static Part render(BgpPeer peer, String instance) {
-    String neighbour = neighbour(peer);
-    String prefix = "neighbor " + neighbour + " ";
-    boolean unnumbered = peer.neighbour() instanceof Neighbour.Through;
+    String neighbor = neighbor(peer);
+    String prefix = "neighbor " + neighbor + " ";
+    boolean unnumbered = peer.neighbor() instanceof Neighbor.Through;
     List<String> lines = new ArrayList<>();
     lines.add(prefix + (unnumbered ? "interface " : "") + "remote-as " + remoteAs(peer));
-    // Keep the neighbour shut down until it is fully configured. Some routers refuse a session for
+    // Keep the neighbor shut down until it is fully configured. Some routers refuse a session for
     // a while if it is changed as it opens.
     lines.add(prefix + "shutdown");
     settings(peer).forEach(setting -> lines.add(prefix + setting));
@@ -44,7 +44,7 @@ final class PeerRendering {
       }
       lines.add("exit-address-family");
     }
-    // The temporary description marks the neighbour as Herald's, in case the speaker dies midway.
+    // The temporary description marks the neighbor as Herald's, in case the speaker dies midway.
     String description = prefix + "description " + Markers.HERALD + " ";
     String identity = Markers.checksum(String.join("\n", lines)) + " " + peer.name();
     lines.add(1, description + "unfinished");
@@ -54,33 +54,33 @@ final class PeerRendering {
     }
     lines.add("no " + prefix + "shutdown");
     lines.add(description + identity);
-    return part(instance, neighbour, unnumbered, lines, identity, password);
+    return part(instance, neighbor, unnumbered, lines, identity, password);
   }
 
   /**
-   * Returns the part for one of Herald's neighbours.
+   * Returns the part for one of Herald's neighbors.
    *
    * @param description the peer's name and a checksum of its lines, except the password
    * @param password empty if there is none
    */
   static Part part(
       String instance,
-      String neighbour,
+      String neighbor,
       boolean unnumbered,
       List<String> lines,
       String description,
       String password) {
     return new Part(
-        Part.Kind.NEIGHBOUR,
-        key(instance, neighbour),
+        Part.Kind.NEIGHBOR,
+        key(instance, neighbor),
         List.of(instance),
         lines,
-        List.of("no neighbor " + neighbour + (unnumbered ? " interface" : "")),
+        List.of("no neighbor " + neighbor + (unnumbered ? " interface" : "")),
         description + "\n" + password);
   }
 
-  static String key(String instance, String neighbour) {
-    return instance + " neighbor " + neighbour;
+  static String key(String instance, String neighbor) {
+    return instance + " neighbor " + neighbor;
   }
 
   private static List<String> settings(BgpPeer peer) {
@@ -96,11 +96,11 @@ final class PeerRendering {
     settings.add("timers " + keepalive.toSeconds() + " " + hold.toSeconds());
     settings.add("timers connect " + peer.connectTime().orElse(CONNECT_TIME).toSeconds());
     peer.sourceAddress().ifPresent(address -> settings.add("update-source " + address));
-    if (!isInternal(peer) && peer.neighbour() instanceof Neighbour.At at) {
+    if (!isInternal(peer) && peer.neighbor() instanceof Neighbor.At at) {
       if (peer.ebgpMultiHop()) {
         settings.add("ebgp-multihop");
       } else if (!at.address().isIpv4()) {
-        // A node whose address is a /128 has no subnet that contains the neighbour.
+        // A node whose address is a /128 has no subnet that contains the neighbor.
         settings.add("disable-connected-check");
       }
     }
@@ -116,16 +116,16 @@ final class PeerRendering {
     return settings;
   }
 
-  /** Returns FRR's name for the neighbour: an address or an interface. */
-  static String neighbour(BgpPeer peer) {
-    return peer.neighbour() instanceof Neighbour.At at
+  /** Returns FRR's name for the neighbor: an address or an interface. */
+  static String neighbor(BgpPeer peer) {
+    return peer.neighbor() instanceof Neighbor.At at
         ? at.address().toString()
-        : ((Neighbour.Through) peer.neighbour()).name();
+        : ((Neighbor.Through) peer.neighbor()).name();
   }
 
   /** Returns the address families that the session carries. */
   static Set<IpFamily> families(BgpPeer peer) {
-    return peer.neighbour() instanceof Neighbour.At at && !peer.dualStackAddressFamily()
+    return peer.neighbor() instanceof Neighbor.At at && !peer.dualStackAddressFamily()
         ? EnumSet.of(at.address().family())
         : EnumSet.allOf(IpFamily.class);
   }

@@ -3,7 +3,7 @@ package io.herald.bgp;
 import io.herald.actors.config.BfdProfile;
 import io.herald.actors.config.BgpPeer;
 import io.herald.actors.config.BgpPeer.Authentication;
-import io.herald.actors.config.BgpPeer.Neighbour;
+import io.herald.actors.config.BgpPeer.Neighbor;
 import io.herald.actors.config.BgpPeer.RemoteAs;
 import io.herald.actors.net.IpAddress;
 import io.herald.actors.routing.NodeRouting;
@@ -34,7 +34,7 @@ final class PeerSelection {
   private final Map<String, ForeignInstance> foreignInstances;
   private final Map<String, BgpPeer> firstInVrf = new HashMap<>();
   private final Map<String, IpAddress> routerIds = new HashMap<>();
-  private final Set<String> neighbours = new HashSet<>();
+  private final Set<String> neighbors = new HashSet<>();
 
   final List<BgpPeer> chosen = new ArrayList<>();
   final List<String> refusals = new ArrayList<>();
@@ -57,7 +57,7 @@ final class PeerSelection {
     chosen.add(peer);
     firstInVrf.putIfAbsent(peer.vrf(), peer);
     peer.routerId().ifPresent(id -> routerIds.putIfAbsent(peer.vrf(), id));
-    neighbours.add(neighbourKey(peer));
+    neighbors.add(neighborKey(peer));
   }
 
   /** Rejects text that could inject a word or a line into FRR's configuration. */
@@ -65,7 +65,7 @@ final class PeerSelection {
     if (!NAME.matcher(peer.name()).matches()) {
       return Optional.of("metadata.name is not a valid Kubernetes name; rename it");
     }
-    if (peer.neighbour() instanceof Neighbour.Through through
+    if (peer.neighbor() instanceof Neighbor.Through through
         && !INTERFACE.matcher(through.name()).matches()) {
       return Optional.of("spec.interface is not an interface name; give one, such as eth0");
     }
@@ -85,7 +85,7 @@ final class PeerSelection {
           : Optional.of(
               "the password "
                   + Authentication.Password.UNUSABLE
-                  + "; change it here and at the neighbour");
+                  + "; change it here and at the neighbor");
     }
     return Optional.of("spec.passwordSecret: the Secret has not been read");
   }
@@ -100,12 +100,12 @@ final class PeerSelection {
     }
     boolean hasLocalAsn = peer.localAsn().filter(asn -> asn != peer.myAsn()).isPresent();
     if (hasLocalAsn && PeerRendering.isInternal(peer)) {
-      return Optional.of("spec.localASN is for neighbours of another AS; remove it");
+      return Optional.of("spec.localASN is for neighbors of another AS; remove it");
     }
     if (hasLocalAsn && peer.remoteAs().equals(new RemoteAs.Fixed(peer.localAsn().get()))) {
-      return Optional.of("spec.localASN is the neighbour's own AS; give another one, or none");
+      return Optional.of("spec.localASN is the neighbor's own AS; give another one, or none");
     }
-    if (peer.neighbour() instanceof Neighbour.At at) {
+    if (peer.neighbor() instanceof Neighbor.At at) {
       if (at.address().isLinkLocal()) {
         return Optional.of("spec.peerAddress is link-local; give spec.interface in its place");
       }
@@ -134,10 +134,10 @@ final class PeerSelection {
           "spec.myASN is %d, but the FRR that runs on this node has AS %d%s; give that one"
               .formatted(peer.myAsn(), other.asn(), inVrf(peer)));
     }
-    if (other != null && other.neighbours().contains(PeerRendering.neighbour(peer))) {
+    if (other != null && other.neighbors().contains(PeerRendering.neighbor(peer))) {
       return Optional.of(
-          "the FRR that runs on this node already has the neighbour %s%s; remove it there"
-              .formatted(PeerRendering.neighbour(peer), inVrf(peer)));
+          "the FRR that runs on this node already has the neighbor %s%s; remove it there"
+              .formatted(PeerRendering.neighbor(peer), inVrf(peer)));
     }
     BgpPeer first = firstInVrf.get(peer.vrf());
     if (first != null && first.myAsn() != peer.myAsn()) {
@@ -151,16 +151,16 @@ final class PeerSelection {
           "spec.routerID is %s, but another BGPPeer has %s%s%s"
               .formatted(peer.routerId().get(), routerId, inVrf(peer), CONFLICT_ADVICE));
     }
-    if (neighbours.contains(neighbourKey(peer))) {
+    if (neighbors.contains(neighborKey(peer))) {
       return Optional.of(
-          "another BGPPeer has the neighbour %s%s; remove one of them"
-              .formatted(PeerRendering.neighbour(peer), inVrf(peer)));
+          "another BGPPeer has the neighbor %s%s; remove one of them"
+              .formatted(PeerRendering.neighbor(peer), inVrf(peer)));
     }
     return Optional.empty();
   }
 
-  private static String neighbourKey(BgpPeer peer) {
-    return peer.vrf() + "|" + PeerRendering.neighbour(peer);
+  private static String neighborKey(BgpPeer peer) {
+    return peer.vrf() + "|" + PeerRendering.neighbor(peer);
   }
 
   private static String inVrf(BgpPeer peer) {

@@ -34,10 +34,10 @@ record Rendering(
           "bgp graceful-restart preserve-fw-state");
 
   /**
-   * The settings that affect all neighbours of an instance. They are omitted in a shared FRR, where
-   * an administrator may later add neighbours that expect FRR's defaults.
+   * The settings that affect all neighbors of an instance. They are omitted in a shared FRR, where
+   * an administrator may later add neighbors that expect FRR's defaults.
    */
-  private static final List<String> FOR_ALL_NEIGHBOURS =
+  private static final List<String> FOR_ALL_NEIGHBORS =
       List.of("no bgp default ipv4-unicast", "no bgp ebgp-requires-policy");
 
   Rendering {
@@ -96,14 +96,14 @@ record Rendering(
                 + " for; add \"%s\" to its \"%s\"".formatted(NO_IMPORT_CHECK, other.header()));
       }
     }
-    // Without a neighbour, the extra lines would create an unwanted instance.
+    // Without a neighbor, the extra lines would create an unwanted instance.
     ExtraConfiguration extra =
         new ExtraConfiguration(peers.isEmpty() ? "" : routing.extraConfiguration());
     List<String> refusedExtras = new ArrayList<>(extra.problems);
     for (Part part : extra.parts) {
       if (peers.stream().anyMatch(peer -> describes(part, peer))) {
         refusedExtras.add(
-            "\"%s\": Herald knows its neighbours by their descriptions; remove the line"
+            "\"%s\": Herald knows its neighbors by their descriptions; remove the line"
                 .formatted(part.lines().get(0)));
       } else {
         parts.add(part);
@@ -116,7 +116,7 @@ record Rendering(
     return extra
         .lines()
         .get(0)
-        .matches("(no )?neighbor \\Q" + PeerRendering.neighbour(peer) + "\\E description\\b.*");
+        .matches("(no )?neighbor \\Q" + PeerRendering.neighbor(peer) + "\\E description\\b.*");
   }
 
   private static boolean uses(BgpPeer peer, BfdProfile profile) {
@@ -174,7 +174,7 @@ record Rendering(
   private static Part instance(String header, Optional<IpAddress> routerId, boolean exclusive) {
     List<String> lines = new ArrayList<>(List.of(header));
     INSTANCE_SETTINGS.stream()
-        .filter(setting -> exclusive || !FOR_ALL_NEIGHBOURS.contains(setting))
+        .filter(setting -> exclusive || !FOR_ALL_NEIGHBORS.contains(setting))
         .forEach(lines::add);
     lines.add(Markers.INSTANCE);
     lines.add(routerId.map(id -> "bgp router-id " + id).orElse("no bgp router-id"));

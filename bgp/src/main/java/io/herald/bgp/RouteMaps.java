@@ -17,11 +17,11 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Renders the networks, and the route maps that decide which neighbour gets which prefix and with
+ * Renders the networks, and the route maps that decide which neighbor gets which prefix and with
  * which attributes.
  *
- * <p>Prefixes with the same attributes for all neighbours share a number. The {@code network} line
- * tags a prefix with that number, and each neighbour's route map matches the tag. Changing a route
+ * <p>Prefixes with the same attributes for all neighbors share a number. The {@code network} line
+ * tags a prefix with that number, and each neighbor's route map matches the tag. Changing a route
  * therefore takes one line and has immediate effect, whereas FRR waits for seconds after a change
  * to a route map or a prefix list.
  */

@@ -21,7 +21,7 @@ final class RunningConfiguration {
   /** The instances that Herald does not own, by VRF. */
   final Map<String, ForeignInstance> others = new HashMap<>();
 
-  /** The lines that FRR shows for route maps, instances and neighbours, by part key. */
+  /** The lines that FRR shows for route maps, instances and neighbors, by part key. */
   final Map<String, Set<String>> lines = new HashMap<>();
 
   private final List<InstanceParser> instances = new ArrayList<>();
@@ -34,9 +34,9 @@ final class RunningConfiguration {
   }
 
   /**
-   * Parses the output, and treats the neighbours with the keys in {@code made} as Herald's even
+   * Parses the output, and treats the neighbors with the keys in {@code made} as Herald's even
    * without a marker. A reload of FRR removes lines one by one, and can remove the description of a
-   * neighbour that Herald is recreating at that moment.
+   * neighbor that Herald is recreating at that moment.
    */
   RunningConfiguration(String text, Set<String> made) {
     this.made = Set.copyOf(made);

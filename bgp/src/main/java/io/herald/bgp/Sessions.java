@@ -8,10 +8,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** Parses bgpd's description of its neighbours. */
+/** Parses bgpd's description of its neighbors. */
 final class Sessions {
 
-  /** These reset reasons only reflect that Herald was configuring the neighbour. */
+  /** These reset reasons only reflect that Herald was configuring the neighbor. */
   private static final Set<String> IGNORED_REASONS =
       Set.of("", "Admin. shutdown", "No AFI/SAFI activated for peer");
 
@@ -35,12 +35,12 @@ final class Sessions {
         .map(
             peer -> {
               JsonObject vrf = Json.child(vrfs, peer.vrf().isEmpty() ? "default" : peer.vrf());
-              return read(peer, Json.child(vrf, PeerRendering.neighbour(peer)));
+              return read(peer, Json.child(vrf, PeerRendering.neighbor(peer)));
             })
         .toList();
   }
 
-  /** bgpd returns no text when it has no neighbours. */
+  /** bgpd returns no text when it has no neighbors. */
   static JsonObject parse(String json) {
     return Json.parse(json.isEmpty() ? "{}" : json);
   }
@@ -50,35 +50,35 @@ final class Sessions {
     return peers.stream().map(peer -> session(peer, "Unknown", "", 0, Optional.empty())).toList();
   }
 
-  private static Session read(BgpPeer peer, JsonObject neighbour) {
-    String bfd = Json.text(Json.child(neighbour, "peerBfdInfo"), "status");
-    String state = Json.text(neighbour, "bgpState");
+  private static Session read(BgpPeer peer, JsonObject neighbor) {
+    String bfd = Json.text(Json.child(neighbor, "peerBfdInfo"), "status");
+    String state = Json.text(neighbor, "bgpState");
     return session(
         peer,
         state.isEmpty() ? MISSING : state,
-        lastReset(neighbour),
-        announced(neighbour),
+        lastReset(neighbor),
+        announced(neighbor),
         bfd.isEmpty() ? Optional.empty() : Optional.of(bfd.equalsIgnoreCase("up")));
   }
 
   static final String MISSING = "Missing";
 
-  /** Returns the number of prefixes advertised to a neighbour. */
-  static int announced(JsonObject neighbour) {
+  /** Returns the number of prefixes advertised to a neighbor. */
+  static int announced(JsonObject neighbor) {
     int announced = 0;
-    for (JsonElement family : Json.child(neighbour, "addressFamilyInfo").asMap().values()) {
+    for (JsonElement family : Json.child(neighbor, "addressFamilyInfo").asMap().values()) {
       announced += Json.number(family.getAsJsonObject(), "sentPrefixCounter");
     }
     return announced;
   }
 
-  static boolean isEstablished(JsonObject neighbour) {
-    return Json.text(neighbour, "bgpState").equals(ESTABLISHED);
+  static boolean isEstablished(JsonObject neighbor) {
+    return Json.text(neighbor, "bgpState").equals(ESTABLISHED);
   }
 
-  private static String lastReset(JsonObject neighbour) {
-    String cause = Json.text(neighbour, "lastResetDueTo");
-    String notification = Json.text(neighbour, "lastNotificationReason");
+  private static String lastReset(JsonObject neighbor) {
+    String cause = Json.text(neighbor, "lastResetDueTo");
+    String notification = Json.text(neighbor, "lastNotificationReason");
     if (IGNORED_REASONS.contains(cause)) {
       return "";
     }
@@ -92,7 +92,7 @@ final class Sessions {
       BgpPeer peer, String state, String lastReset, int announced, Optional<Boolean> bfd) {
     return new Session(
         peer.name(),
-        PeerRendering.neighbour(peer),
+        PeerRendering.neighbor(peer),
         peer.vrf(),
         state.equals(ESTABLISHED),
         state,

@@ -15,18 +15,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Withdraws the node's routes from neighbours before their sessions are removed. With graceful
+ * Withdraws the node's routes from neighbors before their sessions are removed. With graceful
  * restart they would otherwise keep sending traffic to this node for two minutes.
  */
 final class Withdrawal {
 
   private static final Logger log = LoggerFactory.getLogger(Withdrawal.class);
 
-  /** A slower neighbour keeps its routes, because other changes are blocked in the meantime. */
+  /** A slower neighbor keeps its routes, because other changes are blocked in the meantime. */
   private static final Duration WITHDRAWAL_TIMEOUT = Duration.ofSeconds(3);
 
   private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
-  private static final Pattern NEIGHBOUR_KEY =
+  private static final Pattern NEIGHBOR_KEY =
       Pattern.compile("router bgp \\S+(?: vrf (\\S+))? neighbor (\\S+)");
 
   private final VtyClient bgpd;
@@ -35,49 +35,48 @@ final class Withdrawal {
     this.bgpd = bgpd;
   }
 
-  /** Blocks until the routes are withdrawn from these neighbours, or until the timeout. */
-  static void from(List<Part> neighbours, VtyClient bgpd) throws IOException {
-    new Withdrawal(bgpd).withdraw(neighbours);
+  /** Blocks until the routes are withdrawn from these neighbors, or until the timeout. */
+  static void from(List<Part> neighbors, VtyClient bgpd) throws IOException {
+    new Withdrawal(bgpd).withdraw(neighbors);
   }
 
-  private void withdraw(List<Part> neighbours) throws IOException {
+  private void withdraw(List<Part> neighbors) throws IOException {
     Map<String, Integer> updatesBefore = new HashMap<>();
     JsonObject before = sessions();
-    for (Part neighbour : neighbours) {
-      JsonObject session = session(before, neighbour);
+    for (Part neighbor : neighbors) {
+      JsonObject session = session(before, neighbor);
       if (prefixes(session) > 0) {
-        updatesBefore.put(neighbour.key(), updates(session));
-        denyAll(neighbour);
+        updatesBefore.put(neighbor.key(), updates(session));
+        denyAll(neighbor);
       }
     }
     long deadline = System.nanoTime() + WITHDRAWAL_TIMEOUT.toNanos();
-    Set<Part> waiting = new HashSet<>(neighbours);
-    waiting.removeIf(neighbour -> !updatesBefore.containsKey(neighbour.key()));
+    Set<Part> waiting = new HashSet<>(neighbors);
+    waiting.removeIf(neighbor -> !updatesBefore.containsKey(neighbor.key()));
     while (!waiting.isEmpty()) {
       if (System.nanoTime() - deadline > 0) {
         log.atWarn()
-            .addKeyValue("neighbours", waiting)
-            .log("timed out withdrawing this node's routes from neighbours");
+            .addKeyValue("neighbors", waiting)
+            .log("timed out withdrawing this node's routes from neighbors");
         return;
       }
       pause();
       JsonObject now = sessions();
       waiting.removeIf(
-          neighbour -> {
-            JsonObject session = session(now, neighbour);
+          neighbor -> {
+            JsonObject session = session(now, neighbor);
             return !session.has("messageStats")
                 || !Sessions.isEstablished(session)
-                || (prefixes(session) == 0
-                    && updates(session) > updatesBefore.get(neighbour.key()));
+                || (prefixes(session) == 0 && updates(session) > updatesBefore.get(neighbor.key()));
           });
     }
   }
 
   /** Denies all outbound routes without resetting the session. */
-  private void denyAll(Part neighbour) throws IOException {
-    Matcher place = place(neighbour);
+  private void denyAll(Part neighbor) throws IOException {
+    Matcher place = place(neighbor);
     bgpd.ask("configure terminal");
-    if (bgpd.ask(neighbour.path().get(0)).isSuccess()) {
+    if (bgpd.ask(neighbor.path().get(0)).isSuccess()) {
       for (String family : List.of("ipv4", "ipv6")) {
         bgpd.ask("address-family " + family + " unicast");
         // FRR rejects this for a family that the session does not carry, which is harmless.
@@ -88,10 +87,10 @@ final class Withdrawal {
     bgpd.ask("end");
   }
 
-  private static Matcher place(Part neighbour) {
-    Matcher place = NEIGHBOUR_KEY.matcher(neighbour.key());
+  private static Matcher place(Part neighbor) {
+    Matcher place = NEIGHBOR_KEY.matcher(neighbor.key());
     if (!place.matches()) {
-      throw new IllegalArgumentException(neighbour.key());
+      throw new IllegalArgumentException(neighbor.key());
     }
     return place;
   }
@@ -100,8 +99,8 @@ final class Withdrawal {
     return Sessions.parse(bgpd.ask("show bgp vrf all neighbors json").text());
   }
 
-  private static JsonObject session(JsonObject sessions, Part neighbour) {
-    Matcher place = place(neighbour);
+  private static JsonObject session(JsonObject sessions, Part neighbor) {
+    Matcher place = place(neighbor);
     String vrf = place.group(1) == null ? "default" : place.group(1);
     return Json.child(Json.child(sessions, vrf), place.group(2));
   }

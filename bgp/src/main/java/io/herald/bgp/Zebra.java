@@ -1,7 +1,7 @@
 package io.herald.bgp;
 
 import io.herald.actors.config.BgpPeer;
-import io.herald.actors.config.BgpPeer.Neighbour;
+import io.herald.actors.config.BgpPeer.Neighbor;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,13 +17,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Configures zebra for Herald's neighbours. This is done only in an FRR that Herald has to itself,
+ * Configures zebra for Herald's neighbors. This is done only in an FRR that Herald has to itself,
  * because it could change the routes of a shared one.
  *
  * <ul>
- *   <li>Neighbours may be reached through a default route. This is off by default before FRR 9.1,
- *       so bgpd would never connect to a route reflector, or from a node whose address is a /128.
- *   <li>Router advertisements have a lifetime of 0. FRR sends them to find unnumbered neighbours,
+ *   <li>Neighbors may be reached through a default route. This is off by default before FRR 9.1, so
+ *       bgpd would never connect to a route reflector, or from a node whose address is a /128.
+ *   <li>Router advertisements have a lifetime of 0. FRR sends them to find unnumbered neighbors,
  *       and other hosts on the link must not use the node as their default router.
  * </ul>
  *
@@ -86,7 +86,7 @@ final class Zebra implements AutoCloseable {
             peer.vrf().isEmpty()
                 ? routes
                 : Stream.concat(Stream.of("vrf " + peer.vrf()), routes.stream()).toList());
-    return peer.neighbour() instanceof Neighbour.Through link
+    return peer.neighbor() instanceof Neighbor.Through link
         ? Stream.concat(
             everywhere, Stream.of(List.of("interface " + link.name(), "ipv6 nd ra-lifetime 0")))
         : everywhere;

@@ -4,18 +4,18 @@
  * <p><b>Transport.</b> Herald sends lines to {@code bgpd.vty} and {@code bfdd.vty}, the Unix
  * sockets that vtysh uses. Each line gets an answer, so a rejected line is reported with FRR's
  * reason. No process arguments or files expose a password, and the speaker's image needs no vtysh.
- * In an FRR that only Herald uses, zebra is also configured to reach the neighbours. No line
- * changes how the node forwards packets.
+ * In an FRR that only Herald uses, zebra is also configured to reach the neighbors. No line changes
+ * how the node forwards packets.
  *
  * <p><b>Reconciliation.</b> Herald compares FRR's running configuration with the desired one and
  * sends the diff: one line for one route, or everything after FRR has restarted. A restarted
- * speaker recognizes its neighbours by their descriptions, which contain a checksum of their
+ * speaker recognizes its neighbors by their descriptions, which contain a checksum of their
  * settings, and leaves their sessions alone. An FRR without any BGP configuration first gets a
  * short delay, because it may still be loading its files.
  *
- * <p>A neighbour whose settings change is recreated, which resets its session. Route changes never
+ * <p>A neighbor whose settings change is recreated, which resets its session. Route changes never
  * reset a session. A part that FRR rejects is rolled back, reported, and retried with exponential
- * backoff from 5 s to 5 minutes. A rejected neighbour keeps its old settings.
+ * backoff from 5 s to 5 minutes. A rejected neighbor keeps its old settings.
  *
  * <p>{@code RouteMaps} explains how a route gets its attributes.
  */

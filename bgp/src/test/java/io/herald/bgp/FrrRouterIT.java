@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A node with FRR and a router with BIRD, which has one neighbour of every kind for it. */
+/** A node with FRR and a router with BIRD, which has one neighbor of every kind for it. */
 @NeedsRoot
 class FrrRouterIT {
 
@@ -246,9 +246,9 @@ class FrrRouterIT {
     assertThat(heard.now().get("liar").established()).isFalse();
   }
 
-  /** FRR finds the neighbour on an interface by advertisements that every host there hears. */
+  /** FRR finds the neighbor on an interface by advertisements that every host there hears. */
   @Test
-  void hostsOnAnUnnumberedNeighboursLink_getNoDefaultRouteThroughTheNode() {
+  void hostsOnAnUnnumberedNeighborsLink_getNoDefaultRouteThroughTheNode() {
     await()
         .during(Duration.ofSeconds(12))
         .atMost(Duration.ofSeconds(15))
@@ -256,7 +256,7 @@ class FrrRouterIT {
   }
 
   @Test
-  void neighbours_thatTalkGarbageOrAreNotThere_leaveTheOthersAlone() {
+  void neighbors_thatTalkGarbageOrAreNotThere_leaveTheOthersAlone() {
     lan.ip("addr add 10.7.0.7/24 dev e0");
     Path script = Path.of("src/test/resources/garbage.pl").toAbsolutePath();
     lan.start(folder.resolve("garbage.log"), "perl " + script + " 10.7.0.7");
@@ -351,7 +351,7 @@ class FrrRouterIT {
                 assertThat(sessions).filteredOn(Session::established).hasSameSizeAs(REACHABLE));
   }
 
-  /** How often each neighbour's session has begun. */
+  /** How often each neighbor's session has begun. */
   private static String begun() {
     return frr.ask("bgpd", "show bgp neighbors json")
         .lines()
@@ -424,7 +424,7 @@ class FrrRouterIT {
         .until(
             () -> {
               assertThat(bird.route("192.0.2.30/32", "internal"))
-                  .as("kept by the neighbour with graceful restart")
+                  .as("kept by the neighbor with graceful restart")
                   .isNotEmpty();
               return !bird.route("192.0.2.30/32", "external").isEmpty();
             });

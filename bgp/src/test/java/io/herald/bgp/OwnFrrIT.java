@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * A node with an FRR of its own, as Debian's package starts, supervises and reloads it. It has a
- * neighbour, a prefix and a route, which are there whatever Herald does.
+ * neighbor, a prefix and a route, which are there whatever Herald does.
  */
 @NeedsRoot
 class OwnFrrIT {
@@ -211,7 +211,7 @@ class OwnFrrIT {
       run("vtysh.log", "vtysh -b");
       assertThat(configuration()).containsAll(before);
 
-      // As when Herald is uninstalled; the neighbour with graceful restart keeps nothing either.
+      // As when Herald is uninstalled; the neighbor with graceful restart keeps nothing either.
       herald.leave();
       awaitRoutes(THEIRS);
       herald.apply(ROUTING);
@@ -279,7 +279,7 @@ class OwnFrrIT {
     }
   }
 
-  /** How often the session with its own neighbour has begun. */
+  /** How often the session with its own neighbor has begun. */
   private String begun() {
     return vtysh("show bgp neighbors 10.7.0.2")
         .lines()

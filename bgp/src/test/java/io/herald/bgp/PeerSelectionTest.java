@@ -5,7 +5,7 @@ import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import io.herald.actors.config.BgpPeer;
 import io.herald.actors.config.BgpPeer.Authentication;
-import io.herald.actors.config.BgpPeer.Neighbour;
+import io.herald.actors.config.BgpPeer.Neighbor;
 import io.herald.actors.config.BgpPeer.RemoteAs;
 import io.herald.actors.net.IpAddress;
 import io.herald.actors.routing.NodeRouting;
@@ -28,9 +28,9 @@ class PeerSelectionTest {
     return Stream.of(
         refused("metadata.name", peer -> peer.name = "b\nrouter bgp 1"),
         refused("metadata.name", peer -> peer.name = "b c"),
-        refused("spec.interface", peer -> peer.neighbour = new Neighbour.Through("eth0 x")),
-        refused("spec.interface", peer -> peer.neighbour = new Neighbour.Through("eth0\n!")),
-        refused("spec.interface", peer -> peer.neighbour = new Neighbour.Through("")),
+        refused("spec.interface", peer -> peer.neighbor = new Neighbor.Through("eth0 x")),
+        refused("spec.interface", peer -> peer.neighbor = new Neighbor.Through("eth0\n!")),
+        refused("spec.interface", peer -> peer.neighbor = new Neighbor.Through("")),
         refused("spec.vrf", peer -> peer.vrf = "red\nno router bgp"),
         refused("spec.vrf", peer -> peer.vrf = "default"),
         refused("spec.vrf", peer -> peer.vrf = "a-name-of-16-chr"),
@@ -54,19 +54,18 @@ class PeerSelectionTest {
         refused("spec.localASN", peer -> peer.localAsn = Optional.of(65001L)),
         refused(
             "spec.peerAddress",
-            peer -> peer.neighbour = new Neighbour.At(IpAddress.parse("fe80::1"))),
+            peer -> peer.neighbor = new Neighbor.At(IpAddress.parse("fe80::1"))),
         refused(
             "spec.sourceAddress", peer -> peer.sourceAddress = Optional.of(IpAddress.parse("::1"))),
         refused(
             "spec.peerPort",
             peer -> {
-              peer.neighbour = new Neighbour.Through("eth0");
+              peer.neighbor = new Neighbor.Through("eth0");
               peer.port = 1179;
             }),
         refused("spec.myASN is 64513, but BGPPeer a has 64512", peer -> peer.myAsn = 64513),
         refused(
-            "another BGPPeer has the neighbour 10.0.0.1",
-            peer -> peer.neighbour = GOOD.neighbour()));
+            "another BGPPeer has the neighbor 10.0.0.1", peer -> peer.neighbor = GOOD.neighbor()));
   }
 
   private static Arguments refused(String message, Consumer<Peers> fault) {
@@ -108,7 +107,7 @@ class PeerSelectionTest {
   }
 
   @Test
-  void sameNeighbour_inAnotherVrf_isAnotherOne() {
+  void sameNeighbor_inAnotherVrf_isAnotherOne() {
     BgpPeer red =
         Peers.at("red", "10.0.0.1")
             .with(peer -> peer.vrf = "red")

@@ -2,7 +2,7 @@ package io.herald.bgp;
 
 import io.herald.actors.config.BgpPeer;
 import io.herald.actors.config.BgpPeer.Authentication;
-import io.herald.actors.config.BgpPeer.Neighbour;
+import io.herald.actors.config.BgpPeer.Neighbor;
 import io.herald.actors.config.BgpPeer.RemoteAs;
 import io.herald.actors.net.IpAddress;
 import java.time.Duration;
@@ -16,7 +16,7 @@ final class Peers {
   long myAsn = 64512;
   RemoteAs remoteAs = new RemoteAs.Fixed(65001);
   Optional<Long> localAsn = Optional.empty();
-  Neighbour neighbour;
+  Neighbor neighbor;
   Optional<IpAddress> sourceAddress = Optional.empty();
   int port = BgpPeer.DEFAULT_PORT;
   Optional<Duration> holdTime = Optional.empty();
@@ -30,19 +30,19 @@ final class Peers {
   String vrf = "";
   boolean dualStack;
 
-  private Peers(String name, Neighbour neighbour) {
+  private Peers(String name, Neighbor neighbor) {
     this.name = name;
-    this.neighbour = neighbour;
+    this.neighbor = neighbor;
   }
 
   /** A peer at an address. */
   static Peers at(String name, String address) {
-    return new Peers(name, new Neighbour.At(IpAddress.parse(address)));
+    return new Peers(name, new Neighbor.At(IpAddress.parse(address)));
   }
 
   /** A peer at the other end of an interface. */
   static Peers through(String name, String link) {
-    return new Peers(name, new Neighbour.Through(link));
+    return new Peers(name, new Neighbor.Through(link));
   }
 
   /** With these settings. */
@@ -57,7 +57,7 @@ final class Peers {
         myAsn,
         remoteAs,
         localAsn,
-        neighbour,
+        neighbor,
         sourceAddress,
         port,
         holdTime,

@@ -87,7 +87,7 @@ class RealFrrIT {
     List<Part> parts = rendering.parts();
     try (Frr frr = connect()) {
       assertThat(frr.apply(parts)).isEmpty();
-      assertThat(Sessions.read(frr.neighbours(), rendering.peers()))
+      assertThat(Sessions.read(frr.neighbors(), rendering.peers()))
           .noneMatch(session -> session.state().equals(Sessions.MISSING));
     }
     RunningConfiguration running = new RunningConfiguration(configuration());
@@ -135,13 +135,13 @@ class RealFrrIT {
   }
 
   @Test
-  void neighbour_ofASpeakerThatDiedMeanwhile_isFinished() throws IOException {
+  void neighbor_ofASpeakerThatDiedMeanwhile_isFinished() throws IOException {
     List<Part> parts =
         Rendering.of(RoutingCases.ALL.get("plain"), Map.of(), Optional.empty()).parts();
-    Part neighbour = parts.get(parts.size() - 1);
+    Part neighbor = parts.get(parts.size() - 1);
     real.ask("bgpd", "configure terminal", "router bgp 64512", Markers.INSTANCE);
     List<String> begun = new ArrayList<>(List.of("configure terminal", "router bgp 64512"));
-    begun.addAll(neighbour.lines().subList(0, 5));
+    begun.addAll(neighbor.lines().subList(0, 5));
     real.ask("bgpd", begun.toArray(String[]::new));
     assertThat(configuration()).contains("neighbor 10.0.0.1 shutdown");
     try (Frr frr = connect()) {
@@ -152,7 +152,7 @@ class RealFrrIT {
   }
 
   @Test
-  void refusedNeighbour_leavesTheOthers() throws IOException {
+  void refusedNeighbor_leavesTheOthers() throws IOException {
     NodeRouting routing =
         new NodeRouting(
             List.of(Peers.at("node", "10.3.0.1").peer(), Peers.at("tor", "10.0.0.1").peer()),

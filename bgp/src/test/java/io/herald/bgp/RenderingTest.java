@@ -53,9 +53,9 @@ class RenderingTest {
     }
   }
 
-  /** Somebody may add neighbours to it, which have FRR's defaults then. */
+  /** Somebody may add neighbors to it, which have FRR's defaults then. */
   @Test
-  void instance_inAnFrrOfTheNodes_changesNothingForOtherNeighbours() {
+  void instance_inAnFrrOfTheNodes_changesNothingForOtherNeighbors() {
     NodeRouting plain = RoutingCases.ALL.get("plain");
     assertThat(text(Rendering.of(plain, Map.of(), Optional.empty(), false).parts()))
         .contains("router bgp 64512", Rendering.NO_IMPORT_CHECK)
@@ -90,9 +90,9 @@ class RenderingTest {
     text.append(" ".repeat(depth)).append(line).append('\n');
   }
 
-  /** Without its mark the neighbour would be somebody else's, and be made anew again and again. */
+  /** Without its mark the neighbor would be somebody else's, and be made anew again and again. */
   @Test
-  void extraDescription_ofHeraldsNeighbour_isLeftOut_andNamed() {
+  void extraDescription_ofHeraldsNeighbor_isLeftOut_andNamed() {
     NodeRouting routing =
         new NodeRouting(
             List.of(Peers.at("tor", "10.0.0.1").peer()),

@@ -73,7 +73,7 @@ class RunningConfigurationTest {
   }
 
   @Test
-  void instanceOfHeralds_withSomebodyElsesNeighbour_isNotHeraldsToRemove() {
+  void instanceOfHeralds_withSomebodyElsesNeighbor_isNotHeraldsToRemove() {
     String shared =
         TEXT.replace(" neighbor eth1 p", " neighbor 10.0.0.8 remote-as 1\n neighbor eth1 p");
     RunningConfiguration running = new RunningConfiguration(shared);
@@ -83,13 +83,13 @@ class RunningConfigurationTest {
 
   /** As a reload of FRR leaves it that takes lines away while Herald brings them back. */
   @Test
-  void neighbourThatHeraldHasMade_isKnownWithoutItsMark() {
+  void neighborThatHeraldHasMade_isKnownWithoutItsMark() {
     String text = "router bgp 64512\n neighbor 10.0.0.1 remote-as 65001\n!\n";
     String key = "router bgp 64512 neighbor 10.0.0.1";
     assertThat(new RunningConfiguration(text).parts).isEmpty();
     RunningConfiguration running = new RunningConfiguration(text, Set.of(key));
     assertThat(running.parts).extracting(Part::key).containsExactly(key);
-    assertThat(running.others.get("").neighbours()).isEmpty();
+    assertThat(running.others.get("").neighbors()).isEmpty();
   }
 
   @ParameterizedTest

@@ -49,7 +49,7 @@ class SessionsTest {
   }
 
   @Test
-  void neighbour_thatFrrDoesNotKnow_isMissing() {
+  void neighbor_thatFrrDoesNotKnow_isMissing() {
     for (String json : List.of("", "{}", "{\"default\":{\"vrfId\":0}}")) {
       assertThat(Sessions.read(json, List.of(TOR)))
           .singleElement()

@@ -9,15 +9,12 @@ import io.herald.actors.replication.Members;
 import io.herald.bootstrap.downing.OldReleases;
 import io.herald.bootstrap.internals.ClusterSize;
 import io.herald.bootstrap.keys.Outages;
-import java.time.Duration;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Passes Akka's membership to the components that have no actor of their own to follow it. */
 final class MembershipRelay {
   /** Polling is needed because an outage becomes a long one without any cluster event. */
-  private static final Duration INTERVAL = Duration.ofMillis(250);
-
   private enum Poll {
     NOW
   }
@@ -42,7 +39,7 @@ final class MembershipRelay {
         context ->
             Behaviors.withTimers(
                 timers -> {
-                  timers.startTimerWithFixedDelay(Poll.NOW, INTERVAL);
+                  Members.poll(context, timers, Poll.NOW);
                   var relay = new MembershipRelay(context.getSystem());
                   return Behaviors.receiveMessage(poll -> relay.onPoll());
                 }));

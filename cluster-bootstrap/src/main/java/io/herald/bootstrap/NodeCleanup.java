@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
  * stay for the next speaker.
  */
 final class NodeCleanup {
-  private static final Logger LOG = LoggerFactory.getLogger(NodeCleanup.class);
+  private static final Logger log = LoggerFactory.getLogger(NodeCleanup.class);
 
   private NodeCleanup() {}
 
@@ -47,14 +47,14 @@ final class NodeCleanup {
   private static Done run(Optional<NodeBgp> bgp, Optional<NodeRules> dataPath, Settings settings) {
     try {
       if (StopCause.hasNoSuccessor(settings)) {
-        LOG.atInfo()
+        log.atInfo()
             .addKeyValue("node", settings.node().name())
             .log("no speaker follows on this node: removing its routes and rules");
         bgp.ifPresent(NodeBgp::leave);
         dataPath.ifPresent(NodeRules::leave);
       }
     } catch (IOException e) {
-      LOG.info(
+      log.info(
           "this node's routes and rules stay: cannot determine whether another speaker will start",
           e);
     }

@@ -4,7 +4,7 @@ import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.Behaviors;
 import io.herald.actors.nodes.NodeFeed;
 import io.herald.actors.nodes.NodeView;
-import io.herald.bootstrap.state.ClusterState;
+import io.herald.actors.state.ClusterState;
 import io.herald.datapath.served.NodeRules;
 import java.util.Optional;
 
@@ -18,7 +18,7 @@ final class NodeViewRelay {
           NodeFeed.of(context.getSystem()).subscribe(context.getSelf());
           return Behaviors.receiveMessage(
               nodes -> {
-                state.nodes(nodes);
+                state.updateNodes(nodes);
                 dataPath.ifPresent(path -> path.updateNodes(nodes));
                 return Behaviors.same();
               });

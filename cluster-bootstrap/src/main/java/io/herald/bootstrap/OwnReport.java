@@ -10,11 +10,11 @@ import io.herald.actors.net.Link;
 import io.herald.actors.plan.Fitness;
 import io.herald.actors.plan.Lane;
 import io.herald.actors.plan.SpeakerReport;
-import io.herald.announcer.NodeChecks;
-import io.herald.announcer.Replicas;
-import io.herald.announcer.peers.HelloPort;
+import io.herald.actors.replication.Replicas;
 import io.herald.announcer.takeover.DebouncedLinks;
 import io.herald.datapath.served.NodeRules;
+import io.herald.health.NodeChecks;
+import io.herald.health.peers.HelloPort;
 import java.util.List;
 import java.util.Optional;
 

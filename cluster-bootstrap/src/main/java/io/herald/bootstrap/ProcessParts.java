@@ -1,12 +1,8 @@
 package io.herald.bootstrap;
 
 import io.herald.actors.spread.SpreadAddress;
+import io.herald.actors.state.ClusterState;
 import io.herald.allocator.AllocatorHealth;
-import io.herald.announcer.hello.ClusterIdentity;
-import io.herald.announcer.hello.HelloSettings;
-import io.herald.announcer.peers.HelloKeys;
-import io.herald.announcer.peers.HelloPort;
-import io.herald.announcer.peers.PeerViews;
 import io.herald.announcer.wire.AddressWire;
 import io.herald.announcer.wire.Wire;
 import io.herald.announcer.wire.WireException;
@@ -27,14 +23,18 @@ import io.herald.bootstrap.metrics.Registrar;
 import io.herald.bootstrap.metrics.SpeakerState;
 import io.herald.bootstrap.metrics.SpreadMetrics;
 import io.herald.bootstrap.metrics.WireMetrics;
-import io.herald.bootstrap.metrics.WithdrawnPods;
 import io.herald.bootstrap.settings.Settings;
-import io.herald.bootstrap.state.ClusterState;
 import io.herald.datapath.DataPath;
 import io.herald.datapath.Nft;
 import io.herald.datapath.Shares;
+import io.herald.datapath.served.AddressRules;
 import io.herald.datapath.served.NodeRules;
-import io.herald.datapath.served.ServedRules;
+import io.herald.health.deadnodes.WithdrawnPods;
+import io.herald.health.hello.ClusterIdentity;
+import io.herald.health.hello.HelloSettings;
+import io.herald.health.peers.HelloKeys;
+import io.herald.health.peers.HelloPort;
+import io.herald.health.peers.PeerViews;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -55,7 +55,7 @@ import org.slf4j.LoggerFactory;
  * and the last plan. They are closed in reverse order when the process stops.
  */
 public final class ProcessParts implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(ProcessParts.class);
+  private static final Logger log = LoggerFactory.getLogger(ProcessParts.class);
 
   private final Deque<AutoCloseable> openParts = new ArrayDeque<>();
   private final ClusterState clusterState = new ClusterState();
@@ -116,10 +116,10 @@ public final class ProcessParts implements AutoCloseable {
    * after {@code stalled-deadline}. One interval is subtracted, because the last heartbeat may have
    * been sent that long before the stall.
    */
-  private void detectStalls(Wire openParts, Settings settings) {
+  private void detectStalls(Wire open, Settings settings) {
     var liveness = settings.liveness();
-    openParts.expectBeats(liveness.stalledDeadline().minus(liveness.helloInterval()));
-    hello().service().everyRound(openParts::beat);
+    var longestPause = liveness.stalledDeadline().minus(liveness.helloInterval());
+    hello().service().everyRound(open.detectStalls(longestPause));
   }
 
   private void registerStatus(SpeakerContext context) {
@@ -166,22 +166,20 @@ public final class ProcessParts implements AutoCloseable {
     registrar.perKey(Catalogue.ERRORS, closeOnExit(ErrorCount.begin())::errors);
   }
 
-  private void openDataPath(Wire openParts, Settings settings) {
+  private void openDataPath(Wire open, Settings settings) {
     if (settings.spread().enabled()) {
       String node = settings.node().name();
       var options =
-          new ServedRules.Options(
+          new AddressRules.Options(
               settings.spread().skipDeadPods(),
               settings.spread().answerPing(),
               settings.spread().virtualMacs());
       var served =
-          closeOnExit(
-              ServedRules.start(node, options, Nft.INSTALLED, new VirtualMacWire(openParts)));
-      openParts.onReclaim(served::reclaim);
+          closeOnExit(AddressRules.start(node, options, Nft.INSTALLED, new VirtualMacWire(open)));
+      open.virtualMacs().onReclaim(served::reclaim);
       dataPath =
           new NodeRules(
-              closeOnExit(DataPath.start(node, Nft.INSTALLED, new PathProbeSender(openParts))),
-              served);
+              closeOnExit(DataPath.start(node, Nft.INSTALLED, new PathProbeSender(open))), served);
     }
   }
 
@@ -238,7 +236,7 @@ public final class ProcessParts implements AutoCloseable {
   }
 
   public AddressWire addresses() {
-    return wire == null ? labWire : wire;
+    return wire == null ? labWire : wire.addresses();
   }
 
   public Optional<NodeBgp> bgp() {
@@ -291,7 +289,7 @@ public final class ProcessParts implements AutoCloseable {
       try {
         part.close();
       } catch (Exception e) {
-        LOG.atWarn()
+        log.atWarn()
             .addKeyValue("part", part.getClass().getSimpleName())
             .setCause(e)
             .log("cannot close a component");

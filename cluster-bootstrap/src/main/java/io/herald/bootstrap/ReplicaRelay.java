@@ -3,14 +3,14 @@ package io.herald.bootstrap;
 import akka.actor.typed.ActorRef;
 import io.herald.actors.plan.Plan;
 import io.herald.actors.plan.SpeakerReport;
-import io.herald.announcer.AnnouncementController;
-import io.herald.announcer.NodeChecks;
-import io.herald.announcer.Replicas;
-import io.herald.announcer.peers.PeerLiveness;
+import io.herald.actors.replication.Replicas;
+import io.herald.actors.state.ClusterState;
+import io.herald.announcer.ControllerCommand;
 import io.herald.bootstrap.forming.KnownSpeakers;
 import io.herald.bootstrap.merge.ClusterView;
-import io.herald.bootstrap.state.ClusterState;
 import io.herald.datapath.served.NodeRules;
+import io.herald.health.HealthMonitor;
+import io.herald.health.NodeChecks;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -20,8 +20,8 @@ import java.util.stream.Collectors;
  * ClusterState} calls it under a lock, so all users see the same order.
  */
 record ReplicaRelay(
-    ActorRef<AnnouncementController.Command> announcers,
-    ActorRef<PeerLiveness.Command> liveness,
+    ActorRef<ControllerCommand> controller,
+    ActorRef<HealthMonitor.Command> health,
     ActorRef<NodeChecks.Command> checks,
     ActorRef<Replicas.ReporterCommand> reporter,
     ClusterView cluster,
@@ -30,13 +30,13 @@ record ReplicaRelay(
 
   /** Passes on what an earlier actor system of this process knew, and then every change. */
   void follow(ClusterState state) {
-    announcers.tell(new AnnouncementController.Resume(state.plan()));
+    controller.tell(new ControllerCommand.Resume(state.plan()));
     state.listen(this::onPlan, this::onReports);
   }
 
   private void onPlan(Plan newest) {
-    announcers.tell(new AnnouncementController.PlanChanged(newest));
-    liveness.tell(new PeerLiveness.PlanChanged(newest));
+    controller.tell(new ControllerCommand.PlanChanged(newest));
+    health.tell(new HealthMonitor.PlanChanged(newest));
     checks.tell(new NodeChecks.PlanChanged(newest));
   }
 
@@ -45,8 +45,8 @@ record ReplicaRelay(
     cluster.lanes(reports.values().stream().map(SpeakerReport::lane).collect(Collectors.toSet()));
     knownSpeakers.add(reports.values().stream().map(report -> report.lane().host()).toList());
     reporter.tell(new Replicas.Stored(reports));
-    announcers.tell(new AnnouncementController.ReportsChanged(reports));
-    liveness.tell(new PeerLiveness.ReportsChanged(reports));
+    controller.tell(new ControllerCommand.ReportsChanged(reports));
+    health.tell(new HealthMonitor.ReportsChanged(reports));
     checks.tell(new NodeChecks.ReportsChanged(reports));
     dataPath.ifPresent(path -> path.updateReports(reports));
   }

@@ -19,13 +19,13 @@ import io.herald.actors.replication.PlanReader;
 import io.herald.actors.replication.ReplicatedReports;
 import io.herald.actors.replication.ReplicatedTable;
 import io.herald.actors.replication.TableReplica;
-import io.herald.announcer.peers.PeerLiveness;
-import io.herald.announcer.peers.SecretAgreement;
+import io.herald.actors.state.ClusterState;
 import io.herald.bgp.node.NodeBgp;
 import io.herald.bgp.node.RoutingFollower;
 import io.herald.bootstrap.keys.SpeakerKeys;
-import io.herald.bootstrap.state.ClusterState;
 import io.herald.datapath.served.NodeRules;
+import io.herald.health.HealthMonitor;
+import io.herald.health.peers.SecretAgreement;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -49,13 +49,13 @@ final class ReplicaStartup {
       ClusterState state,
       StandbyReadiness readiness,
       TakeoverGate takeover,
-      ActorRef<PeerLiveness.Command> liveness,
+      ActorRef<HealthMonitor.Command> health,
       Optional<NodeBgp> bgp,
       Optional<NodeRules> dataPath) {
 
     void acceptPlan(Plan plan) {
       takeover.recordPlan(plan.version());
-      state.plan(plan);
+      state.updatePlan(plan);
     }
   }
 
@@ -114,7 +114,7 @@ final class ReplicaStartup {
   private void agreeOnSecret() {
     children.spawn(
         SecretAgreement.create(
-            secret -> receivers.liveness().tell(new PeerLiveness.SecretChanged(secret))),
+            secret -> receivers.health().tell(new HealthMonitor.SecretChanged(secret))),
         "secret");
     context.spawn(
         MajorityRead.create(this::readSecret, secret -> receivers.readiness().secretIsKnown()),
@@ -146,7 +146,7 @@ final class ReplicaStartup {
         TableReplica.SPREAD.followRefreshed(
             table -> {
               path.spreading().table(table.entries());
-              receivers.liveness().tell(new PeerLiveness.SpreadChanged(table.entries()));
+              receivers.health().tell(new HealthMonitor.SpreadChanged(table.entries()));
             }),
         "spread");
     children.spawn(

@@ -5,11 +5,11 @@ import akka.actor.CoordinatedShutdown;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.AskPattern;
-import io.herald.announcer.AnnouncementController;
-import io.herald.announcer.hello.HelloService;
+import io.herald.announcer.ControllerCommand;
 import io.herald.announcer.wire.AddressWire;
 import io.herald.bootstrap.lifecycle.ShutdownReason;
 import io.herald.bootstrap.settings.Settings;
+import io.herald.health.hello.HelloService;
 import io.herald.kubernetes.pods.StopReason;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -23,13 +23,13 @@ import org.slf4j.LoggerFactory;
  * actor system follows, the ARP responder keeps answering.
  */
 final class Shutdown {
-  private static final Logger LOG = LoggerFactory.getLogger(Shutdown.class);
+  private static final Logger log = LoggerFactory.getLogger(Shutdown.class);
 
   private final ActorSystem<?> system;
   private final Settings settings;
   private final HelloService hello;
   private final AddressWire wire;
-  private final ActorRef<AnnouncementController.Command> announcers;
+  private final ActorRef<ControllerCommand> controller;
   private final Runnable handedOver;
 
   /** Calls {@code handedOver} when the handover has completed or timed out. */
@@ -38,13 +38,13 @@ final class Shutdown {
       Settings settings,
       HelloService hello,
       AddressWire wire,
-      ActorRef<AnnouncementController.Command> announcers,
+      ActorRef<ControllerCommand> controller,
       Runnable handedOver) {
     this.system = system;
     this.settings = settings;
     this.hello = hello;
     this.wire = wire;
-    this.announcers = announcers;
+    this.controller = controller;
     this.handedOver = handedOver;
   }
 
@@ -73,9 +73,9 @@ final class Shutdown {
 
   private CompletionStage<Done> stepAside(long since) {
     CompletableFuture<Done> uninstalled = StopCause.whenUninstalled(settings);
-    AskPattern.<AnnouncementController.Command, Done>ask(
-            announcers,
-            replyTo -> new AnnouncementController.StepAside(since, hello::setLeaving, replyTo),
+    AskPattern.<ControllerCommand, Done>ask(
+            controller,
+            replyTo -> new ControllerCommand.StepAside(since, hello::setLeaving, replyTo),
             shutdownTimeout(),
             system.scheduler())
         .whenComplete((gone, failure) -> uninstalled.complete(Done.getInstance()));
@@ -84,12 +84,11 @@ final class Shutdown {
 
   private CompletionStage<Done> handOver() {
     Duration timeout = shutdownTimeout();
-    return AskPattern.ask(
-            announcers, AnnouncementController.Drain::new, timeout, system.scheduler())
+    return AskPattern.ask(controller, ControllerCommand.Drain::new, timeout, system.scheduler())
         .handle(
             (drained, failure) -> {
               if (failure != null) {
-                LOG.atWarn()
+                log.atWarn()
                     .addKeyValue("timeout", timeout)
                     .log("not every address was handed over in time");
               }

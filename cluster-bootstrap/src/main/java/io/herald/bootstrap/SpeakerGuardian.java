@@ -8,25 +8,31 @@ import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.Terminated;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
+import io.herald.actors.api.PodWithdrawal;
 import io.herald.actors.protocol.AllocatorCommand;
 import io.herald.actors.protocol.DeadNodeCommand;
+import io.herald.actors.replication.Replicas;
 import io.herald.actors.replication.ReplicatedReports;
 import io.herald.actors.watchdog.FailureInterceptor;
+import io.herald.actors.watchdog.Threads;
 import io.herald.announcer.AnnouncementController;
-import io.herald.announcer.NodeChecks;
-import io.herald.announcer.Replicas;
-import io.herald.announcer.peers.HelloCourier;
-import io.herald.announcer.peers.HelloKeys;
-import io.herald.announcer.peers.PeerLiveness;
+import io.herald.announcer.ControllerCommand;
 import io.herald.announcer.wire.Wire;
 import io.herald.bootstrap.allocation.AllocatorWiring;
-import io.herald.bootstrap.deadnodes.DeadNodes;
-import io.herald.bootstrap.deadnodes.verdict.Verdicts;
-import io.herald.bootstrap.kubelet.KubeletClient;
-import io.herald.bootstrap.kubeproxy.KubeProxyHealth;
 import io.herald.bootstrap.merge.ClusterMerge;
 import io.herald.bootstrap.merge.OutsiderWatch;
 import io.herald.bootstrap.settings.Settings;
+import io.herald.health.HealthMonitor;
+import io.herald.health.NodeChecks;
+import io.herald.health.NodeEvidence;
+import io.herald.health.deadnodes.DeadNodes;
+import io.herald.health.deadnodes.verdict.Verdicts;
+import io.herald.health.neighbor.LanProbes;
+import io.herald.health.peers.HelloCourier;
+import io.herald.health.peers.HelloKeys;
+import io.herald.health.probe.KubeProxyHealth;
+import io.herald.health.probe.KubeletClient;
+import io.herald.kubernetes.endpoints.ApiPodWithdrawal;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -35,9 +41,9 @@ import java.util.function.Consumer;
  * actor system, before the speaker is a member of a cluster.
  *
  * <pre>
- *   active allocator     ───plan──▶ every speaker: plan ──▶ announcers ──▶ announcer per address
+ *   active allocator     ───plan──▶ every speaker: plan ──▶ controller ──▶ announcer per address
  *                ▲                                 reports ─┤       ▲
- *                └────────────── announced, conflicts ──────┘   liveness ◀── hello
+ *                └────────────── announced, conflicts ──────┘   health ◀── hello
  * </pre>
  */
 public final class SpeakerGuardian {
@@ -45,6 +51,10 @@ public final class SpeakerGuardian {
 
   /** A liveness probe, to which the guardian replies {@code true}. */
   public record Ping(ActorRef<Boolean> replyTo) implements Command {}
+
+  /** For actors that have urgent work just when the allocator and the announcers are busiest. */
+  private static final DispatcherSelector URGENT =
+      DispatcherSelector.fromConfig("akka.actor.internal-dispatcher");
 
   private final ActorContext<Command> context;
   private final ActorSystem<?> system;
@@ -76,8 +86,10 @@ public final class SpeakerGuardian {
   private Behavior<Command> start() {
     var readiness = new StandbyReadiness(parts.clusterState(), node, () -> OwnReport.lane(system));
     readiness.register(speaker.state());
-    startAnnouncing(startAllocator(), readiness);
-    startNodeWatchers();
+    var courier = new HelloCourier(parts.hello());
+    var health = startHealthMonitor(courier);
+    startAnnouncing(startAllocator(), health, courier, readiness);
+    startNodeWatchers(health);
     startMembership();
     return Behaviors.receive(Command.class)
         .onMessage(Ping.class, SpeakerGuardian::onPing)
@@ -101,28 +113,36 @@ public final class SpeakerGuardian {
         parts.apiTraffic());
   }
 
-  private void startAnnouncing(ActorRef<AllocatorCommand> allocator, StandbyReadiness readiness) {
-    var courier = new HelloCourier(parts.hello());
+  private void startAnnouncing(
+      ActorRef<AllocatorCommand> allocator,
+      ActorRef<HealthMonitor.Command> health,
+      HelloCourier courier,
+      StandbyReadiness readiness) {
     var takeover = takeoverGate();
     var reporter = children.spawn(Replicas.reporter(), "reporter");
     var ownReport =
         children.spawn(
             OwnReport.create(node, parts.hello(), parts.dataPath(), reporter), "own-report");
-    var announcers = startAnnouncers(courier, allocator, takeover, ownReport);
-    var checks = startChecks(announcers, ownReport);
-    var liveness = startLiveness(courier, announcers);
+    var receivers =
+        new AnnouncementController.Receivers(allocator, evidenceTo(health), courier::tell);
+    var controller = startController(receivers, takeover, ownReport);
+    health.tell(
+        new HealthMonitor.Listen(
+            view -> controller.tell(new ControllerCommand.HealthChanged(view)),
+            claims -> controller.tell(new ControllerCommand.ClaimsHeard(claims, true))));
+    var checks = startChecks(health, ownReport);
     new ReplicaRelay(
-            announcers,
-            liveness,
+            controller,
+            health,
             checks,
             reporter,
             speaker.cluster(),
             speaker.knownSpeakers(),
             parts.dataPath())
         .follow(parts.clusterState());
-    connectWire(new WireRelay(node, announcers, allocator, ownReport));
-    startReplication(readiness, takeover, liveness);
-    prepareShutdown(announcers, () -> ownReport.tell(OwnReport.Event.HANDED_OVER));
+    connectWire(new WireRelay(node, controller, evidenceTo(health), allocator, ownReport));
+    startReplication(readiness, takeover, health);
+    prepareShutdown(controller, () -> ownReport.tell(OwnReport.Event.HANDED_OVER));
   }
 
   /** Until the gate opens, the heartbeats tell the other speakers not to count on this one. */
@@ -132,9 +152,8 @@ public final class SpeakerGuardian {
         () -> parts.hello().service().setLeaving(shutdown.getShutdownReason().isPresent()));
   }
 
-  private ActorRef<AnnouncementController.Command> startAnnouncers(
-      HelloCourier courier,
-      ActorRef<AllocatorCommand> allocator,
+  private ActorRef<ControllerCommand> startController(
+      AnnouncementController.Receivers receivers,
       TakeoverGate takeover,
       ActorRef<OwnReport.Command> ownReport) {
     Runnable onLaneStarted =
@@ -144,18 +163,12 @@ public final class SpeakerGuardian {
         };
     return children.spawn(
         AnnouncementController.create(
-            node,
-            parts.addresses(),
-            courier,
-            allocator,
-            new KubeletClient(parts.hello().local().getAddress()),
-            onLaneStarted,
-            parts.speakerState()),
+            node, parts.addresses(), receivers, parts.speakerState(), onLaneStarted),
         "announcers");
   }
 
   private ActorRef<NodeChecks.Command> startChecks(
-      ActorRef<AnnouncementController.Command> announcers, ActorRef<OwnReport.Command> ownReport) {
+      ActorRef<HealthMonitor.Command> health, ActorRef<OwnReport.Command> ownReport) {
     if (parts.wire().isEmpty() || !settings.liveness().checkForwarding()) {
       return system.ignoreRef();
     }
@@ -164,21 +177,28 @@ public final class SpeakerGuardian {
             node,
             parts.wire().orElseThrow().probeWire(),
             KubeProxyHealth.onNode(parts.hello().local().getAddress())::isHealthy,
-            announcers,
+            evidenceTo(health),
             outcome -> ownReport.tell(new OwnReport.Checked(outcome))),
         "node-checks");
   }
 
-  private ActorRef<PeerLiveness.Command> startLiveness(
-      HelloCourier courier, ActorRef<AnnouncementController.Command> announcers) {
-    var keys = new HelloKeys(speaker.keys()::forHello);
-    var liveness =
+  private ActorRef<HealthMonitor.Command> startHealthMonitor(HelloCourier courier) {
+    var setup =
+        new HealthMonitor.Setup(
+            parts.hello(),
+            courier,
+            new HelloKeys(speaker.keys()::forHello),
+            new KubeletClient(parts.hello().local().getAddress()),
+            speaker.cluster()::foreign);
+    var health =
         children.spawn(
-            PeerLiveness.create(
-                parts.hello(), courier, announcers, keys, speaker.cluster()::foreign),
-            "liveness");
-    speaker.keys().listen(() -> liveness.tell(new PeerLiveness.KeysChanged()));
-    return liveness;
+            HealthMonitor.create(node, parts.addresses().canStandIn(), setup), "health", URGENT);
+    speaker.keys().listen(() -> health.tell(new HealthMonitor.KeysChanged()));
+    return health;
+  }
+
+  private static Consumer<NodeEvidence> evidenceTo(ActorRef<HealthMonitor.Command> health) {
+    return evidence -> health.tell(new HealthMonitor.Evidence(evidence));
   }
 
   private void connectWire(WireRelay relay) {
@@ -187,32 +207,30 @@ public final class SpeakerGuardian {
   }
 
   private void startReplication(
-      StandbyReadiness readiness, TakeoverGate takeover, ActorRef<PeerLiveness.Command> liveness) {
+      StandbyReadiness readiness, TakeoverGate takeover, ActorRef<HealthMonitor.Command> health) {
     children.spawn(Replicas.hurryPlan(), "plan-notices");
-    children.spawn(ReplicatedReports.SPEAKERS.follow(parts.clusterState()::speakers), "reports");
+    children.spawn(
+        ReplicatedReports.SPEAKERS.follow(parts.clusterState()::updateSpeakers), "reports");
     var receivers =
         new ReplicaStartup.Receivers(
-            parts.clusterState(), readiness, takeover, liveness, parts.bgp(), parts.dataPath());
+            parts.clusterState(), readiness, takeover, health, parts.bgp(), parts.dataPath());
     children.spawn(ReplicaStartup.create(speaker.keys(), receivers), "replicas");
   }
 
-  private void prepareShutdown(
-      ActorRef<AnnouncementController.Command> announcers, Runnable handedOver) {
+  private void prepareShutdown(ActorRef<ControllerCommand> controller, Runnable handedOver) {
     new Shutdown(
-            system, settings, parts.hello().service(), parts.addresses(), announcers, handedOver)
+            system, settings, parts.hello().service(), parts.addresses(), controller, handedOver)
         .prepare();
     NodeCleanup.register(system, parts.bgp(), parts.dataPath(), settings);
   }
 
-  private void startNodeWatchers() {
-    // Both have urgent work just when the allocator and the announcers are busiest.
-    var urgent = DispatcherSelector.fromConfig("akka.actor.internal-dispatcher");
+  private void startNodeWatchers(ActorRef<HealthMonitor.Command> health) {
     children.spawn(
-        NodeViewRelay.create(parts.clusterState(), parts.dataPath()), "node-view", urgent);
-    children.spawn(deadNodes(), "dead-nodes", urgent);
+        NodeViewRelay.create(parts.clusterState(), parts.dataPath()), "node-view", URGENT);
+    children.spawn(deadNodes(health), "dead-nodes", URGENT);
   }
 
-  private Behavior<DeadNodeCommand> deadNodes() {
+  private Behavior<DeadNodeCommand> deadNodes(ActorRef<HealthMonitor.Command> health) {
     boolean marks =
         settings.kubernetes().enabled() && settings.kubernetes().withdrawDeadEndpoints();
     boolean skips = settings.spread().enabled() && settings.spread().skipDeadPods();
@@ -223,11 +241,18 @@ public final class SpeakerGuardian {
             parts.clusterState(),
             parts.deadNodes(),
             condemned ->
-                parts.dataPath().ifPresent(rules -> rules.served().updateDeadNodes(condemned))),
+                parts.dataPath().ifPresent(rules -> rules.served().updateDeadNodes(condemned)),
+            evidenceTo(health)),
         parts.hello().local(),
-        parts.wire(),
-        new KubeletClient(parts.hello().local().getAddress())::probe,
-        marks ? Optional.of(AllocatorWiring.kubernetesSettings(settings)) : Optional.empty());
+        parts.wire().map(LanProbes.class::cast).orElse(LanProbes.NONE),
+        marks ? Optional.of(podWithdrawal()) : Optional.empty());
+  }
+
+  /** It has threads of its own, so that no probe queues behind a slow API server. */
+  private PodWithdrawal podWithdrawal() {
+    return new ApiPodWithdrawal(
+        AllocatorWiring.kubernetesSettings(settings),
+        Threads.pool("herald-dead-pods", 8, Integer.MAX_VALUE));
   }
 
   private void startMembership() {

@@ -53,7 +53,7 @@ import org.slf4j.LoggerFactory;
  * <p>Thread-safe: {@code run} blocks one thread, and any thread may call the other methods.
  */
 public final class SpeakerProcess implements SpeakerControl {
-  private static final Logger LOG = LoggerFactory.getLogger(SpeakerProcess.class);
+  private static final Logger log = LoggerFactory.getLogger(SpeakerProcess.class);
 
   /** The delay between attempts, so that a persistent failure does not cause a busy loop. */
   private static final long RETRY_DELAY_MILLIS = 1000;
@@ -115,7 +115,7 @@ public final class SpeakerProcess implements SpeakerControl {
    * @throws StartException if the speaker cannot start, with the fix in its message
    */
   public void run() {
-    Ports.check(context.settings());
+    PortCheck.check(context.settings());
     context.keys().open(this::isStopping);
     try (var parts = ProcessParts.open(context)) {
       boolean first = true;
@@ -124,7 +124,7 @@ public final class SpeakerProcess implements SpeakerControl {
         awaitTermination();
       }
     }
-    LOG.info("speaker ended");
+    log.info("speaker ended");
   }
 
   private boolean isStopping() {
@@ -147,7 +147,7 @@ public final class SpeakerProcess implements SpeakerControl {
         return false;
       }
       this.seeds = Set.copyOf(seeds);
-      LOG.atWarn().addKeyValue("seeds", seeds).addKeyValue("reason", reason).log("rejoining");
+      log.atWarn().addKeyValue("seeds", seeds).addKeyValue("reason", reason).log("rejoining");
       shutDown(system, ShutdownReason.REJOIN);
       return true;
     }
@@ -160,7 +160,7 @@ public final class SpeakerProcess implements SpeakerControl {
         return;
       }
       stopping = true;
-      LOG.atInfo().addKeyValue("reason", reason).log("stopping");
+      log.atInfo().addKeyValue("reason", reason).log("stopping");
       if (system != null) {
         shutDown(system, ShutdownReason.STOP);
       }
@@ -200,7 +200,7 @@ public final class SpeakerProcess implements SpeakerControl {
           // The guardian's failure may be the real cause of this exception.
           throw startFailure(failure == null ? e : failure);
         }
-        LOG.error("cannot start the next actor system, trying again", e);
+        log.error("cannot start the next actor system, trying again", e);
         pause();
       }
     }
@@ -230,7 +230,7 @@ public final class SpeakerProcess implements SpeakerControl {
             SSLEngineProviderSetup.create(started -> new SpeakerTls(started, context.keys())),
             Health.readiness(context.state()),
             Health.liveness(context.state(), SpeakerGuardian.Ping::new));
-    LOG.atInfo()
+    log.atInfo()
         .addKeyValue("node", settings.node().name())
         .addKeyValue("host", settings.network().host())
         .addKeyValue("meshPort", settings.network().meshPort())
@@ -292,14 +292,14 @@ public final class SpeakerProcess implements SpeakerControl {
 
   private static boolean onEnd(@Nullable Object end, @Nullable Throwable fault) {
     if (fault != null) {
-      LOG.error("the actor system failed", fault);
+      log.error("the actor system failed", fault);
     }
     return true;
   }
 
   /** Handles a stuck actor system. The process can still exit, but cannot start another one. */
   private void giveUp(ActorSystem<?> running) {
-    LOG.atError()
+    log.atError()
         .addKeyValue("left", AkkaInternals.actorTree(running))
         .log("the actor system does not terminate");
     if (!isStopping()) {
@@ -309,12 +309,12 @@ public final class SpeakerProcess implements SpeakerControl {
 
   private void logTermination(@Nullable Throwable cause, boolean joined) {
     if (cause == null) {
-      LOG.warn(
+      log.warn(
           joined
               ? "removed from the cluster, rejoining"
               : "joining has timed out, looking for the cluster again");
     } else if (wasUp) {
-      LOG.error("a part of this speaker failed, rejoining", cause);
+      log.error("a part of this speaker failed, rejoining", cause);
     } else {
       throw startFailure(cause);
     }

@@ -2,8 +2,8 @@ package io.herald.bootstrap;
 
 import io.herald.actors.plan.Lane;
 import io.herald.actors.plan.PlanVersion;
+import io.herald.actors.state.ClusterState;
 import io.herald.bootstrap.http.StateRegistry;
-import io.herald.bootstrap.state.ClusterState;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 

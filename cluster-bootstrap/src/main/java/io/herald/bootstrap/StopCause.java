@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
  * move. If its node shuts down, they all do.
  */
 final class StopCause {
-  private static final Logger LOG = LoggerFactory.getLogger(StopCause.class);
+  private static final Logger log = LoggerFactory.getLogger(StopCause.class);
 
   /** Waiting is harmless, because this speaker keeps answering. */
   private static final long LOOKUP_TIMEOUT_MILLIS = 2000;
@@ -39,7 +39,7 @@ final class StopCause {
     try {
       account = ServiceAccount.ofPod(System.getenv());
     } catch (IOException e) {
-      LOG.debug("no API server to ask why this speaker stops", e);
+      log.debug("no API server to ask why this speaker stops", e);
       return CompletableFuture.completedFuture(StopReason.NODE_SHUTDOWN);
     }
     return CompletableFuture.supplyAsync(
@@ -73,11 +73,11 @@ final class StopCause {
     try {
       // Even if its own node gets no new speaker, the other nodes rely on this one.
       if (speakers(settings).hasLeftEverywhere()) {
-        LOG.info("Herald is being removed: no speaker follows");
+        log.info("Herald is being removed: no speaker follows");
         uninstalled.complete(Done.getInstance());
       }
     } catch (IOException e) {
-      LOG.debug("cannot determine whether another speaker will start", e);
+      log.debug("cannot determine whether another speaker will start", e);
     }
   }
 
@@ -107,7 +107,7 @@ final class StopCause {
           ? StopReason.NODE_SHUTDOWN
           : reason;
     } catch (IOException e) {
-      LOG.atInfo()
+      log.atInfo()
           .addKeyValue("reason", e.getMessage())
           .log("cannot ask why this speaker stops, assuming that only its pod ends");
       return StopReason.POD_DELETED;

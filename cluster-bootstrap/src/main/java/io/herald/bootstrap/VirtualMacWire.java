@@ -15,13 +15,16 @@ record VirtualMacWire(Wire wire) implements MacWire {
   public Map<IpAddress, LinkSelection> announcing(Set<IpAddress> addresses) {
     Map<IpAddress, LinkSelection> announced = new HashMap<>();
     addresses.forEach(
-        address -> wire.announcedOn(address).ifPresent(links -> announced.put(address, links)));
+        address ->
+            wire.virtualMacs()
+                .announcedOn(address)
+                .ifPresent(links -> announced.put(address, links)));
     return announced;
   }
 
   @Override
   public void use(VirtualMacUse use) {
-    wire.useVirtualMacs(use);
+    wire.virtualMacs().use(use);
   }
 
   @Override

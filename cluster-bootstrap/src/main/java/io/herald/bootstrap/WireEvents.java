@@ -14,7 +14,7 @@ import org.slf4j.LoggerFactory;
 
 /** Forwards the ARP and NDP responder's events to the current actor system. Thread-safe. */
 public final class WireEvents implements WireListener {
-  private static final Logger LOG = LoggerFactory.getLogger(WireEvents.class);
+  private static final Logger log = LoggerFactory.getLogger(WireEvents.class);
 
   private final SpeakerState speakerState;
   private final AtomicReference<WireListener> target = new AtomicReference<>(WireListener.NONE);
@@ -29,13 +29,13 @@ public final class WireEvents implements WireListener {
 
   @Override
   public void linksChanged(List<Link> links) {
-    LOG.atInfo().addKeyValue("links", links).log("links");
+    log.atInfo().addKeyValue("links", links).log("links");
     target.get().linksChanged(links);
   }
 
   @Override
   public void conflict(Conflict conflict) {
-    LOG.atWarn()
+    log.atWarn()
         .addKeyValue("address", conflict.address())
         .addKeyValue("mac", conflict.mac())
         .addKeyValue("link", conflict.link())
@@ -57,7 +57,7 @@ public final class WireEvents implements WireListener {
 
   @Override
   public void firstAnswer(IpAddress address, String link, Duration sinceAnnounced) {
-    LOG.atInfo()
+    log.atInfo()
         .addKeyValue("address", address)
         .addKeyValue("link", link)
         .addKeyValue("millis", sinceAnnounced.toMillis())

@@ -4,42 +4,44 @@ import akka.actor.typed.ActorRef;
 import io.herald.actors.net.IpAddress;
 import io.herald.actors.net.Link;
 import io.herald.actors.protocol.AllocatorCommand;
-import io.herald.announcer.AnnouncementController;
-import io.herald.announcer.NodeEvidence;
+import io.herald.announcer.ControllerCommand;
 import io.herald.announcer.wire.Conflict;
 import io.herald.announcer.wire.WireListener;
+import io.herald.health.NodeEvidence;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Consumer;
 
 /** Turns the wire's events into messages. It has no state, and runs on the wire's threads. */
 record WireRelay(
     String node,
-    ActorRef<AnnouncementController.Command> announcers,
+    ActorRef<ControllerCommand> controller,
+    Consumer<NodeEvidence> health,
     ActorRef<AllocatorCommand> allocator,
     ActorRef<OwnReport.Command> ownReport)
     implements WireListener {
   /** The lock makes both actors see concurrent changes in the same order. */
   @Override
   public synchronized void linksChanged(List<Link> links) {
-    announcers.tell(new AnnouncementController.LinksChanged(links));
+    controller.tell(new ControllerCommand.LinksChanged(links));
     ownReport.tell(new OwnReport.LinksChanged(links));
   }
 
   @Override
   public void silenced(Set<IpAddress> addresses) {
-    announcers.tell(new AnnouncementController.Silenced(addresses));
+    controller.tell(new ControllerCommand.Silenced(addresses));
   }
 
   @Override
   public void nodeAnswers(String peer, boolean answers) {
-    announcers.tell(new NodeEvidence.NodeAnswers(peer, answers));
+    health.accept(new NodeEvidence.NodeAnswers(peer, answers));
   }
 
   @Override
   public void conflict(Conflict conflict) {
     IpAddress address = conflict.address();
     if (conflict.speaker()) {
-      announcers.tell(new AnnouncementController.RivalSeen(address, conflict.mac()));
+      controller.tell(new ControllerCommand.RivalSeen(address, conflict.mac()));
     } else {
       allocator.tell(
           new AllocatorCommand.Conflict(address, node, conflict.link(), conflict.mac(), true));

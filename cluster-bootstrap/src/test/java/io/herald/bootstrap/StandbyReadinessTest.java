@@ -16,8 +16,8 @@ import io.herald.actors.plan.PlanVersion;
 import io.herald.actors.plan.SpeakerReport;
 import io.herald.actors.replication.PlanParts;
 import io.herald.actors.snapshot.ServiceKey;
+import io.herald.actors.state.ClusterState;
 import io.herald.bootstrap.http.StateRegistry;
-import io.herald.bootstrap.state.ClusterState;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -47,19 +47,19 @@ class StandbyReadinessTest {
     assertThat(state.notReady()).containsOnlyKeys("lane", "plan", "hello");
 
     readiness.planIs(new PlanVersion(2, 5));
-    clusterState.plan(plan(new PlanVersion(2, 4)));
+    clusterState.updatePlan(plan(new PlanVersion(2, 4)));
     assertThat(state.notReady()).containsOnlyKeys("lane", "plan", "hello");
 
-    clusterState.plan(plan(new PlanVersion(2, 5)));
+    clusterState.updatePlan(plan(new PlanVersion(2, 5)));
     assertThat(state.notReady()).containsOnlyKeys("lane", "hello");
 
     readiness.secretIsKnown();
     assertThat(state.notReady()).containsOnlyKeys("lane");
 
-    clusterState.speakers(Map.of("node-1", report(new Lane("127.0.0.1:7946#1"))));
+    clusterState.updateSpeakers(Map.of("node-1", report(new Lane("127.0.0.1:7946#1"))));
     assertThat(state.notReady()).as("the lane of an earlier life").containsOnlyKeys("lane");
 
-    clusterState.speakers(Map.of("node-1", report(LANE)));
+    clusterState.updateSpeakers(Map.of("node-1", report(LANE)));
     assertThat(state.notReady()).isEmpty();
   }
 

@@ -40,7 +40,7 @@ final class BundleCommand extends OperatorCommand {
   private @Nullable Path file;
 
   @Override
-  int run(HeraldClient client, Progress progress) throws IOException {
+  int run(HeraldClient client, ProgressLine progress) throws IOException {
     Instant now = Instant.now();
     String name = "herald-" + TIME.format(now);
     Path target = file == null ? Path.of(name + ".tar.gz") : file;

@@ -50,7 +50,7 @@ final class DoctorCommand extends OperatorCommand {
   @Mixin private Output output = new Output();
 
   @Override
-  int run(HeraldClient client, Progress progress) throws IOException {
+  int run(HeraldClient client, ProgressLine progress) throws IOException {
     Speakers speakers = client.speakersAndNodes();
     Attendance attendance = speakers.attendance();
     Set<String> nodes =
@@ -98,7 +98,8 @@ final class DoctorCommand extends OperatorCommand {
   }
 
   /** Lists the workloads that the user may see. A viewer sees only Herald's own DaemonSets. */
-  private static List<Tree> workloads(HeraldClient client, Progress progress) throws IOException {
+  private static List<Tree> workloads(HeraldClient client, ProgressLine progress)
+      throws IOException {
     List<Tree> workloads = new ArrayList<>();
     List<String> forbidden = new ArrayList<>();
     for (String path : WORKLOADS) {
@@ -125,7 +126,7 @@ final class DoctorCommand extends OperatorCommand {
 
   /** Checks the settings that the speakers' DaemonSet takes from a ConfigMap. */
   private static List<Finding> settings(
-      HeraldClient client, Progress progress, List<Tree> workloads) throws IOException {
+      HeraldClient client, ProgressLine progress, List<Tree> workloads) throws IOException {
     String namespacePath = "/namespaces/" + client.namespace();
     Optional<Tree> daemonSet = daemonSet(client, workloads);
     if (daemonSet.isEmpty()) {
@@ -151,7 +152,7 @@ final class DoctorCommand extends OperatorCommand {
 
   /** Reads the RBAC objects and policy bindings; returns empty if that is forbidden. */
   private static Optional<DeadEndpointsCheck.Permissions> deadEndpointPermissions(
-      HeraldClient client, Progress progress, List<Tree> workloads) throws IOException {
+      HeraldClient client, ProgressLine progress, List<Tree> workloads) throws IOException {
     String account =
         daemonSet(client, workloads)
             .map(one -> one.at("spec", "template", "spec").text("serviceAccountName"))
@@ -187,14 +188,14 @@ final class DoctorCommand extends OperatorCommand {
     }
   }
 
-  private static List<Tree> list(HeraldClient client, Progress progress, String path)
+  private static List<Tree> list(HeraldClient client, ProgressLine progress, String path)
       throws IOException {
     return list(client, progress, path, Map.of());
   }
 
   /** Skips a forbidden list with a note, because the other checks are still useful. */
   private static List<Tree> list(
-      HeraldClient client, Progress progress, String path, Map<String, String> query)
+      HeraldClient client, ProgressLine progress, String path, Map<String, String> query)
       throws IOException {
     try {
       return client.cluster().list(path, query);

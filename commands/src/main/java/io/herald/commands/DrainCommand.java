@@ -79,7 +79,7 @@ final class DrainCommand extends OperatorCommand {
   private int seconds = 60;
 
   @Override
-  int run(HeraldClient client, Progress progress) throws IOException {
+  int run(HeraldClient client, ProgressLine progress) throws IOException {
     if (undo && retireTimeout != null) {
       throw new IOException("--undo cannot be used with --wait");
     }
@@ -170,7 +170,7 @@ final class DrainCommand extends OperatorCommand {
       Speakers speakers,
       Set<String> unmovable,
       Duration limit,
-      Progress progress)
+      ProgressLine progress)
       throws IOException {
     long end = System.nanoTime() + limit.toNanos();
     ConnectionDrain connectionDrain = new ConnectionDrain();

@@ -64,7 +64,7 @@ final class ExplainCommand extends OperatorCommand {
   @Mixin private Output output = new Output();
 
   @Override
-  int run(HeraldClient client, Progress progress) throws IOException {
+  int run(HeraldClient client, ProgressLine progress) throws IOException {
     ServiceKey key = key();
     client.prefetch();
     Speakers speakers = client.speakersAndNodes();

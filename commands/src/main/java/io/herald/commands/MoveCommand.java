@@ -53,7 +53,7 @@ final class MoveCommand extends OperatorCommand {
   private int seconds = 30;
 
   @Override
-  int run(HeraldClient client, Progress progress) throws IOException {
+  int run(HeraldClient client, ProgressLine progress) throws IOException {
     Speakers speakers = client.speakers().requireAnswer();
     Optional<Assignment> assignment =
         IpAddress.tryParse(address).flatMap(at -> speakers.plan().assignment(at));

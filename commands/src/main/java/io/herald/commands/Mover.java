@@ -20,11 +20,11 @@ import org.jspecify.annotations.Nullable;
 final class Mover {
 
   private final HeraldClient client;
-  private final Progress progress;
+  private final ProgressLine progress;
   private final int seconds;
 
   /** Creates a mover that waits at most {@code seconds} for each move. */
-  Mover(HeraldClient client, Progress progress, int seconds) {
+  Mover(HeraldClient client, ProgressLine progress, int seconds) {
     this.client = client;
     this.progress = progress;
     this.seconds = seconds;

@@ -24,11 +24,11 @@ abstract class OperatorCommand extends Subcommand {
       description = "Namespace of Herald. Default: that of its speakers.")
   private @Nullable String heraldNamespace;
 
-  private @Nullable Progress progress;
+  private @Nullable ProgressLine progress;
 
   @Override
   final int run() throws IOException {
-    try (Progress begun = new Progress(this)) {
+    try (ProgressLine begun = new ProgressLine(this)) {
       progress = begun;
       begun.update("asking the cluster");
       try (HeraldClient client =
@@ -39,7 +39,7 @@ abstract class OperatorCommand extends Subcommand {
   }
 
   /** Runs the command and returns the exit status. */
-  abstract int run(HeraldClient client, Progress progress) throws IOException;
+  abstract int run(HeraldClient client, ProgressLine progress) throws IOException;
 
   /** Clears the progress line before the result is printed. */
   @Override

@@ -45,7 +45,7 @@ final class RebalanceCommand extends OperatorCommand {
   @Mixin private Output output = new Output();
 
   @Override
-  int run(HeraldClient client, Progress progress) throws IOException {
+  int run(HeraldClient client, ProgressLine progress) throws IOException {
     Speakers speakers = client.speakers().requireAnswer();
     List<Move> moves = Rebalancer.moves(speakers.plan(), client.decisions(speakers).bestRanked());
     List<Map<String, Object>> rows = new ArrayList<>();

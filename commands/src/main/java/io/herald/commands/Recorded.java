@@ -14,7 +14,7 @@ record Recorded(List<Map<String, Object>> leases, List<Map<String, Object>> anno
   static final Recorded NONE = new Recorded(List.of(), List.of());
 
   /** Reads the records about the speakers whose state is unknown, if there are any. */
-  static Recorded read(HeraldClient client, Progress progress, Attendance attendance) {
+  static Recorded read(HeraldClient client, ProgressLine progress, Attendance attendance) {
     boolean all = attendance.isAllUnknown();
     return attendance.unknown().isEmpty()
         ? NONE
@@ -22,7 +22,7 @@ record Recorded(List<Map<String, Object>> leases, List<Map<String, Object>> anno
   }
 
   static Recorded read(
-      HeraldClient client, Progress progress, Predicate<ApiRecords.Announcement> wanted) {
+      HeraldClient client, ProgressLine progress, Predicate<ApiRecords.Announcement> wanted) {
     ApiRecords records = client.records();
     records.omissions().forEach(reason -> progress.note("not shown: " + reason));
     return new Recorded(

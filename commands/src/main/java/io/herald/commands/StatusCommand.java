@@ -1,8 +1,8 @@
 package io.herald.commands;
 
+import io.herald.actors.state.FailedNode;
 import io.herald.commands.operator.Attendance;
 import io.herald.commands.operator.DepartingNodes;
-import io.herald.commands.operator.FailedNode;
 import io.herald.commands.operator.HeraldClient;
 import io.herald.commands.operator.ReportedChecks;
 import io.herald.commands.operator.SpeakerView;
@@ -36,7 +36,7 @@ final class StatusCommand extends OperatorCommand {
   @Mixin private Output output = new Output();
 
   @Override
-  int run(HeraldClient client, Progress progress) throws IOException {
+  int run(HeraldClient client, ProgressLine progress) throws IOException {
     Speakers speakers = client.speakersAndNodes();
     Attendance attendance = speakers.attendance();
     List<Map<String, Object>> found = problems(speakers, attendance);
@@ -177,8 +177,8 @@ final class StatusCommand extends OperatorCommand {
             "its speaker does not answer: " + view.error(),
             (standIns, silence) -> standIns + " (" + view.error() + ")");
       }
-      for (Tree one : view.state().objects("wire")) {
-        problems.add(problem(view.node(), one.text("message") + "; " + one.text("fix")));
+      for (var one : view.document().wire()) {
+        problems.add(problem(view.node(), one.message() + "; " + one.fix()));
       }
     }
     away.forEach((node, text) -> problems.add(problem(node, text)));

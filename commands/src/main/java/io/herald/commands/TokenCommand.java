@@ -20,7 +20,7 @@ import picocli.CommandLine.Command;
 final class TokenCommand extends OperatorCommand {
 
   @Override
-  int run(HeraldClient client, Progress progress) throws IOException {
+  int run(HeraldClient client, ProgressLine progress) throws IOException {
     printLine(client.token());
     return SUCCESS;
   }

@@ -32,7 +32,7 @@ final class UiCommand extends OperatorCommand {
   private int port;
 
   @Override
-  int run(HeraldClient client, Progress progress) throws IOException {
+  int run(HeraldClient client, ProgressLine progress) throws IOException {
     try (PageServer server = PageServer.open(port, client::page)) {
       client.page("");
       printLine(server.url() + " shows the cluster. Press Ctrl-C to stop.");

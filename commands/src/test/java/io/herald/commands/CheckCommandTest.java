@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** {@code check} over manifests as their authors write them. */
 class CheckCommandTest {
 
-  private static final Path ARTICLE = Path.of("../manifests/samples/article");
+  private static final Path SAMPLE = Path.of("../manifests/samples/article");
 
   private static final String SERVICE =
       """
@@ -298,7 +298,7 @@ class CheckCommandTest {
         HeraldCommand.commandLine()
             .setOut(broken)
             .setErr(new PrintWriter(Writer.nullWriter()))
-            .execute("check", "-f", ARTICLE.toString());
+            .execute("check", "-f", SAMPLE.toString());
 
     assertThat(status).isEqualTo(70);
   }

@@ -197,7 +197,7 @@ class ConfigurationCommandsTest {
   }
 
   @Test
-  void check_aPoolForBgpWithoutNeighbours_isAWarningInEitherSource() throws Exception {
+  void check_aPoolForBgpWithoutNeighbors_isAWarningInEitherSource() throws Exception {
     String advertisement = ADVERTISEMENT.formatted("{}").replace("L2Adv", "BGPAdv");
 
     assertThat(check("-f", file("a.yaml", POOL.formatted("a", "10.0.0.0/24"), advertisement)))

@@ -265,7 +265,7 @@ class MistakesInFilesTest {
           password: two words     | without spaces             | change it
           routerID: "fd00::1"     | is not an IPv4 address         | give one
           sourceAddress: "fd00::1" | is not of the family      | give an IPv4 address
-          localASN: 2             | the neighbour's own AS     | give another one
+          localASN: 2             | the neighbor's own AS     | give another one
           vrf: default            | there will be no session   | remove it
           """)
   void peerField_isNamedOnceWithItsFix(String field, String reason, String fix) throws Exception {

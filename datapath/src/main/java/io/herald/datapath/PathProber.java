@@ -4,8 +4,8 @@ import io.herald.actors.net.IpFamily;
 import io.herald.actors.plan.DataPathStatus;
 import io.herald.actors.plan.PathResult;
 import io.herald.datapath.rules.PathProbe;
+import io.herald.datapath.rules.PathProbePlan;
 import io.herald.datapath.rules.PathProof;
-import io.herald.datapath.rules.ProbePlan;
 import io.herald.datapath.rules.Ruleset;
 import io.herald.datapath.rules.Sighting;
 import java.io.IOException;
@@ -45,7 +45,7 @@ final class PathProber {
   }
 
   /** Makes a round if one is due. */
-  void probe(ProbePlan plan, Ruleset ruleset) throws IOException, InterruptedException {
+  void probe(PathProbePlan plan, Ruleset ruleset) throws IOException, InterruptedException {
     long readAt = clock.getAsLong();
     if (!ruleset.equals(probed)) {
       probed = ruleset;

@@ -8,7 +8,7 @@ import io.herald.actors.spread.SpreadAddress;
 import io.herald.datapath.rules.HostState;
 import io.herald.datapath.rules.LocalView;
 import io.herald.datapath.rules.PathProbe;
-import io.herald.datapath.rules.ProbePlan;
+import io.herald.datapath.rules.PathProbePlan;
 import io.herald.datapath.rules.Ruleset;
 import io.herald.datapath.rules.Target;
 import java.io.IOException;
@@ -79,7 +79,7 @@ final class Reconciler {
   private @Nullable Target target;
 
   /** It is made after the rules are loaded, because skipping a dead node must not wait for it. */
-  private @Nullable ProbePlan probes;
+  private @Nullable PathProbePlan probes;
 
   private Set<IpAddress> held = Set.of();
   private Set<IpAddress> installed = Set.of();
@@ -201,7 +201,7 @@ final class Reconciler {
       installed = next.unverified();
       if (active.isPresent()) {
         if (probes == null) {
-          probes = ProbePlan.of(next, reports, held);
+          probes = PathProbePlan.of(next, reports, held);
         }
         prober.probe(probes, active.get());
       } else {

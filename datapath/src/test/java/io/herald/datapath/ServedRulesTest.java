@@ -8,8 +8,8 @@ import io.herald.actors.net.IpAddress;
 import io.herald.actors.plan.LinkSelection;
 import io.herald.actors.served.ServedAddress;
 import io.herald.actors.served.VirtualMacUse;
+import io.herald.datapath.served.AddressRules;
 import io.herald.datapath.served.MacWire;
-import io.herald.datapath.served.ServedRules;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -82,8 +82,8 @@ class ServedRulesTest {
       reports.put("c", reports.get("c").withDataPath(Optional.empty()));
     }
     try (var rules =
-        ServedRules.start(
-            "a", new ServedRules.Options(skip, ping, macs), refusing, new IdleWire())) {
+        AddressRules.start(
+            "a", new AddressRules.Options(skip, ping, macs), refusing, new IdleWire())) {
       var initial = rules.status();
       rules.updateReports(reports);
       rules.updateDeadNodes(Set.of("b"));

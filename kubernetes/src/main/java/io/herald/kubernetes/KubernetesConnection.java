@@ -44,7 +44,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class KubernetesConnection implements KubernetesApi {
 
-  private static final Logger LOG = LoggerFactory.getLogger(KubernetesConnection.class);
+  private static final Logger log = LoggerFactory.getLogger(KubernetesConnection.class);
 
   /** These values in the Lease tell the next allocator where the configuration came from. */
   private static final String FROM_RESOURCES = "custom-resources";
@@ -91,7 +91,7 @@ public final class KubernetesConnection implements KubernetesApi {
     try (ApiConnection connection = ApiConnection.open(settings.kubeconfig())) {
       EventWriter.publish(connection, event, Timeouts.REQUEST);
     } catch (IOException e) {
-      LOG.atWarn()
+      log.atWarn()
           .addKeyValue("event", event.reason())
           .addKeyValue("reason", e.getMessage())
           .log("could not publish an event");

@@ -63,7 +63,7 @@ class KubernetesConnectionTest {
 
   @Test
   void wholeStory_configMapAndService_addressIsWrittenAndSeenAgain() throws Exception {
-    server.put(Objects.CONFIG_MAPS + "config", Objects.configMap(Objects.ARTICLE));
+    server.put(Objects.CONFIG_MAPS + "config", Objects.configMap(Objects.SAMPLE));
     server.put(Objects.NODES + "node-a", Objects.node("node-a"));
     server.put(Objects.SERVICES + "nginx", Objects.service("nginx"));
     connection.watch(listener);
@@ -266,7 +266,7 @@ class KubernetesConnectionTest {
   @Test
   void configMapDeletedBetweenTwoAllocators_theNextTouchesNothing(@TempDir Path directory)
       throws Exception {
-    server.put(Objects.CONFIG_MAPS + "config", Objects.configMap(Objects.ARTICLE));
+    server.put(Objects.CONFIG_MAPS + "config", Objects.configMap(Objects.SAMPLE));
     Optional<Configuration> found =
         foundByTheNext(directory, () -> server.delete(Objects.CONFIG_MAPS + "config"));
     assertThat(found).isEmpty();

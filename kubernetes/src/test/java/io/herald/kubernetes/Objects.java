@@ -75,7 +75,7 @@ public final class Objects {
   }
 
   /** The pool of the introductory article. */
-  public static final String ARTICLE =
+  public static final String SAMPLE =
       """
       address-pools:
       - name: default

@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
  * A running lab. Thread-safe.
  *
  * <pre>{@code
- * try (var lab = Lab.start(LabOptions.article().withNodes(3))) {
+ * try (var lab = Lab.start(LabOptions.defaults().withNodes(3))) {
  *   lab.kubectl("apply", "-f", "manifests/samples/article/nginx-service.yaml");
  *   var address = lab.awaitAddress("default", "nginx", Duration.ofSeconds(10));
  *   var probe = lab.client().start(ProbeSpec.tcp(address, 8080));

@@ -45,7 +45,7 @@ public record LabOptions(
   }
 
   /** The introductory article's two nodes, with everything. */
-  public static LabOptions article() {
+  public static LabOptions defaults() {
     return new LabOptions(
         2,
         "192.168.1.0/24",

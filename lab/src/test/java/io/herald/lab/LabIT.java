@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 
 @NeedsRoot
 class LabIT {
-  private static final LabOptions QUIET = LabOptions.article().withoutSpeakers().withoutClient();
+  private static final LabOptions QUIET = LabOptions.defaults().withoutSpeakers().withoutClient();
 
   /** It is 10 s, on a machine that has nothing else to do. */
   private static final Duration KUBELET_TAKES = Duration.ofSeconds(30);

@@ -52,7 +52,7 @@ class ManualIT {
           entry("helm ", "ChartIT"),
           entry("curl -H", "SecurityIT, on the client"),
           entry("curl http://192.168.1.210", "this test asks for the page itself, on the client"),
-          entry("ip neighbour ", "ServicesIT asks for the same, on the client"),
+          entry("ip neighbor ", "ServicesIT asks for the same, on the client"),
           entry("kubectl herald", "OperatorIT, but for the README's"),
           entry("ln ", "OperatorIT"),
           entry("kubectl -n herald-system create rolebinding", "OperatorIT"),

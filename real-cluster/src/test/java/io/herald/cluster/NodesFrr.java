@@ -8,7 +8,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 
-/** The FRR that a node runs by itself, with a neighbour and a prefix of its own. */
+/** The FRR that a node runs by itself, with a neighbor and a prefix of its own. */
 final class NodesFrr implements AutoCloseable {
   /** What it announces, whatever Herald does. */
   static final String PREFIX = "198.51.100.0/24";
@@ -30,12 +30,12 @@ final class NodesFrr implements AutoCloseable {
   private final List<Daemon> daemons;
 
   /** Starts it, with its sockets where Debian's packages have them. */
-  NodesFrr(RealCluster cluster, Node node, String neighbour) {
+  NodesFrr(RealCluster cluster, Node node, String neighbor) {
     this.cluster = cluster;
     this.node = node;
     folder = cluster.machine(node).disk().resolve("frr");
     daemons =
-        Frr.ofRouter(folder, CONFIGURATION.formatted(neighbour, PREFIX)).entrySet().stream()
+        Frr.ofRouter(folder, CONFIGURATION.formatted(neighbor, PREFIX)).entrySet().stream()
             .map(daemon -> node.daemon(daemon.getKey(), daemon.getValue(), Map.of()))
             .toList();
     daemons.forEach(Daemon::start);

@@ -31,7 +31,7 @@ class RoutedServicesIT {
 
   private final TestCluster herald;
 
-  /** Herald's neighbour, by which the client goes. */
+  /** Herald's neighbor, by which the client goes. */
   private BgpRouter router;
 
   RoutedServicesIT(TestCluster herald) {

@@ -198,7 +198,7 @@ class UpgradeIT {
       softly.assertThat(result.answered()).as("answers during %s", name).isPositive();
       softly.assertThat(result.lost()).as("lost during %s: %s", name, result).isZero();
     }
-    // The client's neighbour cache would hide that nobody announces the address any more.
+    // The client's neighbor cache would hide that nobody announces the address any more.
     softly
         .assertThatCode(() -> herald.awaitAnnouncer(address))
         .as("an announcer after %s", name)

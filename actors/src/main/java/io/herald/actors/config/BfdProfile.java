@@ -7,7 +7,7 @@ import java.util.Optional;
  * milliseconds. Unset values use the defaults.
  *
  * @param detectMultiplier how many packets may be missed, 2 to 255
- * @param passiveMode whether to wait for the neighbour to start the session
+ * @param passiveMode whether to wait for the neighbor to start the session
  * @param minimumTtl the smallest TTL accepted over several hops, 1 to 254
  */
 public record BfdProfile(

@@ -8,7 +8,7 @@ import java.util.Set;
 /**
  * Lets nodes announce the addresses of pools over BGP.
  *
- * @param localPref LOCAL_PREF (RFC 4271, section 5.1.5); 0 leaves it to the neighbour
+ * @param localPref LOCAL_PREF (RFC 4271, section 5.1.5); 0 leaves it to the neighbor
  * @param communities with aliases resolved
  * @param pools names of pools; if {@code poolSelectors} is empty too, every pool
  * @param nodeSelectors the nodes that announce; empty for every node

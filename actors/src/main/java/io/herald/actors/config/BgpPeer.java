@@ -9,17 +9,17 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * A BGP neighbour of the nodes.
+ * A BGP neighbor of the nodes.
  *
  * @param myAsn the AS number of the nodes' end, 1 to 2^32-1
- * @param localAsn the AS number that the neighbour sees in place of {@code myAsn}
+ * @param localAsn the AS number that the neighbor sees in place of {@code myAsn}
  * @param holdTime the proposed hold time (RFC 4271, section 4.2): 0 or at least 3 s
  * @param keepaliveTime at most {@code holdTime}; set exactly when {@code holdTime} is set
  * @param connectTime the wait before the next attempt to connect
  * @param routerId the BGP identifier of the nodes' end
- * @param nodeSelectors the nodes that have this neighbour; empty for every node
- * @param gracefulRestart whether the neighbour keeps routes while a speaker restarts (RFC 4724)
- * @param ebgpMultiHop whether an external neighbour is more than one hop away
+ * @param nodeSelectors the nodes that have this neighbor; empty for every node
+ * @param gracefulRestart whether the neighbor keeps routes while a speaker restarts (RFC 4724)
+ * @param ebgpMultiHop whether an external neighbor is more than one hop away
  * @param vrf the node's VRF for the session; empty for the default one
  * @param dualStackAddressFamily whether the session carries prefixes of both families
  */
@@ -28,7 +28,7 @@ public record BgpPeer(
     long myAsn,
     RemoteAs remoteAs,
     Optional<Long> localAsn,
-    Neighbour neighbour,
+    Neighbor neighbor,
     Optional<IpAddress> sourceAddress,
     int port,
     Optional<Duration> holdTime,
@@ -51,11 +51,11 @@ public record BgpPeer(
 
   /**
    * Returns whether the session carries prefixes of this family. It carries only the family of the
-   * neighbour's address, unless it is dual-stack or unnumbered.
+   * neighbor's address, unless it is dual-stack or unnumbered.
    */
   public boolean takes(IpFamily family) {
     return dualStackAddressFamily
-        || !(neighbour instanceof Neighbour.At at && at.address().family() != family);
+        || !(neighbor instanceof Neighbor.At at && at.address().family() != family);
   }
 
   public BgpPeer withPassword(String password) {
@@ -76,7 +76,7 @@ public record BgpPeer(
         myAsn,
         remoteAs,
         localAsn,
-        neighbour,
+        neighbor,
         sourceAddress,
         port,
         holdTime,
@@ -102,12 +102,12 @@ public record BgpPeer(
     }
   }
 
-  public sealed interface Neighbour {
-    /** A neighbour with an IP address. */
-    record At(IpAddress address) implements Neighbour {}
+  public sealed interface Neighbor {
+    /** A neighbor with an IP address. */
+    record At(IpAddress address) implements Neighbor {}
 
-    /** An unnumbered neighbour, reached through the named interface. */
-    record Through(String name) implements Neighbour {}
+    /** An unnumbered neighbor, reached through the named interface. */
+    record Through(String name) implements Neighbor {}
   }
 
   /** Where the TCP MD5 password comes from. */

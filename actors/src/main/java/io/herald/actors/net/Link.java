@@ -48,7 +48,7 @@ public record Link(
 
   /**
    * Returns whether addresses of this family can be announced here. IPv4 needs ARP, and IPv6 needs
-   * a link-local address as the source of neighbour advertisements.
+   * a link-local address as the source of neighbor advertisements.
    */
   public boolean supportsFamily(IpFamily family) {
     return family == IpFamily.IPV4

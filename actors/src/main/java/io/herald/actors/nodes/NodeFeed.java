@@ -5,7 +5,6 @@ import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Extension;
 import akka.actor.typed.ExtensionId;
 import akka.actor.typed.javadsl.Adapter;
-import java.util.Map;
 
 /** Distributes the {@link NodeView} within one actor system. Thread-safe. */
 public final class NodeFeed implements Extension {
@@ -40,17 +39,9 @@ public final class NodeFeed implements Extension {
     subscriber.tell(current);
   }
 
-  /** Publishes the state of the nodes that run a speaker, and keeps that of the others. */
+  /** Publishes a new view. Only the health monitor calls this. */
   public synchronized void publish(NodeView next) {
-    current = next.withSpeakerless(current.speakerless());
+    current = next;
     stream.publish(current);
-  }
-
-  /** Publishes the state of the nodes without a speaker, if it has changed. */
-  public synchronized void publishSpeakerless(Map<String, SpeakerlessNode> next) {
-    if (!next.equals(current.speakerless())) {
-      current = current.withSpeakerless(next);
-      stream.publish(current);
-    }
   }
 }

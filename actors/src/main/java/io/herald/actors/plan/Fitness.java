@@ -26,7 +26,7 @@ public record Fitness(Set<Need> missing) {
     /** An address on that interface in the subnet of the announced address. */
     ADDRESS,
     /** A route to the hosts of that subnet. */
-    NEIGHBOURS,
+    NEIGHBORS,
     /** A default route, to answer clients beyond a router. */
     DEFAULT_ROUTE
   }
@@ -73,7 +73,7 @@ public record Fitness(Set<Need> missing) {
     }
     for (Cidr unrouted : link.unrouted()) {
       if (unrouted.contains(address)) {
-        missing.add(unrouted.prefixLength() == 0 ? Need.DEFAULT_ROUTE : Need.NEIGHBOURS);
+        missing.add(unrouted.prefixLength() == 0 ? Need.DEFAULT_ROUTE : Need.NEIGHBORS);
       }
     }
     return missing.isEmpty() ? COMPLETE : new Fitness(missing);

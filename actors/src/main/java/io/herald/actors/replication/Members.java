@@ -1,9 +1,14 @@
 package io.herald.actors.replication;
 
 import akka.actor.Address;
+import akka.actor.typed.javadsl.ActorContext;
+import akka.actor.typed.javadsl.TimerScheduler;
+import akka.cluster.ClusterEvent.ClusterDomainEvent;
 import akka.cluster.ClusterEvent.CurrentClusterState;
 import akka.cluster.Member;
+import akka.cluster.typed.Subscribe;
 import io.herald.actors.net.Hosts;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -31,5 +36,17 @@ public final class Members {
   /** The host of an actor system, without brackets; empty for this one. */
   public static String host(Address address) {
     return Hosts.bare(address.getHost().orElse(""));
+  }
+
+  /**
+   * Sends {@code poll} to an actor at each change of the cluster. Akka may update {@code
+   * cluster.state()} after its event, so the message is also sent every second.
+   */
+  public static <T> void poll(ActorContext<T> context, TimerScheduler<T> timers, T poll) {
+    var changes = context.messageAdapter(ClusterDomainEvent.class, event -> poll);
+    akka.cluster.typed.Cluster.get(context.getSystem())
+        .subscriptions()
+        .tell(Subscribe.create(changes, ClusterDomainEvent.class));
+    timers.startTimerWithFixedDelay(poll, Duration.ofSeconds(1));
   }
 }

@@ -5,7 +5,7 @@ import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.cluster.ddata.typed.javadsl.Replicator;
-import io.herald.actors.routing.Neighbours;
+import io.herald.actors.routing.Neighbors;
 import io.herald.actors.routing.RoutedAddress;
 import io.herald.actors.serialization.Codec;
 import io.herald.actors.serialization.ReplicatedBytes;
@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 public record TableReplica<S, E extends AddressEntry>(
     PartedTable<Table.Head<S>, Table.Part<E>> pieces, UnaryOperator<List<E>> shorten) {
   /** The BGP peers and the addresses that are announced to them. */
-  public static final TableReplica<Neighbours, RoutedAddress> ROUTING =
+  public static final TableReplica<Neighbors, RoutedAddress> ROUTING =
       of(
           "routing-",
           ReplicatedBytes.ROUTING_HEAD,

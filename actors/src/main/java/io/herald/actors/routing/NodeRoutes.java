@@ -16,7 +16,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Collects the routes of a node. BGP has one route for each prefix and neighbour. If several offers
+ * Collects the routes of a node. BGP has one route for each prefix and neighbor. If several offers
  * apply to it, the route has the communities of all of them and the highest LOCAL_PREF. Not
  * thread-safe.
  */

@@ -7,7 +7,7 @@ import java.util.List;
 /**
  * The complete BGP configuration of one node.
  *
- * @param peers the node's neighbours, with their passwords instead of names of Secrets
+ * @param peers the node's neighbors, with their passwords instead of names of Secrets
  * @param routes one for each prefix and set of attributes, sorted by prefix
  * @param extraConfiguration raw FRR configuration that is added to Herald's; may be empty
  */

@@ -9,7 +9,7 @@ import java.util.TreeSet;
 /**
  * The attributes with which some nodes announce an address. Many addresses share one offer.
  *
- * @param localPref LOCAL_PREF, for internal neighbours; 0 if unset
+ * @param localPref LOCAL_PREF, for internal neighbors; 0 if unset
  * @param peers names of the peers to announce to; empty for every peer of the node
  */
 public record Offer(

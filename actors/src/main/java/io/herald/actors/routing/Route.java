@@ -8,7 +8,7 @@ import java.util.Set;
  * A prefix that a node announces.
  *
  * @param prefix the network, host bits zero
- * @param localPref LOCAL_PREF, for internal neighbours; 0 if unset
+ * @param localPref LOCAL_PREF, for internal neighbors; 0 if unset
  * @param peers names of the peers to announce to; never empty
  */
 public record Route(Cidr prefix, long localPref, Set<BgpCommunity> communities, Set<String> peers) {

@@ -19,9 +19,9 @@ public record RouterReport(
   /**
    * A BGP session.
    *
-   * @param neighbour the neighbour's address, or the interface that leads to it
+   * @param neighbor the neighbor's address, or the interface that leads to it
    * @param reason the router's reason for the last reset of the session; may be empty
    */
   public record SessionState(
-      String peer, String neighbour, String vrf, boolean established, String reason) {}
+      String peer, String neighbor, String vrf, boolean established, String reason) {}
 }

@@ -11,37 +11,37 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /** Everything that the nodes announce over BGP. */
-public record Routing(Neighbours neighbours, List<RoutedAddress> addresses) {
+public record Routing(Neighbors neighbors, List<RoutedAddress> addresses) {
 
-  public static final Routing NONE = new Routing(Neighbours.NONE, List.of());
+  public static final Routing NONE = new Routing(Neighbors.NONE, List.of());
 
   public Routing {
     addresses = List.copyOf(addresses);
   }
 
-  public static Routing from(Table<Neighbours, RoutedAddress> table) {
+  public static Routing from(Table<Neighbors, RoutedAddress> table) {
     return new Routing(table.shared(), table.entries());
   }
 
-  public Table<Neighbours, RoutedAddress> toTable() {
-    return new Table<>(neighbours, addresses);
+  public Table<Neighbors, RoutedAddress> toTable() {
+    return new Table<>(neighbors, addresses);
   }
 
   /** Returns the configuration of one node. */
   public NodeRouting of(String node) {
-    List<BgpPeer> peers = neighbours.of(node);
+    List<BgpPeer> peers = neighbors.of(node);
     Set<String> profiles =
         peers.stream()
             .map(BgpPeer::bfdProfile)
             .flatMap(Optional::stream)
             .collect(Collectors.toSet());
     List<BfdProfile> used =
-        neighbours.bfdProfiles().stream()
+        neighbors.bfdProfiles().stream()
             .filter(profile -> profiles.contains(profile.name()))
             .toList();
     return peers.isEmpty()
         ? NodeRouting.NONE
-        : new NodeRouting(peers, used, routes(node, peers), neighbours.extraConfiguration());
+        : new NodeRouting(peers, used, routes(node, peers), neighbors.extraConfiguration());
   }
 
   private List<Route> routes(String node, Collection<BgpPeer> peers) {

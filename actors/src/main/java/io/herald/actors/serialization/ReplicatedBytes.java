@@ -5,7 +5,7 @@ import io.herald.actors.nodes.NodeList;
 import io.herald.actors.plan.PartedPlan;
 import io.herald.actors.plan.Plan;
 import io.herald.actors.plan.SpeakerReport;
-import io.herald.actors.routing.Neighbours;
+import io.herald.actors.routing.Neighbors;
 import io.herald.actors.routing.RoutedAddress;
 import io.herald.actors.routing.RouterReport;
 import io.herald.actors.serialization.proto.ListedNodes;
@@ -39,8 +39,8 @@ public final class ReplicatedBytes {
   public static final Codec<PartedPlan.Part> PLAN_PART =
       Codec.packed(ProtoMapping::toProto, PlanPart.parser(), ProtoMapping::fromProto);
 
-  public static final Codec<Table.Head<Neighbours>> ROUTING_HEAD =
-      Codec.packed(NeighbourMapping::toProto, RoutingHead.parser(), NeighbourMapping::fromProto);
+  public static final Codec<Table.Head<Neighbors>> ROUTING_HEAD =
+      Codec.packed(NeighborMapping::toProto, RoutingHead.parser(), NeighborMapping::fromProto);
 
   public static final Codec<Table.Part<RoutedAddress>> ROUTING_PART =
       Codec.packed(RoutingMapping::toProto, RoutingPart.parser(), RoutingMapping::fromProto);

@@ -92,7 +92,7 @@ final class RoutingMapping {
                     session ->
                         Session.newBuilder()
                             .setPeer(session.peer())
-                            .setNeighbour(session.neighbour())
+                            .setNeighbor(session.neighbor())
                             .setVrf(session.vrf())
                             .setEstablished(session.established())
                             .setReason(session.reason())
@@ -111,7 +111,7 @@ final class RoutingMapping {
                 session ->
                     new SessionState(
                         session.getPeer(),
-                        session.getNeighbour(),
+                        session.getNeighbor(),
                         session.getVrf(),
                         session.getEstablished(),
                         session.getReason()))

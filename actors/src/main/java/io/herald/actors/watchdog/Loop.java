@@ -12,7 +12,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class Loop implements AutoCloseable {
 
-  private static final Logger LOG = LoggerFactory.getLogger(Loop.class);
+  private static final Logger log = LoggerFactory.getLogger(Loop.class);
   private static final long MIN_BACKOFF_NANOS = 100_000_000L;
   private static final long MAX_BACKOFF_NANOS = 5_000_000_000L;
 
@@ -31,7 +31,7 @@ public final class Loop implements AutoCloseable {
   private final Round round;
   private final Thread thread;
   private final Progress progress;
-  private final ThrottledErrorLog errorLog = new ThrottledErrorLog(LOG);
+  private final ThrottledErrorLog errorLog = new ThrottledErrorLog(log);
   private final long origin = System.nanoTime();
   private volatile boolean closed;
 
@@ -56,7 +56,7 @@ public final class Loop implements AutoCloseable {
         progress.recordSuccess();
         pause = MIN_BACKOFF_NANOS;
       } catch (InterruptedException e) {
-        LOG.trace("{} was interrupted", thread.getName(), e);
+        log.trace("{} was interrupted", thread.getName(), e);
       } catch (Throwable e) {
         if (!closed) {
           progress.recordFailure(e);

@@ -21,7 +21,7 @@ class HashesTest {
     assertThat(probes(keys)).isLessThan(2);
   }
 
-  /** Their values are neighbours, and by their remainders the rows of the second pool overlap. */
+  /** Their values are neighbors, and by their remainders the rows of the second pool overlap. */
   @Test
   void addressesOfTwoPools_inATableTwiceTheirNumber_areFoundSoon() {
     List<Object> keys = new ArrayList<>();

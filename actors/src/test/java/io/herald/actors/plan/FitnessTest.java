@@ -2,7 +2,7 @@ package io.herald.actors.plan;
 
 import static io.herald.actors.plan.Fitness.Need.ADDRESS;
 import static io.herald.actors.plan.Fitness.Need.DEFAULT_ROUTE;
-import static io.herald.actors.plan.Fitness.Need.NEIGHBOURS;
+import static io.herald.actors.plan.Fitness.Need.NEIGHBORS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.herald.actors.net.Cidr;
@@ -43,7 +43,7 @@ class FitnessTest {
         Arguments.of(
             "routes flushed",
             List.of(link("eth0", lan, "0.0.0.0/0", "192.0.2.0/24")),
-            EnumSet.of(NEIGHBOURS, DEFAULT_ROUTE)),
+            EnumSet.of(NEIGHBORS, DEFAULT_ROUTE)),
         Arguments.of(
             "no default route", List.of(link("eth0", lan, "0.0.0.0/0")), EnumSet.of(DEFAULT_ROUTE)),
         Arguments.of(
@@ -88,10 +88,10 @@ class FitnessTest {
     return Stream.of(
         Fitness.COMPLETE,
         new Fitness(EnumSet.of(ADDRESS)),
-        new Fitness(EnumSet.of(NEIGHBOURS)),
+        new Fitness(EnumSet.of(NEIGHBORS)),
         new Fitness(EnumSet.of(DEFAULT_ROUTE)),
         new Fitness(EnumSet.of(ADDRESS, DEFAULT_ROUTE)),
-        new Fitness(EnumSet.of(NEIGHBOURS, DEFAULT_ROUTE)),
+        new Fitness(EnumSet.of(NEIGHBORS, DEFAULT_ROUTE)),
         Fitness.NONE);
   }
 }

@@ -28,9 +28,9 @@ class RoutingTableTest {
 
   @Test
   void oneMoreOfThousandAddresses_isOneMessageBelowAKilobyte() {
-    List<List<RoutedAddress>> before = new Table<>(Neighbours.NONE, addresses(1000)).split();
+    List<List<RoutedAddress>> before = new Table<>(Neighbors.NONE, addresses(1000)).split();
     List<List<RoutedAddress>> changed =
-        new ArrayList<>(new Table<>(Neighbours.NONE, addresses(1001)).split());
+        new ArrayList<>(new Table<>(Neighbors.NONE, addresses(1001)).split());
     changed.removeAll(before);
     assertThat(changed)
         .singleElement()

@@ -30,7 +30,7 @@ import io.herald.actors.protocol.AnnouncerCommand;
 import io.herald.actors.protocol.DeadNodeCommand;
 import io.herald.actors.protocol.PlanPublished;
 import io.herald.actors.protocol.TakeoverCommand;
-import io.herald.actors.routing.Neighbours;
+import io.herald.actors.routing.Neighbors;
 import io.herald.actors.routing.Offer;
 import io.herald.actors.routing.RoutedAddress;
 import io.herald.actors.routing.RouterReport;
@@ -151,7 +151,7 @@ class ReleasedMessagesTest {
   @ParameterizedTest
   @ValueSource(strings = {"60071ebb", "97b6f8d2", "91a824d9"})
   void routingHead(String release) throws IOException {
-    Table.Head<Neighbours> head = value(release, "RoutingHead", ReplicatedBytes.ROUTING_HEAD);
+    Table.Head<Neighbors> head = value(release, "RoutingHead", ReplicatedBytes.ROUTING_HEAD);
     assertThat(List.of(head.version(), head.first()))
         .containsExactly(VERSION, new PlanVersion(3, 1));
     assertThat(head.shared().extraConfiguration()).isEqualTo("ip forwarding");
@@ -172,7 +172,7 @@ class ReleasedMessagesTest {
     assertThat(peer.myAsn()).isEqualTo(4_200_000_000L);
     assertThat(peer.remoteAs()).isEqualTo(new BgpPeer.RemoteAs.Fixed(64513));
     assertThat(peer.localAsn()).contains(64600L);
-    assertThat(peer.neighbour()).isEqualTo(new BgpPeer.Neighbour.At(IpAddress.parse("10.0.0.1")));
+    assertThat(peer.neighbor()).isEqualTo(new BgpPeer.Neighbor.At(IpAddress.parse("10.0.0.1")));
     assertThat(peer.sourceAddress()).contains(IpAddress.parse("10.0.0.2"));
     assertThat(peer.routerId()).contains(IpAddress.parse("10.0.0.3"));
     assertThat(peer.port()).isEqualTo(1179);
@@ -186,7 +186,7 @@ class ReleasedMessagesTest {
         .containsOnly(true);
 
     BgpPeer unnumbered = head.shared().of("n2").get(1);
-    assertThat(unnumbered.neighbour()).isEqualTo(new BgpPeer.Neighbour.Through("eth1"));
+    assertThat(unnumbered.neighbor()).isEqualTo(new BgpPeer.Neighbor.Through("eth1"));
     assertThat(unnumbered.remoteAs()).isEqualTo(BgpPeer.RemoteAs.Dynamic.INTERNAL);
   }
 

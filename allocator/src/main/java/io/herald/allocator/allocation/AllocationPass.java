@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** One pass over every Service. Used once, by one thread. */
 final class AllocationPass {
@@ -34,7 +35,7 @@ final class AllocationPass {
   private final AdditionalAddresses additionalAddresses;
 
   private final Map<ServiceKey, Holding> holdings = new HashMap<>();
-  private final Map<ServiceKey, Decision> decisions = new HashMap<>();
+  private final Map<ServiceKey, PendingWrite> decisions = new HashMap<>();
   private final Set<IpAddress> adopted = new HashSet<>();
   private final Map<ServiceKey, Unassigned> unassigned = new HashMap<>();
   private final List<StatusUpdate> writes = new ArrayList<>();
@@ -83,37 +84,57 @@ final class AllocationPass {
         foreignAddresses.refusalReasons());
   }
 
-  /** Keeps existing addresses first, then allocates new ones, and additional ones last. */
+  /** Earlier steps have the first claim on an address, so their order is the specification. */
   private void decide(List<Subject> managedServices, List<Service> others) {
-    List<Subject> kept = new ArrayList<>();
+    List<Subject> keeping = new ArrayList<>();
     List<Subject> waiting = new ArrayList<>();
-    for (Subject subject : managedServices) {
+    adoptCurrentAddresses(managedServices, keeping, waiting);
+    reserveForeignAddresses(others);
+    keeping.forEach(this::addMissingFamily);
+    waiting.sort(Subject.WAITING_ORDER);
+    List<Subject> all = Stream.concat(keeping.stream(), waiting.stream()).toList();
+    allocateRequested(waiting, all);
+    allocateAutomatically(waiting, all);
+  }
+
+  /** Sorts the Services into those that keep their addresses and those that need new ones. */
+  private void adoptCurrentAddresses(
+      List<Subject> services, List<Subject> keeping, List<Subject> waiting) {
+    for (Subject subject : services) {
       if (subject.priority() == Subject.Priority.IN_FLIGHT) {
         keepInFlight(subject);
       } else if (stack(subject).isPresent()) {
         warnOfStatus(subject);
-        (adopt(additionalAddresses.first(subject)) ? kept : waiting).add(subject);
+        (adopt(additionalAddresses.first(subject)) ? keeping : waiting).add(subject);
       }
     }
     // This comes after adoption, so that no Service loses its only address to an additional one.
-    kept.forEach(this::keepAdditional);
-    kept.forEach(this::reportLost);
+    keeping.forEach(this::keepAdditional);
+    keeping.forEach(this::reportLost);
+  }
+
+  /** Addresses that Herald must not announce come before those that a Service asks it to. */
+  private void reserveForeignAddresses(List<Service> others) {
     others.stream()
         .filter(service -> !Annotations.announcesForeign(service))
         .forEach(this::reserveForeign);
     foreignAddresses.reserve(snapshot.services().values(), holdings, ledger.foreignAddresses());
     others.forEach(this::reserveForeign);
-    kept.forEach(this::addMissingFamily);
-    waiting.sort(Subject.WAITING_ORDER);
+  }
+
+  /** Serves the requests for specific addresses, which no other address satisfies. */
+  private void allocateRequested(List<Subject> waiting, List<Subject> all) {
     waiting.stream().filter(Subject::isSpecific).forEach(this::allocate);
-    kept.addAll(waiting);
-    // Explicit requests come before automatic allocation, since no other address satisfies them.
-    kept.stream()
+    all.stream()
         .filter(subject -> !subject.request().additional().isEmpty())
         .sorted(Subject.WAITING_ORDER)
         .forEach(subject -> addAdditional(subject, additionalAddresses::addRequested));
+  }
+
+  /** Gives every Service its first address before any gets an additional one. */
+  private void allocateAutomatically(List<Subject> waiting, List<Subject> all) {
     waiting.stream().filter(subject -> !subject.isSpecific()).forEach(this::allocate);
-    kept.stream()
+    all.stream()
         .filter(subject -> Annotations.addresses(subject.service()).isPresent())
         .sorted(Subject.WAITING_ORDER)
         .forEach(subject -> addAdditional(subject, additionalAddresses::add));
@@ -212,7 +233,7 @@ final class AllocationPass {
 
   private void keepInFlight(Subject subject) {
     Service service = subject.service();
-    Decision decision = ledger.decisions().get(subject.key());
+    PendingWrite decision = ledger.decisions().get(subject.key());
     decisions.put(subject.key(), decision);
     events.unchanged(service);
     decision.pool().ifPresent(pool -> hold(subject, new Choice.Found(decision.ingress(), pool)));
@@ -443,11 +464,11 @@ final class AllocationPass {
 
   private boolean write(Service service, List<IpAddress> ingress, Optional<String> pool) {
     StatusUpdate update = new StatusUpdate(service, ingress, pool);
-    Decision decision = Decision.of(update);
+    PendingWrite decision = PendingWrite.of(update);
     if (decision.isShownBy(service)) {
       return false;
     }
-    Decision pending = ledger.decisions().get(service.key());
+    PendingWrite pending = ledger.decisions().get(service.key());
     if (pending != null && pending.isInFlight(service)) {
       decisions.put(service.key(), pending);
       return false;

@@ -23,7 +23,7 @@ import java.util.Set;
  */
 public record Ledger(
     Map<ServiceKey, Holding> holdings,
-    Map<ServiceKey, Decision> decisions,
+    Map<ServiceKey, PendingWrite> decisions,
     Map<ObjectRef, Set<PublishedEvent>> publishedEvents,
     Map<ServiceKey, List<IpAddress>> foreignAddresses) {
 
@@ -48,14 +48,14 @@ public record Ledger(
   /** Records a write's result, except conflicts and deletions, which the watch will show. */
   public Ledger withWriteResult(StatusUpdate update, StatusResult result) {
     ServiceKey key = update.service().key();
-    Decision decision = Decision.of(update);
+    PendingWrite decision = PendingWrite.of(update);
     boolean written = result instanceof StatusResult.Written;
     if (!decision.equals(decisions.get(key))
         || !(written || result instanceof StatusResult.Failed)) {
       return this;
     }
-    Map<ServiceKey, Decision> changed = new HashMap<>(decisions);
-    changed.put(key, decision.as(written ? Decision.Write.DONE : Decision.Write.FAILED));
+    Map<ServiceKey, PendingWrite> changed = new HashMap<>(decisions);
+    changed.put(key, decision.as(written ? PendingWrite.Write.DONE : PendingWrite.Write.FAILED));
     return new Ledger(holdings, changed, publishedEvents, foreignAddresses);
   }
 
@@ -73,7 +73,7 @@ public record Ledger(
     Map<ServiceKey, List<IpAddress>> named = held();
     decisions.forEach(
         (key, decision) -> {
-          if (decision.write() != Decision.Write.DONE) {
+          if (decision.write() != PendingWrite.Write.DONE) {
             List<IpAddress> statusAddresses = snapshot.services().get(key).ingress();
             named.computeIfPresent(
                 key, (same, all) -> all.stream().filter(statusAddresses::contains).toList());

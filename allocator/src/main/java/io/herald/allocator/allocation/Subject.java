@@ -48,7 +48,7 @@ record Subject(Service service, Request request, List<IpAddress> current, Priori
 
   static Subject of(Service service, Ledger ledger) {
     Request request = Request.of(service);
-    Decision decision = ledger.decisions().get(service.key());
+    PendingWrite decision = ledger.decisions().get(service.key());
     if (decision != null && decision.isInFlight(service)) {
       return new Subject(service, request, decision.ingress(), Priority.IN_FLIGHT);
     }

@@ -32,8 +32,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Maintains the conditions {@code Allocated}, {@code Announced} and {@code Spread};
- * allocator/DESIGN.md says when they are written. Not thread-safe.
+ * Maintains the conditions {@code Allocated}, {@code Announced}, {@code Spread} and {@code
+ * VirtualMAC}; allocator/DESIGN.md says when they are written. Not thread-safe.
  */
 public final class ServiceConditions {
 
@@ -278,13 +278,14 @@ public final class ServiceConditions {
     return new StatusUpdate(service, service.ingress(), Annotations.allocatedFrom(service));
   }
 
-  /** Updates a condition, unless it is true now and was true or missing before. */
+  /** Updates a condition if it is false now or was false before. */
   private static void put(
       Map<String, ServiceCondition> conditions, String type, Optional<ServiceCondition> now) {
     ServiceCondition shown = conditions.get(type);
+    boolean wasFalse = shown != null && !shown.holds();
     if (now.isEmpty()) {
       conditions.remove(type);
-    } else if (shown == null ? !now.get().holds() : !(shown.holds() && now.get().holds())) {
+    } else if (wasFalse || !now.get().holds()) {
       conditions.put(type, now.get());
     }
   }
@@ -381,9 +382,13 @@ public final class ServiceConditions {
     ServiceCondition announced = update.conditions().get(ServiceCondition.ANNOUNCED);
     if (announced == null || announced.holds()) {
       published.remove(service.key());
-    } else if (!announced.equals(service.conditions().get(ServiceCondition.ANNOUNCED))
-        && !announced.equals(published.put(service.key(), announced))
-        && !WITHOUT_EVENT.contains(announced.reason())) {
+      return;
+    }
+    if (announced.equals(service.conditions().get(ServiceCondition.ANNOUNCED))) {
+      return;
+    }
+    ServiceCondition lastPublished = published.put(service.key(), announced);
+    if (!announced.equals(lastPublished) && !WITHOUT_EVENT.contains(announced.reason())) {
       publish.accept(
           new Event(
               service.ref(),

@@ -13,20 +13,20 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** Computes which node announces which Service to which neighbours, for the status objects. */
+/** Computes which node announces which Service to which neighbors, for the status objects. */
 public final class BgpAnnouncements {
   private BgpAnnouncements() {}
 
   private record Subject(ServiceKey service, String node) {}
 
   public static Set<BgpAnnouncement> of(Routing routing, Set<String> routers) {
-    Map<String, List<BgpPeer>> neighbours = new HashMap<>();
+    Map<String, List<BgpPeer>> neighbors = new HashMap<>();
     Map<Subject, TreeSet<String>> peers = new HashMap<>();
     for (RoutedAddress routed : routing.addresses()) {
       for (Offer offer : routed.offers()) {
         for (String node : offer.nodes()) {
           Subject subject = new Subject(routed.service(), node);
-          neighbours.computeIfAbsent(node, routing.neighbours()::of).stream()
+          neighbors.computeIfAbsent(node, routing.neighbors()::of).stream()
               .filter(peer -> routers.contains(node) && peer.takes(routed.address().family()))
               .map(BgpPeer::name)
               .filter(peer -> offer.peers().isEmpty() || offer.peers().contains(peer))

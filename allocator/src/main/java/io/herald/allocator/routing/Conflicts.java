@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Finds advertisements that give a neighbour different attributes for one prefix. If they select
+ * Finds advertisements that give a neighbor different attributes for one prefix. If they select
  * Services by label, the conflict depends on the Service; all other conflicts are rejected with the
  * configuration.
  */

@@ -3,7 +3,7 @@ package io.herald.allocator.routing;
 import io.herald.actors.api.PasswordAnswer;
 import io.herald.actors.config.BgpPeer;
 import io.herald.actors.config.BgpPeer.Authentication;
-import io.herald.actors.routing.Neighbours;
+import io.herald.actors.routing.Neighbors;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The passwords of BGP sessions. A neighbour keeps its previous password while its BGPPeer or the
+ * The passwords of BGP sessions. A neighbor keeps its previous password while its BGPPeer or the
  * Secret has no usable one, so that an established session stays up. Not thread-safe.
  */
 final class Passwords {
@@ -25,7 +25,7 @@ final class Passwords {
   /** The authentication that was last sent to the speakers, by the name of the BGPPeer. */
   private final Map<String, Optional<Authentication>> published = new HashMap<>();
 
-  /** The names of the Secrets that these neighbours need. */
+  /** The names of the Secrets that these neighbors need. */
   static Set<String> secrets(Collection<BgpPeer> peers) {
     Set<String> names = new HashSet<>();
     peers.forEach(peer -> secret(peer).ifPresent(names::add));
@@ -39,10 +39,10 @@ final class Passwords {
   }
 
   /** Records the passwords that the speakers have, from this term or an earlier one. */
-  void remember(Neighbours neighbours) {
+  void remember(Neighbors neighbors) {
     published.clear();
-    neighbours.peers().stream()
-        .map(Neighbours.PeerOfNodes::peer)
+    neighbors.peers().stream()
+        .map(Neighbors.PeerOfNodes::peer)
         .filter(peer -> !hasUnusable(peer))
         .forEach(peer -> published.put(peer.name(), peer.authentication()));
   }
@@ -70,12 +70,12 @@ final class Passwords {
         .allMatch(name -> passwordsBySecret.containsKey(name) || problems.containsKey(name));
   }
 
-  /** Returns the problem with the neighbour's Secret, if it has one. */
+  /** Returns the problem with the neighbor's Secret, if it has one. */
   Optional<String> problem(BgpPeer peer) {
     return secret(peer).map(problems::get);
   }
 
-  /** Returns the neighbour with its current or last password; empty if neither is usable. */
+  /** Returns the neighbor with its current or last password; empty if neither is usable. */
   Optional<BgpPeer> complete(BgpPeer peer) {
     Optional<String> secret = secret(peer);
     if (secret.isEmpty() && !hasUnusable(peer)) {

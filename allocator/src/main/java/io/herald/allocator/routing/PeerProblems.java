@@ -37,14 +37,14 @@ final class PeerProblems {
                             "spec.passwordSecret",
                             why,
                             "a Secret of type kubernetes.io/basic-auth has to be in Herald's"
-                                + " namespace, with the neighbour's password under the key password")));
+                                + " namespace, with the neighbor's password under the key password")));
         if (Passwords.hasUnusable(peer)) {
           problems.add(
               ConfigurationProblem.warning(
                   object,
                   "spec.password",
                   Authentication.Password.UNUSABLE,
-                  "give another one here and at the neighbour"));
+                  "give another one here and at the neighbor"));
         }
         List<String> nodes = nodes(peer, snapshot);
         if (nodes.isEmpty()) {

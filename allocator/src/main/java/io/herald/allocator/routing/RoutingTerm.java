@@ -12,13 +12,13 @@ import io.herald.actors.config.BgpConfiguration;
 import io.herald.actors.config.Configuration;
 import io.herald.actors.config.ConfigurationProblem;
 import io.herald.actors.replication.ReplicatedReports;
+import io.herald.actors.replication.TablePublisher;
 import io.herald.actors.replication.TableReplica;
-import io.herald.actors.routing.Neighbours;
+import io.herald.actors.routing.Neighbors;
 import io.herald.actors.routing.RoutedAddress;
 import io.herald.actors.routing.RouterReport;
 import io.herald.actors.routing.Routing;
 import io.herald.actors.snapshot.ClusterSnapshot;
-import io.herald.allocator.plan.TablePublisher;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,7 +28,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs BGP while this allocator plans. It adds the neighbours and their passwords to the routes,
+ * Runs BGP while this allocator plans. It adds the neighbors and their passwords to the routes,
  * publishes them, and reports changes of the sessions. It does nothing if BGP is not used.
  */
 public final class RoutingTerm {
@@ -45,7 +45,7 @@ public final class RoutingTerm {
   public record Decided(ClusterSnapshot snapshot, List<RoutedAddress> addresses)
       implements Command {}
 
-  private record Earlier(Neighbours neighbours) implements Command {}
+  private record Earlier(Neighbors neighbors) implements Command {}
 
   private record Reports(Map<String, RouterReport> reports) implements Command {}
 
@@ -62,7 +62,7 @@ public final class RoutingTerm {
    * The state of BGP, for the owner.
    *
    * @param routers the nodes that have a router; empty while that is not known
-   * @param problems why neighbours have no sessions
+   * @param problems why neighbors have no sessions
    */
   public record State(
       Routing routing, Optional<Set<String>> routers, List<ConfigurationProblem> problems) {
@@ -73,9 +73,9 @@ public final class RoutingTerm {
   private final ActorContext<Command> context;
   private final KubernetesApi api;
   private final ActorRef<State> owner;
-  private final ActorRef<TablePublisher.Command<Neighbours, RoutedAddress>> publisher;
+  private final ActorRef<TablePublisher.Command<Neighbors, RoutedAddress>> publisher;
   private final Passwords passwords = new Passwords();
-  private final ExtraConfiguration extras = new ExtraConfiguration();
+  private final ExtrasSource extras = new ExtrasSource();
   private final SessionEvents events = new SessionEvents();
   private Map<String, RouterReport> reports = Map.of();
   private boolean reportsAreIn;
@@ -97,7 +97,7 @@ public final class RoutingTerm {
             TablePublisher.create(
                 TableReplica.ROUTING,
                 api.lease()::term,
-                neighbours -> self.tell(new Earlier(neighbours))),
+                neighbors -> self.tell(new Earlier(neighbors))),
             "publisher");
     context.watch(publisher);
     context.watch(
@@ -138,8 +138,8 @@ public final class RoutingTerm {
   }
 
   private Behavior<Command> onEarlier(Earlier earlier) {
-    passwords.remember(earlier.neighbours());
-    extras.inherit(earlier.neighbours());
+    passwords.remember(earlier.neighbors());
+    extras.inherit(earlier.neighbors());
     return publish();
   }
 
@@ -218,7 +218,7 @@ public final class RoutingTerm {
     }
     ClusterSnapshot snapshot = decided.snapshot();
     Routing routing =
-        new Routing(NeighbourTable.of(snapshot, passwords, extras.text()), decided.addresses());
+        new Routing(NeighborTable.of(snapshot, passwords, extras.text()), decided.addresses());
     Optional<Set<String>> routers =
         reportsAreIn || !reports.isEmpty() ? Optional.of(reports.keySet()) : Optional.empty();
     List<ConfigurationProblem> problems =
@@ -231,7 +231,7 @@ public final class RoutingTerm {
     if (isUsed && !routing.equals(published)) {
       published = routing;
       publisher.tell(new TablePublisher.Publish<>(routing.toTable()));
-      passwords.remember(routing.neighbours());
+      passwords.remember(routing.neighbors());
     }
     if (!state.equals(lastSent)) {
       lastSent = state;

@@ -15,9 +15,9 @@ import java.util.Map;
  */
 final class SessionEvents {
 
-  private record Key(String peer, String neighbour, String vrf) {
+  private record Key(String peer, String neighbor, String vrf) {
     static Key of(SessionState session) {
-      return new Key(session.peer(), session.neighbour(), session.vrf());
+      return new Key(session.peer(), session.neighbor(), session.vrf());
     }
   }
 
@@ -60,7 +60,7 @@ final class SessionEvents {
     return "the BGP session of node \"%s\" with %s%s is %s%s"
         .formatted(
             report.node(),
-            session.neighbour(),
+            session.neighbor(),
             session.vrf().isEmpty() ? "" : " in VRF " + session.vrf(),
             state,
             session.established() || session.reason().isEmpty() ? "" : ": " + session.reason());

@@ -22,7 +22,7 @@ import java.util.stream.Stream;
 
 /** Divides one address among the nodes of its segment. Made for one pass. */
 final class Division {
-  private final Request request;
+  private final SpreadRequest request;
   private final SpreadNodes nodes;
   private final ClusterSnapshot snapshot;
   private final Optional<SpreadAddress> previous;
@@ -37,7 +37,7 @@ final class Division {
    * @param isAwaited whether a node that packets cannot reach may still return with its connections
    */
   Division(
-      Request request,
+      SpreadRequest request,
       Set<String> announcers,
       Proofs proofs,
       SpreadNodes nodes,

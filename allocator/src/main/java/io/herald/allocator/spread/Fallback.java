@@ -25,7 +25,7 @@ record Fallback(String reason, String message) {
     return new Fallback(
         "InvalidAnnotation",
         "metadata.annotations.%s is \"%s\"; write \"true\" or \"false\""
-            .formatted(Annotations.SPREAD, Request.value(service)));
+            .formatted(Annotations.SPREAD, SpreadRequest.value(service)));
   }
 
   static Fallback notEnabled(String node) {

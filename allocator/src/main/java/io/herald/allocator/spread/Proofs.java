@@ -28,7 +28,7 @@ final class Proofs {
    * @param admitting whether further nodes may be verified
    */
   Proofs(
-      Request request,
+      SpreadRequest request,
       Set<String> announcers,
       Map<String, Segments.Port> segment,
       SpreadNodes nodes,
@@ -78,7 +78,7 @@ final class Proofs {
 
   /** Lists the backends as pending, and returns the evidence of those that are up. */
   private Map<String, Evidence> collect(
-      Request request, Map<String, Segments.Port> segment, SpreadNodes nodes) {
+      SpreadRequest request, Map<String, Segments.Port> segment, SpreadNodes nodes) {
     IpFamily family = request.address().family();
     Ports ports = request.ports();
     Map<String, Evidence> evidence = new HashMap<>();

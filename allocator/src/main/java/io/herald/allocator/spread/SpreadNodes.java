@@ -81,7 +81,7 @@ final class SpreadNodes {
         .findFirst();
   }
 
-  Map<String, EligibleNodes.Standing> eligible(Request request) {
+  Map<String, EligibleNodes.Standing> eligible(SpreadRequest request) {
     return eligible.of(request.address(), request.keys(), request.routing());
   }
 

@@ -52,9 +52,9 @@ public final class SpreadPlanner {
 
   private final PlacementSettings settings;
   private final Set<String> pools;
-  private final Timers<String> silentTimers = new Timers<>();
-  private final Timers<Absence> downTimers = new Timers<>();
-  private final Timers<IpAddress> loadingTimers = new Timers<>();
+  private final StateTimers<String> silentTimers = new StateTimers<>();
+  private final StateTimers<Absence> downTimers = new StateTimers<>();
+  private final StateTimers<IpAddress> loadingTimers = new StateTimers<>();
   private final SearchWidth widths = new SearchWidth();
   private Map<IpAddress, SpreadAddress> table = new TreeMap<>();
 
@@ -71,16 +71,16 @@ public final class SpreadPlanner {
   /** Makes one pass over all Services. */
   public Result plan(SpreadInput input, long now) {
     Pass pass = new Pass(input, now);
-    Request.in(input).forEach(pass::decide);
+    SpreadRequest.in(input).forEach(pass::decide);
     for (Service service : input.snapshot().services().values()) {
-      if (Request.isInvalid(service)) {
+      if (SpreadRequest.isInvalid(service)) {
         pass.conditions.put(service.key(), Fallback.invalid(service).condition());
       }
     }
     table = pass.next;
     boolean waiting =
         Stream.of(silentTimers, downTimers, loadingTimers)
-            .map(Timers::endPass)
+            .map(StateTimers::endPass)
             .toList()
             .contains(true);
     boolean settling = widths.endPass(table.keySet(), now);
@@ -110,13 +110,13 @@ public final class SpreadPlanner {
       routers =
           snapshot.configuration().stream()
               .flatMap(configuration -> configuration.bgp().peers().stream())
-              .map(BgpPeer::neighbour)
-              .filter(BgpPeer.Neighbour.At.class::isInstance)
-              .map(peer -> ((BgpPeer.Neighbour.At) peer).address())
+              .map(BgpPeer::neighbor)
+              .filter(BgpPeer.Neighbor.At.class::isInstance)
+              .map(peer -> ((BgpPeer.Neighbor.At) peer).address())
               .toList();
     }
 
-    void decide(Request request) {
+    void decide(SpreadRequest request) {
       IpAddress address = request.address();
       Optional<SpreadAddress> previous = Optional.ofNullable(table.get(address));
       SortedMap<String, LinkSelection> announcers = new TreeMap<>(request.announcers());
@@ -205,7 +205,7 @@ public final class SpreadPlanner {
     }
 
     private Optional<Fallback> obstacle(
-        Request request, Set<String> announcers, Map<String, Segments.Port> ports) {
+        SpreadRequest request, Set<String> announcers, Map<String, Segments.Port> ports) {
       IpAddress address = request.address();
       return notEnabled
           .or(
@@ -216,7 +216,7 @@ public final class SpreadPlanner {
           .or(
               () ->
                   request.services().stream()
-                      .filter(service -> !Request.isWanted(service))
+                      .filter(service -> !SpreadRequest.isWanted(service))
                       .findFirst()
                       .map(other -> Fallback.shared(address, other)))
           .or(
@@ -234,7 +234,7 @@ public final class SpreadPlanner {
     }
 
     private Optional<Fallback> segmentObstacle(
-        Request request, Set<String> announcers, Map<String, Segments.Port> ports) {
+        SpreadRequest request, Set<String> announcers, Map<String, Segments.Port> ports) {
       if (ports.size() < 2) {
         return Optional.of(Fallback.noSegment(announcers));
       }
@@ -264,9 +264,9 @@ public final class SpreadPlanner {
     }
 
     /** Without a new condition a Service keeps its own. Of several addresses, the worst wins. */
-    private void report(Request request, Optional<ServiceCondition> condition) {
+    private void report(SpreadRequest request, Optional<ServiceCondition> condition) {
       for (Service service : request.services()) {
-        if (Request.isWanted(service)) {
+        if (SpreadRequest.isWanted(service)) {
           condition
               .or(() -> Optional.ofNullable(service.conditions().get(ServiceCondition.SPREAD)))
               .ifPresent(

@@ -203,7 +203,7 @@ class AllocationPropertiesTest {
         .holdings()
         .forEach(
             (service, holding) -> {
-              Decision decision = api.ledger.decisions().get(service);
+              PendingWrite decision = api.ledger.decisions().get(service);
               Service present = seen.services().get(service);
               boolean inFlight = decision != null && decision.isInFlight(present);
               AddressPool pool = pools.get(holding.pool());

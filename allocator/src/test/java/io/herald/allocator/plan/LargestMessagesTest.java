@@ -22,6 +22,7 @@ import io.herald.actors.plan.PlanVersion;
 import io.herald.actors.plan.ProbeTarget;
 import io.herald.actors.plan.SilentPath;
 import io.herald.actors.plan.SpeakerReport;
+import io.herald.actors.replication.MessageSizes;
 import io.herald.actors.replication.TableReplica;
 import io.herald.actors.routing.Offer;
 import io.herald.actors.routing.RoutedAddress;

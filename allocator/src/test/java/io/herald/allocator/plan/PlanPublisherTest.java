@@ -13,6 +13,7 @@ import io.herald.actors.plan.LinkSelection;
 import io.herald.actors.plan.Plan;
 import io.herald.actors.plan.PlanVersion;
 import io.herald.actors.replication.PlanParts;
+import io.herald.actors.replication.PlanPublisher;
 import io.herald.actors.snapshot.ServiceKey;
 import io.herald.actors.testing.FrameSize;
 import io.herald.allocator.TestSpeaker;

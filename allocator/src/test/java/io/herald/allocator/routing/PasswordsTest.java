@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.herald.actors.api.PasswordAnswer;
 import io.herald.actors.config.BgpPeer;
 import io.herald.actors.config.BgpPeer.Authentication;
-import io.herald.actors.routing.Neighbours;
+import io.herald.actors.routing.Neighbors;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -92,8 +92,8 @@ class PasswordsTest {
     assertThat(passwords.complete(bad)).isEmpty();
   }
 
-  private static Neighbours told(BgpPeer peer) {
-    return new Neighbours(
-        List.of(new Neighbours.PeerOfNodes(peer, new TreeSet<>(Set.of("a")))), List.of(), "");
+  private static Neighbors told(BgpPeer peer) {
+    return new Neighbors(
+        List.of(new Neighbors.PeerOfNodes(peer, new TreeSet<>(Set.of("a")))), List.of(), "");
   }
 }

@@ -9,7 +9,7 @@ import io.herald.actors.config.Configuration;
 import io.herald.actors.config.PendingConfiguration;
 import io.herald.actors.meta.LabelSelector;
 import io.herald.actors.net.IpAddress;
-import io.herald.actors.routing.Neighbours;
+import io.herald.actors.routing.Neighbors;
 import io.herald.actors.routing.Route;
 import io.herald.actors.routing.Routing;
 import io.herald.actors.snapshot.ClusterSnapshot;
@@ -111,10 +111,10 @@ final class RoutedSite {
     return RoutingDecision.decide(snapshot(), held, routers, settings);
   }
 
-  /** What a node tells its neighbours, as {@code prefix peers [localPref] [communities]}. */
+  /** What a node tells its neighbors, as {@code prefix peers [localPref] [communities]}. */
   List<String> routes(String node) {
-    Neighbours neighbours = NeighbourTable.of(snapshot(), new Passwords(), "");
-    return new Routing(neighbours, decide().addresses())
+    Neighbors neighbors = NeighborTable.of(snapshot(), new Passwords(), "");
+    return new Routing(neighbors, decide().addresses())
         .of(node).routes().stream().map(RoutedSite::text).toList();
   }
 
@@ -135,7 +135,7 @@ final class RoutedSite {
         64512,
         new BgpPeer.RemoteAs.Fixed(64513),
         Optional.empty(),
-        new BgpPeer.Neighbour.At(IpAddress.parse(address)),
+        new BgpPeer.Neighbor.At(IpAddress.parse(address)),
         Optional.empty(),
         BgpPeer.DEFAULT_PORT,
         Optional.empty(),

@@ -51,7 +51,7 @@ class RoutingDecisionTest {
   }
 
   @Test
-  void everyNode_announces_eachFamilyToTheNeighboursOfThatFamily() {
+  void everyNode_announces_eachFamilyToTheNeighborsOfThatFamily() {
     RoutedSite site = RoutedSite.with("a", "b").advertise(ad("all"));
     site.service(service("web"), VIP, VIP6);
     for (String node : List.of("a", "b")) {
@@ -73,7 +73,7 @@ class RoutingDecisionTest {
         peer.myAsn(),
         peer.remoteAs(),
         peer.localAsn(),
-        peer.neighbour(),
+        peer.neighbor(),
         peer.sourceAddress(),
         peer.port(),
         peer.holdTime(),
@@ -108,12 +108,12 @@ class RoutingDecisionTest {
     assertThat(site.routes("a")).isEmpty();
     assertThat(site.routes("b")).containsExactly(VIP + "/32 one,two");
     site.advertise(ad("x").peers("two"));
-    assertThat(site.routes("a")).as("two is no neighbour of a").isEmpty();
+    assertThat(site.routes("a")).as("two is no neighbor of a").isEmpty();
     assertThat(site.routes("b")).containsExactly(VIP + "/32 two");
   }
 
   @Test
-  void aggregation_neighbouringAddresses_areOneRoute() {
+  void aggregation_neighboringAddresses_areOneRoute() {
     RoutedSite site = RoutedSite.with("a").advertise(ad("x").length(24, 64).localPref(7));
     site.service(service("web"), VIP, VIP6).service(service("api"), "192.168.1.99");
     assertThat(site.routes("a")).containsExactly("192.168.1.0/24 tor 7", "fd01::/64 tor6 7");

@@ -11,15 +11,15 @@ import io.herald.actors.config.BgpCommunity;
 import io.herald.actors.config.BgpPeer;
 import io.herald.actors.net.IpAddress;
 import io.herald.actors.plan.PlanVersion;
+import io.herald.actors.replication.TablePublisher;
 import io.herald.actors.replication.TableReplica;
-import io.herald.actors.routing.Neighbours;
+import io.herald.actors.routing.Neighbors;
 import io.herald.actors.routing.Offer;
 import io.herald.actors.routing.RoutedAddress;
 import io.herald.actors.routing.Routing;
 import io.herald.actors.snapshot.ServiceKey;
 import io.herald.actors.testing.FrameSize;
 import io.herald.allocator.TestSpeaker;
-import io.herald.allocator.plan.TablePublisher;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -57,10 +57,10 @@ class RoutingPublisherTest {
       String name = Long.toString(random.nextLong() >>> 1, 36);
       routed.add(new RoutedAddress(address, new ServiceKey("default", name), List.of(offer)));
     }
-    return new Routing(neighbours(password), routed);
+    return new Routing(neighbors(password), routed);
   }
 
-  private static Neighbours neighbours(String password) {
+  private static Neighbors neighbors(String password) {
     BgpPeer peer = RoutedSite.peer("tor", "fd00::1").withPassword(password);
     BfdProfile profile =
         new BfdProfile(
@@ -72,8 +72,8 @@ class RoutingPublisherTest {
             false,
             true,
             Optional.empty());
-    return new Neighbours(
-        List.of(new Neighbours.PeerOfNodes(peer, new TreeSet<>(NODES))), List.of(profile), "");
+    return new Neighbors(
+        List.of(new Neighbors.PeerOfNodes(peer, new TreeSet<>(NODES))), List.of(profile), "");
   }
 
   private static AtomicReference<Routing> follow(TestSpeaker speaker) {
@@ -85,7 +85,7 @@ class RoutingPublisherTest {
   private static void awaitSame(AtomicReference<Routing> seen, Routing wanted) {
     await().until(() -> seen.get().addresses().size(), s -> s == size(wanted));
     assertThat(Set.copyOf(seen.get().addresses())).isEqualTo(Set.copyOf(wanted.addresses()));
-    await().until(() -> seen.get().neighbours(), wanted.neighbours()::equals);
+    await().until(() -> seen.get().neighbors(), wanted.neighbors()::equals);
   }
 
   private static int size(Routing routing) {
@@ -99,7 +99,7 @@ class RoutingPublisherTest {
     TestSpeaker three = null;
     try {
       AtomicReference<Routing> seen = follow(two);
-      ActorRef<TablePublisher.Command<Neighbours, RoutedAddress>> publisher =
+      ActorRef<TablePublisher.Command<Neighbors, RoutedAddress>> publisher =
           one.kit.spawn(TablePublisher.create(TableReplica.ROUTING, () -> 7, earlier -> {}));
       publisher.tell(new TablePublisher.Publish<>(routing(50_000, "secret").toTable()));
       awaitSame(seen, routing(50_000, "secret"));
@@ -141,9 +141,9 @@ class RoutingPublisherTest {
 
       one.kit
           .spawn(TablePublisher.create(TableReplica.ROUTING, () -> 7, earlier -> {}))
-          .tell(new TablePublisher.Publish<>(new Routing(many.neighbours(), sharing).toTable()));
+          .tell(new TablePublisher.Publish<>(new Routing(many.neighbors(), sharing).toTable()));
 
-      awaitSame(seen, new Routing(many.neighbours(), List.of(first)));
+      awaitSame(seen, new Routing(many.neighbors(), List.of(first)));
       await().during(Duration.ofSeconds(1)).until(version::get, new PlanVersion(7, 1)::equals);
     } finally {
       Stream.of(one, two).forEach(TestSpeaker::stop);

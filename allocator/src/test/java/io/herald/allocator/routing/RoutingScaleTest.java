@@ -5,8 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.herald.actors.config.BgpPeer;
 import io.herald.actors.pace.CpuThrottle;
 import io.herald.actors.plan.PlanVersion;
+import io.herald.actors.replication.MessageSizes;
 import io.herald.actors.replication.TableReplica;
-import io.herald.actors.routing.Neighbours;
+import io.herald.actors.routing.Neighbors;
 import io.herald.actors.routing.RoutedAddress;
 import io.herald.actors.routing.Routing;
 import io.herald.actors.snapshot.Endpoints;
@@ -15,7 +16,6 @@ import io.herald.actors.table.Table;
 import io.herald.actors.testing.FrameSize;
 import io.herald.allocator.Pools;
 import io.herald.allocator.ServiceBuilder;
-import io.herald.allocator.plan.MessageSizes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -69,7 +69,7 @@ class RoutingScaleTest {
     for (int run = 0; run < 3; run++) {
       long begun = CpuThrottle.cpuTime();
       assertThat(site.decide().addresses()).hasSameSizeAs(site.held.entrySet());
-      NeighbourTable.of(site.snapshot(), new Passwords(), "");
+      NeighborTable.of(site.snapshot(), new Passwords(), "");
       best = Math.min(best, (CpuThrottle.cpuTime() - begun) / 1_000_000);
     }
     return best;
@@ -91,30 +91,30 @@ class RoutingScaleTest {
   @Test
   void everything_fitsIntoMessages_andIsReadByEachNodeSoon() {
     RoutedSite site = site(SERVICES, false);
-    Neighbours neighbours = NeighbourTable.of(site.snapshot(), new Passwords(), "");
+    Neighbors neighbors = NeighborTable.of(site.snapshot(), new Passwords(), "");
     PlanVersion version = new PlanVersion(1, 1);
     List<RoutedAddress> addresses = site.decide().addresses();
     int largest =
         TableReplica.ROUTING
             .pieces()
-            .head(new Table.Head<>(version, version, neighbours))
+            .head(new Table.Head<>(version, version, neighbors))
             .bytes()
             .length;
     int sum = largest;
-    for (List<RoutedAddress> part : new Table<>(Neighbours.NONE, addresses).split()) {
+    for (List<RoutedAddress> part : new Table<>(Neighbors.NONE, addresses).split()) {
       int bytes =
           TableReplica.ROUTING.pieces().part(0, new Table.Part<>(version, part)).bytes().length;
       largest = Math.max(largest, bytes);
       sum += bytes;
     }
     long begun = CpuThrottle.cpuTime();
-    assertThat(new Routing(neighbours, addresses).of("node-499").routes()).hasSize(SERVICES);
+    assertThat(new Routing(neighbors, addresses).of("node-499").routes()).hasSize(SERVICES);
     long millis = (CpuThrottle.cpuTime() - begun) / 1_000_000;
     System.out.printf(
         "%d bytes in all, %d at most; a node reads its part in %d ms%n", sum, largest, millis);
     assertThat(largest).isLessThan(MessageSizes.of(FrameSize.CONFIG).limit());
     assertThat(millis).isLessThan(1000);
-    assertThat(neighbours.of("node-499"))
+    assertThat(neighbors.of("node-499"))
         .extracting(BgpPeer::name)
         .containsExactlyInAnyOrderElementsOf(Set.of("node-499-router-1", "node-499-router-2"));
   }

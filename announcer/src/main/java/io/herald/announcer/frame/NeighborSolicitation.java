@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * A Neighbor Solicitation (RFC 4861, section 4.3) with its IPv6 header: "who has {@code target}?"
  *
  * @param source the asker's address; {@code ::} in duplicate address detection (RFC 4862, 5.4.2)
- * @param destination the target's solicited-node group, or the target itself when a known neighbour
+ * @param destination the target's solicited-node group, or the target itself when a known neighbor
  *     is checked
  */
 public record NeighborSolicitation(

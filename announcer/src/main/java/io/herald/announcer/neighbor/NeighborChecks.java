@@ -1,6 +1,9 @@
 package io.herald.announcer.neighbor;
 
 import io.herald.announcer.frame.EthernetFrame;
+import io.herald.health.neighbor.LanProbes.Result;
+import io.herald.health.neighbor.NeighborPath;
+import io.herald.health.neighbor.NeighborReply;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -14,15 +17,6 @@ import java.util.function.BiConsumer;
  * {@link #pump} must be called on one thread; replies may arrive on any.
  */
 public final class NeighborChecks {
-
-  /** The result of a check. */
-  public enum Result {
-    ANSWERED,
-    /** No probe was answered, or there is no path. */
-    SILENT,
-    /** The {@link ProbeBudget} had no room, so nothing is known. */
-    NOT_PROBED
-  }
 
   private static final int MAX_PROBES = 3;
 
@@ -107,7 +101,7 @@ public final class NeighborChecks {
       return due;
     }
     budget.probed(path, now);
-    send.accept(path.local().name(), path.request(probe.attempt()));
+    send.accept(path.local().name(), NeighborFrames.request(path, probe.attempt()));
     return now + ProbeBudget.REPLY_TIMEOUT;
   }
 

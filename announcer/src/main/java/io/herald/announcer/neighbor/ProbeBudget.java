@@ -1,5 +1,7 @@
 package io.herald.announcer.neighbor;
 
+import io.herald.health.neighbor.NeighborPath;
+import io.herald.health.neighbor.NeighborReply;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

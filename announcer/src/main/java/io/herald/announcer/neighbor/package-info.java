@@ -1,7 +1,4 @@
-/**
- * Probes other hosts by ARP or NDP, and decides which replies count. The stand-in and the dead-node
- * check share this package. It does no I/O.
- */
+/** Sends the ARP and NDP probes of other hosts, within one rate limit. It does no I/O. */
 @NullMarked
 package io.herald.announcer.neighbor;
 

@@ -3,11 +3,12 @@ package io.herald.announcer.standin;
 import io.herald.actors.net.IpAddress;
 import io.herald.actors.net.Link;
 import io.herald.actors.net.MacAddress;
-import io.herald.announcer.hello.PendingProbe;
-import io.herald.announcer.hello.TcpProbe;
-import io.herald.announcer.neighbor.NeighborPath;
-import io.herald.announcer.neighbor.NeighborReply;
+import io.herald.announcer.neighbor.NeighborFrames;
 import io.herald.announcer.neighbor.ProbeBudget;
+import io.herald.health.neighbor.NeighborPath;
+import io.herald.health.neighbor.NeighborReply;
+import io.herald.health.probe.PendingProbe;
+import io.herald.health.probe.TcpProbe;
 import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -91,7 +92,7 @@ final class NeighborProbe {
 
   void send(long now) {
     await(now);
-    port.send(path.request(attempt).encode());
+    port.send(NeighborFrames.request(path, attempt).encode());
   }
 
   /**

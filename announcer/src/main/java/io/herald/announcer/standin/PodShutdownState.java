@@ -2,7 +2,7 @@ package io.herald.announcer.standin;
 
 import io.herald.actors.nodes.HelloStatus;
 import io.herald.actors.nodes.NodeStatus;
-import io.herald.announcer.liveness.NodeState;
+import io.herald.health.liveness.NodeState;
 import java.time.Duration;
 import java.util.Map;
 

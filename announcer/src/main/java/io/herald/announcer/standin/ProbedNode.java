@@ -3,7 +3,7 @@ package io.herald.announcer.standin;
 import io.herald.actors.net.IpAddress;
 import io.herald.actors.net.Link;
 import io.herald.actors.net.MacAddress;
-import io.herald.announcer.neighbor.NeighborPath;
+import io.herald.health.neighbor.NeighborPath;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;

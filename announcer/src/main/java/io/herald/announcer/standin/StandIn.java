@@ -6,9 +6,9 @@ import io.herald.actors.plan.LinkSelection;
 import io.herald.announcer.frame.ArpPacket;
 import io.herald.announcer.frame.EthernetFrame;
 import io.herald.announcer.frame.NeighborAdvertisement;
-import io.herald.announcer.hello.PendingProbe;
-import io.herald.announcer.neighbor.NeighborReply;
+import io.herald.announcer.neighbor.NeighborFrames;
 import io.herald.announcer.neighbor.ProbeBudget;
+import io.herald.health.probe.PendingProbe;
 import java.net.InetSocketAddress;
 import java.util.Collection;
 import java.util.Map;
@@ -19,7 +19,7 @@ import java.util.function.Predicate;
 
 /**
  * Answers ARP and NDP on behalf of ("stands in for") nodes whose speaker is down: {@link
- * NodeProber} checks that they are up, and {@link StandInResponder} answers for their addresses.
+ * StandInProber} checks that they are up, and {@link StandInResponder} answers for their addresses.
  * {@link #update} and {@link #pump} must be called on one thread; the rest is thread-safe.
  */
 public final class StandIn {
@@ -37,7 +37,7 @@ public final class StandIn {
     void selfTestFinished(String node, String link, boolean passed);
   }
 
-  private final NodeProber prober;
+  private final StandInProber prober;
   private final StandInResponder responder;
 
   /**
@@ -57,7 +57,7 @@ public final class StandIn {
     responder =
         new StandInResponder(
             speakers, announcedHere, events, node -> thread.execute(() -> giveUp(node)), nanoTime);
-    prober = new NodeProber(tcp, budget, thread, events, responder::answerRecent);
+    prober = new StandInProber(tcp, budget, thread, events, responder::answerRecent);
   }
 
   private void giveUp(ProbedNode node) {
@@ -107,7 +107,7 @@ public final class StandIn {
       MacAddress mac = option == null ? frame.source() : option;
       responder.onClaim(port, frame, advertisement.target(), mac);
     }
-    NeighborReply.of(port.name(), frame).ifPresent(prober::onReply);
+    NeighborFrames.reply(port.name(), frame).ifPresent(prober::onReply);
     responder.answer(port, frame);
   }
 }

@@ -3,7 +3,7 @@ package io.herald.announcer.standin;
 import io.herald.actors.net.IpAddress;
 import io.herald.actors.net.Link;
 import io.herald.actors.plan.LinkSelection;
-import io.herald.announcer.neighbor.NodeIdentity;
+import io.herald.health.neighbor.NodeIdentity;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;

@@ -10,9 +10,8 @@ import io.herald.actors.plan.Claim;
 import io.herald.actors.plan.LinkSelection;
 import io.herald.actors.plan.Plan;
 import io.herald.actors.plan.SpeakerReport;
-import io.herald.announcer.liveness.NodeState;
-import io.herald.announcer.liveness.NodeStates;
-import io.herald.announcer.neighbor.NodeIdentity;
+import io.herald.health.liveness.NodeState;
+import io.herald.health.neighbor.NodeIdentity;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -24,19 +23,23 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /** Chooses the nodes and addresses for which {@link StandIn} answers. Not thread-safe. */
 public final class StandInTargets {
 
   private final String self;
-  private final NodeStates nodes;
+  private final Supplier<Map<String, NodeState>> nodes;
   private final LongSupplier nanoTime;
   private final Consumer<List<StandInTarget>> wire;
   private Optional<List<StandInTarget>> current = Optional.empty();
 
   /** {@code wire} answers for the given nodes from then on, and for no others. */
   public StandInTargets(
-      String self, NodeStates nodes, LongSupplier nanoTime, Consumer<List<StandInTarget>> wire) {
+      String self,
+      Supplier<Map<String, NodeState>> nodes,
+      LongSupplier nanoTime,
+      Consumer<List<StandInTarget>> wire) {
     this.self = self;
     this.nodes = nodes;
     this.nanoTime = nanoTime;
@@ -45,7 +48,7 @@ public final class StandInTargets {
 
   /** One claim for each node whose speaker is down, to inform a speaker that has just started. */
   public List<Claim> claims(Plan plan) {
-    Map<String, NodeState> states = nodes.states();
+    Map<String, NodeState> states = nodes.get();
     long now = nanoTime.getAsLong();
     return current.stream()
         .flatMap(List::stream)
@@ -69,7 +72,7 @@ public final class StandInTargets {
   public void update(
       Plan plan, Map<String, SpeakerReport> reports, Predicate<Assignment> isWithItsOwner) {
     long now = nanoTime.getAsLong();
-    Map<String, NodeState> states = nodes.states();
+    Map<String, NodeState> states = nodes.get();
     List<StandInTarget> next =
         states.keySet().stream()
             .filter(node -> states.get(node).standsIn(now) && reports.containsKey(node))

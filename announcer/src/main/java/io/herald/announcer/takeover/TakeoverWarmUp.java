@@ -14,7 +14,7 @@ import io.herald.actors.plan.Plan;
 import io.herald.actors.plan.PlanVersion;
 import io.herald.actors.plan.SpeakerReport;
 import io.herald.actors.snapshot.ServiceKey;
-import io.herald.announcer.liveness.NodeStates;
+import io.herald.health.liveness.NodeStates;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -16,15 +16,15 @@ import org.jspecify.annotations.Nullable;
 /** A live view of the announced addresses. It is read too often to be copied. */
 final class AnnouncedView extends AbstractMap<IpAddress, AnnouncedAddress> {
 
-  private final Map<IpAddress, AddressEntry> entries;
+  private final Map<IpAddress, WireEntry> entries;
 
-  AnnouncedView(Map<IpAddress, AddressEntry> entries) {
+  AnnouncedView(Map<IpAddress, WireEntry> entries) {
     this.entries = entries;
   }
 
   @Override
   public @Nullable AnnouncedAddress get(Object address) {
-    AddressEntry answer = entries.get(address);
+    WireEntry answer = entries.get(address);
     return answer == null ? null : answer.announced();
   }
 
@@ -45,10 +45,10 @@ final class AnnouncedView extends AbstractMap<IpAddress, AnnouncedAddress> {
 
   @Override
   public Collection<AnnouncedAddress> values() {
-    return view(AddressEntry::announced);
+    return view(WireEntry::announced);
   }
 
-  private <T> Set<T> view(Function<AddressEntry, T> part) {
+  private <T> Set<T> view(Function<WireEntry, T> part) {
     return new AbstractSet<>() {
       @Override
       public Iterator<T> iterator() {

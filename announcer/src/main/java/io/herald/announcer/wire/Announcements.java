@@ -12,14 +12,14 @@ import java.util.function.Supplier;
  * {@link #onReclaim} may be called outside the wire's thread.
  */
 final class Announcements {
-  private final Map<IpAddress, AddressEntry> entries;
+  private final Map<IpAddress, WireEntry> entries;
   private final Supplier<Collection<LinkResponder>> ports;
   private final GratuitousSender sender;
   private final Predicate<IpAddress> hasVirtualMac;
   private volatile Runnable reclaim = () -> {};
 
   Announcements(
-      Map<IpAddress, AddressEntry> entries,
+      Map<IpAddress, WireEntry> entries,
       Supplier<Collection<LinkResponder>> ports,
       GratuitousSender sender,
       Predicate<IpAddress> hasVirtualMac) {
@@ -40,7 +40,7 @@ final class Announcements {
   }
 
   void restart(IpAddress address) {
-    AddressEntry entry = entries.get(address);
+    WireEntry entry = entries.get(address);
     if (entry != null) {
       reclaim(address);
       sender.restart(entry, ports.get(), System.nanoTime());
@@ -53,11 +53,11 @@ final class Announcements {
     entries.keySet().forEach(this::sync);
   }
 
-  void defend(AddressEntry entry, FramePort port) {
+  void defend(WireEntry entry, FramePort port) {
     sender.defend(entry, port, System.nanoTime());
   }
 
-  void acknowledged(AddressEntry entry, FramePort port, IpAddress client) {
+  void acknowledged(WireEntry entry, FramePort port, IpAddress client) {
     sender.acknowledged(entry, port, client);
   }
 

@@ -14,7 +14,7 @@ import org.slf4j.LoggerFactory;
 
 /** Reacts to what the capture threads see: other hosts' claims, and clients that were answered. */
 final class CaptureHandler implements Responder.Events, ForeignClaims.Events {
-  private static final Logger LOG = LoggerFactory.getLogger(CaptureHandler.class);
+  private static final Logger log = LoggerFactory.getLogger(CaptureHandler.class);
 
   private final Supplier<Collection<LinkResponder>> ports;
   private final SpeakerMacs speakers;
@@ -26,7 +26,7 @@ final class CaptureHandler implements Responder.Events, ForeignClaims.Events {
 
   /** {@code thread} owns the probes and the announcements; {@code news} calls the listener. */
   CaptureHandler(
-      Map<IpAddress, AddressEntry> entries,
+      Map<IpAddress, WireEntry> entries,
       Supplier<Collection<LinkResponder>> ports,
       SpeakerMacs speakers,
       Probes probes,
@@ -43,7 +43,7 @@ final class CaptureHandler implements Responder.Events, ForeignClaims.Events {
   }
 
   @Override
-  public void claimed(FramePort port, IpAddress address, MacAddress mac, Evidence evidence) {
+  public void claimed(FramePort port, IpAddress address, MacAddress mac, HolderEvidence evidence) {
     if (port.link().macs().anyMatch(mac::equals)) {
       // This is a stand-in's reply in our name, not a frame from another local interface.
       return;
@@ -64,7 +64,7 @@ final class CaptureHandler implements Responder.Events, ForeignClaims.Events {
   }
 
   @Override
-  public void conflict(FramePort port, AddressEntry entry, Conflict conflict) {
+  public void conflict(FramePort port, WireEntry entry, Conflict conflict) {
     if (!conflict.speaker()) {
       thread.execute(() -> announcements.defend(entry, port));
     }
@@ -76,7 +76,7 @@ final class CaptureHandler implements Responder.Events, ForeignClaims.Events {
     if (receiver instanceof LinkResponder port
         && port.link().index() > sender.link().index()
         && port.deferTo(sender)) {
-      LOG.atInfo()
+      log.atInfo()
           .addKeyValue("link", port.name())
           .addKeyValue("answering", sender.name())
           .log("two interfaces on one segment: one answers for both");
@@ -85,12 +85,12 @@ final class CaptureHandler implements Responder.Events, ForeignClaims.Events {
   }
 
   @Override
-  public void acknowledged(FramePort port, AddressEntry entry, IpAddress client) {
+  public void acknowledged(FramePort port, WireEntry entry, IpAddress client) {
     thread.execute(() -> announcements.acknowledged(entry, port, client));
   }
 
   @Override
-  public void firstAnswer(FramePort port, AddressEntry entry) {
+  public void firstAnswer(FramePort port, WireEntry entry) {
     Duration since = Duration.ofNanos(System.nanoTime() - entry.announcedAt);
     news.accept(listener -> listener.firstAnswer(entry.address, port.name(), since));
   }

@@ -18,16 +18,15 @@ final class ForeignClaims {
     void addressInUse(FramePort port, ProbeResult.Held held);
 
     /** A host claims one of this node's addresses. Called at most once a second per address. */
-    void conflict(FramePort port, AddressEntry entry, Conflict conflict);
+    void conflict(FramePort port, WireEntry entry, Conflict conflict);
   }
 
-  private final Map<IpAddress, AddressEntry> entries;
+  private final Map<IpAddress, WireEntry> entries;
   private final Predicate<IpAddress> isProbing;
   private final Events events;
 
   /** {@code isProbing} tests whether this node is probing for an address. */
-  ForeignClaims(
-      Map<IpAddress, AddressEntry> entries, Predicate<IpAddress> isProbing, Events events) {
+  ForeignClaims(Map<IpAddress, WireEntry> entries, Predicate<IpAddress> isProbing, Events events) {
     this.entries = entries;
     this.isProbing = isProbing;
     this.events = events;
@@ -39,15 +38,15 @@ final class ForeignClaims {
       IpAddress address,
       MacAddress mac,
       boolean fromSpeaker,
-      Evidence evidence,
+      HolderEvidence evidence,
       long now) {
-    boolean isProbe = evidence == Evidence.PROBE;
+    boolean isProbe = evidence == HolderEvidence.PROBE;
     // Two speakers that probe at the same time must not wait for each other: epochs decide.
     if (!(fromSpeaker && isProbe) && isProbing.test(address)) {
       events.addressInUse(
           port, new ProbeResult.Held(address, mac, port.name(), fromSpeaker, evidence));
     }
-    AddressEntry entry = entries.get(address);
+    WireEntry entry = entries.get(address);
     if (isProbe || entry == null || !entry.isOn(port)) {
       return;
     }
@@ -65,8 +64,8 @@ final class ForeignClaims {
    * counts only while this node is giving up the address, as a sign that the other speaker has
    * taken it.
    */
-  private static boolean isConflict(AddressEntry entry, boolean fromSpeaker, Evidence evidence) {
-    boolean isGratuitousRequest = evidence == Evidence.QUESTION;
+  private static boolean isConflict(WireEntry entry, boolean fromSpeaker, HolderEvidence evidence) {
+    boolean isGratuitousRequest = evidence == HolderEvidence.QUESTION;
     return !fromSpeaker || isGratuitousRequest || !entry.announces();
   }
 }

@@ -12,5 +12,5 @@ interface FramePort extends Port {
    * Returns whether another local interface on the same segment answers instead, so that the
    * address has only one MAC address there.
    */
-  boolean yieldsTo(AddressEntry answer);
+  boolean yieldsTo(WireEntry answer);
 }

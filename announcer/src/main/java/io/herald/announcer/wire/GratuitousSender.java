@@ -47,7 +47,7 @@ final class GratuitousSender {
 
   /** One address's announcements on one interface. */
   private static final class Series {
-    final AddressEntry entry;
+    final WireEntry entry;
     final FramePort port;
     final List<AnnouncementSchedule.Step> steps;
     final long start;
@@ -56,7 +56,7 @@ final class GratuitousSender {
     boolean cancelled;
     @Nullable List<ClientCache.Client> unconfirmed;
 
-    Series(AddressEntry entry, FramePort port, long now) {
+    Series(WireEntry entry, FramePort port, long now) {
       this.entry = entry;
       this.port = port;
       this.steps = AnnouncementSchedule.steps(entry.address.family());
@@ -90,7 +90,7 @@ final class GratuitousSender {
   /** Starts and ends an address's series to match {@code entry}, which is null if withdrawn. */
   void sync(
       IpAddress address,
-      @Nullable AddressEntry entry,
+      @Nullable WireEntry entry,
       Collection<? extends FramePort> ports,
       long now) {
     for (FramePort port : ports) {
@@ -116,7 +116,7 @@ final class GratuitousSender {
   }
 
   /** Starts the series of an address again on each of these interfaces where it is announced. */
-  void restart(AddressEntry entry, Collection<? extends FramePort> ports, long now) {
+  void restart(WireEntry entry, Collection<? extends FramePort> ports, long now) {
     ports.forEach(port -> cancel(new Key(entry.address, port)));
     sync(entry.address, entry, ports, now);
   }
@@ -131,7 +131,7 @@ final class GratuitousSender {
     defences.keySet().removeIf(key -> key.port == port);
   }
 
-  private void start(Key key, AddressEntry entry, long now) {
+  private void start(Key key, WireEntry entry, long now) {
     Series started = new Series(entry, key.port, now);
     series.put(key, started);
     firstAnnouncements.add(started);
@@ -149,7 +149,7 @@ final class GratuitousSender {
   }
 
   /** Answers a conflict with one announcement, at most once per interval (RFC 5227, 2.4 c). */
-  void defend(AddressEntry entry, FramePort port, long now) {
+  void defend(WireEntry entry, FramePort port, long now) {
     Key key = new Key(entry.address, port);
     Long last = defences.get(key);
     if (series.containsKey(key) && (last == null || now - last >= DEFENCE_NANOS)) {
@@ -159,7 +159,7 @@ final class GratuitousSender {
   }
 
   /** Records that {@code client} has replied, so it knows the new owner. */
-  void acknowledged(AddressEntry entry, FramePort port, IpAddress client) {
+  void acknowledged(WireEntry entry, FramePort port, IpAddress client) {
     Series running = series.get(new Key(entry.address, port));
     if (running != null && running.unconfirmed != null) {
       running.unconfirmed.removeIf(unconfirmed -> unconfirmed.address().equals(client));
@@ -261,7 +261,7 @@ final class GratuitousSender {
     return ArpPacket.gratuitousReply(series.port.mac(), series.entry.address);
   }
 
-  private static int sendGratuitous(AddressEntry entry, FramePort port) {
+  private static int sendGratuitous(WireEntry entry, FramePort port) {
     IpAddress address = entry.address;
     return sendCounted(
         entry,
@@ -272,7 +272,7 @@ final class GratuitousSender {
                 port.mac(), port.advertisementSource(address), address));
   }
 
-  private static int sendCounted(AddressEntry entry, FramePort port, EthernetFrame frame) {
+  private static int sendCounted(WireEntry entry, FramePort port, EthernetFrame frame) {
     if (port.send(frame.encode())) {
       entry.gratuitousSent.increment();
     }

@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
  */
 final class GroupMembership implements AutoCloseable {
 
-  private static final Logger LOG = LoggerFactory.getLogger(GroupMembership.class);
+  private static final Logger log = LoggerFactory.getLogger(GroupMembership.class);
   private static final int GROUPS_PER_SOCKET = 200;
 
   private final int interfaceIndex;
@@ -80,7 +80,7 @@ final class GroupMembership implements AutoCloseable {
       try {
         socket.leaveGroup(member(group), device());
       } catch (IOException e) {
-        LOG.debug("group {} was left by itself: {}", group, e.getMessage());
+        log.debug("group {} was left by itself: {}", group, e.getMessage());
       }
     }
   }

@@ -30,10 +30,10 @@ final class KernelChecks {
   private final Path devices;
   private final Path settings;
   private final Path routeTable;
-  private final Routes.Lookup routes;
+  private final KernelRoutes.Lookup routes;
 
   /** The paths are those of {@link #ofNode}, except in tests. */
-  KernelChecks(Path devices, Path settings, Path routeTable, Routes.Lookup routes) {
+  KernelChecks(Path devices, Path settings, Path routeTable, KernelRoutes.Lookup routes) {
     this.routeTable = routeTable;
     this.devices = devices;
     this.settings = settings;
@@ -45,7 +45,7 @@ final class KernelChecks {
         Path.of("/sys/class/net"),
         Path.of("/proc/sys/net/ipv4/conf"),
         Path.of("/proc/net/route"),
-        Routes.Lookup.KERNEL);
+        KernelRoutes.Lookup.KERNEL);
   }
 
   /** Returns the current problems with these interfaces and announced addresses. */

@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
  */
 final class LinkMonitor implements Executor, AutoCloseable {
 
-  private static final Logger LOG = LoggerFactory.getLogger(LinkMonitor.class);
+  private static final Logger log = LoggerFactory.getLogger(LinkMonitor.class);
   private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
   /** The state is read this often anyway, since events can be lost when thousands come at once. */
@@ -123,7 +123,7 @@ final class LinkMonitor implements Executor, AutoCloseable {
     try {
       task.run();
     } catch (RuntimeException e) {
-      LOG.error("monitoring the interfaces failed", e);
+      log.error("monitoring the interfaces failed", e);
     }
   }
 

@@ -45,12 +45,12 @@ final class LinkPorts implements AutoCloseable {
     void died(LinkResponder port);
   }
 
-  private static final Logger LOG = LoggerFactory.getLogger(LinkPorts.class);
+  private static final Logger log = LoggerFactory.getLogger(LinkPorts.class);
 
   private final boolean promiscuous;
   private final BiConsumer<FramePort, byte[]> onFrame;
   private final Events events;
-  private final Problems problems;
+  private final WireProblems problems;
   private final Map<LinkResponder, GroupMembership> memberships = new HashMap<>();
   private final Map<IpAddress, Integer> groups = new ConcurrentHashMap<>();
   private final Map<IpAddress, Integer> captureCounts = new HashMap<>();
@@ -64,7 +64,7 @@ final class LinkPorts implements AutoCloseable {
       boolean promiscuous,
       BiConsumer<FramePort, byte[]> onFrame,
       Events events,
-      Problems problems) {
+      WireProblems problems) {
     this.promiscuous = promiscuous;
     this.onFrame = onFrame;
     this.events = events;
@@ -143,7 +143,7 @@ final class LinkPorts implements AutoCloseable {
       memberships.put(port, new GroupMembership(link.index()));
       groups.keySet().forEach(group -> join(port, group));
       problems.interfaceOpened(link.name());
-      LOG.atInfo().addKeyValue("link", link.name()).addKeyValue("mac", link.mac()).log("listening");
+      log.atInfo().addKeyValue("link", link.name()).addKeyValue("mac", link.mac()).log("listening");
       return true;
     } catch (PcapNativeException e) {
       problems.interfaceFailed(link.name(), String.valueOf(e.getMessage()));
@@ -157,7 +157,7 @@ final class LinkPorts implements AutoCloseable {
     if (membership != null) {
       membership.close();
     }
-    LOG.atInfo().addKeyValue("link", port.name()).log("interface closed");
+    log.atInfo().addKeyValue("link", port.name()).log("interface closed");
   }
 
   /** Closes an interface that stopped capturing; the next scan opens it again. */

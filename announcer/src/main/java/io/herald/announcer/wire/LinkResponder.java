@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
  */
 final class LinkResponder implements FramePort, AutoCloseable {
 
-  private static final Logger LOG = LoggerFactory.getLogger(LinkResponder.class);
+  private static final Logger log = LoggerFactory.getLogger(LinkResponder.class);
 
   /** Enough for a solicitation with every option a host sends, and a VLAN tag. */
   private static final int SNAPLEN = 128;
@@ -113,7 +113,7 @@ final class LinkResponder implements FramePort, AutoCloseable {
         try {
           handle.loop(-1, listener);
         } catch (InterruptedException e) {
-          LOG.trace("{}: capture loop interrupted", name(), e);
+          log.trace("{}: capture loop interrupted", name(), e);
         }
       }
     } catch (PcapNativeException | NotOpenException | RuntimeException e) {
@@ -122,7 +122,7 @@ final class LinkResponder implements FramePort, AutoCloseable {
       ended = true;
       handle.close();
       if (!closing) {
-        LOG.atInfo()
+        log.atInfo()
             .addKeyValue("link", name())
             .addKeyValue("reason", end)
             .log("stopped listening");
@@ -140,7 +140,7 @@ final class LinkResponder implements FramePort, AutoCloseable {
       onFrame.accept(this, frame);
     } catch (RuntimeException e) {
       // Otherwise the library would log it for every frame.
-      LOG.debug("{}: a frame could not be handled", name(), e);
+      log.debug("{}: a frame could not be handled", name(), e);
     }
   }
 
@@ -152,7 +152,7 @@ final class LinkResponder implements FramePort, AutoCloseable {
         handle.setFilter(filter.expression(), BpfCompileMode.OPTIMIZE);
       } catch (PcapNativeException e) {
         // A broad filter only costs time.
-        LOG.atWarn()
+        log.atWarn()
             .addKeyValue("link", name())
             .addKeyValue("reason", e.getMessage())
             .log("capture filter rejected; using a broad one");
@@ -171,7 +171,7 @@ final class LinkResponder implements FramePort, AutoCloseable {
     try {
       handle.breakLoop();
     } catch (NotOpenException e) {
-      LOG.trace("{}: ended already", name(), e);
+      log.trace("{}: ended already", name(), e);
     }
   }
 
@@ -201,7 +201,7 @@ final class LinkResponder implements FramePort, AutoCloseable {
       return true;
     } catch (PcapNativeException | NotOpenException e) {
       sendFailures.increment();
-      LOG.debug("{}: a frame could not be sent: {}", name(), e.getMessage());
+      log.debug("{}: a frame could not be sent: {}", name(), e.getMessage());
       return false;
     }
   }
@@ -221,7 +221,7 @@ final class LinkResponder implements FramePort, AutoCloseable {
   }
 
   @Override
-  public boolean yieldsTo(AddressEntry answer) {
+  public boolean yieldsTo(WireEntry answer) {
     LinkResponder other = primary;
     return other != null && !other.ended && answer.isOn(other) && other.isReadyFor(answer.address);
   }
@@ -232,7 +232,7 @@ final class LinkResponder implements FramePort, AutoCloseable {
       PcapStat stat = handle.getStats();
       dropped = stat.getNumPacketsDropped();
     } catch (PcapNativeException | NotOpenException e) {
-      LOG.trace("{}: no counters", name(), e);
+      log.trace("{}: no counters", name(), e);
     }
     return new LinkStats(received.sum(), dropped, sendFailures.sum());
   }

@@ -88,10 +88,10 @@ final class LinkScanner {
 
   private final Path root;
   private final Addresses addresses;
-  private final Routes routes;
+  private final KernelRoutes routes;
   private final List<Pattern> exclusions;
 
-  LinkScanner(Path root, Addresses addresses, Routes routes, List<Pattern> exclusions) {
+  LinkScanner(Path root, Addresses addresses, KernelRoutes routes, List<Pattern> exclusions) {
     this.root = root;
     this.addresses = addresses;
     this.routes = routes;
@@ -102,7 +102,7 @@ final class LinkScanner {
     return new LinkScanner(
         Path.of("/sys/class/net"),
         Addresses.PLATFORM,
-        new Routes(Routes.Lookup.KERNEL),
+        new KernelRoutes(KernelRoutes.Lookup.KERNEL),
         exclusions);
   }
 

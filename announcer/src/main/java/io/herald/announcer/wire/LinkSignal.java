@@ -1,7 +1,11 @@
 package io.herald.announcer.wire;
 
+import static io.herald.actors.os.Libc.AF_NETLINK;
+import static io.herald.actors.os.Libc.SOCK_CLOEXEC;
+import static io.herald.actors.os.Libc.SOCK_RAW;
+
 import com.sun.jna.LastErrorException;
-import com.sun.jna.Native;
+import io.herald.actors.os.Libc;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.time.Duration;
@@ -13,33 +17,7 @@ import java.time.Duration;
  */
 final class LinkSignal implements AutoCloseable {
 
-  /** The calls of the C library that this needs. */
-  static final class Libc {
-    static {
-      Native.register(Libc.class, "c");
-    }
-
-    private Libc() {}
-
-    static native int socket(int domain, int type, int protocol) throws LastErrorException;
-
-    static native int bind(int fd, byte[] address, int length) throws LastErrorException;
-
-    static native int eventfd(int initial, int flags) throws LastErrorException;
-
-    static native int poll(byte[] fds, long count, int timeoutMillis) throws LastErrorException;
-
-    static native int read(int fd, byte[] buffer, long length) throws LastErrorException;
-
-    static native int write(int fd, byte[] buffer, long length) throws LastErrorException;
-
-    static native int close(int fd) throws LastErrorException;
-  }
-
-  private static final int AF_NETLINK = 16;
-  private static final int SOCK_RAW = 3;
   private static final int SOCK_NONBLOCK = 0x800;
-  private static final int SOCK_CLOEXEC = 0x80000;
   private static final int NETLINK_ROUTE = 0;
   private static final int RTMGRP_LINK = 0x1;
   private static final int RTMGRP_IPV4_IFADDR = 0x10;

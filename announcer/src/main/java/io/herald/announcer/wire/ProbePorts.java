@@ -1,8 +1,9 @@
 package io.herald.announcer.wire;
 
+import static io.herald.actors.os.Libc.SOCK_CLOEXEC;
+
 import com.sun.jna.LastErrorException;
-import com.sun.jna.Native;
-import com.sun.jna.Platform;
+import io.herald.actors.os.Libc;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.ArrayList;
@@ -26,13 +27,12 @@ final class ProbePorts implements AutoCloseable {
 
   static final int LAST = 64063;
 
-  private static final Logger LOG = LoggerFactory.getLogger(ProbePorts.class);
+  private static final Logger log = LoggerFactory.getLogger(ProbePorts.class);
   private static final int COUNT = 8;
 
   private static final int AF_INET = 2;
   private static final int AF_INET6 = 10;
   private static final int SOCK_STREAM = 1;
-  private static final int SOCK_CLOEXEC = 0x80000;
   private static final int IPPROTO_IP = 0;
   private static final int IPPROTO_IPV6 = 41;
   private static final int IP_MINTTL = 21;
@@ -41,25 +41,6 @@ final class ProbePorts implements AutoCloseable {
   private static final int EAFNOSUPPORT = 97;
   private static final int SOCKADDR_IN6_LENGTH = 28;
   private static final int MAX_TTL = 255;
-
-  private static final class Libc {
-    static {
-      Native.register(Libc.class, Platform.C_LIBRARY_NAME);
-    }
-
-    private Libc() {}
-
-    static native int socket(int domain, int type, int protocol) throws LastErrorException;
-
-    static native int setsockopt(int fd, int level, int name, int[] value, int length)
-        throws LastErrorException;
-
-    static native int bind(int fd, byte[] address, int length) throws LastErrorException;
-
-    static native int listen(int fd, int backlog) throws LastErrorException;
-
-    static native int close(int fd);
-  }
 
   private record Reserved(int port, int fd) {}
 
@@ -91,7 +72,7 @@ final class ProbePorts implements AutoCloseable {
     }
     if (reserved.isEmpty() && !warned) {
       warned = true;
-      LOG.atWarn()
+      log.atWarn()
           .addKeyValue("ports", FIRST + "-" + LAST)
           .addKeyValue("reason", failure)
           .log("no source port is available, this node cannot check whether others forward");

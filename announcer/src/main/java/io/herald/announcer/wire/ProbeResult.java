@@ -18,7 +18,8 @@ public sealed interface ProbeResult {
    * @param speaker whether the host is a speaker
    * @param evidence the strongest evidence seen; a mere reply may come from a switch's cache
    */
-  record Held(IpAddress address, MacAddress mac, String link, boolean speaker, Evidence evidence)
+  record Held(
+      IpAddress address, MacAddress mac, String link, boolean speaker, HolderEvidence evidence)
       implements ProbeResult {}
 
   /** No probe could be sent. */

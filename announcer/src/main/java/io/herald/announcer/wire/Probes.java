@@ -24,9 +24,10 @@ import org.jspecify.annotations.Nullable;
  * Looks for other users of an address before it is claimed, with ARP probes (RFC 5227, 2.1) or
  * duplicate address detection (RFC 4862, 5.4).
  *
- * <p>Any {@link Evidence} of a foreign host ends a probe. A reply in a speaker's name may come from
- * a switch's cache (RFC 9161), so that speaker is also probed by unicast. A recently found speaker
- * is probed by unicast first, so that waiting for thousands of addresses does not flood the LAN.
+ * <p>Any {@link HolderEvidence} of a foreign host ends a probe. A reply in a speaker's name may
+ * come from a switch's cache (RFC 9161), so that speaker is also probed by unicast. A recently
+ * found speaker is probed by unicast first, so that waiting for thousands of addresses does not
+ * flood the LAN.
  *
  * <p>Only {@link #isProbing} is thread-safe. The caller supplies the time.
  */
@@ -152,7 +153,7 @@ final class Probes {
       if (!probe.ports.contains(port)) {
         continue;
       }
-      if (held.speaker() && held.evidence() == Evidence.ANSWER) {
+      if (held.speaker() && held.evidence() == HolderEvidence.ANSWER) {
         probe.answered = held;
         probeByUnicast(probe, held, now);
       } else {

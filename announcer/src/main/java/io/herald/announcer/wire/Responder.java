@@ -20,9 +20,9 @@ import java.util.function.Predicate;
  * the interface's MAC address. Of two interfaces on one segment, only one answers.
  *
  * <p>A host that probes for the address also gets proof that the reply is not from a switch's
- * cache: see {@link Evidence}. While this node is giving up an address, it ignores speakers' probes
- * unless they are marked as a last resort. With IPv6 the marker is an additional solicitation from
- * the speaker's link-local address.
+ * cache: see {@link HolderEvidence}. While this node is giving up an address, it ignores speakers'
+ * probes unless they are marked as a last resort. With IPv6 the marker is an additional
+ * solicitation from the speaker's link-local address.
  *
  * <p>While this node is retiring, it answers only unicast and repeated requests.
  */
@@ -32,16 +32,16 @@ final class Responder {
   interface Events {
 
     /** Another host claims {@code address} or probes for it. */
-    void claimed(FramePort port, IpAddress address, MacAddress mac, Evidence evidence);
+    void claimed(FramePort port, IpAddress address, MacAddress mac, HolderEvidence evidence);
 
     /** {@code client} has replied to a unicast request from the announced address. */
-    void acknowledged(FramePort port, AddressEntry entry, IpAddress client);
+    void acknowledged(FramePort port, WireEntry entry, IpAddress client);
 
     /** The first answer for an address was sent. */
-    void firstAnswer(FramePort port, AddressEntry entry);
+    void firstAnswer(FramePort port, WireEntry entry);
   }
 
-  private final ConcurrentMap<IpAddress, AddressEntry> entries;
+  private final ConcurrentMap<IpAddress, WireEntry> entries;
   private final Predicate<IpAddress> watched;
   private final Predicate<MacAddress> speakers;
   private final Events events;
@@ -55,7 +55,7 @@ final class Responder {
    * @param speakers the MAC addresses of the other speakers
    */
   Responder(
-      ConcurrentMap<IpAddress, AddressEntry> entries,
+      ConcurrentMap<IpAddress, WireEntry> entries,
       Predicate<IpAddress> watched,
       Predicate<MacAddress> speakers,
       Events events,
@@ -85,9 +85,10 @@ final class Responder {
   private void onArp(FramePort port, EthernetFrame frame, ArpPacket arp) {
     boolean isReply = arp.operation() == ArpPacket.Operation.REPLY;
     if (arp.isProbe()) {
-      events.claimed(port, arp.targetProtocol(), arp.senderHardware(), Evidence.PROBE);
+      events.claimed(port, arp.targetProtocol(), arp.senderHardware(), HolderEvidence.PROBE);
     } else if (isTracked(arp.senderProtocol())) {
-      Evidence evidence = arp.isGratuitous() && !isReply ? Evidence.QUESTION : Evidence.ANSWER;
+      HolderEvidence evidence =
+          arp.isGratuitous() && !isReply ? HolderEvidence.QUESTION : HolderEvidence.ANSWER;
       events.claimed(port, arp.senderProtocol(), arp.senderHardware(), evidence);
       return;
     }
@@ -101,7 +102,7 @@ final class Responder {
       if (!arp.isProbe()) {
         remember(port, address, arp.senderProtocol(), arp.senderHardware());
       }
-      AddressEntry entry = entries.get(address);
+      WireEntry entry = entries.get(address);
       if (entry != null && entry.isOn(port)) {
         if (arp.isProbe()) {
           if (!arp.isLastResort() && mayTake(arp.senderHardware(), entry)) {
@@ -121,10 +122,10 @@ final class Responder {
     IpAddress address = solicitation.target();
     boolean probes = solicitation.isDuplicateAddressDetection();
     if (probes) {
-      events.claimed(port, address, frame.source(), Evidence.PROBE);
+      events.claimed(port, address, frame.source(), HolderEvidence.PROBE);
     } else if (isTracked(solicitation.source())) {
-      Evidence evidence =
-          solicitation.source().equals(address) ? Evidence.QUESTION : Evidence.ANSWER;
+      HolderEvidence evidence =
+          solicitation.source().equals(address) ? HolderEvidence.QUESTION : HolderEvidence.ANSWER;
       events.claimed(port, solicitation.source(), frame.source(), evidence);
       return;
     }
@@ -139,7 +140,7 @@ final class Responder {
       remember(
           port, address, solicitation.source(), linkLayer == null ? frame.source() : linkLayer);
     }
-    AddressEntry entry = entries.get(address);
+    WireEntry entry = entries.get(address);
     if (entry != null && entry.isOn(port)) {
       boolean mayTake = mayTake(frame.source(), entry);
       if (probes && mayTake) {
@@ -158,12 +159,12 @@ final class Responder {
     }
   }
 
-  private boolean mayTake(MacAddress host, AddressEntry entry) {
+  private boolean mayTake(MacAddress host, WireEntry entry) {
     return !entry.announces() && speakers.test(host);
   }
 
   /** Returns whether a client's broadcast request is left to the successor. */
-  private boolean isLeftToAnother(FramePort port, AddressEntry entry, MacAddress client) {
+  private boolean isLeftToAnother(FramePort port, WireEntry entry, MacAddress client) {
     return entry.retiring()
         && !speakers.test(client)
         && !deferredClients.asksAgain(port, entry.address, client, nanoTime.getAsLong());
@@ -175,7 +176,7 @@ final class Responder {
       MacAddress linkLayer = advertisement.targetLinkLayer();
       MacAddress holder = linkLayer == null ? frame.source() : linkLayer;
       if (!holder.equals(port.mac())) {
-        events.claimed(port, advertisement.target(), holder, Evidence.ANSWER);
+        events.claimed(port, advertisement.target(), holder, HolderEvidence.ANSWER);
       }
     } else if (frame.destination().equals(port.mac())) {
       acknowledged(port, advertisement.destination(), advertisement.target());
@@ -193,14 +194,14 @@ final class Responder {
   }
 
   private void acknowledged(FramePort port, IpAddress address, IpAddress client) {
-    AddressEntry entry = entries.get(address);
+    WireEntry entry = entries.get(address);
     if (entry != null && entry.asking) {
       events.acknowledged(port, entry, client);
     }
   }
 
   /** Proves to a host that this node has the address, with a request that no switch would send. */
-  static void sendProofOfLife(FramePort port, AddressEntry entry, MacAddress host) {
+  static void sendProofOfLife(FramePort port, WireEntry entry, MacAddress host) {
     if (!port.yieldsTo(entry)) {
       IpAddress address = entry.address;
       EthernetFrame request =
@@ -211,7 +212,7 @@ final class Responder {
     }
   }
 
-  private void answer(FramePort port, AddressEntry entry, EthernetFrame reply) {
+  private void answer(FramePort port, WireEntry entry, EthernetFrame reply) {
     entry.requestsReceived.increment();
     if (!port.yieldsTo(entry)
         && port.send(reply.encode())

@@ -7,6 +7,7 @@ import static io.herald.announcer.frame.TcpSegment.SYN;
 import io.herald.announcer.frame.TcpSegment;
 import io.herald.announcer.frame.TcpSegment.Endpoint;
 import io.herald.announcer.standin.Port;
+import io.herald.health.forwarding.ProbeWire;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.LinkedHashMap;

@@ -25,11 +25,11 @@ final class VirtualMacFrames {
   /** A frame's statement that an address is at a MAC address. */
   private record Binding(IpAddress address, @Nullable MacAddress mac) {}
 
-  private final Map<IpAddress, AddressEntry> entries;
+  private final Map<IpAddress, WireEntry> entries;
   private final Predicate<MacAddress> speakers;
   private volatile VirtualMacUse use = VirtualMacUse.NONE;
 
-  VirtualMacFrames(Map<IpAddress, AddressEntry> entries, Predicate<MacAddress> speakers) {
+  VirtualMacFrames(Map<IpAddress, WireEntry> entries, Predicate<MacAddress> speakers) {
     this.entries = entries;
     this.speakers = speakers;
   }
@@ -46,7 +46,7 @@ final class VirtualMacFrames {
         .toList();
   }
 
-  private static Optional<String> usedOn(VirtualMacUse use, AddressEntry entry) {
+  private static Optional<String> usedOn(VirtualMacUse use, WireEntry entry) {
     LinkSelection links = entry.announced().links();
     return use.link(links).filter(link -> use.isUsed(entry.address, link, links));
   }
@@ -73,7 +73,7 @@ final class VirtualMacFrames {
           ? bind(frame, virtual).encode()
           : bytes;
     }
-    AddressEntry entry = entries.get(binding.address());
+    WireEntry entry = entries.get(binding.address());
     if (entry == null || !current.isUsed(entry.address, port.name(), entry.announced().links())) {
       return bytes;
     }

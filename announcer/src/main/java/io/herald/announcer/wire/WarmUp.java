@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
  */
 final class WarmUp {
 
-  private static final Logger LOG = LoggerFactory.getLogger(WarmUp.class);
+  private static final Logger log = LoggerFactory.getLogger(WarmUp.class);
   private static final int ROUNDS = 300;
   private static final long WARM_UP_TIMEOUT_NANOS = 1_000_000_000;
   private static final long ANSWER_NANOS = 2_000_000;
@@ -42,13 +42,14 @@ final class WarmUp {
   private static final Responder.Events NO_EVENTS =
       new Responder.Events() {
         @Override
-        public void claimed(FramePort port, IpAddress address, MacAddress mac, Evidence evidence) {}
+        public void claimed(
+            FramePort port, IpAddress address, MacAddress mac, HolderEvidence evidence) {}
 
         @Override
-        public void acknowledged(FramePort port, AddressEntry answer, IpAddress client) {}
+        public void acknowledged(FramePort port, WireEntry answer, IpAddress client) {}
 
         @Override
-        public void firstAnswer(FramePort port, AddressEntry answer) {}
+        public void firstAnswer(FramePort port, WireEntry answer) {}
       };
 
   private WarmUp() {}
@@ -56,9 +57,9 @@ final class WarmUp {
   /** Runs for about a second at most. A failure is harmless. */
   static void run() {
     long start = System.nanoTime();
-    ConcurrentMap<IpAddress, AddressEntry> answers = new ConcurrentHashMap<>();
-    AddressEntry v4 = new AddressEntry(V4, LinkSelection.ALL);
-    AddressEntry v6 = new AddressEntry(V6, LinkSelection.ALL);
+    ConcurrentMap<IpAddress, WireEntry> answers = new ConcurrentHashMap<>();
+    WireEntry v4 = new WireEntry(V4, LinkSelection.ALL);
+    WireEntry v6 = new WireEntry(V6, LinkSelection.ALL);
     answers.put(V4, v4);
     answers.put(V6, v6);
     Responder responder =
@@ -70,10 +71,10 @@ final class WarmUp {
       announce(port, v4, v6, start);
       probe(port, start);
     } catch (PcapNativeException e) {
-      LOG.debug("no warm-up: {}", e.getMessage());
+      log.debug("no warm-up: {}", e.getMessage());
       return;
     }
-    LOG.debug(
+    log.debug(
         "warmed up in {} ms with {} + {} answers",
         (System.nanoTime() - start) / 1_000_000,
         v4.responsesSent,
@@ -81,7 +82,7 @@ final class WarmUp {
   }
 
   /** Asks for both addresses in turn, each time after the last answer or a short wait. */
-  private static void ask(LinkResponder port, AddressEntry v4, AddressEntry v6, long start) {
+  private static void ask(LinkResponder port, WireEntry v4, WireEntry v6, long start) {
     byte[] arp = ArpPacket.unicastRequest(CLIENT, IpAddress.parse("192.0.2.2"), OURS, V4).encode();
     EthernetFrame solicitation =
         NeighborSolicitation.unicastRequest(CLIENT, IpAddress.parse("fe80::2"), OURS, V6);
@@ -91,7 +92,7 @@ final class WarmUp {
     }
   }
 
-  private static void send(LinkResponder port, byte[] frame, AddressEntry answer) {
+  private static void send(LinkResponder port, byte[] frame, WireEntry answer) {
     long before = answer.responsesSent.get();
     long deadline = System.nanoTime() + ANSWER_NANOS;
     port.send(frame);
@@ -101,12 +102,12 @@ final class WarmUp {
   }
 
   /** Runs whole series in virtual time. */
-  private static void announce(FramePort port, AddressEntry v4, AddressEntry v6, long start) {
+  private static void announce(FramePort port, WireEntry v4, WireEntry v6, long start) {
     GratuitousSender announcements =
         new GratuitousSender(Duration.ofMinutes(1), new PacketCeiling(0, start), start);
     long now = start;
     for (int i = 0; i < ROUNDS / 10; i++) {
-      for (AddressEntry answer : List.of(v4, v6)) {
+      for (WireEntry answer : List.of(v4, v6)) {
         announcements.sync(answer.address, answer, List.of(port), now);
         for (int step = 0; step < 8; step++) {
           now = announcements.pump(now);
@@ -127,7 +128,7 @@ final class WarmUp {
       now = probes.pump(now);
       if (address == V6) {
         probes.claimed(
-            port, new ProbeResult.Held(V6, CLIENT, port.name(), true, Evidence.ANSWER), now);
+            port, new ProbeResult.Held(V6, CLIENT, port.name(), true, HolderEvidence.ANSWER), now);
       }
       while (!result.isDone()) {
         now = probes.pump(now);

@@ -1,20 +1,19 @@
 package io.herald.announcer.wire;
 
 import io.herald.actors.net.IpAddress;
-import io.herald.actors.net.IpRange;
 import io.herald.actors.net.Link;
 import io.herald.actors.net.MacAddress;
 import io.herald.actors.plan.LinkSelection;
-import io.herald.actors.served.VirtualMacUse;
 import io.herald.announcer.frame.EthernetFrame;
-import io.herald.announcer.hello.TcpProbe;
 import io.herald.announcer.neighbor.NeighborChecks;
-import io.herald.announcer.neighbor.NeighborPath;
-import io.herald.announcer.neighbor.NeighborReply;
+import io.herald.announcer.neighbor.NeighborFrames;
 import io.herald.announcer.neighbor.ProbeBudget;
 import io.herald.announcer.standin.StandIn;
-import io.herald.announcer.standin.StandInTarget;
-import io.herald.announcer.takeover.AnnouncedAddress;
+import io.herald.health.forwarding.ProbeWire;
+import io.herald.health.neighbor.LanProbes;
+import io.herald.health.neighbor.NeighborPath;
+import io.herald.health.neighbor.NeighborReply;
+import io.herald.health.probe.TcpProbe;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -37,23 +36,23 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Announces addresses on the node's interfaces ("the wire") with ARP and NDP.
+ * The node's interfaces ("the wire"), and the parts that send and capture frames on them.
  *
  * <p>The wire answers ARP and Neighbor Discovery for each announced address, sends gratuitous
  * announcements and refreshes, and defends the address against other hosts. It tracks interface
  * changes itself. All methods are thread-safe, and none waits for the network. No new request is
- * answered after {@link #withdraw} has returned.
+ * answered after {@link AddressWire#withdraw} has returned.
  */
-public final class Wire implements AddressWire, AutoCloseable {
+public final class Wire implements LanProbes, AutoCloseable {
 
-  private static final Logger LOG = LoggerFactory.getLogger(Wire.class);
+  private static final Logger log = LoggerFactory.getLogger(Wire.class);
 
   /** Nothing that the wire's threads do takes this long. */
   private static final Duration STUCK = Duration.ofSeconds(30);
 
   private final WireListener listener;
-  private final ConcurrentMap<IpAddress, AddressEntry> entries = new ConcurrentHashMap<>();
-  private final Map<IpAddress, AnnouncedAddress> announced = new AnnouncedView(entries);
+  private final ConcurrentMap<IpAddress, WireEntry> entries = new ConcurrentHashMap<>();
+  private final AddressWire addresses;
   private final Subscriptions subscriptions;
   private final Probes probes;
   private final StallGuard guard = new StallGuard(this::silence);
@@ -63,11 +62,11 @@ public final class Wire implements AddressWire, AutoCloseable {
   private final Announcements announcements;
   private final GroupReports reports;
   private final WireThread thread;
-  private final Problems problems = new Problems();
+  private final WireProblems problems = new WireProblems();
   private final KernelChecks kernel = KernelChecks.ofNode();
   private final LinkPorts ports;
   private final LinkMonitor monitor;
-  private final boolean mayStandIn;
+
   private final StandIn standIn;
   private final ProbeBudget budget;
   private final NeighborChecks checks;
@@ -76,11 +75,9 @@ public final class Wire implements AddressWire, AutoCloseable {
 
   private volatile List<Link> links = List.of();
 
-  private volatile boolean closed;
-
   private Wire(WireSettings settings, WireListener listener) {
     this.listener = listener;
-    mayStandIn = settings.standIn();
+
     PacketCeiling ceiling = new PacketCeiling(settings.packetsPerSecond(), System.nanoTime());
     probes = new Probes(ceiling);
     announcements =
@@ -114,15 +111,25 @@ public final class Wire implements AddressWire, AutoCloseable {
         new StandIn(
             mac -> speakers.contains(mac, System.nanoTime()),
             address ->
-                Optional.ofNullable(entries.get(address))
-                    .filter(AddressEntry::announces)
-                    .isPresent(),
+                Optional.ofNullable(entries.get(address)).filter(WireEntry::announces).isPresent(),
             TcpProbe::start,
             budget,
             this::execute,
             new FromStandIn(),
             System::nanoTime);
     thread = new WireThread(this::pump);
+    addresses =
+        new WireAddresses(
+            entries,
+            subscriptions,
+            announcements,
+            probes,
+            standIn,
+            settings.standIn(),
+            speakers,
+            ports,
+            monitor,
+            thread);
   }
 
   /**
@@ -150,7 +157,7 @@ public final class Wire implements AddressWire, AutoCloseable {
         responder.onFrame(port, frame);
         standIn.onFrame(port, frame);
         Optional.ofNullable(EthernetFrame.decode(frame))
-            .flatMap(decoded -> NeighborReply.of(port.name(), decoded))
+            .flatMap(decoded -> NeighborFrames.reply(port.name(), decoded))
             .ifPresent(this::onReply);
       }
     };
@@ -172,58 +179,45 @@ public final class Wire implements AddressWire, AutoCloseable {
         .forEach(port -> port.send(frame.apply(port.mac())));
   }
 
-  /** Changes for which addresses clients are told a virtual MAC address, and announces that. */
-  public void useVirtualMacs(VirtualMacUse use) {
-    virtualMacs.update(use).forEach(this::reannounce);
+  /** Returns the part that announces addresses and stands in for other speakers. */
+  public AddressWire addresses() {
+    return addresses;
   }
 
-  /**
-   * Sets what runs when switches must learn this node's virtual MAC addresses. It must not block.
-   */
-  public void onReclaim(Runnable action) {
-    announcements.onReclaim(action);
+  /** Returns the part that the rules for virtual MAC addresses use. */
+  public VirtualMacPort virtualMacs() {
+    return new VirtualMacPort(entries, virtualMacs, announcements, addresses, guard);
   }
 
-  /** Returns the interfaces on which an address is announced, unless it is being given up. */
-  public Optional<LinkSelection> announcedOn(IpAddress address) {
-    guard.check(System.nanoTime());
-    return Optional.ofNullable(entries.get(address))
-        .filter(AddressEntry::announces)
-        .map(entry -> entry.announced().links());
-  }
-
-  /** Checks whether another host answers on any of these paths. */
-  public CompletionStage<NeighborChecks.Result> check(List<NeighborPath> paths, Duration timeout) {
-    CompletableFuture<NeighborChecks.Result> result = new CompletableFuture<>();
-    if (closed) {
-      result.complete(NeighborChecks.Result.NOT_PROBED);
+  @Override
+  public CompletionStage<Result> check(List<NeighborPath> paths, Duration timeout) {
+    CompletableFuture<Result> result = new CompletableFuture<>();
+    if (thread.isClosed()) {
+      result.complete(Result.NOT_PROBED);
     } else {
       thread.execute(() -> checks.start(paths, timeout, result, System.nanoTime()));
     }
     return result.minimalCompletionStage();
   }
 
-  /** Sets the longest pause between two {@link #beat}s that cannot have caused a takeover. */
-  public void expectBeats(Duration longestPause) {
-    guard.expect(longestPause.toNanos());
-  }
-
   /**
-   * Records a heartbeat from the hello's thread. If one is overdue, every address is withdrawn
-   * before any other frame is sent, and {@link WireListener#silenced} is called.
+   * Returns a task that the hello's thread must run at least once in {@code longestPause}. If it is
+   * overdue, every address is withdrawn before any other frame is sent, and {@link
+   * WireListener#silenced} is called.
    */
-  public void beat() {
-    guard.beat(System.nanoTime());
+  public Runnable detectStalls(Duration longestPause) {
+    guard.expect(longestPause.toNanos());
+    return () -> guard.beat(System.nanoTime());
   }
 
   private void silence(long nanos) {
     Set<IpAddress> silenced = Set.copyOf(entries.keySet());
     if (!silenced.isEmpty()) {
-      LOG.atWarn()
+      log.atWarn()
           .addKeyValue("millis", nanos / 1_000_000)
           .addKeyValue("addresses", silenced.size())
           .log("this process was paused; withdrawing its addresses");
-      silenced.forEach(this::withdraw);
+      silenced.forEach(addresses::withdraw);
       tell(l -> l.silenced(silenced));
     }
   }
@@ -233,7 +227,7 @@ public final class Wire implements AddressWire, AutoCloseable {
     return synProber;
   }
 
-  /** The usable interfaces that are open. */
+  @Override
   public List<Link> links() {
     return links;
   }
@@ -255,121 +249,6 @@ public final class Wire implements AddressWire, AutoCloseable {
         .collect(Collectors.joining("; "));
   }
 
-  @Override
-  public Map<IpAddress, AnnouncedAddress> announced() {
-    return announced;
-  }
-
-  @Override
-  public void announce(AnnouncedAddress next) {
-    IpAddress address = next.address();
-    entries.compute(
-        address,
-        (key, old) -> {
-          if (old == null) {
-            subscriptions.add(address);
-            return new AddressEntry(next);
-          }
-          old.update(next);
-          return old;
-        });
-    thread.execute(() -> announcements.sync(address));
-  }
-
-  @Override
-  public void stopAnnouncing(IpAddress address) {
-    entries.computeIfPresent(
-        address,
-        (key, entry) -> {
-          entry.update(entry.announced().asQuiet());
-          return entry;
-        });
-    thread.execute(() -> announcements.sync(address));
-  }
-
-  @Override
-  public void withdraw(IpAddress address) {
-    AddressEntry withdrawn = entries.remove(address);
-    if (withdrawn != null) {
-      withdrawn.end();
-      subscriptions.remove(address);
-      thread.execute(() -> announcements.sync(address));
-    }
-  }
-
-  @Override
-  public void reannounce(IpAddress address) {
-    thread.execute(() -> announcements.restart(address));
-  }
-
-  @Override
-  public void standBy(Collection<IpAddress> addresses) {
-    subscriptions.updateStandbys(Set.copyOf(addresses));
-  }
-
-  /** The result is completed on the wire's thread. */
-  @Override
-  public CompletionStage<ProbeResult> probe(
-      IpAddress address, LinkSelection selection, ProbePlan plan) {
-    CompletableFuture<ProbeResult> result = new CompletableFuture<>();
-    if (closed) {
-      result.complete(new ProbeResult.NotProbed(address, "the wire is closed"));
-      return result.minimalCompletionStage();
-    }
-    Runnable start = () -> startProbe(address, selection, plan, result);
-    if (subscriptions.isStandby(address)) {
-      // A takeover does not wait for the monitor, which may be busy closing an interface.
-      thread.execute(start);
-    } else {
-      // Other hosts' probes are sent only to the multicast group, so it is joined first.
-      subscriptions.add(address);
-      monitor.execute(() -> thread.execute(start));
-      result.whenComplete((found, failure) -> subscriptions.remove(address));
-    }
-    return result.minimalCompletionStage();
-  }
-
-  private void startProbe(
-      IpAddress address,
-      LinkSelection selection,
-      ProbePlan plan,
-      CompletableFuture<ProbeResult> result) {
-    List<LinkResponder> selected =
-        ports.open().stream()
-            .filter(port -> selection.includes(port.name()) && port.isReadyFor(address))
-            .toList();
-    probes.start(address, selected, plan, result, System.nanoTime());
-  }
-
-  @Override
-  public boolean canStandIn() {
-    return mayStandIn;
-  }
-
-  @Override
-  public void standIn(Collection<StandInTarget> targets) {
-    List<StandInTarget> all = List.copyOf(targets);
-    thread.execute(() -> standIn.update(all, System.nanoTime()));
-    subscriptions.updateStandIns(
-        all.stream().flatMap(StandInTarget::allAddresses).collect(Collectors.toSet()));
-  }
-
-  @Override
-  public void answerNewClients(Map<IpAddress, LinkSelection> addresses) {
-    standIn.answerNewClients(addresses);
-  }
-
-  @Override
-  public void updateSpeakers(Set<MacAddress> macs) {
-    speakers.update(macs, System.nanoTime());
-  }
-
-  @Override
-  public void updatePools(Collection<IpRange> ranges) {
-    CaptureFilter filter = CaptureFilter.of(ranges);
-    monitor.execute(() -> ports.prefer(filter));
-  }
-
   /** The counters of every announced address. */
   public Map<IpAddress, AddressStats> stats() {
     Map<IpAddress, AddressStats> stats = new TreeMap<>();
@@ -387,7 +266,7 @@ public final class Wire implements AddressWire, AutoCloseable {
   /** Stops answering and closes the interfaces. Nothing is sent. */
   @Override
   public void close() {
-    closed = true;
+
     entries.clear();
     thread.close();
     probes.close();
@@ -485,7 +364,7 @@ public final class Wire implements AddressWire, AutoCloseable {
           try {
             news.accept(listener);
           } catch (RuntimeException e) {
-            LOG.error("the wire's listener failed", e);
+            log.error("the wire's listener failed", e);
           }
         });
   }

@@ -30,7 +30,7 @@ public interface WireListener {
   /**
    * The first answer for an address since it was announced has been sent.
    *
-   * @param sinceAnnounced the time from {@link Wire#announce} to the answer
+   * @param sinceAnnounced the time from {@link AddressWire#announce} to the answer
    */
   default void firstAnswer(IpAddress address, String link, Duration sinceAnnounced) {}
 }

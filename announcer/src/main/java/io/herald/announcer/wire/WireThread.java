@@ -12,7 +12,7 @@ import org.slf4j.LoggerFactory;
 /** The thread that announces and probes. It runs commands in order, and timed work in between. */
 final class WireThread implements Executor, AutoCloseable {
 
-  private static final Logger LOG = LoggerFactory.getLogger(WireThread.class);
+  private static final Logger log = LoggerFactory.getLogger(WireThread.class);
   private static final long STACK_BYTES = 256 << 10;
   private static final long JOIN_MILLIS = 2000;
 
@@ -34,6 +34,10 @@ final class WireThread implements Executor, AutoCloseable {
     thread.setDaemon(true);
     progress = new Progress(thread);
     thread.start();
+  }
+
+  boolean isClosed() {
+    return closed;
   }
 
   Progress progress() {
@@ -71,7 +75,7 @@ final class WireThread implements Executor, AutoCloseable {
     try {
       return pump.applyAsLong(now);
     } catch (RuntimeException e) {
-      LOG.error("announcing failed, trying again in a second", e);
+      log.error("announcing failed, trying again in a second", e);
       return now + 1_000_000_000;
     }
   }
@@ -80,7 +84,7 @@ final class WireThread implements Executor, AutoCloseable {
     try {
       command.run();
     } catch (RuntimeException e) {
-      LOG.error("a command to the wire failed", e);
+      log.error("a command to the wire failed", e);
     }
   }
 

@@ -8,6 +8,9 @@ import io.herald.actors.net.Link;
 import io.herald.actors.net.MacAddress;
 import io.herald.actors.plan.Lane;
 import io.herald.actors.plan.SpeakerReport;
+import io.herald.health.neighbor.NeighborPath;
+import io.herald.health.neighbor.NeighborReply;
+import io.herald.health.neighbor.NodeIdentity;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -75,7 +78,7 @@ class NodeIdentityTest {
             .get(0);
     IpAddress address = IpAddress.parse("10.0.0.2");
 
-    assertThat(path.request(0).destination()).isEqualTo(mac(2));
+    assertThat(NeighborFrames.request(path, 0).destination()).isEqualTo(mac(2));
     assertThat(path.isAnsweredBy(new NeighborReply("eth0", address, mac(2), mac(2)))).isTrue();
     assertThat(path.isAnsweredBy(new NeighborReply("eth0", address, mac(3), mac(3)))).isFalse();
     assertThat(path.isAnsweredBy(new NeighborReply("eth0", address, mac(2), mac(3)))).isFalse();
@@ -89,7 +92,7 @@ class NodeIdentityTest {
         paths(report("a", 1, "10.0.0.1/24"), node, report("c", 3, "10.0.0.3/24")).get(0);
 
     assertThat(path.source()).isEqualTo(IpAddress.parse("10.0.0.1"));
-    assertThat(path.request(0).destination()).isEqualTo(MacAddress.BROADCAST);
+    assertThat(NeighborFrames.request(path, 0).destination()).isEqualTo(MacAddress.BROADCAST);
     assertThat(
             path.isAnsweredBy(
                 new NeighborReply("eth0", IpAddress.parse("10.0.0.2"), mac(2), mac(2))))

@@ -17,13 +17,14 @@ import io.herald.actors.plan.SpeakerReport;
 import io.herald.actors.snapshot.ServiceKey;
 import io.herald.announcer.frame.ArpPacket;
 import io.herald.announcer.frame.EthernetFrame;
-import io.herald.announcer.hello.TcpProbe;
-import io.herald.announcer.liveness.NodeStates;
 import io.herald.announcer.neighbor.NeighborChecks;
-import io.herald.announcer.neighbor.NeighborReply;
-import io.herald.announcer.neighbor.NodeIdentity;
+import io.herald.announcer.neighbor.NeighborFrames;
 import io.herald.announcer.neighbor.ProbeBudget;
 import io.herald.announcer.neighbor.Rates;
+import io.herald.health.liveness.NodeStates;
+import io.herald.health.neighbor.LanProbes;
+import io.herald.health.neighbor.NodeIdentity;
+import io.herald.health.probe.TcpProbe;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -79,7 +80,8 @@ class ArpRateTest {
       MacAddress mac = MacAddress.parse("02:00:00:00:00:%02x".formatted(number + 1));
       link = new Link("eth0", 2, mac, true, true, List.of(new Cidr(address, 24)));
       states = new NodeStates(name, true, () -> now);
-      targets = new StandInTargets(name, states, () -> now, all -> standIn.update(all, now));
+      targets =
+          new StandInTargets(name, states::states, () -> now, all -> standIn.update(all, now));
       reports.put(
           name, new SpeakerReport(name, new Lane(address + ":7946#1"), List.of(link), false));
     }
@@ -103,7 +105,7 @@ class ArpRateTest {
         send(ArpPacket.reply(link.mac(), arp).encode());
       } else if (runs) {
         standIn.onFrame(this, frame.encode());
-        NeighborReply.of(name(), frame)
+        NeighborFrames.reply(name(), frame)
             .ifPresent(
                 reply -> {
                   checks.onReply(reply);
@@ -125,8 +127,8 @@ class ArpRateTest {
       assertThat(passed).isTrue();
     }
 
-    CompletableFuture<NeighborChecks.Result> check(Node other) {
-      CompletableFuture<NeighborChecks.Result> result = new CompletableFuture<>();
+    CompletableFuture<LanProbes.Result> check(Node other) {
+      CompletableFuture<LanProbes.Result> result = new CompletableFuture<>();
       NodeIdentity identity = NodeIdentity.of(reports.get(other.name), reports.values());
       checks.start(identity.paths(List.of(link)), Duration.ofMillis(200), result, now);
       return result;
@@ -225,13 +227,13 @@ class ArpRateTest {
     pass(1_025);
     nodes.get(0).powered = false;
     long diedAt = now;
-    List<CompletableFuture<NeighborChecks.Result>> votes =
+    List<CompletableFuture<LanProbes.Result>> votes =
         nodes.stream().skip(1).map(node -> node.check(nodes.get(0))).toList();
     pass(2_000);
 
     assertThat(nodes.get(count - 1).foundSilentAt.orElseThrow() - diedAt)
         .isLessThanOrEqualTo(510 * MS);
-    assertThat(votes).allMatch(vote -> vote.getNow(null) == NeighborChecks.Result.SILENT);
+    assertThat(votes).allMatch(vote -> vote.getNow(null) == LanProbes.Result.SILENT);
     assertThat(nodes.subList(1, count))
         .allMatch(node -> Rates.peak(node.sentAt) <= ProbeBudget.MAX_PER_SECOND);
   }
@@ -261,15 +263,13 @@ class ArpRateTest {
     start(9);
     List<Node> dead = nodes.subList(1, 9);
     dead.forEach(node -> node.powered = false);
-    List<CompletableFuture<NeighborChecks.Result>> votes =
+    List<CompletableFuture<LanProbes.Result>> votes =
         dead.stream().map(nodes.get(0)::check).toList();
     pass(300);
 
+    assertThat(votes).filteredOn(vote -> vote.getNow(null) == LanProbes.Result.SILENT).hasSize(5);
     assertThat(votes)
-        .filteredOn(vote -> vote.getNow(null) == NeighborChecks.Result.SILENT)
-        .hasSize(5);
-    assertThat(votes)
-        .filteredOn(vote -> vote.getNow(null) == NeighborChecks.Result.NOT_PROBED)
+        .filteredOn(vote -> vote.getNow(null) == LanProbes.Result.NOT_PROBED)
         .hasSize(3);
     assertEveryPortSendsAtMost(ProbeBudget.MAX_PER_SECOND);
   }

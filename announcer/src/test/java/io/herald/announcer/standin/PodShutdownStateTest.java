@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.herald.actors.nodes.HelloStatus;
 import io.herald.actors.nodes.NodeStatus;
-import io.herald.announcer.liveness.NodeState;
 import io.herald.announcer.standin.PodShutdownState.Step;
+import io.herald.health.liveness.NodeState;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;

@@ -15,8 +15,8 @@ import io.herald.actors.plan.Plan;
 import io.herald.actors.plan.PlanVersion;
 import io.herald.actors.plan.SpeakerReport;
 import io.herald.actors.snapshot.ServiceKey;
-import io.herald.announcer.liveness.NodeStates;
-import io.herald.announcer.neighbor.NodeIdentity;
+import io.herald.health.liveness.NodeStates;
+import io.herald.health.neighbor.NodeIdentity;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -41,7 +41,8 @@ class StandInTargetsTest {
   private long now;
   private final List<StandInTarget> told = new ArrayList<>();
   private final NodeStates nodes = new NodeStates("b", true, () -> now);
-  private final StandInTargets targets = new StandInTargets("b", nodes, () -> now, told::addAll);
+  private final StandInTargets targets =
+      new StandInTargets("b", nodes::states, () -> now, told::addAll);
 
   private static SpeakerReport report(String node, int number) {
     Link link =

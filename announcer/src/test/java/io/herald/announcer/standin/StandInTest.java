@@ -11,10 +11,10 @@ import io.herald.announcer.frame.ArpPacket;
 import io.herald.announcer.frame.EthernetFrame;
 import io.herald.announcer.frame.NeighborAdvertisement;
 import io.herald.announcer.frame.NeighborSolicitation;
-import io.herald.announcer.hello.TcpProbe;
-import io.herald.announcer.neighbor.NeighborReply;
-import io.herald.announcer.neighbor.NodeIdentity;
+import io.herald.announcer.neighbor.NeighborFrames;
 import io.herald.announcer.neighbor.ProbeBudget;
+import io.herald.health.neighbor.NodeIdentity;
+import io.herald.health.probe.TcpProbe;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -143,7 +143,7 @@ class StandInTest {
 
     private void receive(EthernetFrame reply) {
       standIn.onFrame(this, reply.encode());
-      NeighborReply.of(name(), reply).ifPresent(budget::onReply);
+      NeighborFrames.reply(name(), reply).ifPresent(budget::onReply);
     }
 
     private MacAddress holder(EthernetFrame frame, IpAddress address) {

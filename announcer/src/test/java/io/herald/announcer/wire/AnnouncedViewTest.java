@@ -11,7 +11,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.Test;
 
 class AnnouncedViewTest {
-  private final Map<IpAddress, AddressEntry> answers = new ConcurrentHashMap<>();
+  private final Map<IpAddress, WireEntry> answers = new ConcurrentHashMap<>();
   private final AnnouncedView announced = new AnnouncedView(answers);
 
   @Test
@@ -21,7 +21,7 @@ class AnnouncedViewTest {
     for (Collection<?> view : views) {
       for (int i = 1; i <= 100; i++) {
         IpAddress address = IpAddress.parse("192.0.2." + i);
-        answers.put(address, new AddressEntry(address, LinkSelection.ALL));
+        answers.put(address, new WireEntry(address, LinkSelection.ALL));
       }
       assertThat(view.stream().toList()).hasSize(100);
       assertThat(view.stream().peek(one -> answers.clear()).toList()).hasSizeBetween(1, 99);

@@ -23,7 +23,7 @@ class ForeignClaimsTest {
   private static final long SECOND = 1_000_000_000;
 
   private final RecordingPort port = new RecordingPort("eth0");
-  private final Map<IpAddress, AddressEntry> answers = new HashMap<>();
+  private final Map<IpAddress, WireEntry> answers = new HashMap<>();
   private final Set<IpAddress> probed = new HashSet<>();
   private final List<ProbeResult.Held> found = new ArrayList<>();
   private final List<Conflict> conflicts = new ArrayList<>();
@@ -38,13 +38,13 @@ class ForeignClaimsTest {
             }
 
             @Override
-            public void conflict(FramePort on, AddressEntry answer, Conflict conflict) {
+            public void conflict(FramePort on, WireEntry answer, Conflict conflict) {
               conflicts.add(conflict);
             }
           });
 
-  private AddressEntry answer(boolean quiet) {
-    AddressEntry answer = new AddressEntry(ADDRESS, LinkSelection.ALL);
+  private WireEntry answer(boolean quiet) {
+    WireEntry answer = new WireEntry(ADDRESS, LinkSelection.ALL);
     if (quiet) {
       answer.update(answer.announced().asQuiet());
     }
@@ -65,8 +65,8 @@ class ForeignClaimsTest {
     "true,  true,  PROBE,    false, false",
   })
   void claimOfAnAddressThatWeAnswerFor(
-      boolean quiet, boolean speaker, Evidence evidence, boolean conflict, boolean shown) {
-    AddressEntry answer = answer(quiet);
+      boolean quiet, boolean speaker, HolderEvidence evidence, boolean conflict, boolean shown) {
+    WireEntry answer = answer(quiet);
 
     claims.claimed(port, ADDRESS, OTHER, speaker, evidence, answer.announcedAt);
 
@@ -81,10 +81,10 @@ class ForeignClaimsTest {
 
   @Test
   void claimsOneAfterTheOther_oneConflictASecond_everyOneCounted() {
-    AddressEntry answer = answer(false);
+    WireEntry answer = answer(false);
     for (int i = 0; i < 10; i++) {
       long now = answer.announcedAt + i * SECOND / 5;
-      claims.claimed(port, ADDRESS, OTHER, false, Evidence.ANSWER, now);
+      claims.claimed(port, ADDRESS, OTHER, false, HolderEvidence.ANSWER, now);
     }
     assertThat(conflicts).hasSize(2);
     assertThat(answer.stats().conflictsSeen()).isEqualTo(10);
@@ -92,8 +92,8 @@ class ForeignClaimsTest {
 
   @Test
   void otherInterface_isNoConflict() {
-    answers.put(ADDRESS, new AddressEntry(ADDRESS, LinkSelection.of(Set.of("eth1"))));
-    claims.claimed(port, ADDRESS, OTHER, false, Evidence.ANSWER, System.nanoTime());
+    answers.put(ADDRESS, new WireEntry(ADDRESS, LinkSelection.of(Set.of("eth1"))));
+    claims.claimed(port, ADDRESS, OTHER, false, HolderEvidence.ANSWER, System.nanoTime());
     assertThat(conflicts).isEmpty();
   }
 
@@ -104,7 +104,7 @@ class ForeignClaimsTest {
     "true,  ANSWER, true",
     "true,  PROBE,  false",
   })
-  void claimOfAnAddressThatWeProbeFor(boolean speaker, Evidence evidence, boolean isFound) {
+  void claimOfAnAddressThatWeProbeFor(boolean speaker, HolderEvidence evidence, boolean isFound) {
     probed.add(ADDRESS);
 
     claims.claimed(port, ADDRESS, OTHER, speaker, evidence, 0);

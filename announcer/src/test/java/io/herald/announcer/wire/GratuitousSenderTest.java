@@ -49,8 +49,8 @@ class GratuitousSenderTest {
     }
   }
 
-  private AddressEntry announce(IpAddress address) {
-    AddressEntry answer = new AddressEntry(address, LinkSelection.ALL);
+  private WireEntry announce(IpAddress address) {
+    WireEntry answer = new WireEntry(address, LinkSelection.ALL);
     announcements.sync(address, answer, List.of(port), now);
     return answer;
   }
@@ -63,7 +63,7 @@ class GratuitousSenderTest {
 
   @Test
   void announced_followsTheSchedule() {
-    AddressEntry answer = announce(V4);
+    WireEntry answer = announce(V4);
     runUntil(10_000);
     assertThat(timesOf(ArpPacket.gratuitousRequest(RecordingPort.MAC, V4)))
         .containsExactly(0L, 20L, 50L, 100L, 200L, 500L, 1000L, 2000L, 5000L);
@@ -88,7 +88,7 @@ class GratuitousSenderTest {
   void rememberedClients_areAsked_untilTheyAcknowledge() {
     port.clients().remember(V4, new ClientCache.Client(CLIENT, CLIENT_MAC));
     port.clients().remember(V4, new ClientCache.Client(SILENT, CLIENT_MAC));
-    AddressEntry answer = announce(V4);
+    WireEntry answer = announce(V4);
     runUntil(10);
     assertThat(answer.asking).isTrue();
     announcements.acknowledged(answer, port, CLIENT);
@@ -114,7 +114,7 @@ class GratuitousSenderTest {
 
   @Test
   void withdrawnButNotYetSynced_whatIsDueIsNotSent() {
-    AddressEntry answer = announce(V4);
+    WireEntry answer = announce(V4);
     runUntil(10);
     port.sent.clear();
     answer.end();
@@ -181,7 +181,7 @@ class GratuitousSenderTest {
 
   @Test
   void quietened_sendsNothingMore() {
-    AddressEntry answer = announce(V4);
+    WireEntry answer = announce(V4);
     runUntil(60);
     answer.update(answer.announced().asQuiet());
     announcements.sync(V4, answer, List.of(port), now);
@@ -193,7 +193,7 @@ class GratuitousSenderTest {
 
   @Test
   void syncWithoutChange_leavesTheSeriesAlone() {
-    AddressEntry answer = announce(V4);
+    WireEntry answer = announce(V4);
     runUntil(60);
     announcements.sync(V4, answer, List.of(port), now);
     runUntil(10_000);
@@ -202,7 +202,7 @@ class GratuitousSenderTest {
 
   @Test
   void carrierLost_endsTheSeries_andItsReturnStartsAnother() {
-    AddressEntry answer = announce(V4);
+    WireEntry answer = announce(V4);
     runUntil(60);
     port.carrier(false);
     announcements.sync(V4, answer, List.of(port), now);
@@ -218,7 +218,7 @@ class GratuitousSenderTest {
   @Test
   void selectionOfOneInterface_announcesThereOnly() {
     RecordingPort other = new RecordingPort("eth1");
-    AddressEntry answer = new AddressEntry(V4, LinkSelection.of(List.of("eth1")));
+    WireEntry answer = new WireEntry(V4, LinkSelection.of(List.of("eth1")));
     announcements.sync(V4, answer, List.of(port, other), now);
     runUntil(10_000);
     assertThat(port.sent).isEmpty();
@@ -227,7 +227,7 @@ class GratuitousSenderTest {
 
   @Test
   void restarted_startsAnew() {
-    AddressEntry answer = announce(V4);
+    WireEntry answer = announce(V4);
     runUntil(3000);
     announcements.restart(answer, List.of(port), now);
     runUntil(3020);
@@ -237,7 +237,7 @@ class GratuitousSenderTest {
 
   @Test
   void defence_isOneAnnouncementInTenSeconds() {
-    AddressEntry answer = announce(V4);
+    WireEntry answer = announce(V4);
     runUntil(6000);
     int before = port.sent.size();
     announcements.defend(answer, port, now);
@@ -250,7 +250,7 @@ class GratuitousSenderTest {
   @Test
   void thousands_firstFramesComeFirst_repeatsAreSmoothed_noneIsForgotten() {
     IpAddress first = IpAddress.parse("10.0.0.0");
-    List<AddressEntry> answers =
+    List<WireEntry> answers =
         Stream.iterate(first, IpAddress::next).limit(3000).map(this::announce).toList();
     runUntil(0);
     assertThat(port.sent.subList(0, 3000))

@@ -49,7 +49,7 @@ class KnownWireBugsIT {
     await().until(() -> lan.nodeA.ask("stats " + V4).contains("gratuitousSent=12"));
     lan.bridge.ip("link set p-a nomaster");
     lan.nodeB().ask("announce " + V4);
-    await().until(() -> lan.client.neighbour(V4).contains(Lan.MAC_B));
+    await().until(() -> lan.client.neighbor(V4).contains(Lan.MAC_B));
 
     lan.bridge.ip("link set p-a master br0");
     lan.nodeB().ask("withdraw " + V4);
@@ -58,7 +58,7 @@ class KnownWireBugsIT {
     await()
         .atMost(Duration.ofSeconds(2))
         .pollInterval(Duration.ofMillis(20))
-        .untilAsserted(() -> assertThat(lan.client.neighbour(V4)).contains(Lan.MAC_A));
+        .untilAsserted(() -> assertThat(lan.client.neighbor(V4)).contains(Lan.MAC_A));
   }
 
   // Solicited-node groups that several addresses share.
@@ -114,7 +114,7 @@ class KnownWireBugsIT {
 
     await().until(() -> !lan.nodeA.ask("links").contains("name=eth0"));
     await().until(() -> lan.nodeA.ask("links").contains("name=team0"));
-    await().until(() -> lan.client.neighbour(V4).contains("02:00:00:00:00:7a"));
+    await().until(() -> lan.client.neighbor(V4).contains("02:00:00:00:00:7a"));
     lan.clientResolves(V4, "02:00:00:00:00:7a");
   }
 

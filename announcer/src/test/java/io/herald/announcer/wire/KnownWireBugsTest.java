@@ -27,8 +27,8 @@ class KnownWireBugsTest {
   private final GratuitousSender announcements =
       new GratuitousSender(Duration.ofSeconds(60), new PacketCeiling(0, 0), 0);
 
-  private AddressEntry announce(IpAddress address, long now) {
-    AddressEntry answer = new AddressEntry(address, LinkSelection.ALL);
+  private WireEntry announce(IpAddress address, long now) {
+    WireEntry answer = new WireEntry(address, LinkSelection.ALL);
     announcements.sync(address, answer, ports, now);
     return answer;
   }
@@ -68,7 +68,7 @@ class KnownWireBugsTest {
   @Test
   void bug681_oneInterfaceCannotSend_theOthersTellAllTheSameAndItTellsLater() {
     eth0.broken = true;
-    AddressEntry answer = announce(ADDRESS, 0);
+    WireEntry answer = announce(ADDRESS, 0);
     announcements.pump(0);
     assertThat(eth1.sent).contains(gratuitous(ADDRESS));
     assertThat(answer.stats().gratuitousSent())

@@ -120,7 +120,7 @@ final class Lan implements AutoCloseable {
     await()
         .atMost(Duration.ofSeconds(5))
         .pollInterval(Duration.ofMillis(20))
-        .untilAsserted(() -> assertThat(client.neighbour(address)).contains(mac));
+        .untilAsserted(() -> assertThat(client.neighbor(address)).contains(mac));
   }
 
   @Override

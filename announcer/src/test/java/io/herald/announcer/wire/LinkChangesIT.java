@@ -47,10 +47,10 @@ class LinkChangesIT {
                 assertThat(lan.nodeA.events())
                     .anyMatch(e -> e.startsWith("links") && e.contains("carrier=f")));
     lan.nodeB().ask("announce " + V4);
-    await().until(() -> lan.client.neighbour(V4).contains(Lan.MAC_B));
+    await().until(() -> lan.client.neighbor(V4).contains(Lan.MAC_B));
     lan.nodeB().ask("withdraw " + V4);
     lan.bridge.ip("link set p-a up");
-    await().until(() -> lan.client.neighbour(V4).contains(Lan.MAC_A));
+    await().until(() -> lan.client.neighbor(V4).contains(Lan.MAC_A));
   }
 
   @Test
@@ -113,7 +113,7 @@ class LinkChangesIT {
     lan.nodeA.ask("announce " + V4);
     lan.clientResolves(V4, Lan.MAC_A);
     lan.a.ip("link set eth0 address 02:00:00:00:00:2a");
-    await().until(() -> lan.client.neighbour(V4).contains("02:00:00:00:00:2a"));
+    await().until(() -> lan.client.neighbor(V4).contains("02:00:00:00:00:2a"));
   }
 
   @Test
@@ -130,7 +130,7 @@ class LinkChangesIT {
       lan.clientResolves(V4, Lan.MAC_A);
     }
     lan.bridge.ip("link set p-a down");
-    await().until(() -> lan.client.neighbour(V4).contains("02:00:00:00:00:1a"));
+    await().until(() -> lan.client.neighbor(V4).contains("02:00:00:00:00:1a"));
   }
 
   @Test

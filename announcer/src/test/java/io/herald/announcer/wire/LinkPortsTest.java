@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 /** The problems of an interface end with their cause. No interface is opened. */
 class LinkPortsTest {
 
-  private final Problems problems = new Problems();
+  private final WireProblems problems = new WireProblems();
   private final LinkPorts ports =
       new LinkPorts(
           false,

@@ -23,8 +23,8 @@ class LinkScannerTest {
 
   private static final List<Cidr> ADDRESSES =
       List.of(Cidr.parse("192.168.1.1/24"), Cidr.parse("fe80::1/64"));
-  private static final Routes ROUTES =
-      new Routes(destination -> Optional.of(IpAddress.parse("192.168.1.1")));
+  private static final KernelRoutes ROUTES =
+      new KernelRoutes(destination -> Optional.of(IpAddress.parse("192.168.1.1")));
   private static final int UP_BROADCAST_MULTICAST = 0x1003;
 
   @TempDir Path sys;

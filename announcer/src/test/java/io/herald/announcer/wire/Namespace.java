@@ -56,8 +56,8 @@ final class Namespace implements AutoCloseable {
     exec("bash", "-c", "echo > /dev/udp/" + address + "/9 || true");
   }
 
-  /** The kernel's neighbour entry for {@code address}, empty when there is none. */
-  String neighbour(String address) {
+  /** The kernel's neighbor entry for {@code address}, empty when there is none. */
+  String neighbor(String address) {
     return ip("neigh show " + address);
   }
 

@@ -34,7 +34,7 @@ class PacketCeilingTest {
       CompletableFuture<ProbeResult> result = new CompletableFuture<>();
       result.thenAccept(
           free -> {
-            AddressEntry answer = new AddressEntry(taken, LinkSelection.ALL);
+            WireEntry answer = new WireEntry(taken, LinkSelection.ALL);
             announcements.sync(taken, answer, List.of(port), now);
           });
       probes.start(address, List.of(port), plan, result, now);

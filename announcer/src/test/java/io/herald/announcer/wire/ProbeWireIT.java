@@ -66,7 +66,7 @@ class ProbeWireIT {
       assertThat(server.events()).isEmpty();
       assertThat(counter(lan.a, "TcpExtTCPMinTTLDrop")).as("dropped replies").isGreaterThan(1);
       assertThat(counter(lan.a, "TcpOutRsts")).as("resets by the prober's kernel").isZero();
-      assertThat(lan.a.neighbour(V4) + lan.a.neighbour(V6)).as("ARP and NDP").isEmpty();
+      assertThat(lan.a.neighbor(V4) + lan.a.neighbor(V6)).as("ARP and NDP").isEmpty();
     }
   }
 

@@ -60,7 +60,7 @@ class ProbesTest {
     CompletableFuture<ProbeResult> other = start(V6, ProbePlan.FIRST_CLAIM);
     probes.pump(0);
     ProbeResult.Held otherHost =
-        new ProbeResult.Held(V4, OTHER_HOST, "eth0", false, Evidence.ANSWER);
+        new ProbeResult.Held(V4, OTHER_HOST, "eth0", false, HolderEvidence.ANSWER);
     probes.claimed(new RecordingPort("eth1"), otherHost, 0);
     assertThat(result).describedAs("heard where nobody probes").isNotDone();
     probes.claimed(port, otherHost, 0);
@@ -70,7 +70,7 @@ class ProbesTest {
     assertThat(probes.isProbing(V6)).isTrue();
   }
 
-  private static ProbeResult.Held speaker(IpAddress address, Evidence evidence) {
+  private static ProbeResult.Held speaker(IpAddress address, HolderEvidence evidence) {
     return new ProbeResult.Held(address, SPEAKER, "eth0", true, evidence);
   }
 
@@ -78,16 +78,16 @@ class ProbesTest {
   void speakerAsksInTheAddresssName_held_atOnce() {
     CompletableFuture<ProbeResult> result = start(V4, ProbePlan.TAKEOVER);
     probes.pump(0);
-    probes.claimed(port, speaker(V4, Evidence.QUESTION), MILLI);
-    assertThat(result).isCompletedWithValue(speaker(V4, Evidence.QUESTION));
+    probes.claimed(port, speaker(V4, HolderEvidence.QUESTION), MILLI);
+    assertThat(result).isCompletedWithValue(speaker(V4, HolderEvidence.QUESTION));
   }
 
   @Test
   void onlyAnswersInASpeakersName_itIsAskedAlone_once_andWaitedFor() {
     CompletableFuture<ProbeResult> result = start(V4, ProbePlan.TAKEOVER);
     probes.pump(0);
-    probes.claimed(port, speaker(V4, Evidence.ANSWER), MILLI);
-    probes.claimed(port, speaker(V4, Evidence.ANSWER), 2 * MILLI);
+    probes.claimed(port, speaker(V4, HolderEvidence.ANSWER), MILLI);
+    probes.claimed(port, speaker(V4, HolderEvidence.ANSWER), 2 * MILLI);
     assertThat(port.sent)
         .containsExactly(
             ArpPacket.probe(RecordingPort.MAC, V4),
@@ -96,7 +96,7 @@ class ProbesTest {
     assertThat(probes.pump(MILLI + WAIT)).isEqualTo(2 * MILLI + WAIT);
     assertThat(result).isNotDone();
     probes.pump(2 * MILLI + WAIT);
-    assertThat(result).isCompletedWithValue(speaker(V4, Evidence.ANSWER));
+    assertThat(result).isCompletedWithValue(speaker(V4, HolderEvidence.ANSWER));
   }
 
   /** After a pause, the timer can fire before the capture thread has read a timely reply. */
@@ -107,10 +107,10 @@ class ProbesTest {
     probes.pump(0);
 
     assertThat(probes.pump(60 * MILLI)).isEqualTo(60 * MILLI + WAIT);
-    probes.claimed(port, speaker(V4, Evidence.QUESTION), 61 * MILLI);
+    probes.claimed(port, speaker(V4, HolderEvidence.QUESTION), 61 * MILLI);
     probes.pump(120 * MILLI);
 
-    assertThat(answered).isCompletedWithValue(speaker(V4, Evidence.QUESTION));
+    assertThat(answered).isCompletedWithValue(speaker(V4, HolderEvidence.QUESTION));
     assertThat(unanswered).isCompletedWithValue(new ProbeResult.Free(V6));
   }
 
@@ -126,7 +126,7 @@ class ProbesTest {
   void speakerFoundAMomentAgo_isAskedAloneFirst_thenEverybody() {
     start(V6, ProbePlan.TAKEOVER);
     probes.pump(0);
-    probes.claimed(port, speaker(V6, Evidence.QUESTION), 0);
+    probes.claimed(port, speaker(V6, HolderEvidence.QUESTION), 0);
     port.sent.clear();
 
     CompletableFuture<ProbeResult> again = new CompletableFuture<>();
@@ -145,7 +145,7 @@ class ProbesTest {
   void speakerFoundLongAgo_isNotWaitedFor() {
     start(V4, ProbePlan.TAKEOVER);
     probes.pump(0);
-    probes.claimed(port, speaker(V4, Evidence.QUESTION), 0);
+    probes.claimed(port, speaker(V4, HolderEvidence.QUESTION), 0);
     port.sent.clear();
 
     probes.start(V4, List.of(port), ProbePlan.TAKEOVER, new CompletableFuture<>(), 60_000 * MILLI);
@@ -158,7 +158,7 @@ class ProbesTest {
     start(V6, ProbePlan.TAKEOVER);
     CompletableFuture<ProbeResult> result = start(V4, ProbePlan.TAKEOVER);
     probes.pump(0);
-    probes.claimed(port, speaker(V6, Evidence.QUESTION), 10 * MILLI);
+    probes.claimed(port, speaker(V6, HolderEvidence.QUESTION), 10 * MILLI);
 
     assertThat(probes.pump(WAIT)).isEqualTo(10 * MILLI + WAIT);
     assertThat(result).isNotDone();

@@ -57,7 +57,7 @@ final class RecordingPort implements FramePort {
   }
 
   @Override
-  public boolean yieldsTo(AddressEntry answer) {
+  public boolean yieldsTo(WireEntry answer) {
     return yielding;
   }
 }

@@ -32,7 +32,7 @@ class ResponderTest {
   private static final IpAddress STANDBY = IpAddress.parse("192.168.1.211");
   private static final IpAddress FOREIGN = IpAddress.parse("192.168.1.9");
 
-  private final ConcurrentHashMap<IpAddress, AddressEntry> answers = new ConcurrentHashMap<>();
+  private final ConcurrentHashMap<IpAddress, WireEntry> answers = new ConcurrentHashMap<>();
   private final Set<IpAddress> watched = new HashSet<>(Set.of(STANDBY));
   private final List<String> events = new ArrayList<>();
   private final RecordingPort port = new RecordingPort("eth0");
@@ -43,25 +43,25 @@ class ResponderTest {
 
   private final class Recorder implements Responder.Events {
     @Override
-    public void claimed(FramePort on, IpAddress address, MacAddress mac, Evidence evidence) {
+    public void claimed(FramePort on, IpAddress address, MacAddress mac, HolderEvidence evidence) {
       events.add(evidence + " " + address + " " + mac);
     }
 
     @Override
-    public void acknowledged(FramePort on, AddressEntry answer, IpAddress client) {
+    public void acknowledged(FramePort on, WireEntry answer, IpAddress client) {
       events.add("acknowledged " + answer.address + " " + client);
     }
 
     @Override
-    public void firstAnswer(FramePort on, AddressEntry answer) {
+    public void firstAnswer(FramePort on, WireEntry answer) {
       events.add("first " + answer.address);
     }
   }
 
   @BeforeEach
   void announce() {
-    answers.put(V4, new AddressEntry(V4, LinkSelection.ALL));
-    answers.put(V6, new AddressEntry(V6, LinkSelection.of(List.of("eth0"))));
+    answers.put(V4, new WireEntry(V4, LinkSelection.ALL));
+    answers.put(V6, new WireEntry(V6, LinkSelection.of(List.of("eth0"))));
   }
 
   private void receive(EthernetFrame frame) {

@@ -52,19 +52,19 @@ class RetirementIT {
     await()
         .atMost(Duration.ofSeconds(10))
         .untilAsserted(
-            () -> assertThat(lan.client.neighbour(address)).contains(Lan.MAC_A, "REACHABLE"));
+            () -> assertThat(lan.client.neighbor(address)).contains(Lan.MAC_A, "REACHABLE"));
 
     lan.clientResolves(address, Lan.MAC_B);
     lan.client.ip("neigh change " + address + " dev eth0 nud probe");
     await()
         .atMost(Duration.ofSeconds(10))
         .untilAsserted(
-            () -> assertThat(lan.client.neighbour(address)).contains(Lan.MAC_B, "REACHABLE"));
+            () -> assertThat(lan.client.neighbor(address)).contains(Lan.MAC_B, "REACHABLE"));
 
     lan.nodeA.ask("unretire " + address);
     await()
         .atMost(Duration.ofSeconds(10))
-        .untilAsserted(() -> assertThat(lan.client.neighbour(address)).contains(Lan.MAC_A));
+        .untilAsserted(() -> assertThat(lan.client.neighbor(address)).contains(Lan.MAC_A));
   }
 
   /** Its release does not know of this, or it is out of the client's reach. */

@@ -6,10 +6,11 @@ import io.herald.actors.net.IpRange;
 import io.herald.actors.net.Link;
 import io.herald.actors.net.MacAddress;
 import io.herald.actors.plan.LinkSelection;
-import io.herald.announcer.neighbor.NodeIdentity;
 import io.herald.announcer.standin.ProbeTurn;
 import io.herald.announcer.standin.StandInTarget;
 import io.herald.announcer.takeover.AnnouncedAddress;
+import io.herald.health.forwarding.ProbeWire;
+import io.herald.health.neighbor.NodeIdentity;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -66,26 +67,27 @@ public final class WireAgent implements WireListener {
   private static String run(Wire wire, String[] words) {
     switch (words[0]) {
       case "announce" ->
-          wire.announce(new AddressEntry(address(words), selection(words)).announced());
+          wire.addresses().announce(new WireEntry(address(words), selection(words)).announced());
       case "announce-many" -> announceMany(wire, IpRange.parse(words[1]));
       case "withdraw-many" -> withdrawMany(wire, IpRange.parse(words[1]));
-      case "withdraw" -> wire.withdraw(address(words));
-      case "quieten" -> wire.stopAnnouncing(address(words));
+      case "withdraw" -> wire.addresses().withdraw(address(words));
+      case "quieten" -> wire.addresses().stopAnnouncing(address(words));
       case "retire" -> retire(wire, address(words), true);
       case "unretire" -> retire(wire, address(words), false);
       case "welcome" ->
-          wire.answerNewClients(
-              Arrays.stream(words)
-                  .skip(1)
-                  .collect(Collectors.toMap(IpAddress::parse, any -> LinkSelection.ALL)));
-      case "burst" -> wire.reannounce(address(words));
+          wire.addresses()
+              .answerNewClients(
+                  Arrays.stream(words)
+                      .skip(1)
+                      .collect(Collectors.toMap(IpAddress::parse, any -> LinkSelection.ALL)));
+      case "burst" -> wire.addresses().reannounce(address(words));
       case "join" -> {
         STANDBYS.add(address(words));
-        wire.standBy(STANDBYS);
+        wire.addresses().standBy(STANDBYS);
       }
       case "leave" -> {
         STANDBYS.remove(address(words));
-        wire.standBy(STANDBYS);
+        wire.addresses().standBy(STANDBYS);
       }
       // Its hardware address, its own addresses separated by commas, and those to answer for.
       case "stand-in-for" -> standIn(wire, words);
@@ -98,12 +100,15 @@ public final class WireAgent implements WireListener {
             .join()
             .toString();
       }
-      case "pools" -> wire.updatePools(Arrays.stream(words).skip(1).map(IpRange::parse).toList());
+      case "pools" ->
+          wire.addresses().updatePools(Arrays.stream(words).skip(1).map(IpRange::parse).toList());
       case "speakers" ->
-          wire.updateSpeakers(
-              Arrays.stream(words).skip(1).map(MacAddress::parse).collect(Collectors.toSet()));
+          wire.addresses()
+              .updateSpeakers(
+                  Arrays.stream(words).skip(1).map(MacAddress::parse).collect(Collectors.toSet()));
       case "probe" -> {
-        return wire.probe(address(words), selection(words), ProbePlan.FIRST_CLAIM)
+        return wire.addresses()
+            .probe(address(words), selection(words), ProbePlan.FIRST_CLAIM)
             .toCompletableFuture()
             .join()
             .toString();
@@ -143,20 +148,21 @@ public final class WireAgent implements WireListener {
   }
 
   private static void retire(Wire wire, IpAddress address, boolean retiring) {
-    AnnouncedAddress now = Objects.requireNonNull(wire.announced().get(address));
-    wire.announce(
-        new AnnouncedAddress(now.claim(), now.assignment().retiring(retiring), now.since()));
+    AnnouncedAddress now = Objects.requireNonNull(wire.addresses().announced().get(address));
+    wire.addresses()
+        .announce(
+            new AnnouncedAddress(now.claim(), now.assignment().retiring(retiring), now.since()));
   }
 
   private static void announceMany(Wire wire, IpRange range) {
     for (IpAddress next = range.first(); range.contains(next); next = next.next()) {
-      wire.announce(new AddressEntry(next, LinkSelection.ALL).announced());
+      wire.addresses().announce(new WireEntry(next, LinkSelection.ALL).announced());
     }
   }
 
   private static void withdrawMany(Wire wire, IpRange range) {
     for (IpAddress next = range.first(); range.contains(next); next = next.next()) {
-      wire.withdraw(next);
+      wire.addresses().withdraw(next);
     }
   }
 
@@ -171,10 +177,11 @@ public final class WireAgent implements WireListener {
         Arrays.stream(words)
             .skip(3)
             .collect(Collectors.toMap(IpAddress::parse, any -> LinkSelection.ALL));
-    wire.standIn(
-        List.of(
-            new StandInTarget(
-                "absent", identity(words), addresses, Map.of(), List.of(), 7946, turn, false)));
+    wire.addresses()
+        .standIn(
+            List.of(
+                new StandInTarget(
+                    "absent", identity(words), addresses, Map.of(), List.of(), 7946, turn, false)));
   }
 
   private static IpAddress address(String[] words) {

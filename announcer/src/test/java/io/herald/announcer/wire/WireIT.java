@@ -106,7 +106,7 @@ class WireIT {
     await()
         .atMost(Duration.ofMillis(900))
         .pollInterval(Duration.ofMillis(10))
-        .untilAsserted(() -> assertThat(lan.client.neighbour(address)).contains(Lan.MAC_B));
+        .untilAsserted(() -> assertThat(lan.client.neighbor(address)).contains(Lan.MAC_B));
   }
 
   @ParameterizedTest
@@ -125,7 +125,7 @@ class WireIT {
               await()
                   .atMost(Duration.ofSeconds(1))
                   .untilAsserted(
-                      () -> assertThat(lan.client.neighbour(address)).contains(Lan.MAC_B));
+                      () -> assertThat(lan.client.neighbor(address)).contains(Lan.MAC_B));
             });
     assertThat(lan.nodeB().ask("stats " + address))
         .describedAs("the client acknowledged the first one, so it was not asked again")

@@ -61,7 +61,7 @@ public final class NodeBgp implements AutoCloseable {
     return nodeRouting;
   }
 
-  /** The sessions with this node's neighbours. */
+  /** The sessions with this node's neighbors. */
   public List<Session> sessions() {
     return sessions;
   }
@@ -86,7 +86,7 @@ public final class NodeBgp implements AutoCloseable {
             .toList();
   }
 
-  /** The neighbour of a session, as MetalLB's metrics name it. */
+  /** The neighbor of a session, as MetalLB's metrics name it. */
   public String label(Session session) {
     int port =
         nodeRouting.peers().stream()
@@ -94,7 +94,7 @@ public final class NodeBgp implements AutoCloseable {
             .map(BgpPeer::port)
             .findFirst()
             .orElse(BgpPeer.DEFAULT_PORT);
-    return Hosts.inUrl(session.neighbour()) + ":" + port;
+    return Hosts.inUrl(session.neighbor()) + ":" + port;
   }
 
   /** For the allocator, which tells the users. */
@@ -109,7 +109,7 @@ public final class NodeBgp implements AutoCloseable {
                 session ->
                     new SessionState(
                         session.peer(),
-                        session.neighbour(),
+                        session.neighbor(),
                         session.vrf(),
                         session.established(),
                         session.established() ? "" : session.lastReset()))
@@ -126,7 +126,7 @@ public final class NodeBgp implements AutoCloseable {
     router.leave();
   }
 
-  /** The router keeps its routes, so its neighbours lose nothing while this process is down. */
+  /** The router keeps its routes, so its neighbors lose nothing while this process is down. */
   @Override
   public void close() {
     router.close();

@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
  */
 final class AllocatorAlarm {
 
-  private static final Logger LOG = LoggerFactory.getLogger(AllocatorAlarm.class);
+  private static final Logger log = LoggerFactory.getLogger(AllocatorAlarm.class);
   private static final Duration INTERVAL = Duration.ofSeconds(2);
 
   private enum Poll {
@@ -59,7 +59,7 @@ final class AllocatorAlarm {
     lastPoll = now;
     String found = health.problem();
     if (!found.isEmpty() && problem.isEmpty()) {
-      LOG.error("{}; addresses stay announced, but this speaker cannot allocate new ones", found);
+      log.error("{}; addresses stay announced, but this speaker cannot allocate new ones", found);
       publish.accept(event(settings, found));
     }
     problem = found;

@@ -15,11 +15,11 @@ import io.herald.allocator.AllocatorRelay;
 import io.herald.allocator.AllocatorSettings;
 import io.herald.allocator.Elector;
 import io.herald.bootstrap.http.StateRegistry;
-import io.herald.bootstrap.kubeproxy.KubeProxyClient;
 import io.herald.bootstrap.merge.ClusterView;
 import io.herald.bootstrap.metrics.ApiTraffic;
 import io.herald.bootstrap.metrics.SpeakerState;
 import io.herald.bootstrap.settings.Settings;
+import io.herald.health.probe.KubeProxyClient;
 import io.herald.kubernetes.KubernetesConnection;
 import io.herald.kubernetes.client.KubernetesSettings;
 import java.io.IOException;
@@ -61,7 +61,7 @@ public final class AllocatorWiring {
                     () -> open(kubernetes, traffic),
                     speakerState::allocator,
                     health,
-                    new KubeProxyClient()),
+                    new KubeProxyClient()::serves),
                 cluster::allocators),
             "elector");
     context.watch(elector);

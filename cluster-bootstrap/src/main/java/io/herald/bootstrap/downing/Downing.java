@@ -4,6 +4,7 @@ import akka.actor.Address;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.Behaviors;
+import akka.actor.typed.javadsl.TimerScheduler;
 import akka.cluster.Cluster;
 import akka.cluster.ClusterEvent.CurrentClusterState;
 import akka.cluster.Member;
@@ -23,7 +24,7 @@ import org.slf4j.LoggerFactory;
 
 /** Polls the membership and removes the members that {@link DowningRule} selects. */
 final class Downing {
-  private static final Logger LOG = LoggerFactory.getLogger(Downing.class);
+  private static final Logger log = LoggerFactory.getLogger(Downing.class);
   private static final Duration TICK = Duration.ofMillis(250);
 
   /** A gap of eight ticks exceeds normal delays, but is within the failure detector's timeout. */
@@ -63,22 +64,25 @@ final class Downing {
         context ->
             Behaviors.withTimers(
                 timers -> {
-                  timers.startTimerWithFixedDelay(Command.POLL, TICK);
+                  Members.poll(context, timers, Command.POLL);
                   var downing = new Downing(context.getSystem(), timeouts, allocators, lanes);
                   return Behaviors.receive(Command.class)
-                      .onMessageEquals(Command.POLL, downing::onPoll)
+                      .onMessageEquals(Command.POLL, () -> downing.onPoll(timers))
                       .build();
                 }));
   }
 
-  private Behavior<Command> onPoll() {
+  private Behavior<Command> onPoll(TimerScheduler<Command> timers) {
     var state = cluster.state();
     // Skip the work in the usual case, in which all of possibly hundreds of members are reachable.
     boolean settled =
         state.unreachable().isEmpty() && cluster.selfMember().status().equals(MemberStatus.up());
+    if (!settled) {
+      timers.startSingleTimer("unsettled", Command.POLL, TICK);
+    }
     List<DowningRule.MemberView<UniqueAddress>> members = settled ? List.of() : memberViews(state);
     for (var address : rule.membersToRemove(members, allocator(), now())) {
-      LOG.atWarn()
+      log.atWarn()
           .addKeyValue("member", address.address().hostPort())
           .addKeyValue("members", state.members().size())
           .addKeyValue("unreachable", state.getUnreachable().size())

@@ -11,7 +11,7 @@ import org.slf4j.LoggerFactory;
 
 /** Removes members that have joined with a release too old to read this cluster's plan. */
 public final class OldReleases {
-  private static final Logger LOG = LoggerFactory.getLogger(OldReleases.class);
+  private static final Logger log = LoggerFactory.getLogger(OldReleases.class);
 
   /** The {@code akka.cluster.app-version} of release 0.0.2. */
   private static final Version MIN_VERSION = new Version("2.1.0");
@@ -36,7 +36,7 @@ public final class OldReleases {
   }
 
   private void refuse(Member member) {
-    LOG.atWarn()
+    log.atWarn()
         .addKeyValue("host", Members.host(member))
         .log(
             "refused a speaker of a release that is too old: go back to version 0.0.2 first, then"

@@ -53,7 +53,7 @@ public final class FileDurableStore extends AbstractActor {
           TableReplica.SERVED.prefix() + WILDCARD,
           MeshSecret.KEY.id());
 
-  private static final Logger LOG = LoggerFactory.getLogger(FileDurableStore.class);
+  private static final Logger log = LoggerFactory.getLogger(FileDurableStore.class);
 
   /** The files contain secrets: the hello key and BGP passwords. */
   private static final FileAttribute<?> OWNER_ONLY =
@@ -92,7 +92,7 @@ public final class FileDurableStore extends AbstractActor {
       read(folder.resolve(key), key, stored);
     }
     if (!stored.isEmpty()) {
-      LOG.atInfo()
+      log.atInfo()
           .addKeyValue("folder", folder)
           .addKeyValue("keys", stored.keySet())
           .log("restoring the state saved before the restart");
@@ -116,7 +116,7 @@ public final class FileDurableStore extends AbstractActor {
           .sorted()
           .toList();
     } catch (IOException | UncheckedIOException e) {
-      LOG.atWarn().addKeyValue("folder", folder).addKeyValue("reason", e).log("cannot read");
+      log.atWarn().addKeyValue("folder", folder).addKeyValue("reason", e).log("cannot read");
       return List.of();
     }
   }
@@ -132,7 +132,7 @@ public final class FileDurableStore extends AbstractActor {
     try (InputStream in = new GZIPInputStream(Files.newInputStream(file))) {
       stored.put(key, (DurableDataEnvelope) serializer.fromBinary(in.readAllBytes(), manifest));
     } catch (IOException | RuntimeException e) {
-      LOG.atWarn()
+      log.atWarn()
           .addKeyValue("file", file)
           .addKeyValue("reason", e)
           .log("ignoring a file that is damaged or not ours");
@@ -186,7 +186,7 @@ public final class FileDurableStore extends AbstractActor {
   private void warnOnce(Exception e) {
     if (!warned) {
       warned = true;
-      LOG.atWarn()
+      log.atWarn()
           .addKeyValue("folder", folder)
           .addKeyValue("reason", e)
           .log("cannot save state; it will be missing after a restart");

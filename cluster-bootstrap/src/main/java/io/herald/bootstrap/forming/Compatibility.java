@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
  * cannot, a rolling update must stop at the first node and log the reason.
  */
 final class Compatibility {
-  private static final Logger LOG = LoggerFactory.getLogger(Compatibility.class);
+  private static final Logger log = LoggerFactory.getLogger(Compatibility.class);
   private static final int TIMEOUT_MILLIS = 1000;
 
   /** Releases before version 0.0.2 do not serve the status page. */
@@ -37,7 +37,7 @@ final class Compatibility {
   boolean logObstacle(Collection<String> hosts) {
     String obstacle = obstacle(hosts).orElse("");
     if (!obstacle.isEmpty() && !obstacle.equals(lastObstacle)) {
-      LOG.atWarn().addKeyValue("reason", obstacle).log("cannot join the speakers' cluster");
+      log.atWarn().addKeyValue("reason", obstacle).log("cannot join the speakers' cluster");
     }
     lastObstacle = obstacle;
     return !obstacle.isEmpty();

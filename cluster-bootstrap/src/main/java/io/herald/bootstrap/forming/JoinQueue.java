@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
 /** Starts Cluster Bootstrap when {@link QueueRule} allows it. It waits on a thread of its own. */
 public final class JoinQueue {
 
-  private static final Logger LOG = LoggerFactory.getLogger(JoinQueue.class);
+  private static final Logger log = LoggerFactory.getLogger(JoinQueue.class);
   private static final Duration INTERVAL = Duration.ofMillis(500);
 
   /** A predecessor that is queued itself needs at least this long to settle. */
@@ -44,7 +44,7 @@ public final class JoinQueue {
   private final Settings settings;
   private final QueuePlace place;
   private final boolean starved = isStarved();
-  private final WaitLog waitLog = new WaitLog(LOG, System::nanoTime);
+  private final WaitLog waitLog = new WaitLog(log, System::nanoTime);
 
   private JoinQueue(ActorSystem system, Settings settings, QueuePlace place) {
     this.system = system;
@@ -64,7 +64,7 @@ public final class JoinQueue {
     try {
       return QueueRule.isStarved(Files.readString(Path.of("/proc/thread-self/schedstat")));
     } catch (IOException e) {
-      LOG.debug("the kernel has no scheduler statistics", e);
+      log.debug("the kernel has no scheduler statistics", e);
       return false;
     }
   }
@@ -103,7 +103,7 @@ public final class JoinQueue {
                 .toList();
         return QueueRule.predecessor(listed, self, starved);
       } catch (CompletionException e) {
-        LOG.debug("discovery has failed, and is tried again", e);
+        log.debug("discovery has failed, and is tried again", e);
         LockSupport.parkNanos(INTERVAL.toNanos());
       }
     }

@@ -9,6 +9,7 @@ import akka.cluster.MemberStatus;
 import io.herald.actors.replication.Members;
 import io.herald.actors.watchdog.Threads;
 import io.herald.bootstrap.settings.Settings;
+import io.herald.health.probe.TcpProbe;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
@@ -21,7 +22,7 @@ import org.slf4j.LoggerFactory;
  * the attempt if all seeds have died.
  */
 public final class JoinWatch {
-  private static final Logger LOG = LoggerFactory.getLogger(JoinWatch.class);
+  private static final Logger log = LoggerFactory.getLogger(JoinWatch.class);
 
   /** Joining normally takes a second or two. */
   private static final Duration INTERVAL = Duration.ofSeconds(6);
@@ -36,7 +37,7 @@ public final class JoinWatch {
   private final List<Address> seeds;
   private final int meshPort;
   private final Compatibility compatibility;
-  private final WaitLog waitLog = new WaitLog(LOG, System::nanoTime);
+  private final WaitLog waitLog = new WaitLog(log, System::nanoTime);
 
   private volatile int closedChecks;
 
@@ -57,7 +58,7 @@ public final class JoinWatch {
     try {
       system.scheduler().scheduleOnce(INTERVAL, this::check, system.dispatcher());
     } catch (IllegalStateException e) {
-      LOG.debug("the actor system has ended while joining", e);
+      log.debug("the actor system has ended while joining", e);
     }
   }
 
@@ -78,7 +79,7 @@ public final class JoinWatch {
   /** Blocks for a few seconds. */
   private void checkSeeds() {
     Set<Address> open =
-        OpenPorts.among(seeds, seed -> new InetSocketAddress(Members.host(seed), meshPort));
+        TcpProbe.listening(seeds, seed -> new InetSocketAddress(Members.host(seed), meshPort));
     int closed = open.isEmpty() ? closedChecks + 1 : 0;
     closedChecks = closed;
     if (closed >= MAX_CLOSED_CHECKS && cluster.state().members().isEmpty()) {

@@ -17,6 +17,7 @@ import io.herald.actors.net.Hosts;
 import io.herald.actors.replication.Members;
 import io.herald.actors.watchdog.Threads;
 import io.herald.bootstrap.settings.Settings;
+import io.herald.health.probe.TcpProbe;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.HashMap;
@@ -34,7 +35,7 @@ import scala.jdk.javaapi.FutureConverters;
 
 /** Applies {@link FormingRule} in Cluster Bootstrap. Called from one actor at a time. */
 public final class PatientJoinDecider implements JoinDecider {
-  private static final Logger LOG = LoggerFactory.getLogger(PatientJoinDecider.class);
+  private static final Logger log = LoggerFactory.getLogger(PatientJoinDecider.class);
 
   /** Only one seed has to respond, and each costs TLS handshakes. */
   private static final int MAX_SEEDS = 3;
@@ -47,7 +48,7 @@ public final class PatientJoinDecider implements JoinDecider {
   private final ActorSystem system;
   private final Settings settings;
   private final Compatibility compatibility;
-  private final WaitLog waitLog = new WaitLog(LOG, System::nanoTime);
+  private final WaitLog waitLog = new WaitLog(log, System::nanoTime);
 
   /** The Akka address that each contact point reported, if it has ever responded. */
   private final Map<ResolvedTarget, Address> reportedAddresses = new HashMap<>();
@@ -86,12 +87,12 @@ public final class PatientJoinDecider implements JoinDecider {
   private JoinDecision formUnlessOthersArePresent(SeedNodesInformation information) {
     var quiet = new HashSet<>(information.getContactPoints());
     information.getSeedNodesObservations().forEach(answer -> quiet.remove(answer.contactPoint()));
-    var view = view(information, OpenPorts.among(quiet, this::managementPort));
+    var view = view(information, TcpProbe.listening(quiet, this::managementPort));
     if (rule.decide(view, now()) != FormingRule.Decision.FORM) {
       nextPortCheck = System.nanoTime() + PORT_CHECK_PAUSE.toNanos();
       return keepProbing(view);
     }
-    var line = view.absent().isEmpty() && view.silent().isEmpty() ? LOG.atInfo() : LOG.atWarn();
+    var line = view.absent().isEmpty() && view.silent().isEmpty() ? log.atInfo() : log.atWarn();
     line.addKeyValue("listed", information.getContactPoints().size())
         .log(WaitReason.formsWithout(view, settings.network().managementPort()));
     return JoinSelf.getInstance();
@@ -116,7 +117,7 @@ public final class PatientJoinDecider implements JoinDecider {
   }
 
   private JoinDecision joinNow(Set<Address> seeds) {
-    LOG.atInfo()
+    log.atInfo()
         .addKeyValue("members", seeds.stream().map(Address::hostPort).toList())
         .log("joining the speakers' cluster");
     JoinWatch.start(system, settings, seeds);

@@ -5,12 +5,12 @@ import akka.discovery.Lookup;
 import akka.discovery.ServiceDiscovery;
 import io.herald.actors.watchdog.Threads;
 import io.herald.bootstrap.settings.Settings;
+import io.herald.health.probe.TcpProbe;
 import io.herald.kubernetes.pods.ServiceAccount;
 import io.herald.kubernetes.pods.SpeakerPods;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.Socket;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -35,10 +35,7 @@ import scala.jdk.javaapi.FutureConverters;
  * its length, so that all speakers together send about ten requests a second at any cluster size.
  */
 public final class PodDiscovery extends ServiceDiscovery {
-  private static final Logger LOG = LoggerFactory.getLogger(PodDiscovery.class);
-
-  /** This is enough on a LAN, and a powered-off node never responds. */
-  private static final int CONNECT_TIMEOUT_MILLIS = 300;
+  private static final Logger log = LoggerFactory.getLogger(PodDiscovery.class);
 
   private static final Duration CACHE_TIME_PER_POD = Duration.ofMillis(100);
 
@@ -94,13 +91,9 @@ public final class PodDiscovery extends ServiceDiscovery {
   }
 
   private boolean answers(String address) {
-    try (var socket = new Socket()) {
-      var port = settings.network().managementPort();
-      socket.connect(new InetSocketAddress(address, port), CONNECT_TIMEOUT_MILLIS);
-      return true;
-    } catch (IOException e) {
-      return false;
-    }
+    int port = settings.network().managementPort();
+    return !TcpProbe.listening(List.of(address), host -> new InetSocketAddress(host, port))
+        .isEmpty();
   }
 
   /** Returns the last known addresses after a failed lookup. */
@@ -108,7 +101,7 @@ public final class PodDiscovery extends ServiceDiscovery {
     var reason = failure.getCause() == null ? failure : failure.getCause();
     var addresses = knownSpeakers.all();
     if (!lookupFailing.getAndSet(true)) {
-      LOG.atWarn()
+      log.atWarn()
           .addKeyValue("reason", reason)
           .addKeyValue("speakers", addresses)
           .log(
@@ -130,7 +123,7 @@ public final class PodDiscovery extends ServiceDiscovery {
   /** Warns once when the list of pods becomes empty. */
   private void warnIfEmpty(boolean none) {
     if (warnedEmpty.getAndSet(none) != none && none) {
-      LOG.atWarn()
+      log.atWarn()
           .addKeyValue("namespace", settings.node().namespace())
           .addKeyValue("selector", settings.discovery().podLabelSelector())
           .log("found no speaker pods: correct herald.discovery.pod-label-selector");

@@ -146,7 +146,8 @@ public final class TicklessScheduler extends AbstractScheduler implements Closea
 
     private void fire(long due) {
       if (next != null) {
-        attempt(() -> executor.execute(() -> repeat(next, due)));
+        // A periodic task only sends a message, which is not worth waking another thread.
+        attempt(() -> repeat(next, due));
       } else if (end()) {
         attempt(() -> executor.execute(task));
       }

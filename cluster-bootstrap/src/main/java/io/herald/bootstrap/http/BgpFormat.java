@@ -26,7 +26,8 @@ public final class BgpFormat {
     JsonObject json =
         object(
             field("peer", session.peer()),
-            field("neighbour", session.neighbour()),
+            // The field was released with this spelling.
+            field("neighbour", session.neighbor()),
             field("vrf", session.vrf()),
             field("established", session.established()),
             field("state", session.state()),

@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
  * API server is not a reason to restart a speaker that announces addresses.
  */
 public final class Health {
-  private static final Logger LOG = LoggerFactory.getLogger(Health.class);
+  private static final Logger log = LoggerFactory.getLogger(Health.class);
   private static final Duration PING_TIMEOUT = Duration.ofMillis(1500);
 
   private Health() {}
@@ -47,7 +47,7 @@ public final class Health {
       StateRegistry state, AtomicReference<Map<String, String>> lastLogged) {
     var problems = state.notReady();
     if (!problems.equals(lastLogged.getAndSet(problems))) {
-      LOG.atInfo()
+      log.atInfo()
           .addKeyValue("problems", problems)
           .log(problems.isEmpty() ? "ready" : "not ready");
     }
@@ -58,7 +58,7 @@ public final class Health {
     return () -> {
       var problems = state.notAlive();
       if (!problems.isEmpty()) {
-        LOG.atError().addKeyValue("problems", problems).log("not alive");
+        log.atError().addKeyValue("problems", problems).log("not alive");
       }
       return CompletableFuture.completedFuture(problems.isEmpty());
     };

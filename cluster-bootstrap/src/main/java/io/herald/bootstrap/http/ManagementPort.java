@@ -13,7 +13,7 @@ import org.slf4j.LoggerFactory;
  * interface, where users on the node need no token.
  */
 public final class ManagementPort {
-  private static final Logger LOG = LoggerFactory.getLogger(ManagementPort.class);
+  private static final Logger log = LoggerFactory.getLogger(ManagementPort.class);
   private static final String LOOPBACK = "127.0.0.1";
 
   private ManagementPort() {}
@@ -29,7 +29,7 @@ public final class ManagementPort {
       HttpPort.open(system, LOOPBACK, port, server -> server, routes)
           .exceptionally(
               failure -> {
-                LOG.atInfo()
+                log.atInfo()
                     .addKeyValue("reason", failure.getMessage())
                     .addKeyValue("address", LOOPBACK + ":" + port)
                     .log("another program has this port on the loopback interface");

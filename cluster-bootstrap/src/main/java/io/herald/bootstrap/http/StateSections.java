@@ -1,132 +1,95 @@
 package io.herald.bootstrap.http;
 
-import static io.herald.actors.json.Json.array;
 import static io.herald.actors.json.Json.field;
 import static io.herald.actors.json.Json.object;
+import static io.herald.actors.json.Records.write;
 
 import com.google.gson.JsonElement;
 import com.google.gson.JsonNull;
 import com.google.gson.JsonPrimitive;
+import io.herald.actors.json.Records;
 import io.herald.actors.net.IpAddress;
-import io.herald.actors.net.IpFamily;
-import io.herald.actors.net.Link;
 import io.herald.actors.nodes.NodeView;
-import io.herald.actors.plan.Assignment;
-import io.herald.actors.plan.Candidate;
-import io.herald.actors.plan.Plan;
-import io.herald.actors.plan.SpeakerReport;
 import io.herald.actors.protocol.DeadNodeCommand.Withdrawn;
-import io.herald.actors.snapshot.NodeFailure;
-import io.herald.announcer.hello.PeerView;
+import io.herald.actors.state.ClusterState;
+import io.herald.actors.state.FailedNode;
+import io.herald.actors.state.PlanEntry;
+import io.herald.actors.state.ReportEntry;
+import io.herald.actors.state.StateDocument;
+import io.herald.actors.state.StateDocument.Announced;
+import io.herald.actors.state.StateDocument.DeadNode;
+import io.herald.actors.state.StateDocument.Failure;
+import io.herald.actors.state.StateDocument.Peer;
+import io.herald.actors.state.StateDocument.Problem;
+import io.herald.actors.state.StateDocument.Rules;
+import io.herald.actors.state.StateDocument.Share;
+import io.herald.actors.state.StateDocument.Skipped;
+import io.herald.actors.state.StateDocument.Spread;
 import io.herald.announcer.takeover.AnnouncedAddress;
 import io.herald.announcer.wire.Wire;
 import io.herald.announcer.wire.WireProblem;
 import io.herald.bgp.node.NodeBgp;
 import io.herald.bootstrap.metrics.SpeakerState;
-import io.herald.bootstrap.metrics.WithdrawnPods;
-import io.herald.bootstrap.metrics.WithdrawnText;
 import io.herald.bootstrap.settings.Settings;
 import io.herald.datapath.Shares;
-import io.herald.datapath.served.ServedRules;
+import io.herald.datapath.served.AddressRules;
+import io.herald.health.deadnodes.WithdrawnPods;
+import io.herald.health.deadnodes.WithdrawnText;
+import io.herald.health.hello.PeerView;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Registers the sections of {@code /state}. They include {@code announced} (this node's addresses),
- * {@code speakers} (all nodes' interfaces), {@code peers} (their liveness), {@code standsInFor}
- * (the nodes whose speaker is down and that this one answers for), {@code downNodes} (the nodes
- * that have not answered since their heartbeats stopped), {@code failedNodes} (the nodes that fail
- * a health check) and {@code wire} (what prevents this node from announcing). {@code connections},
- * the number of connections to the announced and the spread addresses, is served only on request.
+ * Registers the sections of {@code /state}; {@link StateDocument} describes most of them. {@code
+ * connections}, the number of connections to the announced and the spread addresses, is served only
+ * on request.
  */
 public final class StateSections {
-  /** The advice for a node that is down. */
-  public static final String CHECK_NODE =
-      "check whether that node has lost power or its network, hangs, or has Kubernetes stopped";
 
   private StateSections() {}
 
   /** Registers the main sections. {@code peers} must return promptly. */
   public static void register(
       StateRegistry state,
-      SpeakerState speakerState,
+      SpeakerState speaker,
       Optional<Wire> wire,
       Supplier<List<PeerView>> peers) {
-    state.section("plan", () -> plan(speakerState.cluster().plan()));
-    state.section("announced", () -> array(speakerState.announced(), StateSections::announced));
-    state.costlySection("connections", () -> connections(speakerState));
+    ClusterState cluster = speaker.cluster();
+    state.section("plan", () -> write(PlanEntry.of(cluster.plan())));
+    state.section("announced", () -> each(speaker.announced(), StateSections::announced));
+    state.costlySection("connections", () -> connections(speaker));
+    state.section("speakers", () -> each(cluster.speakers().values(), ReportEntry::of));
+    state.section("peers", () -> write(peers(peers.get(), cluster)));
     state.section(
-        "speakers",
-        () -> array(speakerState.cluster().speakers().values(), StateSections::speaker));
-    state.section("peers", () -> peers(peers.get(), speakerState));
-    state.section("standsInFor", () -> standsInFor(speakerState.cluster().nodes()));
-    state.section("downNodes", () -> downNodes(speakerState.cluster().nodes()));
-    state.section("ready", () -> new JsonPrimitive(state.notReady().isEmpty()));
-    state.section("failedNodes", () -> failedNodes(speakerState.cluster().nodes()));
-    state.section("allocator", () -> AllocatorFormat.write(speakerState.allocator()));
+        "standsInFor", () -> write(new TreeSet<>(cluster.nodes().names(NodeView.Entry::standIn))));
+    state.section("downNodes", () -> write(downNodes(cluster.nodes())));
+    state.section("ready", () -> write(state.notReady().isEmpty()));
     state.section(
-        "wire",
+        "failedNodes",
         () ->
-            array(wire.map(Wire::problems).orElse(List.<WireProblem>of()), StateSections::problem));
+            each(
+                new TreeMap<>(cluster.nodes().failures()).entrySet(),
+                one -> FailedNode.of(one.getKey(), one.getValue())));
+    state.section("allocator", () -> AllocatorFormat.write(speaker.allocator()));
+    state.section(
+        "wire", () -> each(wire.map(Wire::problems).orElse(List.of()), StateSections::problem));
   }
 
   public static void register(StateRegistry state, WithdrawnPods withdrawnPods) {
-    state.section("deadNodes", () -> array(withdrawnPods.dead(), StateSections::deadNode));
-  }
-
-  private static JsonElement standsInFor(NodeView nodes) {
-    return array(new TreeSet<>(nodes.names(NodeView.Entry::standIn)), node -> node);
-  }
-
-  /**
-   * A node whose kernel has answered counts as down for a takeover, but may only lack a speaker.
-   */
-  private static JsonElement downNodes(NodeView nodes) {
-    Set<String> down = new TreeSet<>(nodes.down());
-    down.retainAll(nodes.names(entry -> entry.hello().isMissed() && !entry.kernelAnswered()));
-    return array(down, node -> node);
-  }
-
-  private static JsonElement failedNodes(NodeView nodes) {
-    return array(
-        new TreeMap<>(nodes.failures()).entrySet(),
-        one -> failedNode(one.getKey(), one.getValue()));
-  }
-
-  private static JsonElement failedNode(String node, NodeFailure failure) {
-    return object(
-        field("node", node),
-        field("check", failure.check().label()),
-        field("families", array(failure.families(), IpFamily::toString)),
-        field("message", "it " + failure.describe()),
-        field("fix", fix(failure.check())));
-  }
-
-  private static String fix(NodeFailure.Check check) {
-    return switch (check) {
-      case FORWARDING -> "check kube-proxy's rules, the firewall and the LAN port of that node";
-      case KUBELET -> CHECK_NODE;
-    };
-  }
-
-  private static JsonElement deadNode(Withdrawn news) {
-    return object(
-        field("node", news.node()),
-        field("at", news.at()),
-        field("by", news.by()),
-        field("podsWithdrawn", news.pods()),
-        field("podsLeft", news.kept()),
-        field("message", WithdrawnText.of(news)));
+    state.section("deadNodes", () -> each(withdrawnPods.dead(), StateSections::deadNode));
   }
 
   public static void register(StateRegistry state, Settings settings) {
@@ -147,70 +110,62 @@ public final class StateSections {
     state.section("bgp", () -> BgpFormat.write(bgp));
   }
 
-  /** Registers {@code spread}: this node's part of the spread addresses. */
+  /** Registers {@code spread}. */
   public static void register(
       StateRegistry state, Supplier<List<Shares.Share>> shares, Supplier<String> problem) {
     state.section(
         "spread",
         () ->
-            object(
-                field("problem", problem.get()),
-                field("addresses", array(shares.get(), StateSections::share))));
+            write(
+                new Spread(
+                    problem.get(), shares.get().stream().map(StateSections::share).toList())));
   }
 
-  /** Registers {@code rules}: the skipped pods, ping, and the rules that cannot be loaded. */
-  public static void registerRules(StateRegistry state, Supplier<ServedRules.Status> status) {
-    state.section("rules", () -> rules(status.get()));
+  /** Registers {@code rules}. */
+  public static void registerRules(StateRegistry state, Supplier<AddressRules.Status> status) {
+    state.section("rules", () -> write(rules(status.get())));
   }
 
-  private static JsonElement rules(ServedRules.Status status) {
-    return object(
-        field("pinged", status.pinged()),
-        field(
-            "skipped",
-            array(
-                status.skippedPods().entrySet(),
-                each ->
-                    object(
-                        field("address", each.getKey()), field("pods", each.getValue().size())))),
-        field(
-            "failures",
-            array(
-                status.problems().entrySet(),
-                each -> object(field("purpose", each.getKey()), field("error", each.getValue())))));
+  private static <E> JsonElement each(Collection<E> elements, Function<E, Record> entry) {
+    return write(elements.stream().map(entry).toList());
   }
 
-  private static JsonElement share(Shares.Share share) {
-    return object(
-        field("address", share.address()),
-        field("percent", Math.round(100 * share.ratio())),
-        field("packets", share.traffic().packets()),
-        field("bytes", share.traffic().bytes()));
+  /**
+   * A node whose kernel has answered counts as down for a takeover, but may only lack a speaker.
+   */
+  private static Set<String> downNodes(NodeView nodes) {
+    Set<String> down = new TreeSet<>(nodes.down());
+    down.retainAll(nodes.names(entry -> entry.hello().isMissed() && !entry.kernelAnswered()));
+    return down;
   }
 
-  private static JsonElement plan(Plan plan) {
-    return object(
-        field("version", version(plan)),
-        field("assignments", array(plan.assignments().values(), StateSections::assignment)),
-        field("pools", plan.pools()));
+  private static DeadNode deadNode(Withdrawn news) {
+    return new DeadNode(
+        news.node(),
+        news.at().toString(),
+        news.by(),
+        news.pods(),
+        news.kept(),
+        WithdrawnText.of(news));
   }
 
-  private static JsonElement version(Plan plan) {
-    return object(
-        field("term", plan.version().term()), field("sequence", plan.version().sequence()));
+  private static Rules rules(AddressRules.Status status) {
+    return new Rules(
+        status.pinged(),
+        status.skippedPods().entrySet().stream()
+            .map(each -> new Skipped(each.getKey().toString(), each.getValue().size()))
+            .toList(),
+        status.problems().entrySet().stream()
+            .map(each -> new Failure(each.getKey(), each.getValue()))
+            .toList());
   }
 
-  private static JsonElement assignment(Assignment assignment) {
-    return object(
-        field("address", assignment.address()),
-        field("epoch", assignment.epoch()),
-        field("services", assignment.services()),
-        field("candidates", array(assignment.candidates(), StateSections::candidate)),
-        field("retiring", assignment.retiring()));
-  }
-
-  private static JsonElement candidate(Candidate candidate) {
-    return object(field("node", candidate.node()), field("interfaces", candidate.links()));
+  private static Share share(Shares.Share share) {
+    return new Share(
+        share.address().toString(),
+        Math.round(100 * share.ratio()),
+        share.traffic().packets(),
+        share.traffic().bytes());
   }
 
   private static JsonElement connections(SpeakerState speakerState) {
@@ -223,69 +178,42 @@ public final class StateSections {
     return open.isPresent() ? new JsonPrimitive(open.getAsLong()) : JsonNull.INSTANCE;
   }
 
-  private static JsonElement announced(AnnouncedAddress one) {
-    return object(
-        field("address", one.address()),
-        field("epoch", one.claim().epoch()),
-        field("provisional", one.claim().provisional()),
-        field("services", one.assignment().services()));
+  private static Announced announced(AnnouncedAddress one) {
+    return new Announced(
+        one.address().toString(),
+        one.claim().epoch(),
+        one.claim().provisional(),
+        Records.texts(one.assignment().services()));
   }
 
-  private static JsonElement speaker(SpeakerReport report) {
-    return object(
-        field("node", report.node()),
-        field("lane", report.lane()),
-        field("leaving", report.leaving()),
-        field("forwarding", report.checks().result().label()),
-        field("kubeProxy", report.checks().kubeProxy().label()),
-        field("interfaces", array(report.links(), StateSections::link)));
+  private static List<Peer> peers(Collection<PeerView> peers, ClusterState cluster) {
+    Map<String, String> nodes = new HashMap<>();
+    cluster
+        .speakers()
+        .values()
+        .forEach(report -> nodes.putIfAbsent(report.lane().host(), report.node()));
+    return peers.stream()
+        .map(peer -> peer(peer, nodes))
+        .sorted(Comparator.comparing(Peer::address))
+        .toList();
   }
 
-  private static JsonElement link(Link link) {
-    return object(
-        field("name", link.name()),
-        field("mac", link.mac()),
-        field("carrier", link.carrier()),
-        field("arp", link.arp()),
-        field("subnets", link.subnets()),
-        field("unrouted", link.unrouted()),
-        field("memberMacs", link.memberMacs()));
+  private static Peer peer(PeerView peer, Map<String, String> nodesByHost) {
+    String host = peer.peer().getAddress().getHostAddress();
+    return new Peer(
+        nodesByHost.getOrDefault(host, ""),
+        host,
+        peer.status().label(),
+        peer.watched(),
+        peer.watchesUs(),
+        peer.listed());
   }
 
-  private static JsonElement peers(Collection<PeerView> peers, SpeakerState speakerState) {
-    List<PeerView> ordered =
-        peers.stream().sorted(Comparator.comparing(peer -> hostOf(peer))).toList();
-    return array(ordered, peer -> peer(peer, nodeAt(hostOf(peer), speakerState)));
-  }
-
-  private static JsonElement peer(PeerView peer, String node) {
-    return object(
-        field("node", node),
-        field("address", hostOf(peer)),
-        field("status", peer.status().label()),
-        field("watched", peer.watched()),
-        field("watchesUs", peer.watchesUs()),
-        field("listed", peer.listed()));
-  }
-
-  private static String hostOf(PeerView peer) {
-    return peer.peer().getAddress().getHostAddress();
-  }
-
-  /** Returns the name of the node at this host address, or an empty string. */
-  private static String nodeAt(String host, SpeakerState speakerState) {
-    return speakerState.cluster().speakers().values().stream()
-        .filter(report -> report.lane().host().equals(host))
-        .map(SpeakerReport::node)
-        .findFirst()
-        .orElse("");
-  }
-
-  private static JsonElement problem(WireProblem problem) {
-    return object(
-        field("kind", problem.kind().name().toLowerCase(Locale.ROOT)),
-        field("subject", problem.subject()),
-        field("message", problem.message()),
-        field("fix", problem.fix()));
+  private static Problem problem(WireProblem problem) {
+    return new Problem(
+        problem.kind().name().toLowerCase(Locale.ROOT),
+        problem.subject(),
+        problem.message(),
+        problem.fix());
   }
 }

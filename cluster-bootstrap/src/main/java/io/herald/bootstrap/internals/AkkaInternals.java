@@ -14,7 +14,7 @@ import scala.jdk.javaapi.CollectionConverters;
 
 /** Calls the methods that Akka declares private in Scala, and checks Akka's version. */
 public final class AkkaInternals {
-  private static final Logger LOG = LoggerFactory.getLogger(AkkaInternals.class);
+  private static final Logger log = LoggerFactory.getLogger(AkkaInternals.class);
 
   /** Change this only after checking every class of this package against the new version. */
   private static final String CHECKED_VERSION = "2.8.5";
@@ -50,7 +50,7 @@ public final class AkkaInternals {
   static IllegalStateException reportBroken(String assumption) {
     var failure =
         new IllegalStateException("an assumption about Akka does not hold: " + assumption);
-    LOG.error("a workaround for Akka has failed", failure);
+    log.error("a workaround for Akka has failed", failure);
     return failure;
   }
 }

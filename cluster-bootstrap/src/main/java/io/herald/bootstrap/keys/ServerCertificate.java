@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
 
 /** The certificate of an HTTPS port, which is reloaded when its file changes. Thread-safe. */
 public final class ServerCertificate {
-  private static final Logger LOG = LoggerFactory.getLogger(ServerCertificate.class);
+  private static final Logger log = LoggerFactory.getLogger(ServerCertificate.class);
 
   private final Path folder;
   private final Handshakes handshakes;
@@ -70,7 +70,7 @@ public final class ServerCertificate {
         modifiedAt = now;
       }
     } catch (IOException e) {
-      LOG.atWarn()
+      log.atWarn()
           .addKeyValue("folder", folder)
           .addKeyValue("reason", e.getMessage())
           .log("cannot reload the certificate; keeping the previous one");

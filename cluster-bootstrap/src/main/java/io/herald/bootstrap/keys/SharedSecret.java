@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
  * that speakers can communicate while only some of them have the issued key.
  */
 final class SharedSecret implements KeySource {
-  private static final Logger LOG = LoggerFactory.getLogger(SharedSecret.class);
+  private static final Logger log = LoggerFactory.getLogger(SharedSecret.class);
 
   /** The other speakers that are running when this one starts. */
   interface Others {
@@ -63,7 +63,7 @@ final class SharedSecret implements KeySource {
       if (!hasFallback) {
         throw e;
       }
-      LOG.atWarn()
+      log.atWarn()
           .addKeyValue("reason", e.getMessage())
           .log("the speakers' Secret cannot be read; using the cached keys");
       Keyring keyring = copy.read();
@@ -95,11 +95,11 @@ final class SharedSecret implements KeySource {
     try {
       Optional<Map<String, byte[]>> next = successor(keyring, content);
       if (next.isPresent() && secret.replace(content, next.get())) {
-        LOG.atInfo().addKeyValue("secret", secret).log("rotated the speakers' key");
+        log.atInfo().addKeyValue("secret", secret).log("rotated the speakers' key");
       }
       return next.isPresent();
     } catch (IOException e) {
-      LOG.atWarn()
+      log.atWarn()
           .addKeyValue("reason", e.getMessage())
           .log("cannot rotate the speakers' key; keeping the current one");
       return false;
@@ -119,7 +119,7 @@ final class SharedSecret implements KeySource {
     try {
       copy.write(files);
     } catch (IOException e) {
-      LOG.atWarn()
+      log.atWarn()
           .addKeyValue("reason", e.toString())
           .log("cannot cache the speakers' keys: after a restart they need the API server");
     }
@@ -143,7 +143,7 @@ final class SharedSecret implements KeySource {
     } catch (IOException e) {
       try {
         if (secret.replace(content, knownFiles == null ? first() : knownFiles)) {
-          LOG.atWarn()
+          log.atWarn()
               .addKeyValue("secret", secret)
               .addKeyValue("reason", e.getMessage())
               .log("the speakers' Secret was invalid; wrote a valid key to it");
@@ -164,7 +164,7 @@ final class SharedSecret implements KeySource {
     Map<String, byte[]> files =
         knownFiles == null ? first() : Keyring.next(newKey(), knownFiles, now());
     if (secret.create(files)) {
-      LOG.atInfo().addKeyValue("secret", secret).log("created a key for the speakers");
+      log.atInfo().addKeyValue("secret", secret).log("created a key for the speakers");
     }
   }
 
@@ -193,7 +193,7 @@ final class SharedSecret implements KeySource {
       Keyring.read(files);
       return Optional.of(files);
     } catch (IOException e) {
-      LOG.atWarn()
+      log.atWarn()
           .addKeyValue("folder", issuedKeys.get())
           .addKeyValue("reason", e.getMessage())
           .log("ignoring the key that was issued for the speakers: it is invalid");

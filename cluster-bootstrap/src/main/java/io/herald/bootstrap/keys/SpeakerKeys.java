@@ -2,10 +2,10 @@ package io.herald.bootstrap.keys;
 
 import io.herald.actors.watchdog.Loop;
 import io.herald.actors.watchdog.Progress;
-import io.herald.announcer.hello.MeshKey;
 import io.herald.bootstrap.lifecycle.ExitCode;
 import io.herald.bootstrap.lifecycle.StartException;
 import io.herald.bootstrap.settings.Settings;
+import io.herald.health.hello.MeshKey;
 import io.herald.kubernetes.pods.ApiSecret;
 import io.herald.kubernetes.pods.ServiceAccount;
 import io.herald.kubernetes.pods.SpeakerPods;
@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
  * speakers do not encrypt. Thread-safe.
  */
 public final class SpeakerKeys implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(SpeakerKeys.class);
+  private static final Logger log = LoggerFactory.getLogger(SpeakerKeys.class);
 
   /** A third of {@link Keyring#PROPAGATION}, so that one failed read is harmless. */
   private static final Duration READ_INTERVAL = Duration.ofMinutes(5);
@@ -68,7 +68,7 @@ public final class SpeakerKeys implements AutoCloseable {
    */
   public void open(BooleanSupplier stopping) {
     if (!areUsed()) {
-      LOG.warn(
+      log.warn(
           "traffic between speakers is not encrypted: set herald.encryption.secret, as"
               + " Herald's manifests do");
       return;
@@ -86,7 +86,7 @@ public final class SpeakerKeys implements AutoCloseable {
         }
         if (!loggedReason.equals(e.getMessage())) {
           loggedReason = String.valueOf(e.getMessage());
-          LOG.atWarn().addKeyValue("reason", loggedReason).log("waiting for the speakers' keys");
+          log.atWarn().addKeyValue("reason", loggedReason).log("waiting for the speakers' keys");
         }
         pause();
       }
@@ -163,10 +163,10 @@ public final class SpeakerKeys implements AutoCloseable {
       Keyring read = Objects.requireNonNull(source, "opened").read();
       keyring = read.after(before, now());
       if (!read.newest().equals(before.newest())) {
-        LOG.atInfo().addKeyValue("since", known().since()).log("the speakers have a new key");
+        log.atInfo().addKeyValue("since", known().since()).log("the speakers have a new key");
       }
     } catch (IOException e) {
-      LOG.atWarn()
+      log.atWarn()
           .addKeyValue("reason", e.getMessage())
           .log("the speakers' keys cannot be read; keeping the current ones");
     }

@@ -33,7 +33,7 @@ import scala.Option;
  * connection is closed when the peer's certificate is no longer accepted. Thread-safe.
  */
 public final class SpeakerTls implements SSLEngineProvider {
-  private static final Logger LOG = LoggerFactory.getLogger(SpeakerTls.class);
+  private static final Logger log = LoggerFactory.getLogger(SpeakerTls.class);
 
   /** Akka Streams closes both directions of a connection at once, as TLS 1.2 does. */
   private static final String[] PROTOCOLS = {"TLSv1.2"};
@@ -70,7 +70,7 @@ public final class SpeakerTls implements SSLEngineProvider {
           public void failed(SSLException reason) {
             // An encrypted peer would fail with an SSLHandshakeException.
             if (!(reason instanceof SSLHandshakeException) && THROTTLE.tryAcquire()) {
-              LOG.atWarn()
+              log.atWarn()
                   .addKeyValue("reason", reason.getMessage())
                   .log("refused a connection between speakers: it is not encrypted");
             }
@@ -210,7 +210,7 @@ public final class SpeakerTls implements SSLEngineProvider {
     private static CertificateException logRejection(
         X509Certificate refused, CertificateException e) {
       if (THROTTLE.tryAcquire()) {
-        LOG.atWarn()
+        log.atWarn()
             .addKeyValue("certificate", refused.getSerialNumber().toString(16))
             .addKeyValue("subject", refused.getSubjectX500Principal())
             .addKeyValue("reason", e.getMessage())

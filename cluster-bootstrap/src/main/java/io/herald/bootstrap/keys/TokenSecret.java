@@ -19,7 +19,7 @@ public final class TokenSecret {
 
   public static final String KEY = "token";
 
-  private static final Logger LOG = LoggerFactory.getLogger(TokenSecret.class);
+  private static final Logger log = LoggerFactory.getLogger(TokenSecret.class);
 
   private final SharedFiles secret;
   private boolean failing;
@@ -45,7 +45,7 @@ public final class TokenSecret {
       failing = false;
     } catch (IOException e) {
       if (!failing) {
-        LOG.atWarn()
+        log.atWarn()
             .addKeyValue("reason", e.getMessage())
             .log("cannot publish the read-only token, which the role herald-viewer depends on");
       }

@@ -9,6 +9,7 @@ import akka.actor.typed.javadsl.TimerScheduler;
 import akka.cluster.Cluster;
 import akka.cluster.ClusterEvent.CurrentClusterState;
 import io.herald.actors.plan.Lane;
+import io.herald.actors.replication.Members;
 import io.herald.bootstrap.forming.AkkaConfig;
 import io.herald.bootstrap.keys.SpeakerKeys;
 import io.herald.bootstrap.lifecycle.ShutdownReason;
@@ -29,8 +30,7 @@ import org.slf4j.LoggerFactory;
  * summary of the speakers that {@link MergeProbes} selects, and applies {@link MergeRule}.
  */
 public final class ClusterMerge {
-  private static final Logger LOG = LoggerFactory.getLogger(ClusterMerge.class);
-  private static final Duration VIEW_INTERVAL = Duration.ofMillis(250);
+  private static final Logger log = LoggerFactory.getLogger(ClusterMerge.class);
 
   /** Messages that this actor sends itself. */
   public sealed interface Command {}
@@ -78,7 +78,7 @@ public final class ClusterMerge {
   }
 
   private Behavior<Command> start(TimerScheduler<Command> timers, Duration probeInterval) {
-    timers.startTimerWithFixedDelay(Tick.UPDATE_VIEW, VIEW_INTERVAL);
+    Members.poll(context, timers, Tick.UPDATE_VIEW);
     timers.startTimerWithFixedDelay(Tick.PROBE, probeInterval);
     return Behaviors.receive(Command.class)
         .onMessageEquals(Tick.UPDATE_VIEW, this::onUpdateView)
@@ -116,7 +116,7 @@ public final class ClusterMerge {
   private Behavior<Command> onAnswered(Answered answer) {
     if (answer.otherCluster() == null) {
       probes.unanswered(answer.host());
-      LOG.atDebug()
+      log.atDebug()
           .addKeyValue("host", answer.host())
           .setCause(answer.failure())
           .log("foreign speaker did not answer");
@@ -137,7 +137,7 @@ public final class ClusterMerge {
     } else if (outcome.changed()
         && outcome.verdict() != Verdict.SAME
         && foreign.identity().isPresent()) {
-      LOG.atInfo()
+      log.atInfo()
           .addKeyValue("host", host)
           .addKeyValue("verdict", outcome.verdict().name().toLowerCase(Locale.ROOT))
           .addKeyValue("ownMembers", own.summary().members())
@@ -147,7 +147,7 @@ public final class ClusterMerge {
   }
 
   private void remove(Lane member) {
-    LOG.atWarn()
+    log.atWarn()
         .addKeyValue("member", member.hostPort())
         .log("removing an unreachable member whose speaker is in another cluster");
     cluster.down(address(member));

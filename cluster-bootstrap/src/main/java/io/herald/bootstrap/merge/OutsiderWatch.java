@@ -13,8 +13,8 @@ import akka.discovery.ServiceDiscovery;
 import akka.discovery.ServiceDiscovery.Resolved;
 import io.herald.actors.watchdog.Threads;
 import io.herald.bootstrap.forming.AkkaConfig;
-import io.herald.bootstrap.forming.OpenPorts;
 import io.herald.bootstrap.settings.Settings;
+import io.herald.health.probe.TcpProbe;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -35,7 +35,7 @@ import org.slf4j.LoggerFactory;
  * forming its cluster. Speakers that stay outside are reported in an event with the blocked port.
  */
 public final class OutsiderWatch {
-  private static final Logger LOG = LoggerFactory.getLogger(OutsiderWatch.class);
+  private static final Logger log = LoggerFactory.getLogger(OutsiderWatch.class);
   private static final Duration LOOKUP_TIMEOUT = Duration.ofSeconds(3);
 
   /** Messages that this actor sends itself. */
@@ -144,8 +144,8 @@ public final class OutsiderWatch {
   private Probed probe(Set<String> hosts) {
     var network = settings.network();
     var management =
-        OpenPorts.among(hosts, host -> new InetSocketAddress(host, network.managementPort()));
-    var mesh = OpenPorts.among(hosts, host -> new InetSocketAddress(host, network.meshPort()));
+        TcpProbe.listening(hosts, host -> new InetSocketAddress(host, network.managementPort()));
+    var mesh = TcpProbe.listening(hosts, host -> new InetSocketAddress(host, network.meshPort()));
     var open = new HashMap<String, BlockedPorts.Open>();
     hosts.forEach(
         host ->
@@ -155,7 +155,7 @@ public final class OutsiderWatch {
 
   private Behavior<Command> onProbed(Probed probed) {
     for (String message : blocked.update(probed.outsiders(), System.nanoTime())) {
-      LOG.warn(message);
+      log.warn(message);
       warn.accept(message);
     }
     return Behaviors.same();
@@ -167,11 +167,11 @@ public final class OutsiderWatch {
     if (fails != failing) {
       failing = fails;
       if (fails) {
-        LOG.atWarn()
+        log.atWarn()
             .addKeyValue("reason", reason(failure))
             .log("discovery fails: cannot look for separately formed clusters");
       } else {
-        LOG.info("discovery works again");
+        log.info("discovery works again");
       }
     }
   }

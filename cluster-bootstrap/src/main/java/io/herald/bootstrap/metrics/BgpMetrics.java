@@ -24,7 +24,7 @@ public final class BgpMetrics {
         Catalogue.BFD_SESSION_UP,
         () -> bgp.sessions().stream().filter(session -> session.bfd().isPresent()).toList(),
         session -> session.bfd().orElseThrow() ? 1 : 0,
-        Session::neighbour,
+        Session::neighbor,
         Session::vrf);
     registrar.value(Catalogue.ROUTER_PROBLEM, () -> bgp.problem().isEmpty() ? 0 : 1);
   }

@@ -74,17 +74,17 @@ public final class Catalogue {
   public static final Metric REQUESTS_RECEIVED =
       METALLB_ANNOUNCING.counter(
           "metallb_layer2_requests_received",
-          "ARP requests and neighbour solicitations received for an announced address",
+          "ARP requests and neighbor solicitations received for an announced address",
           "ip");
   public static final Metric RESPONSES_SENT =
       METALLB_ANNOUNCING.counter(
           "metallb_layer2_responses_sent",
-          "ARP replies and solicited neighbour advertisements sent for an announced address",
+          "ARP replies and solicited neighbor advertisements sent for an announced address",
           "ip");
   public static final Metric GRATUITOUS_SENT =
       METALLB_ANNOUNCING.counter(
           "metallb_layer2_gratuitous_sent",
-          "Gratuitous ARP and unsolicited neighbour advertisements sent for an announced address",
+          "Gratuitous ARP and unsolicited neighbor advertisements sent for an announced address",
           "ip");
 
   private static final Group BGP =
@@ -95,7 +95,7 @@ public final class Catalogue {
   public static final Metric BGP_ANNOUNCED_PREFIXES =
       BGP.gauge(
           "metallb_bgp_announced_prefixes_total",
-          "Prefixes advertised to the neighbour",
+          "Prefixes advertised to the neighbor",
           "peer",
           "vrf");
   public static final Metric BFD_SESSION_UP =

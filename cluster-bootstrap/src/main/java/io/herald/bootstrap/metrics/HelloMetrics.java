@@ -1,8 +1,8 @@
 package io.herald.bootstrap.metrics;
 
-import io.herald.announcer.hello.HelloStats;
-import io.herald.announcer.hello.PeerStatus;
-import io.herald.announcer.hello.PeerView;
+import io.herald.health.hello.HelloStats;
+import io.herald.health.hello.PeerStatus;
+import io.herald.health.hello.PeerView;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;

@@ -1,7 +1,7 @@
 package io.herald.bootstrap.metrics;
 
 import io.herald.datapath.Shares.Share;
-import io.herald.datapath.served.ServedRules;
+import io.herald.datapath.served.AddressRules;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -24,7 +24,7 @@ public final class SpreadMetrics {
   }
 
   /** Registers the metrics of the rules for all announced addresses. */
-  public static void register(Registrar registrar, Supplier<ServedRules.Status> status) {
+  public static void register(Registrar registrar, Supplier<AddressRules.Status> status) {
     registrar.value(
         Catalogue.SKIPPED_PODS,
         () -> status.get().skippedPods().values().stream().flatMap(Set::stream).distinct().count());

@@ -1,8 +1,8 @@
 package io.herald.bootstrap.settings;
 
 import com.typesafe.config.Config;
-import io.herald.announcer.hello.HelloSettings;
 import io.herald.announcer.wire.WireSettings;
+import io.herald.health.hello.HelloSettings;
 import io.herald.kubernetes.client.KubernetesSettings.LeaseSettings;
 import java.time.Duration;
 import java.util.ArrayList;

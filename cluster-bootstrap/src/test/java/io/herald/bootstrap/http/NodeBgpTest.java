@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.herald.actors.config.BgpPeer;
 import io.herald.actors.net.IpAddress;
-import io.herald.actors.routing.Neighbours;
+import io.herald.actors.routing.Neighbors;
 import io.herald.actors.routing.NodeRouting;
 import io.herald.actors.routing.Offer;
 import io.herald.actors.routing.RoutedAddress;
@@ -36,7 +36,7 @@ class NodeBgpTest {
           64512,
           BgpPeer.RemoteAs.Dynamic.EXTERNAL,
           Optional.empty(),
-          new BgpPeer.Neighbour.At(IpAddress.parse("fd00::1")),
+          new BgpPeer.Neighbor.At(IpAddress.parse("fd00::1")),
           Optional.empty(),
           1179,
           Optional.empty(),
@@ -74,8 +74,8 @@ class NodeBgpTest {
   private static Routing routing(String... nodes) {
     TreeSet<String> announcing = new TreeSet<>(Set.of(nodes));
     return new Routing(
-        new Neighbours(
-            List.of(new Neighbours.PeerOfNodes(PEER, new TreeSet<>(Set.of("n1", "n2")))),
+        new Neighbors(
+            List.of(new Neighbors.PeerOfNodes(PEER, new TreeSet<>(Set.of("n1", "n2")))),
             List.of(),
             ""),
         List.of(
@@ -102,7 +102,7 @@ class NodeBgpTest {
   }
 
   @Test
-  void sessions_areSeriesByNeighbour() {
+  void sessions_areSeriesByNeighbor() {
     bgp.obey(routing("n1"));
     router.sessions(List.of(session(true, "Established")));
     PrometheusRegistry registry = new PrometheusRegistry();

@@ -21,17 +21,17 @@ import io.herald.actors.plan.Plan;
 import io.herald.actors.plan.SpeakerReport;
 import io.herald.actors.snapshot.NodeFailure;
 import io.herald.actors.snapshot.ServiceKey;
+import io.herald.actors.state.ClusterState;
 import io.herald.allocator.AllocatorStatus;
 import io.herald.allocator.allocation.Occupant;
 import io.herald.allocator.allocation.PoolUsage;
 import io.herald.allocator.placement.Unannounced;
 import io.herald.allocator.plan.Move;
-import io.herald.announcer.hello.ClusterIdentity;
-import io.herald.announcer.hello.PeerStatus;
-import io.herald.announcer.hello.PeerView;
 import io.herald.announcer.takeover.AnnouncedAddress;
 import io.herald.bootstrap.metrics.SpeakerState;
-import io.herald.bootstrap.state.ClusterState;
+import io.herald.health.hello.ClusterIdentity;
+import io.herald.health.hello.PeerStatus;
+import io.herald.health.hello.PeerView;
 import java.net.InetSocketAddress;
 import java.time.Instant;
 import java.util.List;
@@ -135,7 +135,7 @@ class StateSectionsTest {
             List.of(Cidr.parse("192.0.2.1/24")));
     speakerState
         .cluster()
-        .speakers(
+        .updateSpeakers(
             Map.of(
                 "node-1",
                 new SpeakerReport("node-1", new Lane("192.0.2.1:7946#5"), List.of(link), false)));
@@ -155,7 +155,7 @@ class StateSectionsTest {
     assertThat(section("failedNodes")).isEqualTo("[]");
     speakerState
         .cluster()
-        .nodes(
+        .updateNodes(
             new NodeView(
                 Map.of(),
                 Set.of(),
@@ -180,7 +180,8 @@ class StateSectionsTest {
         new NodeView.Entry(NodeStatus.SPEAKER_DOWN, 0, HelloStatus.NO_PROCESS, true, true, "");
     speakerState
         .cluster()
-        .nodes(new NodeView(Map.of("n1", away, "n2", NodeView.Entry.UNKNOWN), Set.of(), Map.of()));
+        .updateNodes(
+            new NodeView(Map.of("n1", away, "n2", NodeView.Entry.UNKNOWN), Set.of(), Map.of()));
 
     assertThat(section("standsInFor")).isEqualTo("[\"n1\"]");
   }
@@ -197,7 +198,7 @@ class StateSectionsTest {
   void downNodes_omitsNodesThatMayOnlyLackASpeaker(
       NodeStatus status, HelloStatus hello, boolean kernelAnswered, boolean down) {
     var entry = new NodeView.Entry(status, 0, hello, false, kernelAnswered, "");
-    speakerState.cluster().nodes(new NodeView(Map.of("n1", entry), Set.of(), Map.of()));
+    speakerState.cluster().updateNodes(new NodeView(Map.of("n1", entry), Set.of(), Map.of()));
 
     assertThat(section("downNodes")).isEqualTo(down ? "[\"n1\"]" : "[]");
   }

@@ -35,25 +35,25 @@ import org.slf4j.LoggerFactory;
 @Tag("actors")
 class EncryptionTest {
   private static final Duration QUIET = Duration.ofSeconds(6);
-  private static final Logger LOG = (Logger) LoggerFactory.getLogger("io.herald.bootstrap");
+  private static final Logger logger = (Logger) LoggerFactory.getLogger("io.herald.bootstrap");
 
   @TempDir private Path folder;
   private final Loopback network = new Loopback();
   private final List<SpeakerThread> speakers = new ArrayList<>();
-  private final ListAppender<ILoggingEvent> log = new ListAppender<>();
+  private final ListAppender<ILoggingEvent> captured = new ListAppender<>();
 
   @BeforeEach
   void listen() {
-    log.start();
-    LOG.setLevel(Level.WARN);
-    LOG.addAppender(log);
+    captured.start();
+    logger.setLevel(Level.WARN);
+    logger.addAppender(captured);
   }
 
   @AfterEach
   void close() {
     speakers.forEach(SpeakerThread::close);
-    LOG.detachAppender(log);
-    LOG.setLevel(null);
+    logger.detachAppender(captured);
+    logger.setLevel(null);
   }
 
   private SpeakerThread start(int number, Map<String, byte[]> key) throws IOException {
@@ -126,7 +126,7 @@ class EncryptionTest {
   }
 
   private boolean said(String line) {
-    return List.copyOf(log.list).stream()
+    return List.copyOf(captured.list).stream()
         .anyMatch(event -> event.getFormattedMessage().startsWith(line));
   }
 
@@ -177,7 +177,7 @@ class EncryptionTest {
     var two = start(2, Keys.FIRST);
 
     await().until(() -> said("cannot join the speakers' cluster"));
-    assertThat(log.list.toString()).doesNotContain("refused");
+    assertThat(captured.list.toString()).doesNotContain("refused");
     await().during(QUIET).until(() -> one.up().size() == 1 && two.up().isEmpty());
   }
 }

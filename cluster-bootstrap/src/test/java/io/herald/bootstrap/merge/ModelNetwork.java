@@ -37,7 +37,7 @@ final class ModelNetwork {
 
   ModelNetwork(long seed) {
     random = new Random(seed);
-    // Neighbouring seeds give the same first number.
+    // Neighboring seeds give the same first number.
     random.nextLong();
     hosts = IntStream.range(0, 2 + random.nextInt(9)).mapToObj(i -> "node" + i).toList();
     api = random.nextBoolean();

@@ -15,20 +15,20 @@ import io.herald.actors.plan.Plan;
 import io.herald.actors.plan.PlanVersion;
 import io.herald.actors.snapshot.NodeFailure;
 import io.herald.actors.snapshot.ServiceKey;
+import io.herald.actors.state.ClusterState;
 import io.herald.allocator.AllocatorStatus;
 import io.herald.allocator.allocation.Occupant;
 import io.herald.allocator.allocation.PoolUsage;
 import io.herald.allocator.placement.Unannounced;
-import io.herald.announcer.hello.ClusterIdentity;
-import io.herald.announcer.hello.HelloStats;
-import io.herald.announcer.hello.PeerStatus;
-import io.herald.announcer.hello.PeerView;
-import io.herald.announcer.hello.Rejection;
 import io.herald.announcer.takeover.AnnouncedAddress;
 import io.herald.announcer.wire.AddressStats;
 import io.herald.announcer.wire.LinkStats;
 import io.herald.announcer.wire.WireProblem;
-import io.herald.bootstrap.state.ClusterState;
+import io.herald.health.hello.ClusterIdentity;
+import io.herald.health.hello.HelloStats;
+import io.herald.health.hello.PeerStatus;
+import io.herald.health.hello.PeerView;
+import io.herald.health.hello.Rejection;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
@@ -66,13 +66,13 @@ class CollectorsTest {
     AnnouncementMetrics.register(registrar, speakerState, "node-1");
     speakerState
         .cluster()
-        .nodes(
+        .updateNodes(
             new NodeView(
                 Map.of(), Set.of(), Map.of("node-2", NodeFailure.of(NodeFailure.Check.KUBELET))));
     assertThat(scrape().of(Catalogue.NODE_CHECK_FAILED))
         .containsExactly(Map.entry("{check=\"kubelet\",failed_node=\"node-2\"}", 1.0));
 
-    speakerState.cluster().nodes(NodeView.EMPTY);
+    speakerState.cluster().updateNodes(NodeView.EMPTY);
     assertThat(scrape().of(Catalogue.NODE_CHECK_FAILED)).isEmpty();
   }
 
@@ -185,7 +185,7 @@ class CollectorsTest {
   @Test
   void takeoverSeconds_ownerLost_areObservedFromThere() {
     AnnouncementMetrics.register(registrar, speakerState, "node-1");
-    speakerState.cluster().plan(plan(assignment(ONE, 3, WEB)));
+    speakerState.cluster().updatePlan(plan(assignment(ONE, 3, WEB)));
 
     speakerState.tookOver(ONE);
     assertThat(scrape().series()).containsEntry("herald_takeover_seconds_count", 0.0);
@@ -203,7 +203,7 @@ class CollectorsTest {
   @Test
   void takeoverSeconds_nodeLostLongAgoAndBack_areNotObserved() {
     AnnouncementMetrics.register(registrar, speakerState, "node-1");
-    speakerState.cluster().plan(plan(assignment(ONE, 3, WEB)));
+    speakerState.cluster().updatePlan(plan(assignment(ONE, 3, WEB)));
     speakerState.lost("node-1");
     nanoTime.addAndGet(Duration.ofSeconds(31).toNanos());
 
@@ -217,7 +217,7 @@ class CollectorsTest {
   @Test
   void announced_sharedAndDualStack_isOneSeriesForEachServiceAndAddress() {
     AnnouncementMetrics.register(registrar, speakerState, "node-1");
-    speakerState.cluster().plan(plan(assignment(ONE, 3, WEB, DNS), assignment(SIX, 4, WEB)));
+    speakerState.cluster().updatePlan(plan(assignment(ONE, 3, WEB, DNS), assignment(SIX, 4, WEB)));
     announce(new Claim(ONE, "node-1", 3, false), WEB, DNS);
     announce(new Claim(SIX, "node-1", 5, true), WEB);
     speakerState.tookOver(SIX);
@@ -261,9 +261,9 @@ class CollectorsTest {
 
   @Test
   void plan_olderOneArrives_isNotTaken() {
-    speakerState.cluster().plan(plan(assignment(ONE, 3, WEB)));
+    speakerState.cluster().updatePlan(plan(assignment(ONE, 3, WEB)));
 
-    speakerState.cluster().plan(Plan.of(new PlanVersion(2, 8), List.of(), List.of()));
+    speakerState.cluster().updatePlan(Plan.of(new PlanVersion(2, 8), List.of(), List.of()));
 
     assertThat(speakerState.cluster().plan()).isEqualTo(plan(assignment(ONE, 3, WEB)));
   }

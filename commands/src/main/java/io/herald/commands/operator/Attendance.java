@@ -1,7 +1,8 @@
 package io.herald.commands.operator;
 
 import io.herald.actors.snapshot.NodeFailure;
-import io.herald.bootstrap.http.StateSections;
+import io.herald.actors.state.FailedNode;
+import io.herald.actors.state.StateDocument;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
@@ -19,7 +20,7 @@ import java.util.stream.Collectors;
 public final class Attendance {
 
   /** The advice for a node that is down. */
-  public static final String CHECK_NODE = StateSections.CHECK_NODE;
+  public static final String CHECK_NODE = FailedNode.CHECK_NODE;
 
   /** The state of a speaker. */
   public enum Status {
@@ -59,7 +60,7 @@ public final class Attendance {
               node -> markDown(node, "no speaker hears it, and its kubelet has stopped reporting"));
     }
     speakers.answering().stream()
-        .flatMap(view -> view.state().texts("downNodes").stream())
+        .flatMap(view -> view.document().downNodes().stream())
         .filter(speakers::exists)
         .forEach(node -> markDown(node, "no speaker hears it"));
     speakers.failedNodes().values().stream()
@@ -70,9 +71,9 @@ public final class Attendance {
 
   private Set<String> peers(Set<String> statuses) {
     return speakers.answering().stream()
-        .flatMap(view -> view.state().objects("peers").stream())
-        .filter(peer -> statuses.contains(peer.text("status")))
-        .map(peer -> peer.text("node"))
+        .flatMap(view -> view.document().peers().stream())
+        .filter(peer -> statuses.contains(peer.status()))
+        .map(StateDocument.Peer::node)
         .collect(Collectors.toCollection(TreeSet::new));
   }
 

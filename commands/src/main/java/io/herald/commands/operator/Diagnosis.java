@@ -3,23 +3,14 @@ package io.herald.commands.operator;
 import io.herald.actors.config.ConfigurationProblem;
 import io.herald.actors.meta.ObjectRef;
 import io.herald.actors.net.IpAddress;
-import io.herald.actors.plan.Assignment;
-import io.herald.actors.plan.Candidate;
-import io.herald.actors.plan.Plan;
 import io.herald.actors.snapshot.ClusterSnapshot;
 import io.herald.actors.snapshot.Service;
 import io.herald.allocator.allocation.Annotations;
 import io.herald.allocator.allocation.Unassigned;
-import io.herald.allocator.placement.Refusal;
-import io.herald.allocator.placement.Unannounced;
 import io.herald.commands.preview.AllocatorDecisions;
 import io.herald.kubernetes.access.Tree;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
@@ -96,8 +87,7 @@ public record Diagnosis(String cause, String message, String fix) {
     }
     return service.ingress().isEmpty()
         ? unassigned(service, name + summary, cluster, speakers)
-        : unknownOwner(service, speakers)
-            .orElseGet(() -> unannounced(service, name + summary, cluster, speakers));
+        : new AnnouncementDiagnosis(service, name + summary, cluster, speakers).diagnose();
   }
 
   /** Returns a hint if the Service has spec.externalIPs that Herald does not announce. */
@@ -130,12 +120,12 @@ public record Diagnosis(String cause, String message, String fix) {
             + ": \"true\"");
   }
 
-  private static Diagnosis unknown(Service service, String why, SpeakerView example) {
+  static Diagnosis unknown(Service service, String why, SpeakerView example) {
     String subject =
         service.ingress().isEmpty()
             ? service.key() + " has no address, and the reason is unknown"
             : "whether %s is announced at %s is unknown"
-                .formatted(service.key(), addresses(service));
+                .formatted(service.key(), join(service.ingress()));
     return new Diagnosis(
         UNKNOWN,
         "%s: %s (%s: %s)".formatted(subject, why, example.node(), example.error()),
@@ -143,27 +133,15 @@ public record Diagnosis(String cause, String message, String fix) {
   }
 
   /** Returns a result if the allocator may be among the speakers that cannot be reached. */
-  private static Optional<Diagnosis> unknownAllocator(Service service, Speakers speakers) {
+  static Optional<Diagnosis> unknownAllocator(Service service, Speakers speakers) {
     return speakers.attendance().unknown().stream()
         .findFirst()
         .filter(view -> speakers.allocator().isEmpty())
         .map(view -> unknown(service, "the allocator cannot be reached", view));
   }
 
-  /** Returns a result if no answer covers an address, and its owner cannot be reached. */
-  private static Optional<Diagnosis> unknownOwner(Service service, Speakers speakers) {
-    return service.ingress().stream()
-        .filter(address -> !speakers.announcers().containsKey(address.toString()))
-        .flatMap(address -> owner(speakers.plan(), address).stream())
-        .filter(node -> !speakers.failedNodes().containsKey(node))
-        .filter(speakers.attendance()::isUnknown)
-        .flatMap(node -> speakers.on(node).stream())
-        .findFirst()
-        .map(view -> unknown(service, "the speaker of its node cannot be reached", view));
-  }
-
-  private static String addresses(Service service) {
-    return service.ingress().stream().map(IpAddress::toString).collect(Collectors.joining(", "));
+  static String join(List<IpAddress> addresses) {
+    return addresses.stream().map(IpAddress::toString).collect(Collectors.joining(", "));
   }
 
   private static Diagnosis noSpeaker(String about, Speakers speakers) {
@@ -254,146 +232,5 @@ public record Diagnosis(String cause, String message, String fix) {
   /** If there is no configuration, the problem names the expected ConfigMap, without a UID. */
   private static boolean isMissing(ObjectRef object) {
     return object.kind().equals("ConfigMap") && object.uid().isEmpty();
-  }
-
-  private static Diagnosis unannounced(
-      Service service, String about, AllocatorDecisions cluster, Speakers speakers) {
-    Optional<Unannounced> why = cluster.unannounced(service.key());
-    if (why.isPresent()
-        && !Set.of(Unannounced.Cause.NO_ELIGIBLE_NODE, Unannounced.Cause.NODE_CHECK_FAILED)
-            .contains(why.get().cause())) {
-      return unannounced(service, about, cluster, why.get());
-    }
-    for (IpAddress address : service.ingress()) {
-      List<FailedNode> failed = failedServers(service, address, cluster, speakers);
-      if (!failed.isEmpty()) {
-        return checkFailed(about, address, failed);
-      }
-    }
-    Map<String, Set<String>> announcers = speakers.announcers();
-    Map<String, String> away = DepartingNodes.describeStandIns(speakers);
-    Plan plan = speakers.plan();
-    Set<String> awayOwners = new TreeSet<>();
-    List<String> unanswered = new ArrayList<>();
-    for (IpAddress address : service.ingress()) {
-      if (!announcers.containsKey(address.toString())) {
-        owner(plan, address)
-            .filter(away::containsKey)
-            .ifPresentOrElse(awayOwners::add, () -> unanswered.add(address.toString()));
-      }
-    }
-    // The reports of the nodes that cannot be reached come from the allocator.
-    Optional<Diagnosis> unknown = unknownAllocator(service, speakers);
-    if (unknown.isPresent()
-        && !unanswered.isEmpty()
-        && (why.isPresent() || !cluster.isRouted(service.key()))) {
-      return unknown.get();
-    }
-    // An owner whose speaker is down may have no report, and then only appears ineligible.
-    if (why.isPresent() && (awayOwners.isEmpty() || !unanswered.isEmpty())) {
-      return unannounced(service, about, cluster, why.get());
-    }
-    if (!unanswered.isEmpty() && !cluster.isRouted(service.key())) {
-      return speakers.allocator().isEmpty()
-          ? new Diagnosis(
-              "NoAllocator",
-              about + "no speaker's allocator is active, so no node is chosen",
-              "see in the speakers' logs whether they reach the API server")
-          : new Diagnosis(
-              "NobodyAnswers",
-              about + "no speaker answers for " + String.join(", ", unanswered),
-              "if that lasts longer than a few seconds, \"doctor\" finds the reason");
-    }
-    return new Diagnosis(
-        ANNOUNCED,
-        service.key()
-            + " is announced at "
-            + addresses(service)
-            + awayOwners.stream()
-                .map(node -> "; " + node + ": " + away.get(node))
-                .collect(Collectors.joining()),
-        "");
-  }
-
-  private static Optional<String> owner(Plan plan, IpAddress address) {
-    return plan.assignment(address).flatMap(Assignment::owner).map(Candidate::node);
-  }
-
-  /** Returns the nodes that serve the address if all of them fail a check, or else none. */
-  private static List<FailedNode> failedServers(
-      Service service, IpAddress address, AllocatorDecisions cluster, Speakers speakers) {
-    Set<String> servers = servers(service, address, cluster, speakers);
-    List<FailedNode> failed =
-        speakers.failedNodes().values().stream()
-            .filter(one -> servers.contains(one.node()) && one.affects(address))
-            .toList();
-    return failed.size() == servers.size() ? failed : List.of();
-  }
-
-  /** Returns the nodes that announce an address, or else the nodes that could. */
-  private static Set<String> servers(
-      Service service, IpAddress address, AllocatorDecisions cluster, Speakers speakers) {
-    Set<String> servers =
-        new TreeSet<>(speakers.announcers().getOrDefault(address.toString(), Set.of()));
-    owner(speakers.plan(), address).ifPresent(servers::add);
-    Set<String> possible = new TreeSet<>();
-    if (cluster.isRouted(service.key())) {
-      possible.addAll(speakers.routers());
-    } else if (servers.isEmpty()) {
-      speakers.reports().forEach(report -> possible.add(report.node()));
-      Map<String, Refusal> refusals = cluster.refusals(address);
-      possible.removeAll(refusals.keySet());
-      // A failed node is rejected because of the failure itself, or has no report.
-      speakers.failedNodes().keySet().stream()
-          .filter(node -> refusals.get(node) != Refusal.NOT_SELECTED)
-          .forEach(possible::add);
-    }
-    if (service.localTrafficOnly()) {
-      possible.retainAll(cluster.facts().snapshot().endpointsOf(service.key()).readyNodes());
-    }
-    servers.addAll(possible);
-    return servers;
-  }
-
-  private static Diagnosis checkFailed(String about, IpAddress address, List<FailedNode> failed) {
-    return new Diagnosis(
-        "NodeCheckFailed",
-        about
-            + "no healthy node serves "
-            + address
-            + failed.stream()
-                .map(one -> "; " + one.node() + ": " + one.message())
-                .collect(Collectors.joining()),
-        failed.stream().map(FailedNode::fix).distinct().collect(Collectors.joining("; ")));
-  }
-
-  /** If all nodes are rejected for the same reason, reports that reason as the cause. */
-  private static Diagnosis unannounced(
-      Service service, String about, AllocatorDecisions cluster, Unannounced why) {
-    String cause = why.cause().toString();
-    String fix = why.cause().fix();
-    if (why.cause() == Unannounced.Cause.NO_ELIGIBLE_NODE) {
-      Set<Refusal> refusals = new TreeSet<>();
-      service.ingress().forEach(at -> refusals.addAll(cluster.refusals(at).values()));
-      if (refusals.equals(Set.of(Refusal.NO_LOCAL_ENDPOINT))) {
-        cause = "NoLocalEndpoint";
-        fix = "run its pods on a node that may announce it, or set externalTrafficPolicy: Cluster";
-        if (why.message().contains(Refusal.NO_SPEAKER.toString())) {
-          fix = "\"doctor\" finds what keeps that speaker from working; otherwise " + fix;
-        }
-      } else if (refusals.equals(Set.of(Refusal.NOT_SELECTED))) {
-        cause = "NoNodeSelected";
-        fix = "correct spec.nodeSelectors of the L2Advertisement, or label a node accordingly";
-      } else if (refusals.equals(Set.of(Refusal.EXCLUDED))) {
-        cause = "NodesExcluded";
-        fix = "remove the label from a node: drain NODE --undo";
-      }
-    }
-    // A single address does not need to be named.
-    String message =
-        service.ingress().size() == 1
-            ? why.message().replaceFirst("^nobody announces IP \"\\S+\": ", "")
-            : why.message();
-    return new Diagnosis(cause, about + message, fix);
   }
 }

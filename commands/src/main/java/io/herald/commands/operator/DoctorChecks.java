@@ -5,6 +5,7 @@ import io.herald.actors.net.Link;
 import io.herald.actors.net.MacAddress;
 import io.herald.actors.plan.Assignment;
 import io.herald.actors.plan.SpeakerReport;
+import io.herald.actors.state.StateDocument;
 import io.herald.kubernetes.access.Tree;
 import java.util.ArrayList;
 import java.util.List;
@@ -132,8 +133,8 @@ public final class DoctorChecks {
 
   private void wires() {
     for (SpeakerView view : speakers.answering()) {
-      for (Tree problem : view.state().objects("wire")) {
-        error(view.node(), problem.text("message"), problem.text("fix"));
+      for (var problem : view.document().wire()) {
+        error(view.node(), problem.message(), problem.fix());
       }
       String router = view.state().at("bgp").text("problem");
       if (!router.isEmpty()) {
@@ -145,27 +146,27 @@ public final class DoctorChecks {
   /** Finds speakers that receive no heartbeats from a running peer. */
   private void peers() {
     for (SpeakerView view : speakers.answering()) {
-      for (Tree peer : view.state().objects("peers")) {
-        Optional<SpeakerView> other = speakers.on(peer.text("node")).filter(SpeakerView::answers);
+      for (var peer : view.document().peers()) {
+        Optional<SpeakerView> other = speakers.on(peer.node()).filter(SpeakerView::answers);
         if (other.isPresent() && isUnreachable(peer)) {
           boolean heard =
-              other.get().state().objects("peers").stream()
-                  .filter(back -> back.text("node").equals(view.node()))
-                  .anyMatch(back -> back.text("status").equals("alive"));
+              other.get().document().peers().stream()
+                  .filter(back -> back.node().equals(view.node()))
+                  .anyMatch(back -> back.status().equals("alive"));
           error(
               view.node(),
               "it does not hear the speaker of %s, which %s"
-                  .formatted(peer.text("node"), heard ? "hears it" : "does not hear it either"),
-              "let UDP 7946 through from %s to %s".formatted(peer.text("node"), view.node()));
+                  .formatted(peer.node(), heard ? "hears it" : "does not hear it either"),
+              "let UDP 7946 through from %s to %s".formatted(peer.node(), view.node()));
         }
       }
     }
   }
 
-  private static boolean isUnreachable(Tree peer) {
-    return peer.flag("watched")
-        && peer.flag("listed")
-        && Set.of("suspected", "unknown").contains(peer.text("status"));
+  private static boolean isUnreachable(StateDocument.Peer peer) {
+    return peer.watched()
+        && peer.listed()
+        && Set.of("suspected", "unknown").contains(peer.status());
   }
 
   private void clusters() {

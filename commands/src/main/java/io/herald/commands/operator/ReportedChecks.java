@@ -3,14 +3,11 @@ package io.herald.commands.operator;
 import io.herald.actors.plan.CheckReport;
 import io.herald.actors.plan.CheckReport.KubeProxy;
 import io.herald.actors.plan.CheckReport.Result;
-import io.herald.kubernetes.access.Tree;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 
 /** What the answering speakers say about the forwarding check and kube-proxy on their own nodes. */
 public final class ReportedChecks {
@@ -21,25 +18,10 @@ public final class ReportedChecks {
 
   public ReportedChecks(Speakers speakers) {
     for (SpeakerView view : speakers.answering()) {
-      view.state().objects("speakers").stream()
-          .filter(report -> report.text("node").equals(view.node()))
-          .forEach(report -> reports.put(view.node(), read(report)));
+      view.document().speakers().stream()
+          .filter(report -> report.node().equals(view.node()))
+          .forEach(report -> reports.put(view.node(), report.checks()));
     }
-  }
-
-  /** Reads an entry of {@code speakers} in {@code /state}. Earlier releases lack these fields. */
-  static CheckReport read(Tree report) {
-    return new CheckReport(
-        Stream.of(Result.values())
-            .filter(result -> result.label().equals(report.text("forwarding")))
-            .findAny()
-            .orElse(Result.NOT_RUN),
-        Stream.of(KubeProxy.values())
-            .filter(state -> state.label().equals(report.text("kubeProxy")))
-            .findAny()
-            .orElse(KubeProxy.UNKNOWN),
-        Map.of(),
-        List.of());
   }
 
   /** The nodes for which the forwarding check has the result unknown. */

@@ -3,6 +3,7 @@ package io.herald.commands.operator;
 import io.herald.actors.net.IpAddress;
 import io.herald.actors.snapshot.Service;
 import io.herald.actors.snapshot.ServiceCondition;
+import io.herald.actors.state.StateDocument;
 import io.herald.allocator.allocation.Annotations;
 import io.herald.kubernetes.access.Tree;
 import java.util.ArrayList;
@@ -30,9 +31,9 @@ public final class RulesStatus {
     Set<String> addresses =
         service.ingress().stream().map(IpAddress::toString).collect(Collectors.toSet());
     for (SpeakerView view : speakers.answering()) {
-      view.state().at("rules").objects("skipped").stream()
-          .filter(one -> addresses.contains(one.text("address")))
-          .mapToLong(one -> one.number("pods"))
+      view.document().rules().skipped().stream()
+          .filter(one -> addresses.contains(one.address()))
+          .mapToLong(StateDocument.Skipped::pods)
           .max()
           .ifPresent(
               pods ->
@@ -41,8 +42,7 @@ public final class RulesStatus {
                           .formatted(view.node(), pods)));
     }
     if (!addresses.isEmpty()
-        && speakers.answering().stream()
-            .anyMatch(view -> view.state().at("rules").number("pinged") > 0)) {
+        && speakers.answering().stream().anyMatch(view -> view.document().rules().pinged() > 0)) {
       lines.add(
           "While it is announced, it answers ping"
               + (service.exposure().restricted() ? " from its source ranges." : "."));
@@ -57,11 +57,11 @@ public final class RulesStatus {
   static List<Finding> findings(List<Tree> services, Speakers speakers) {
     List<Finding> findings = new ArrayList<>();
     for (SpeakerView view : speakers.answering()) {
-      for (Tree failure : view.state().at("rules").objects("failures")) {
+      for (var failure : view.document().rules().failures()) {
         findings.add(
             Finding.warning(
                 view.node(),
-                "it cannot " + failure.text("purpose") + ": " + failure.text("error"),
+                "it cannot " + failure.purpose() + ": " + failure.error(),
                 "see docs/failover.md for the requirements"));
       }
     }

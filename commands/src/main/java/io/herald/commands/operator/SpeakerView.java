@@ -1,5 +1,7 @@
 package io.herald.commands.operator;
 
+import io.herald.actors.json.Records;
+import io.herald.actors.state.StateDocument;
 import io.herald.kubernetes.access.Tree;
 import java.util.List;
 
@@ -7,9 +9,14 @@ import java.util.List;
  * A speaker and its response.
  *
  * @param state the content of {@code /state}; empty if the request failed
+ * @param document the typed sections of {@code state}
  * @param error why the request failed, or an empty string
  */
-public record SpeakerView(SpeakerPod pod, Tree state, String error) {
+public record SpeakerView(SpeakerPod pod, Tree state, StateDocument document, String error) {
+
+  public SpeakerView(SpeakerPod pod, Tree state, String error) {
+    this(pod, state, Records.read(state.fields(), StateDocument.class), error);
+  }
 
   public boolean answers() {
     return error.isEmpty();
@@ -37,7 +44,7 @@ public record SpeakerView(SpeakerPod pod, Tree state, String error) {
 
   /** Returns the addresses that the node announces at layer 2. */
   public List<String> announced() {
-    return state.objects("announced").stream().map(one -> one.text("address")).toList();
+    return document.announced().stream().map(StateDocument.Announced::address).toList();
   }
 
   /** Returns the prefixes that the node announces over BGP. */

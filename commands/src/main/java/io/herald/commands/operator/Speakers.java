@@ -1,17 +1,10 @@
 package io.herald.commands.operator;
 
-import io.herald.actors.net.Cidr;
 import io.herald.actors.net.IpAddress;
-import io.herald.actors.net.Link;
-import io.herald.actors.net.MacAddress;
-import io.herald.actors.plan.Assignment;
-import io.herald.actors.plan.Candidate;
-import io.herald.actors.plan.Lane;
-import io.herald.actors.plan.LinkSelection;
 import io.herald.actors.plan.Plan;
-import io.herald.actors.plan.PlanVersion;
 import io.herald.actors.plan.SpeakerReport;
 import io.herald.actors.snapshot.ServiceKey;
+import io.herald.actors.state.FailedNode;
 import io.herald.kubernetes.access.Tree;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -131,9 +124,7 @@ public record Speakers(List<SpeakerView> all, Map<String, String> nodeReadiness)
   public SortedMap<String, String> deadNodes() {
     SortedMap<String, String> dead = new TreeMap<>();
     for (SpeakerView view : answering()) {
-      view.state()
-          .objects("deadNodes")
-          .forEach(one -> dead.put(one.text("node"), one.text("message")));
+      view.document().deadNodes().forEach(one -> dead.put(one.node(), one.message()));
     }
     dead.keySet().removeIf(node -> !exists(node));
     return dead;
@@ -143,9 +134,7 @@ public record Speakers(List<SpeakerView> all, Map<String, String> nodeReadiness)
   public SortedMap<String, FailedNode> failedNodes() {
     SortedMap<String, FailedNode> failed = new TreeMap<>();
     for (SpeakerView view : answering()) {
-      view.state().objects("failedNodes").stream()
-          .map(FailedNode::of)
-          .forEach(one -> failed.putIfAbsent(one.node(), one));
+      view.document().failedNodes().forEach(one -> failed.putIfAbsent(one.node(), one));
     }
     failed.keySet().removeIf(node -> !exists(node));
     return failed;
@@ -155,7 +144,7 @@ public record Speakers(List<SpeakerView> all, Map<String, String> nodeReadiness)
   public SortedMap<String, Set<String>> standIns() {
     SortedMap<String, Set<String>> standIns = new TreeMap<>();
     for (SpeakerView view : answering()) {
-      for (String away : view.state().texts("standsInFor")) {
+      for (String away : view.document().standsInFor()) {
         standIns.computeIfAbsent(away, unused -> new TreeSet<>()).add(view.node());
       }
     }
@@ -199,59 +188,19 @@ public record Speakers(List<SpeakerView> all, Map<String, String> nodeReadiness)
   /** Returns the newest plan that any speaker follows. */
   public Plan plan() {
     return answering().stream()
-        .map(view -> plan(view.state().at("plan")))
+        .map(view -> view.document().plan().toPlan())
         .max(Comparator.comparing(Plan::version))
         .orElse(Plan.EMPTY);
-  }
-
-  private static Plan plan(Tree plan) {
-    List<Assignment> assignments = new ArrayList<>();
-    for (Tree one : plan.objects("assignments")) {
-      Optional<IpAddress> address = IpAddress.tryParse(one.text("address"));
-      TreeSet<ServiceKey> services =
-          one.texts("services").stream()
-              .filter(text -> text.contains("/"))
-              .map(ServiceKey::parse)
-              .collect(Collectors.toCollection(TreeSet::new));
-      if (address.isPresent() && !services.isEmpty()) {
-        List<Candidate> candidates =
-            one.objects("candidates").stream()
-                .map(node -> new Candidate(node.text("node"), links(node.text("interfaces"))))
-                .toList();
-        assignments.add(
-            new Assignment(
-                address.get(), services, candidates, one.number("epoch"), one.flag("retiring")));
-      }
-    }
-    Tree version = plan.at("version");
-    return Plan.of(
-        new PlanVersion(version.number("term"), version.number("sequence")),
-        assignments,
-        List.of());
-  }
-
-  private static LinkSelection links(String text) {
-    return text.isEmpty() || text.equals(LinkSelection.ALL.toString())
-        ? LinkSelection.ALL
-        : LinkSelection.of(List.of(text.split(",")));
   }
 
   /** Returns the speakers' reports, preferring the allocator's copies. */
   public List<SpeakerReport> reports() {
     Map<String, SpeakerReport> reports = new TreeMap<>();
-    for (SpeakerView view : answering()) {
-      for (Tree report : view.state().objects("speakers")) {
-        if (report.text("node").equals(view.node())) {
-          report(report).ifPresent(one -> reports.put(one.node(), one));
-        }
-      }
-    }
-    allocator()
-        .ifPresent(
-            view ->
-                view.state().objects("speakers").stream()
-                    .flatMap(report -> report(report).stream())
-                    .forEach(one -> reports.put(one.node(), one)));
+    Stream.concat(
+            answering().stream()
+                .flatMap(view -> reportsOf(view).filter(one -> one.node().equals(view.node()))),
+            allocator().stream().flatMap(Speakers::reportsOf))
+        .forEach(one -> reports.put(one.node(), one));
     // Otherwise drain, move and rebalance would choose a node that the allocator rejects.
     failedNodes()
         .forEach(
@@ -264,39 +213,10 @@ public record Speakers(List<SpeakerView> all, Map<String, String> nodeReadiness)
 
   /** Returns every speaker's copy of every report, including those of speakers that are gone. */
   Stream<SpeakerReport> allReports() {
-    return answering().stream()
-        .flatMap(view -> view.state().objects("speakers").stream())
-        .flatMap(report -> report(report).stream());
+    return answering().stream().flatMap(Speakers::reportsOf);
   }
 
-  private static Optional<SpeakerReport> report(Tree report) {
-    String lane = report.text("lane");
-    if (report.text("node").isEmpty() || !lane.matches(".+:\\d+#.*")) {
-      return Optional.empty();
-    }
-    List<Link> links = new ArrayList<>();
-    for (Tree link : report.objects("interfaces")) {
-      links.add(
-          new Link(
-              link.text("name"),
-              links.size() + 1,
-              mac(link.text("mac")),
-              link.flag("carrier"),
-              link.flag("arp"),
-              subnets(link, "subnets"),
-              subnets(link, "unrouted"),
-              link.texts("memberMacs").stream().map(Speakers::mac).toList()));
-    }
-    return Optional.of(
-        new SpeakerReport(report.text("node"), new Lane(lane), links, report.flag("leaving"))
-            .withChecks(Optional.empty(), ReportedChecks.read(report)));
-  }
-
-  private static List<Cidr> subnets(Tree link, String name) {
-    return link.texts(name).stream().map(Cidr::parse).toList();
-  }
-
-  private static MacAddress mac(String text) {
-    return text.isEmpty() ? MacAddress.ZERO : MacAddress.parse(text);
+  private static Stream<SpeakerReport> reportsOf(SpeakerView view) {
+    return view.document().speakers().stream().flatMap(entry -> entry.toReport().stream());
   }
 }

@@ -22,15 +22,9 @@ public final class SpreadStatus {
 
   /** Returns the spread addresses for which the speaker's node may have connections. */
   public static List<Share> shares(SpeakerView view) {
-    return view.state().at("spread").objects("addresses").stream()
+    return view.document().spread().addresses().stream()
         .map(
-            one ->
-                new Share(
-                    one.text("address"),
-                    view.node(),
-                    one.number("percent"),
-                    one.number("packets"),
-                    one.number("bytes")))
+            one -> new Share(one.address(), view.node(), one.percent(), one.packets(), one.bytes()))
         .toList();
   }
 
@@ -66,7 +60,7 @@ public final class SpreadStatus {
   public static List<Finding> findings(List<Tree> services, Speakers speakers) {
     List<Finding> findings = new ArrayList<>(RulesStatus.findings(services, speakers));
     for (SpeakerView view : speakers.answering()) {
-      String problem = view.state().at("spread").text("problem");
+      String problem = view.document().spread().problem();
       if (!problem.isEmpty()) {
         findings.add(
             Finding.warning(

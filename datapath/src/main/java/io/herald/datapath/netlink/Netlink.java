@@ -1,7 +1,11 @@
 package io.herald.datapath.netlink;
 
+import static io.herald.actors.os.Libc.AF_NETLINK;
+import static io.herald.actors.os.Libc.SOCK_CLOEXEC;
+import static io.herald.actors.os.Libc.SOCK_RAW;
+
 import com.sun.jna.LastErrorException;
-import com.sun.jna.Native;
+import io.herald.actors.os.Libc;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -16,8 +20,6 @@ final class Netlink implements AutoCloseable {
   static final int CREATE = 0x400;
   static final int NESTED = 0x8000;
 
-  private static final int AF_NETLINK = 16;
-  private static final int SOCK_RAW_CLOEXEC = 3 | 0x80000;
   private static final int MSG_DONTWAIT = 0x40;
   private static final int REQUEST = 0x1;
   private static final int ERROR = 2;
@@ -26,28 +28,12 @@ final class Netlink implements AutoCloseable {
   private static final int ATTRIBUTE_HEADER = 4;
   private static final int ENOENT = 2;
 
-  private static final class Libc {
-    static {
-      Native.register(Libc.class, "c");
-    }
-
-    private Libc() {}
-
-    static native int socket(int domain, int type, int protocol) throws LastErrorException;
-
-    static native int send(int fd, byte[] buffer, long length, int flags) throws LastErrorException;
-
-    static native int recv(int fd, byte[] buffer, long length, int flags) throws LastErrorException;
-
-    static native int close(int fd);
-  }
-
   private final int fd;
   private final byte[] received = new byte[32 << 10];
 
   Netlink(int protocol) throws IOException {
     try {
-      fd = Libc.socket(AF_NETLINK, SOCK_RAW_CLOEXEC, protocol);
+      fd = Libc.socket(AF_NETLINK, SOCK_RAW | SOCK_CLOEXEC, protocol);
     } catch (LastErrorException e) {
       throw new IOException("netlink: " + e.getMessage(), e);
     }
@@ -67,7 +53,7 @@ final class Netlink implements AutoCloseable {
         .putLong(0)
         .put(body.flip());
     try {
-      Libc.send(fd, message.array(), message.capacity(), 0);
+      Libc.write(fd, message.array(), message.capacity());
       boolean more = true;
       while (more) {
         // The kernel queues the next replies within these calls, so there is nothing to wait for.

@@ -53,7 +53,7 @@ public final class PathProof {
   }
 
   /** Begins a round, and returns the probes to send. */
-  public List<PathProbe> startRound(ProbePlan plan, long now) {
+  public List<PathProbe> startRound(PathProbePlan plan, long now) {
     rounds.add(new Round(now, plan.paths()));
     replyProbes.keySet().retainAll(plan.replies().keySet());
     // Any Service's reply shows the node's routing, so one that answers is kept.
@@ -71,7 +71,7 @@ public final class PathProof {
   }
 
   /** Takes the kernel's sightings, which were read between {@code readAt} and {@code now}. */
-  public void evaluate(ProbePlan plan, Set<Sighting> seen, long readAt, long now) {
+  public void evaluate(PathProbePlan plan, Set<Sighting> seen, long readAt, long now) {
     sightings = seen;
     rounds.removeIf(round -> now - round.at() >= Sighting.LIFETIME.toNanos());
     results.keySet().retainAll(plan.paths().keySet());

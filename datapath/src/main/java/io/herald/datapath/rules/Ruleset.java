@@ -22,7 +22,6 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * What one generation of Herald's tables contains, and the scripts that bring it to a target. A new
@@ -35,11 +34,19 @@ public final class Ruleset {
 
   private static final String NETDEV = "netdev";
 
-  private record Loaded(SpreadAddress entry, String link, List<Route> routes) {}
+  private record Loaded(SpreadAddress entry, String link, List<BucketRoute> routes) {}
+
+  /** How far the kernel has this generation. */
+  private enum Stage {
+    UNDECLARED,
+    /** The tables exist and are being filled, while packets pass through the old generation. */
+    FILLING,
+    HOOKED
+  }
 
   private static final class Numbered {
     final int number;
-    Route.Actions actions = Route.Actions.NONE;
+    BucketRoute.Actions actions = BucketRoute.Actions.NONE;
     int buckets;
 
     Numbered(int number) {
@@ -52,13 +59,17 @@ public final class Ruleset {
   private final String redeclaration;
   private final Set<String> obsolete;
   private final Map<IpAddress, Loaded> addresses = new TreeMap<>();
-  private final Map<Route, Numbered> routes = new HashMap<>();
+  private final Map<BucketRoute, Numbered> routes = new HashMap<>();
   private final BitSet numbers = new BitSet();
   private Set<MacAddress> nodes = Set.of();
   private Map<Target.Peer, IpAddress> peers = Map.of();
-  private @Nullable LocalView view;
-  private @Nullable Target reached;
-  private boolean hooked;
+  private Stage stage = Stage.UNDECLARED;
+
+  /** The view for which the routes are programmed. */
+  private Optional<LocalView> view = Optional.empty();
+
+  /** The target for which the last call of {@link #next} found nothing to do. */
+  private Optional<Target> reached = Optional.empty();
 
   /** Begins a generation that will replace the {@code existing} tables. */
   public Ruleset(Schema schema, Set<String> existing) {
@@ -105,17 +116,17 @@ public final class Ruleset {
 
   /** Whether packets pass through this generation. */
   public boolean isHooked() {
-    return hooked;
+    return stage == Stage.HOOKED;
   }
 
   /** Whether the kernel still has this generation's tables. */
   public boolean isAmong(Set<String> existing) {
-    return view == null || existing.containsAll(schema.tables(table));
+    return stage == Stage.UNDECLARED || existing.containsAll(schema.tables(table));
   }
 
   /** A script that declares the sets again. It fails if the tables were deleted meanwhile. */
   public String redeclaration() {
-    return view == null ? "" : redeclaration;
+    return stage == Stage.UNDECLARED ? "" : redeclaration;
   }
 
   /** A script that writes the rules again and renews their leases. */
@@ -126,15 +137,19 @@ public final class Ruleset {
   /** The next transaction toward the target, which has this schema; empty when it is reached. */
   public Optional<String> next(Target target) {
     // Most rounds repeat the same object, so no entry has to be compared.
-    if (target.equals(reached)) {
-      reached = target;
+    if (reached.equals(Optional.of(target))) {
+      reached = Optional.of(target);
       return Optional.empty();
     }
-    reached = null;
-    String declarations = view == null ? schema.declarations(table) + schema.markers(table) : "";
+    reached = Optional.empty();
+    String declarations = "";
+    if (stage == Stage.UNDECLARED) {
+      declarations = schema.declarations(table) + schema.markers(table);
+      stage = Stage.FILLING;
+    }
     Elements elements = new Elements(table);
-    if (!target.view().equals(view)) {
-      view = target.view();
+    if (!view.equals(Optional.of(target.view()))) {
+      view = Optional.of(target.view());
       routes.forEach(
           (route, numbered) -> program(elements, route, numbered, route.actions(target.view())));
     }
@@ -155,11 +170,11 @@ public final class Ruleset {
     if (!declarations.isEmpty() || !elements.isEmpty()) {
       return Optional.of(declarations + elements.script());
     }
-    if (hooked) {
-      reached = target;
+    if (stage == Stage.HOOKED) {
+      reached = Optional.of(target);
       return Optional.empty();
     }
-    hooked = true;
+    stage = Stage.HOOKED;
     return Optional.of(deletion(obsolete) + renewal());
   }
 
@@ -203,7 +218,7 @@ public final class Ruleset {
                       new Loaded(
                           entry,
                           target.localBackend(entry).link(),
-                          Route.of(entry, target.localBackend(entry))));
+                          BucketRoute.of(entry, target.localBackend(entry))));
       load(elements, address, Optional.ofNullable(addresses.remove(address)), next, target.view());
       next.ifPresent(loaded -> addresses.put(address, loaded));
     }
@@ -279,9 +294,9 @@ public final class Ruleset {
       return Collections.nCopies(SpreadAddress.BUCKETS, Optional.empty());
     }
     // Equal routes of an address are one object, and hashing a route is slow.
-    IdentityHashMap<Route, Numbered> known = new IdentityHashMap<>();
+    IdentityHashMap<BucketRoute, Numbered> known = new IdentityHashMap<>();
     List<Optional<String>> ids = new ArrayList<>();
-    for (Route route : loaded.get().routes()) {
+    for (BucketRoute route : loaded.get().routes()) {
       Numbered numbered =
           known.computeIfAbsent(
               route,
@@ -292,7 +307,7 @@ public final class Ruleset {
     return ids;
   }
 
-  private Numbered add(Elements elements, Route route, LocalView current) {
+  private Numbered add(Elements elements, BucketRoute route, LocalView current) {
     Numbered numbered = new Numbered(numbers.nextClearBit(0));
     numbers.set(numbered.number);
     program(elements, route, numbered, route.actions(current));
@@ -303,7 +318,7 @@ public final class Ruleset {
     routes.forEach(
         (route, numbered) -> {
           if (numbered.buckets == 0) {
-            program(elements, route, numbered, Route.Actions.NONE);
+            program(elements, route, numbered, BucketRoute.Actions.NONE);
             numbers.clear(numbered.number);
           }
         });
@@ -311,8 +326,8 @@ public final class Ruleset {
   }
 
   private static void program(
-      Elements elements, Route route, Numbered numbered, Route.Actions after) {
-    Route.Actions before = numbered.actions;
+      Elements elements, BucketRoute route, Numbered numbered, BucketRoute.Actions after) {
+    BucketRoute.Actions before = numbered.actions;
     numbered.actions = after;
     String id = Schema.routeId(numbered.number);
     String family = Schema.tableFamily(route.family());
@@ -331,11 +346,16 @@ public final class Ruleset {
       String maps,
       int finalTtl,
       String id,
-      Optional<Route.Search> before,
-      Optional<Route.Search> after) {
-    Function<Route.Search, String> jump = search -> SearchRules.setTtl(finalTtl + search.hops());
+      Optional<BucketRoute.Search> before,
+      Optional<BucketRoute.Search> after) {
+    Function<BucketRoute.Search, String> jump =
+        search -> SearchRules.setTtl(finalTtl + search.hops());
     elements.entry(
-        family, maps + "_next", id, before.map(Route.Search::next), after.map(Route.Search::next));
+        family,
+        maps + "_next",
+        id,
+        before.map(BucketRoute.Search::next),
+        after.map(BucketRoute.Search::next));
     elements.entry(family, maps + "_hops", id, before.map(jump), after.map(jump));
   }
 }

@@ -15,7 +15,7 @@ import java.util.stream.IntStream;
  */
 final class SearchRules {
   static final int WIDE_END = 16;
-  static final int WIDE_START = WIDE_END + Route.MAX_RING + 1;
+  static final int WIDE_START = WIDE_END + BucketRoute.MAX_RING + 1;
   static final int NARROW_END = WIDE_START + 1;
   static final int NARROW_START = NARROW_END + SpreadAddress.MAX_LISTED - 1;
 

@@ -7,7 +7,7 @@ import io.herald.datapath.DataPath;
 import java.util.Map;
 
 /** All of this node's nftables rules, which need {@code NET_ADMIN}. Thread-safe. */
-public record NodeRules(DataPath spreading, ServedRules served) {
+public record NodeRules(DataPath spreading, AddressRules served) {
   /** Takes the reports of all speakers, by node name. */
   public void updateReports(Map<String, SpeakerReport> reports) {
     spreading.reports(reports);

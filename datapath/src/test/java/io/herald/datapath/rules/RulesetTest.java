@@ -123,7 +123,7 @@ class RulesetTest {
         .filteredOn(line -> line.contains("10.0.0."))
         .allMatch(line -> line.contains(" peers4"));
     assertThat(
-            ProbePlan.of(Target.of(table, reports, view, HostState.PLAIN), reports, Set.of())
+            PathProbePlan.of(Target.of(table, reports, view, HostState.PLAIN), reports, Set.of())
                 .paths()
                 .values())
         .containsExactly(

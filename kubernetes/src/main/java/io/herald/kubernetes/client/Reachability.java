@@ -13,7 +13,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class Reachability {
 
-  private static final Logger LOG = LoggerFactory.getLogger(Reachability.class);
+  private static final Logger log = LoggerFactory.getLogger(Reachability.class);
   private static final int FAILURES_IN_A_ROW = 2;
 
   private final String server;
@@ -55,7 +55,7 @@ public final class Reachability {
       }
       reachable = true;
     }
-    LOG.atInfo()
+    log.atInfo()
         .addKeyValue("server", server)
         .addKeyValue("seconds", outage.toSeconds())
         .log("the Kubernetes API answers again");
@@ -69,7 +69,7 @@ public final class Reachability {
       }
       reachable = false;
     }
-    LOG.atWarn()
+    log.atWarn()
         .addKeyValue("server", server)
         .addKeyValue("reason", reason)
         .log("the Kubernetes API does not answer; will keep trying");

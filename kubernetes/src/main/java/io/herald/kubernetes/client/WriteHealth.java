@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
  * Lease is written every few seconds, so the result is current without any probe. Thread-safe.
  */
 public final class WriteHealth {
-  private static final Logger LOG = LoggerFactory.getLogger(WriteHealth.class);
+  private static final Logger log = LoggerFactory.getLogger(WriteHealth.class);
 
   /** Kubernetes' own objective is that 99% of writes take less. */
   static final Duration SLOW = Duration.ofSeconds(1);
@@ -108,8 +108,8 @@ public final class WriteHealth {
     if (reachable.getAsBoolean() && !now.map(WriteProblem::kind).equals(logged)) {
       logged = now.map(WriteProblem::kind);
       now.ifPresentOrElse(
-          problem -> LOG.warn("{}; {}", problem.message(), problem.fix()),
-          () -> LOG.info("writes to the API server work normally again"));
+          problem -> log.warn("{}; {}", problem.message(), problem.fix()),
+          () -> log.info("writes to the API server work normally again"));
     }
   }
 

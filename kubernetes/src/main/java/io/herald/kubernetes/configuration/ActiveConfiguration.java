@@ -36,7 +36,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class ActiveConfiguration {
 
-  private static final Logger LOG = LoggerFactory.getLogger(ActiveConfiguration.class);
+  private static final Logger log = LoggerFactory.getLogger(ActiveConfiguration.class);
 
   /** How long the sources must be unchanged before a removal is applied. */
   static final Duration DEBOUNCE = Duration.ofSeconds(1);
@@ -223,7 +223,7 @@ public final class ActiveConfiguration {
       String last = active.isPresent() ? "the last valid part" : "nothing, no Service is touched";
       found.forEach(
           problem ->
-              LOG.atError()
+              log.atError()
                   .addKeyValue("problem", problem)
                   .addKeyValue("inForce", problem.isInvalidating() ? last : "the rest")
                   .log("invalid configuration"));
@@ -278,7 +278,7 @@ public final class ActiveConfiguration {
       found.warnings.stream()
           .filter(warning -> !warnings.contains(warning))
           .forEach(
-              warning -> LOG.atWarn().addKeyValue("problem", warning).log("configuration warning"));
+              warning -> log.atWarn().addKeyValue("problem", warning).log("configuration warning"));
       warnings = found.warnings;
     }
   }
@@ -286,7 +286,7 @@ public final class ActiveConfiguration {
   private void activate(Configuration next) {
     if (!active.equals(Optional.of(next))) {
       active = Optional.of(next);
-      LOG.atInfo()
+      log.atInfo()
           .addKeyValue("pools", next.pools().size())
           .addKeyValue("l2Advertisements", next.l2Advertisements().size())
           .addKeyValue("bgpAdvertisements", next.bgp().advertisements().size())

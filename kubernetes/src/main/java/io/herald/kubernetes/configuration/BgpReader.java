@@ -88,7 +88,7 @@ final class BgpReader {
             myAsn,
             new BgpPeer.RemoteAs.Fixed(peerAsn),
             Optional.empty(),
-            new BgpPeer.Neighbour.At(
+            new BgpPeer.Neighbor.At(
                 AddressReader.address(fields, "peer-address")
                     .orElse(IpAddress.first(IpFamily.IPV4))),
             AddressReader.address(fields, "source-address"),

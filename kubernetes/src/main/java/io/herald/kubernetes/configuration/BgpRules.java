@@ -21,7 +21,7 @@ import java.util.Set;
 
 /**
  * Checks the BGP rules that span several objects. For example, two peers on one node must differ in
- * neighbour, port, VRF, AS number or router ID.
+ * neighbor, port, VRF, AS number or router ID.
  */
 final class BgpRules {
 
@@ -62,14 +62,14 @@ final class BgpRules {
   }
 
   private record Session(
-      BgpPeer.Neighbour neighbour, int port, String vrf, long asn, Optional<Object> routerId) {}
+      BgpPeer.Neighbor neighbor, int port, String vrf, long asn, Optional<Object> routerId) {}
 
   private void checkSessions(List<BgpPeer> peers) {
     Map<Session, List<BgpPeer>> known = new HashMap<>();
     for (BgpPeer peer : peers) {
       Session session =
           new Session(
-              peer.neighbour(),
+              peer.neighbor(),
               peer.port(),
               peer.vrf(),
               peer.myAsn(),
@@ -87,7 +87,7 @@ final class BgpRules {
     add(
         "BGPPeer",
         peer.name(),
-        peer.neighbour() instanceof BgpPeer.Neighbour.At ? "spec.peerAddress" : "spec.interface",
+        peer.neighbor() instanceof BgpPeer.Neighbor.At ? "spec.peerAddress" : "spec.interface",
         "is the same session as that of " + references.ref("BGPPeer", other.name()),
         "remove one of them, or give them different nodeSelectors, vrf, myASN or routerID");
   }

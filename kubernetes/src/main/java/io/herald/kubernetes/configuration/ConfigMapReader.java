@@ -113,7 +113,7 @@ public final class ConfigMapReader {
             fields, name, ranges, communities, bgpAdvertisements.size(), isBgp));
     if (protocol.equals(Optional.of("bgp")) && !hasPeers) {
       fields.warning(
-          "protocol", References.NO_NEIGHBOUR, "add the neighbour to peers, or give layer2");
+          "protocol", References.NO_NEIGHBOR, "add the neighbor to peers, or give layer2");
     }
     if (!isBgp) {
       l2Advertisements.add(announcing(name));

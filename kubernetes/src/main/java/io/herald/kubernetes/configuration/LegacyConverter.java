@@ -8,7 +8,7 @@ import io.herald.actors.config.BgpAdvertisement;
 import io.herald.actors.config.BgpCommunity;
 import io.herald.actors.config.BgpPeer;
 import io.herald.actors.config.BgpPeer.Authentication;
-import io.herald.actors.config.BgpPeer.Neighbour;
+import io.herald.actors.config.BgpPeer.Neighbor;
 import io.herald.actors.config.BgpPeer.RemoteAs;
 import io.herald.actors.config.Configuration;
 import io.herald.actors.config.ConfigurationProblem;
@@ -194,7 +194,7 @@ public final class LegacyConverter {
     if (peer.remoteAs() instanceof RemoteAs.Fixed remote) {
       spec.put("peerASN", remote.number());
     }
-    if (peer.neighbour() instanceof Neighbour.At at) {
+    if (peer.neighbor() instanceof Neighbor.At at) {
       spec.put("peerAddress", at.address().toString());
     }
     peer.sourceAddress().map(IpAddress::toString).ifPresent(a -> spec.put("sourceAddress", a));

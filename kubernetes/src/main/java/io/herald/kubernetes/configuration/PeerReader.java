@@ -2,7 +2,7 @@ package io.herald.kubernetes.configuration;
 
 import io.herald.actors.config.BgpPeer;
 import io.herald.actors.config.BgpPeer.Authentication;
-import io.herald.actors.config.BgpPeer.Neighbour;
+import io.herald.actors.config.BgpPeer.Neighbor;
 import io.herald.actors.config.BgpPeer.RemoteAs;
 import io.herald.actors.net.IpAddress;
 import io.herald.actors.net.IpFamily;
@@ -43,7 +43,7 @@ final class PeerReader {
         myAsn,
         remoteAs,
         spec.number("localASN", 1, MAX_ASN),
-        neighbour(spec),
+        neighbor(spec),
         AddressReader.address(spec, "sourceAddress"),
         port(source, spec),
         times.hold(),
@@ -92,7 +92,7 @@ final class PeerReader {
     };
   }
 
-  private static Neighbour neighbour(Fields spec) {
+  private static Neighbor neighbor(Fields spec) {
     Optional<String> address = nonEmpty(spec, "peerAddress");
     Optional<String> link = nonEmpty(spec, "interface");
     if (address.isPresent() == link.isPresent()) {
@@ -105,8 +105,8 @@ final class PeerReader {
     }
     Optional<IpAddress> read = AddressReader.address(spec, "peerAddress");
     return link.isPresent()
-        ? new Neighbour.Through(link.get())
-        : new Neighbour.At(read.orElse(IpAddress.first(IpFamily.IPV4)));
+        ? new Neighbor.Through(link.get())
+        : new Neighbor.At(read.orElse(IpAddress.first(IpFamily.IPV4)));
   }
 
   private static int port(ResourceSource source, Fields spec) {

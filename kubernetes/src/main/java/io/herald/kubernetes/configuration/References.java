@@ -22,7 +22,7 @@ final class References {
 
   private static final String UNANNOUNCED = "its addresses are assigned, but not announced";
 
-  static final String NO_NEIGHBOUR = "there is no BGP peer: " + UNANNOUNCED;
+  static final String NO_NEIGHBOR = "there is no BGP peer: " + UNANNOUNCED;
 
   static final String NO_PROFILE = "there is no BFDProfile ";
   static final String NO_COMMUNITY = "no Community defines ";
@@ -102,7 +102,7 @@ final class References {
         ref("IPAddressPool", pool.name()),
         "",
         overBgp
-            ? "only BGPAdvertisements cover this pool, and " + NO_NEIGHBOUR
+            ? "only BGPAdvertisements cover this pool, and " + NO_NEIGHBOR
             : "no advertisement covers this pool: " + UNANNOUNCED,
         overBgp
             ? "create a BGPPeer, or an L2Advertisement"

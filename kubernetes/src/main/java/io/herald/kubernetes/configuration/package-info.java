@@ -12,9 +12,9 @@
  * <ul>
  *   <li><b>Partial validity</b>: BGP changes are ignored while the pools are invalid. An announced
  *       pool is kept while the advertisements are invalid. A new source must be fully valid.
- *   <li><b>Two BGP peers</b> with the same neighbour, port, VRF, AS number and router ID on one
- *       node are an error. MetalLB's FRR mode also requires one AS number and router ID per node,
- *       but its native mode does not, and such a configuration must work unchanged.
+ *   <li><b>Two BGP peers</b> with the same neighbor, port, VRF, AS number and router ID on one node
+ *       are an error. MetalLB's FRR mode also requires one AS number and router ID per node, but
+ *       its native mode does not, and such a configuration must work unchanged.
  *   <li><b>Several YAML documents</b> in the ConfigMap: the first is used, as with MetalLB, and the
  *       others cause a warning.
  *   <li><b>Addresses that no host can have</b> ({@code SpecialAddresses}) are left out of pools. An

@@ -2,6 +2,7 @@ package io.herald.kubernetes.endpoints;
 
 import com.google.gson.JsonObject;
 import io.herald.actors.api.Event;
+import io.herald.actors.api.PodWithdrawal.Outcome;
 import io.herald.actors.meta.ObjectRef;
 import io.herald.actors.snapshot.ServiceKey;
 import io.herald.actors.watchdog.Threads;
@@ -31,7 +32,7 @@ import org.slf4j.LoggerFactory;
  * right afterwards, so that no speaker keeps a connection. Methods block.
  */
 public final class DeadEndpoints implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(DeadEndpoints.class);
+  private static final Logger log = LoggerFactory.getLogger(DeadEndpoints.class);
   private static final Selection NOTHING = Selection.of("kind");
   private static final String SLICES = "/apis/discovery.k8s.io/v1/endpointslices";
   private static final int MAX_IN_FLIGHT = 8;
@@ -40,17 +41,6 @@ public final class DeadEndpoints implements AutoCloseable {
       "the admission policy herald-dead-endpoints is not active, so Herald does not patch pods; apply manifests/dead-endpoints/policy";
   private static final String NO_PERMISSION_MESSAGE =
       "Herald's account may not patch pods/status; apply manifests/dead-endpoints/right";
-
-  /**
-   * The result of an attempt.
-   *
-   * @param withdrawn the pods that were marked as not ready
-   * @param skippedPods the number of pods that were skipped because a Service depends on them
-   * @param problem why writes failed, or an empty string
-   * @param retryable whether a retry may succeed
-   */
-  public record Outcome(
-      List<ObjectRef> withdrawn, int skippedPods, String problem, boolean retryable) {}
 
   private final ApiConnection connection;
   private final String node;
@@ -184,14 +174,14 @@ public final class DeadEndpoints implements AutoCloseable {
         return new PolicyCheck(NO_POLICY_MESSAGE, false);
       } catch (ApiException e) {
         ApiProblem problem = ApiProblem.of(e);
-        switch (Rejection.of(problem)) {
+        switch (WriteRejection.of(problem)) {
           case BY_POLICY -> {
             return PolicyCheck.NONE;
           }
           case NO_PERMISSION -> {
             return new PolicyCheck(NO_PERMISSION_MESSAGE, false);
           }
-          case POD_IS_GONE -> LOG.atDebug().addKeyValue("pod", pod).log("the pod is gone");
+          case POD_IS_GONE -> log.atDebug().addKeyValue("pod", pod).log("the pod is gone");
           case OTHER -> {
             return new PolicyCheck(problem.message(), problem.isTransient());
           }
@@ -223,10 +213,10 @@ public final class DeadEndpoints implements AutoCloseable {
       return new Write(pod, true, "", false);
     } catch (ApiException e) {
       ApiProblem problem = ApiProblem.of(e);
-      return switch (Rejection.of(problem)) {
+      return switch (WriteRejection.of(problem)) {
         case BY_POLICY, POD_IS_GONE -> new Write(pod, false, "", false);
         case NO_PERMISSION, OTHER -> {
-          LOG.atWarn()
+          log.atWarn()
               .addKeyValue("pod", pod)
               .addKeyValue("reason", problem.message())
               .log("could not write a pod's status");

@@ -34,7 +34,7 @@ import org.slf4j.LoggerFactory;
 final class DeadNodeLease {
   static final String NAME = "herald-dead-nodes";
 
-  private static final Logger LOG = LoggerFactory.getLogger(DeadNodeLease.class);
+  private static final Logger log = LoggerFactory.getLogger(DeadNodeLease.class);
   private static final String PREFIX = "dead-nodes.herald.io/";
 
   /** After this time, the EndpointSlices reflect the marked pods. */
@@ -76,7 +76,7 @@ final class DeadNodeLease {
         throw e;
       }
       // The Role of an earlier release does not allow it.
-      LOG.atWarn()
+      log.atWarn()
           .addKeyValue("reason", problem.message())
           .log("cannot write the Lease {}; apply this release's Role", NAME);
       return Set.of(node);
@@ -114,7 +114,7 @@ final class DeadNodeLease {
     try {
       patch(annotations);
     } catch (ApiException e) {
-      LOG.atDebug().setCause(e).log("entries remain in the Lease {}", NAME);
+      log.atDebug().setCause(e).log("entries remain in the Lease {}", NAME);
     }
   }
 

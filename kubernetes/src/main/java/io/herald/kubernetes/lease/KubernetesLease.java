@@ -47,7 +47,7 @@ import org.slf4j.spi.LoggingEventBuilder;
  */
 public final class KubernetesLease implements AllocatorLease {
 
-  private static final Logger LOG = LoggerFactory.getLogger(KubernetesLease.class);
+  private static final Logger log = LoggerFactory.getLogger(KubernetesLease.class);
 
   /** This is longer than a transient failure lasts. */
   private static final Duration PROBLEM_TIMEOUT = Duration.ofSeconds(30);
@@ -215,7 +215,7 @@ public final class KubernetesLease implements AllocatorLease {
   private static void pause(long millis) {
     LockSupport.parkNanos(millis * 1_000_000);
     if (Thread.interrupted()) {
-      LOG.trace("woken");
+      log.trace("woken");
     }
   }
 
@@ -241,7 +241,7 @@ public final class KubernetesLease implements AllocatorLease {
     lastAnswer = System.nanoTime();
     lastFailure = "";
     if (state == State.UNREACHABLE) {
-      LOG.atInfo()
+      log.atInfo()
           .addKeyValue("lease", lease)
           .addKeyValue("term", term)
           .log("renewed the Lease after it had expired");
@@ -278,7 +278,7 @@ public final class KubernetesLease implements AllocatorLease {
   private void lapse(String reason) {
     if (state == State.HELD) {
       state = State.UNREACHABLE;
-      logReason(LOG.atWarn(), reason, "nothing is written until the Lease is renewed again");
+      logReason(log.atWarn(), reason, "nothing is written until the Lease is renewed again");
     }
   }
 
@@ -351,7 +351,7 @@ public final class KubernetesLease implements AllocatorLease {
     lastFailure = "";
     HeldTerm now = heldTerm == null ? null : finish();
     if (now != null) {
-      LOG.atWarn()
+      log.atWarn()
           .addKeyValue("lease", lease)
           .addKeyValue("term", now.term)
           .addKeyValue("reason", reason)
@@ -401,7 +401,7 @@ public final class KubernetesLease implements AllocatorLease {
       setState(State.UNREACHABLE, problem.message());
     } else if (blocker.isEmpty()) {
       state = State.REFUSED;
-      logReason(LOG.atError(), describe(problem), "the API refuses the Lease");
+      logReason(log.atError(), describe(problem), "the API refuses the Lease");
       setBlocker("the API refuses the Lease " + lease + ": " + describe(problem), PROBLEM_TIMEOUT);
     }
     return untilRetry(problem);
@@ -453,7 +453,7 @@ public final class KubernetesLease implements AllocatorLease {
     view = LeaseView.NONE;
     Listener target = listener;
     if (hold(new HeldTerm(term, until(sent))) && target != null) {
-      LOG.atInfo().addKeyValue("lease", lease).addKeyValue("term", term).log("acquired the Lease");
+      log.atInfo().addKeyValue("lease", lease).addKeyValue("term", term).log("acquired the Lease");
       target.onAcquired(term);
     }
     return untilNextRenewal(sent);
@@ -465,9 +465,9 @@ public final class KubernetesLease implements AllocatorLease {
     }
     state = now;
     if (now == State.HELD_BY_ANOTHER) {
-      logReason(LOG.atInfo(), why, "waiting for the Lease");
+      logReason(log.atInfo(), why, "waiting for the Lease");
     } else {
-      logReason(LOG.atWarn(), why, "cannot determine who holds the Lease");
+      logReason(log.atWarn(), why, "cannot determine who holds the Lease");
     }
   }
 
@@ -513,14 +513,14 @@ public final class KubernetesLease implements AllocatorLease {
       LeaseRecord now = lease.get(CLOSE_TIMEOUT);
       if (now.holder().equals(settings.identity()) && now.transitions() == last.term) {
         lease.replace(now.released(Instant.now()), times.timeout());
-        LOG.atInfo()
+        log.atInfo()
             .addKeyValue("lease", lease)
             .addKeyValue("term", last.term)
             .log("released the Lease");
       }
     } catch (ApiException e) {
       logReason(
-          LOG.atInfo(),
+          log.atInfo(),
           ApiProblem.of(e).message(),
           "cannot release the Lease; other speakers must wait until it expires");
     }

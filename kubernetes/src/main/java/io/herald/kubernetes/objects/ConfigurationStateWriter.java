@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class ConfigurationStateWriter implements AutoCloseable {
 
-  private static final Logger LOG = LoggerFactory.getLogger(ConfigurationStateWriter.class);
+  private static final Logger log = LoggerFactory.getLogger(ConfigurationStateWriter.class);
   private static final Selection NAME_AND_STATUS = Selection.of("metadata name", "status");
 
   /** How long the objects on the server are assumed to be unchanged. */
@@ -72,7 +72,7 @@ public final class ConfigurationStateWriter implements AutoCloseable {
     try {
       return !list(path()).isEmpty();
     } catch (ApiException e) {
-      LOG.atDebug()
+      log.atDebug()
           .addKeyValue("reason", ApiProblem.of(e).message())
           .log("cannot list ConfigurationStates");
       return false;
@@ -160,7 +160,7 @@ public final class ConfigurationStateWriter implements AutoCloseable {
         object,
         () -> fencedWrites.patchStatus(kind.path(namespace) + "/" + patch.name(), patch.patch()),
         problem ->
-            LOG.atWarn()
+            log.atWarn()
                 .addKeyValue("object", object)
                 .addKeyValue("reason", problem.message())
                 .log("the server rejected the condition of an object"));
@@ -170,7 +170,7 @@ public final class ConfigurationStateWriter implements AutoCloseable {
   private void logForbidden(ApiProblem problem) {
     if (!conditionsForbidden) {
       conditionsForbidden = true;
-      LOG.atWarn()
+      log.atWarn()
           .addKeyValue("reason", problem.message())
           .log("the conditions of custom resources cannot be written: grant patch on their status");
     }
@@ -200,10 +200,10 @@ public final class ConfigurationStateWriter implements AutoCloseable {
 
   private static void logFailure(ApiProblem problem) {
     if (problem.kind() == ApiProblem.Kind.NOT_FOUND) {
-      LOG.debug("the server does not know ConfigurationStates");
+      log.debug("the server does not know ConfigurationStates");
       return;
     }
-    LOG.atWarn()
+    log.atWarn()
         .addKeyValue("reason", problem.message())
         .log(
             "the ConfigurationState objects cannot be written{}",

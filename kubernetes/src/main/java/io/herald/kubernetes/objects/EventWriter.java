@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class EventWriter implements AutoCloseable {
 
-  private static final Logger LOG = LoggerFactory.getLogger(EventWriter.class);
+  private static final Logger log = LoggerFactory.getLogger(EventWriter.class);
   private static final int QUEUE_SIZE = 20_000;
   private static final int MAX_MESSAGE_LENGTH = 1000;
   private static final int MAX_NAME_LENGTH = 230;
@@ -72,7 +72,7 @@ public final class EventWriter implements AutoCloseable {
   private void write(Event event, Instant when, long due) {
     long now = System.nanoTime();
     if (!series.admit(event, now)) {
-      LOG.atDebug()
+      log.atDebug()
           .addKeyValue("event", event.reason())
           .addKeyValue("object", event.regarding())
           .log("dropped an event because of the rate limit");
@@ -100,13 +100,13 @@ public final class EventWriter implements AutoCloseable {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } catch (RuntimeException | Error e) {
-      LOG.atError().addKeyValue("event", event).setCause(e).log("publishing an event failed");
+      log.atError().addKeyValue("event", event).setCause(e).log("publishing an event failed");
     }
   }
 
   private void warnDropped(Event event, String reason) {
     if (!warned.getAndSet(true)) {
-      LOG.atWarn()
+      log.atWarn()
           .addKeyValue("event", event.reason())
           .addKeyValue("object", event.regarding())
           .addKeyValue("reason", reason)

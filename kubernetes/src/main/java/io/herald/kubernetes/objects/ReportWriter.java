@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
 /** Makes the status objects match the newest report. Thread-safe. */
 public final class ReportWriter implements AutoCloseable {
 
-  private static final Logger LOG = LoggerFactory.getLogger(ReportWriter.class);
+  private static final Logger log = LoggerFactory.getLogger(ReportWriter.class);
 
   /** The debounce delay, which lets related reports arrive before anything is written. */
   private static final Duration DEBOUNCE = Duration.ofMillis(200);
@@ -149,7 +149,7 @@ public final class ReportWriter implements AutoCloseable {
         change,
         write,
         problem ->
-            LOG.atWarn()
+            log.atWarn()
                 .addKeyValue("object", change)
                 .addKeyValue("reason", problem.message())
                 .log(
@@ -202,7 +202,7 @@ public final class ReportWriter implements AutoCloseable {
   }
 
   private static void logFailure(ApiProblem problem) {
-    LOG.atWarn()
+    log.atWarn()
         .addKeyValue("reason", problem.message())
         .log(
             "status objects are not written{}; will keep trying",

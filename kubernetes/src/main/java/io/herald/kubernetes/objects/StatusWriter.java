@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class StatusWriter implements AutoCloseable {
 
-  private static final Logger LOG = LoggerFactory.getLogger(StatusWriter.class);
+  private static final Logger log = LoggerFactory.getLogger(StatusWriter.class);
 
   /** Writes run in parallel because they mostly wait, and there may be thousands. */
   private static final int MAX_IN_FLIGHT = 8;
@@ -79,7 +79,7 @@ public final class StatusWriter implements AutoCloseable {
       return new StatusResult.Failed("shutting down");
     } catch (RuntimeException | Error e) {
       // If this were rethrown, the caller's future would never complete.
-      LOG.atError()
+      log.atError()
           .addKeyValue("service", update.service().key())
           .setCause(e)
           .log("writing the status of a Service failed");

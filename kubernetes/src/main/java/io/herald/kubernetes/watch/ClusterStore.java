@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
  */
 final class ClusterStore {
 
-  private static final Logger LOG = LoggerFactory.getLogger(ClusterStore.class);
+  private static final Logger log = LoggerFactory.getLogger(ClusterStore.class);
 
   private final Object lock = new Object();
   private final boolean resourcesExpected;
@@ -87,7 +87,7 @@ final class ClusterStore {
 
   private void onPresence(ResourceKind kind) {
     if (resources.get(kind).hasJustVanished()) {
-      LOG.atWarn()
+      log.atWarn()
           .addKeyValue("kind", kind.kind())
           .log(
               "the API server no longer knows this kind; its cached objects stay active: reinstall Herald's CustomResourceDefinitions");

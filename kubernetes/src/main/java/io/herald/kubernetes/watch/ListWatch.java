@@ -38,7 +38,7 @@ import org.slf4j.event.Level;
  */
 public final class ListWatch<T> implements AutoCloseable {
 
-  private static final Logger LOG = LoggerFactory.getLogger(ListWatch.class);
+  private static final Logger log = LoggerFactory.getLogger(ListWatch.class);
 
   /** A shorter watch without events counts as failed, because a proxy may have answered it. */
   private static final Duration MIN_WATCH_DURATION = Duration.ofSeconds(1);
@@ -163,7 +163,7 @@ public final class ListWatch<T> implements AutoCloseable {
     if (end.isPresent()) {
       recover(end.get());
     } else if (!useful) {
-      LOG.atDebug().addKeyValue("kind", kind.name()).log("the watch ended at once, without events");
+      log.atDebug().addKeyValue("kind", kind.name()).log("the watch ended at once, without events");
       pause(backOff.next());
     }
   }
@@ -206,12 +206,12 @@ public final class ListWatch<T> implements AutoCloseable {
     Duration wait = backOff.next();
     switch (problem.kind()) {
       case EXPIRED -> {
-        LOG.atDebug().addKeyValue("kind", kind.name()).log("the version is too old, listing again");
+        log.atDebug().addKeyValue("kind", kind.name()).log("the version is too old, listing again");
         version = null;
       }
       case UNREACHABLE ->
           // Reachability logs the outage once for all watches.
-          LOG.atDebug()
+          log.atDebug()
               .addKeyValue("kind", kind.name())
               .addKeyValue("reason", problem.message())
               .log("the watch ended");
@@ -248,7 +248,7 @@ public final class ListWatch<T> implements AutoCloseable {
                 : "");
     if (!reason.equals(lastFailure)) {
       lastFailure = reason;
-      LOG.atLevel(problem.isTransient() ? Level.WARN : Level.ERROR)
+      log.atLevel(problem.isTransient() ? Level.WARN : Level.ERROR)
           .addKeyValue("kind", kind.name())
           .addKeyValue("path", kind.path())
           .addKeyValue("reason", reason)

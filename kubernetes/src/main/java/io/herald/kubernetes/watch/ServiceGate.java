@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
  */
 final class ServiceGate implements Sink<Stored<ServiceKey, Service>>, AutoCloseable {
 
-  private static final Logger LOG = LoggerFactory.getLogger(ServiceGate.class);
+  private static final Logger log = LoggerFactory.getLogger(ServiceGate.class);
 
   /** The watches of a healthy server lag less than this. */
   private static final Duration MAX_RECHECK_DELAY = Duration.ofMillis(100);
@@ -152,7 +152,7 @@ final class ServiceGate implements Sink<Stored<ServiceKey, Service>>, AutoClosea
       failures.reset();
     } catch (ApiException e) {
       ApiProblem problem = ApiProblem.of(e);
-      LOG.atDebug()
+      log.atDebug()
           .addKeyValue("services", batch.size())
           .addKeyValue("problem", problem.message())
           .log("cannot check for the latest configuration; new Services are delayed");

@@ -11,7 +11,7 @@ import io.herald.actors.config.BgpCommunity;
 import io.herald.actors.config.BgpConfiguration;
 import io.herald.actors.config.BgpPeer;
 import io.herald.actors.config.BgpPeer.Authentication;
-import io.herald.actors.config.BgpPeer.Neighbour;
+import io.herald.actors.config.BgpPeer.Neighbor;
 import io.herald.actors.config.BgpPeer.RemoteAs;
 import io.herald.actors.config.ConfigurationProblem;
 import io.herald.actors.meta.ObjectRef;
@@ -64,7 +64,7 @@ class BgpResourcesTest {
     BgpPeer peer = peer("{'myASN':64512,'peerASN':64513,'peerAddress':'10.9.0.1'}");
     assertThat(peer.myAsn()).isEqualTo(64512);
     assertThat(peer.remoteAs()).isEqualTo(new RemoteAs.Fixed(64513));
-    assertThat(peer.neighbour()).isEqualTo(new Neighbour.At(IpAddress.parse("10.9.0.1")));
+    assertThat(peer.neighbor()).isEqualTo(new Neighbor.At(IpAddress.parse("10.9.0.1")));
     assertThat(peer.port()).isEqualTo(179);
     assertThat(peer.holdTime()).isEmpty();
     assertThat(peer.keepaliveTime()).isEmpty();
@@ -88,7 +88,7 @@ class BgpResourcesTest {
             """);
     assertThat(peer.remoteAs()).isEqualTo(RemoteAs.Dynamic.EXTERNAL);
     assertThat(peer.localAsn()).contains(65000L);
-    assertThat(peer.neighbour()).isEqualTo(new Neighbour.Through("eth1"));
+    assertThat(peer.neighbor()).isEqualTo(new Neighbor.Through("eth1"));
     assertThat(peer.sourceAddress()).contains(IpAddress.parse("10.9.0.2"));
     assertThat(peer.port()).isEqualTo(1179);
     assertThat(peer.holdTime()).contains(Duration.ofSeconds(30));

@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
+import io.herald.actors.api.PodWithdrawal.Outcome;
 import io.herald.actors.meta.ObjectRef;
 import io.herald.kubernetes.FakeApiServer;
 import io.herald.kubernetes.FakeApiServer.Answer;
 import io.herald.kubernetes.client.KubernetesSettings;
-import io.herald.kubernetes.endpoints.DeadEndpoints.Outcome;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;

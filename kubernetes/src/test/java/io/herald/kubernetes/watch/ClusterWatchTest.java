@@ -48,7 +48,7 @@ class ClusterWatchTest {
   @BeforeEach
   void start() throws Exception {
     server = new FakeApiServer();
-    server.put(Objects.CONFIG_MAPS + "config", Objects.configMap(Objects.ARTICLE));
+    server.put(Objects.CONFIG_MAPS + "config", Objects.configMap(Objects.SAMPLE));
   }
 
   @AfterEach
@@ -164,7 +164,7 @@ class ClusterWatchTest {
             });
     server.put(Objects.SERVICES + "nginx", Objects.service("nginx"));
     listener.await(s -> s.services().containsKey(NGINX));
-    server.put(Objects.CONFIG_MAPS + "config", Objects.configMap(Objects.ARTICLE));
+    server.put(Objects.CONFIG_MAPS + "config", Objects.configMap(Objects.SAMPLE));
     listener.await(s -> s.problems().isEmpty() && s.configuration().isPresent());
     assertThat(connection.problem()).isEmpty();
   }
@@ -457,7 +457,7 @@ class ClusterWatchTest {
       server.close();
       listener.awaitReachable(false);
       server = new FakeApiServer(port, null);
-      server.put(Objects.CONFIG_MAPS + "config", Objects.configMap(Objects.ARTICLE));
+      server.put(Objects.CONFIG_MAPS + "config", Objects.configMap(Objects.SAMPLE));
       server.put(Objects.SERVICES + "fresh", Objects.service("fresh"));
       listener.awaitReachable(true);
       listener.await(s -> s.services().containsKey(new ServiceKey("default", "fresh")));
@@ -576,11 +576,11 @@ class ClusterWatchTest {
     awaitAllWatching();
     server.put(
         Objects.CONFIG_MAPS + "config",
-        Objects.configMap(Objects.ARTICLE.replace("protocol", "protocoll")));
+        Objects.configMap(Objects.SAMPLE.replace("protocol", "protocoll")));
     ClusterSnapshot broken = listener.await(s -> !s.problems().isEmpty());
     assertThat(broken.configuration().orElseThrow().pool("default")).isPresent();
     assertThat(broken.problems().toString()).contains("protocoll").contains("line 3");
-    server.put(Objects.CONFIG_MAPS + "config", Objects.configMap(Objects.ARTICLE));
+    server.put(Objects.CONFIG_MAPS + "config", Objects.configMap(Objects.SAMPLE));
     listener.await(s -> s.problems().isEmpty());
   }
 

@@ -33,7 +33,7 @@ class KnownWatchBugsTest {
     store.slices.replaceAll(List.of());
     store.nodes.replaceAll(List.of(read(Kind.NODES, Objects.node("n1"))));
     store.namespaces.replaceAll(List.of());
-    store.configMaps.replaceAll(List.of(read(CONFIG_MAP, Objects.configMap(Objects.ARTICLE))));
+    store.configMaps.replaceAll(List.of(read(CONFIG_MAP, Objects.configMap(Objects.SAMPLE))));
     store.resources.values().forEach(kind -> kind.replaceAll(List.of()));
     assertThat(store.await(0)).isTrue();
     store.take();
@@ -106,7 +106,7 @@ class KnownWatchBugsTest {
 
   @Test
   void bug1770_configurationSeenAgain_isNotReadAgain() throws Exception {
-    store.configMaps.put(read(CONFIG_MAP, Objects.configMap(Objects.ARTICLE)));
+    store.configMaps.put(read(CONFIG_MAP, Objects.configMap(Objects.SAMPLE)));
     store.services.put(read(Kind.SERVICES, Objects.service("s")));
     assertThat(store.take().inputChanged()).isFalse();
   }

@@ -54,8 +54,7 @@ class ObjectFuzzTest {
                 "addresses":[{"type":"InternalIP","address":"192.168.1.11"}]}}
               """),
           Map.entry(Kind.NAMESPACES, Objects.namespace("shop")),
-          Map.entry(
-              Kind.configMap(Objects.NAMESPACE, "config"), Objects.configMap(Objects.ARTICLE)),
+          Map.entry(Kind.configMap(Objects.NAMESPACE, "config"), Objects.configMap(Objects.SAMPLE)),
           Map.entry(
               Kind.configuring(Objects.NAMESPACE, ResourceKind.POOLS),
               Objects.pool("p", "10.9.0.0/24")),
@@ -163,7 +162,7 @@ class ObjectFuzzTest {
     JsonObject spoilt =
         JsonParser.parseString(
                 configMap
-                    ? Objects.configMap(Objects.ARTICLE)
+                    ? Objects.configMap(Objects.SAMPLE)
                     : Objects.pool("spoilt", "10.9.0.0/24"))
             .getAsJsonObject();
     spoil(spoilt, random);

@@ -11,7 +11,7 @@ public final class BenchLabs {
 
   /** The options for a LAN with room for thousands of pool addresses, from 10.20.100.0 on. */
   public static LabOptions wideLan(int nodes) {
-    return LabOptions.article().withSubnets("10.20.0.0/16", "fd00:10:20::/64").withNodes(nodes);
+    return LabOptions.defaults().withSubnets("10.20.0.0/16", "fd00:10:20::/64").withNodes(nodes);
   }
 
   /**

@@ -53,7 +53,7 @@ public final class LabCommand implements Callable<Integer> {
   @Option(
       names = "--nodes",
       defaultValue = "2",
-      description = "how many nodes, 1 to 189 (default: ${DEFAULT-VALUE}, the article's)")
+      description = "how many nodes, 1 to 189 (default: ${DEFAULT-VALUE})")
   private int nodes;
 
   @Option(
@@ -147,7 +147,7 @@ public final class LabCommand implements Callable<Integer> {
 
   private LabOptions options() {
     var options =
-        LabOptions.article()
+        LabOptions.defaults()
             .withNodes(nodes)
             .withSubnets(subnet, subnet6)
             .withMulticast(floodMulticast ? Multicast.FLOOD : Multicast.STRICT)

@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
  * the machine to those that are tried in it. Thread-safe.
  */
 public final class Controllers implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(Controllers.class);
+  private static final Logger log = LoggerFactory.getLogger(Controllers.class);
   private static final List<String[]> WATCHED =
       List.of(
           new String[] {"v1", "Pod"},
@@ -124,7 +124,7 @@ public final class Controllers implements AutoCloseable {
     try {
       kubelets.compare();
     } catch (RuntimeException e) {
-      LOG.warn("the lab's kubelets: {}", e.toString());
+      log.warn("the lab's kubelets: {}", e.toString());
     }
   }
 
@@ -139,7 +139,7 @@ public final class Controllers implements AutoCloseable {
       slices.sync();
       proxy.update(ServicePorts.read(api));
     } catch (RuntimeException e) {
-      LOG.warn("the lab's controllers: {}", e.toString());
+      log.warn("the lab's controllers: {}", e.toString());
       worker.schedule(this::wake, 500, TimeUnit.MILLISECONDS);
     } finally {
       long ended = System.nanoTime();

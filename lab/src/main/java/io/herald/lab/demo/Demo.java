@@ -84,9 +84,9 @@ final class Demo {
     var client = lab.clientHost();
     var url = "http://" + Addresses.inUrl(address) + ":" + PORT;
     narrator.expect(narrator.on(client, "curl", "-sg", "-m", "5", url), List.of("nginx"));
-    var neighbour = narrator.on(client, "ip", "neigh", "show", address);
+    var neighbor = narrator.on(client, "ip", "neigh", "show", address);
     var announcer = lab.awaitAnnouncer(address, WAIT_TIMEOUT);
-    narrator.expect(neighbour, List.of(announcer.host().addresses().mac()));
+    narrator.expect(neighbor, List.of(announcer.host().addresses().mac()));
     narrator.say("%s is the MAC address of %s.", announcer.host().addresses().mac(), announcer);
   }
 

@@ -61,7 +61,7 @@ public final class DemoCommand implements Callable<Integer> {
       } else if (spread) {
         play(narrator, SpreadDemo.OPTIONS, lab -> new SpreadDemo(lab, narrator).play());
       } else {
-        play(narrator, LabOptions.article(), lab -> new Demo(lab, narrator).play());
+        play(narrator, LabOptions.defaults(), lab -> new Demo(lab, narrator).play());
       }
       narrator.say("%nThe demo is done.");
       return 0;
@@ -80,7 +80,7 @@ public final class DemoCommand implements Callable<Integer> {
     narrator.step(
         "A lab: three nodes with FRR, a client, and two routers: one with FRR, one with BIRD");
     Path folder;
-    try (var routed = RoutedLab.start(LabOptions.article().withNodes(3))) {
+    try (var routed = RoutedLab.start(LabOptions.defaults().withNodes(3))) {
       folder = routed.lab().folder();
       new RoutedDemo(routed, narrator).play();
       narrator.step("Take it down");

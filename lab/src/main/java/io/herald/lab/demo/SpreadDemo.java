@@ -22,7 +22,7 @@ import java.util.regex.Pattern;
  */
 final class SpreadDemo {
   static final LabOptions OPTIONS =
-      LabOptions.article()
+      LabOptions.defaults()
           .withNodes(3)
           .withSpeakerEnvironment(Map.of("HERALD_SPREAD_ENABLED", "true"));
 

@@ -72,7 +72,7 @@ public final class ImageTrial {
    */
   public static String run() throws IOException, InterruptedException {
     try (var lab =
-        Lab.start(LabOptions.article().withControlPlaneOnMaster(true).withoutSpeakers())) {
+        Lab.start(LabOptions.defaults().withControlPlaneOnMaster(true).withoutSpeakers())) {
       var trial = new ImageTrial(lab);
       trial.checkModules();
       try {

@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
  * among thousands. Thread-safe.
  */
 public final class KubeProxy implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(KubeProxy.class);
+  private static final Logger log = LoggerFactory.getLogger(KubeProxy.class);
 
   private final List<Node> nodes;
   private final AtomicReference<List<ServicePort>> wanted = new AtomicReference<>(List.of());
@@ -156,7 +156,7 @@ public final class KubeProxy implements AutoCloseable {
       loaded.remove(node.name());
       // A node that is powered off is programmed when it boots.
       if (node.host().powered() && !worker.isShutdown()) {
-        LOG.warn("{}", e.getMessage());
+        log.warn("{}", e.getMessage());
       }
     }
   }

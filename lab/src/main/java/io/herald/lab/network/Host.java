@@ -81,7 +81,7 @@ public final class Host {
   }
 
   /**
-   * Powers the host on with nothing running. It gets a fresh namespace: connections, neighbour
+   * Powers the host on with nothing running. It gets a fresh namespace: connections, neighbor
    * entries and packet filters of its earlier life are gone. It returns when duplicate address
    * detection has ended.
    */

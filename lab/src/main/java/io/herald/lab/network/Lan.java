@@ -34,7 +34,7 @@ public final class Lan {
   }
 
   /**
-   * How the switch treats multicast, which decides whether neighbour solicitations arrive.
+   * How the switch treats multicast, which decides whether neighbor solicitations arrive.
    *
    * @param snooping forward a group only to ports that joined it, as most managed switches do
    * @param querier ask the hosts for their groups (MLD querier), without which snooping has no

@@ -13,7 +13,7 @@ final class Claims {
   /** Length of an Ethernet header. */
   private static final int HEADER = 14;
 
-  /** Where ICMPv6 begins when no extension header comes before it, as in neighbour discovery. */
+  /** Where ICMPv6 begins when no extension header comes before it, as in neighbor discovery. */
   private static final int ICMP = HEADER + 40;
 
   /** Where an advertisement's options begin; it has one at most. */

@@ -7,7 +7,7 @@ import java.lang.ProcessBuilder.Redirect;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Empties the client's neighbour cache for one address, many times a second: one {@code ip} process
+ * Empties the client's neighbor cache for one address, many times a second: one {@code ip} process
  * reads the commands as they come, instead of a process for each.
  */
 final class NeighborCache implements AutoCloseable {

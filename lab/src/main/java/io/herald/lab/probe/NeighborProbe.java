@@ -5,7 +5,7 @@ import java.util.function.Consumer;
 import org.pcap4j.core.NotOpenException;
 import org.pcap4j.core.PcapNativeException;
 
-/** Asks who has an address, as a host with an empty neighbour cache would, again and again. */
+/** Asks who has an address, as a host with an empty neighbor cache would, again and again. */
 final class NeighborProbe implements Probe {
   private final Stopwatch stopwatch;
   private final Capture capture;

@@ -8,7 +8,7 @@ package io.herald.lab.probe;
  * @param port the port there; unused by ARP and NDP
  * @param intervalMillis time between two requests
  * @param timeoutMillis after this a request without an answer is lost
- * @param emptyCache forget the address's neighbour entry before each request
+ * @param emptyCache forget the address's neighbor entry before each request
  */
 public record ProbeSpec(
     Kind kind,
@@ -24,7 +24,7 @@ public record ProbeSpec(
     UDP,
     /** A new connection and an HTTP request on it. */
     TCP,
-    /** A broadcast ARP request or a multicast neighbour solicitation. */
+    /** A broadcast ARP request or a multicast neighbor solicitation. */
     NEIGHBOR
   }
 
@@ -53,7 +53,7 @@ public record ProbeSpec(
     return new ProbeSpec(kind, address, port, intervalMillis, millis, emptyCache);
   }
 
-  /** The same with the neighbour entry forgotten before each request. */
+  /** The same with the neighbor entry forgotten before each request. */
   public ProbeSpec withEmptyCache() {
     return new ProbeSpec(kind, address, port, intervalMillis, timeoutMillis, true);
   }

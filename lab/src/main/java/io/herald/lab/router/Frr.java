@@ -18,7 +18,7 @@ public final class Frr {
   private static final Path PROGRAMS = Path.of("/usr/lib/frr");
   private static final String USER = "frr";
 
-  /** Notices within 300 ms that a neighbour is gone. */
+  /** Notices within 300 ms that a neighbor is gone. */
   private static final String FAST =
       """
       bfd

@@ -69,7 +69,7 @@ public enum OwnerFailure {
    * loses no request. Otherwise each address moves once before the repair.
    *
    * @param moves how often an address changed its node
-   * @param lost how many requests a client with a warm neighbour cache lost
+   * @param lost how many requests a client with a warm neighbor cache lost
    * @param losses a description of those requests
    */
   public List<String> violations(int moves, int lost, String losses) {

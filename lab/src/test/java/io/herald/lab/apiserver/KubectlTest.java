@@ -62,9 +62,9 @@ class KubectlTest {
   @MethodSource("programs")
   void article_applied_showsWhatARealClusterShows(Path program) throws Exception {
     Kubectl kubectl = kubectl(program);
-    assertThat(kubectl.pipe(Manifests.ARTICLE, "apply", "-f", "-"))
+    assertThat(kubectl.pipe(Manifests.SAMPLE, "apply", "-f", "-"))
         .contains("service/nginx created", "configmap/config created", "nginx-abc created");
-    assertThat(kubectl.pipe(Manifests.ARTICLE, "apply", "-f", "-"))
+    assertThat(kubectl.pipe(Manifests.SAMPLE, "apply", "-f", "-"))
         .contains("service/nginx unchanged", "pod/nginx-1 unchanged");
     assertThat(kubectl.run("get", "svc", "nginx"))
         .containsPattern("nginx +LoadBalancer +10\\.96\\.0\\.\\d+ +<pending> +8080:3\\d+/TCP");

@@ -15,7 +15,7 @@ final class Manifests {
           targetPort: 80
       """;
 
-  static final String ARTICLE =
+  static final String SAMPLE =
       """
       apiVersion: v1
       kind: Namespace

@@ -2,11 +2,18 @@ package io.herald.lab.architecture;
 
 import static com.tngtech.archunit.base.DescribedPredicate.not;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackages;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.Architectures.layeredArchitecture;
+import static org.assertj.core.api.Assertions.assertThat;
 
+import com.tngtech.archunit.core.domain.JavaClass;
+import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
+import io.herald.actors.nodes.NodeFeed;
+import io.herald.actors.nodes.NodeView;
+import io.herald.health.HealthMonitor;
 
 /** The arrows between the modules, and who touches which outside thing. */
 final class ModuleRules {
@@ -22,6 +29,8 @@ final class ModuleRules {
           .definedBy("io.herald.actors..")
           .layer("allocator")
           .definedBy("io.herald.allocator..")
+          .layer("health")
+          .definedBy("io.herald.health..")
           .layer("announcer")
           .definedBy("io.herald.announcer..")
           .layer("bgp")
@@ -40,8 +49,10 @@ final class ModuleRules {
           .mayNotAccessAnyLayer()
           .whereLayer("allocator")
           .mayOnlyAccessLayers("actors")
-          .whereLayer("announcer")
+          .whereLayer("health")
           .mayOnlyAccessLayers("actors")
+          .whereLayer("announcer")
+          .mayOnlyAccessLayers("actors", "health")
           .whereLayer("bgp")
           .mayOnlyAccessLayers("actors")
           .whereLayer("datapath")
@@ -49,7 +60,8 @@ final class ModuleRules {
           .whereLayer("kubernetes")
           .mayOnlyAccessLayers("actors")
           .whereLayer("cluster-bootstrap")
-          .mayOnlyAccessLayers("actors", "allocator", "announcer", "bgp", "datapath", "kubernetes")
+          .mayOnlyAccessLayers(
+              "actors", "allocator", "announcer", "bgp", "datapath", "health", "kubernetes")
           .whereLayer("commands")
           .mayOnlyBeAccessedByLayers("lab")
           .ensureAllClassesAreContainedInArchitecture();
@@ -88,7 +100,7 @@ final class ModuleRules {
           .resideInAnyPackage(
               "io.herald.announcer.frame..",
               "io.herald.announcer.wire..",
-              "io.herald.announcer.hello..")
+              "io.herald.health.hello..")
           .should()
           .dependOnClassesThat()
           .resideInAPackage("akka..");
@@ -103,7 +115,7 @@ final class ModuleRules {
           .dependOnClassesThat()
           .resideInAPackage("akka..");
 
-  /** What costs memory on every node: design.md, footprint. */
+  /** These libraries would cost memory on every node. */
   @ArchTest
   static final ArchRule speaker_carriesNoHeavyLibraries =
       noClasses()
@@ -123,4 +135,22 @@ final class ModuleRules {
           .dependOnClassesThat()
           .haveNameMatching(
               "akka\\..*\\.((impl|internal)\\..*|ActorCell|ClusterReadView|Reachability)");
+
+  @ArchTest
+  static final ArchRule nodeView_hasOneWriter =
+      noClasses()
+          .that()
+          .doNotBelongToAnyOf(HealthMonitor.class)
+          .should()
+          .callMethod(NodeFeed.class, "publish", NodeView.class);
+
+  @ArchTest
+  static void productClasses_haveUniqueNames(JavaClasses all) {
+    assertThat(
+            all.that(resideOutsideOfPackages(LAB)).stream()
+                .filter(JavaClass::isTopLevelClass)
+                .map(JavaClass::getSimpleName)
+                .filter(name -> !name.equals("package-info")))
+        .doesNotHaveDuplicates();
+  }
 }

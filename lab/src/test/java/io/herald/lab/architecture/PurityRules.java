@@ -37,10 +37,10 @@ final class PurityRules {
     "io.herald.allocator.placement..",
     "io.herald.allocator.served..",
     "io.herald.allocator.spread..",
-    "io.herald.announcer.forwarding..",
+    "io.herald.health.forwarding..",
     "io.herald.announcer.frame..",
-    "io.herald.announcer.liveness..",
-    "io.herald.bootstrap.deadnodes.verdict..",
+    "io.herald.health.liveness..",
+    "io.herald.health.deadnodes.verdict..",
     "io.herald.announcer.takeover..",
     "io.herald.datapath.rules..",
   };

@@ -51,7 +51,7 @@ class BgpIT {
 
   @BeforeAll
   static void start() {
-    routed = RoutedLab.start(LabOptions.article().withNodes(3));
+    routed = RoutedLab.start(LabOptions.defaults().withNodes(3));
     lab = routed.lab();
     nodes = lab.nodes();
     new Expectations(lab, WAIT_TIMEOUT).awaitMembers(3);

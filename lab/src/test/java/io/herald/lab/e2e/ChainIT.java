@@ -47,7 +47,7 @@ class ChainIT {
   }
 
   @Test
-  void ipv6Service_applied_isAnsweredByNeighbourDiscovery() {
+  void ipv6Service_applied_isAnsweredByNeighborDiscovery() {
     cluster.configure(Cluster.service("six", "ipFamilyPolicy: SingleStack", "ipFamilies: [IPv6]"));
 
     var address = cluster.serve("six");

@@ -75,7 +75,7 @@ final class Cluster implements AutoCloseable {
 
   /** Starts a lab and waits until its speakers are one cluster. */
   static Cluster start(int nodes) {
-    return start(LabOptions.article().withNodes(nodes));
+    return start(LabOptions.defaults().withNodes(nodes));
   }
 
   /** The same with any options. */

@@ -77,7 +77,7 @@ class FaultyWritesIT {
   @Test
   void noAddressIsAllocatedTwice_andAllSpeakersEndOnOnePlan() throws Exception {
     try (var cluster =
-        Cluster.start(LabOptions.article().withNodes(3).withSpeakerEnvironment(SHORT_LEASE))) {
+        Cluster.start(LabOptions.defaults().withNodes(3).withSpeakerEnvironment(SHORT_LEASE))) {
       try {
         cluster.lab().api().watch("v1", "Service", this::onChange);
         var faults = new ArrayList<Victim>();

@@ -72,7 +72,7 @@ class MigrationIT {
     settings = settingsToCarryOver;
     var environment = new HashMap<>(settings);
     environment.put("HERALD_NODE_NAMESPACE", NAMESPACE);
-    lab = Lab.start(LabOptions.article().withoutSpeakers().withSpeakerEnvironment(environment));
+    lab = Lab.start(LabOptions.defaults().withoutSpeakers().withSpeakerEnvironment(environment));
     kubectl("delete -k manifests/base --ignore-not-found");
     kubectl("apply -f manifests/samples/article/nginx-deployment.yaml");
     kubectl("apply -f lab/src/test/resources/metallb/program.yaml");

@@ -185,7 +185,7 @@ class NodeFailuresIT {
   /** One after the other, because they need a lab of their own. */
   @Test
   void announcingNodeLosesOneOfTwoNetworks_anotherServes() throws IOException {
-    try (var own = Cluster.start(LabOptions.article().withNodes(3).withClusterNetwork(true))) {
+    try (var own = Cluster.start(LabOptions.defaults().withNodes(3).withClusterNetwork(true))) {
       try {
         var address = serve(own, "Cluster", "IPv4");
         for (var fault : List.of(Fault.DEAD_PORT, Fault.CLUSTER_UNPLUGGED)) {

@@ -54,7 +54,7 @@ class ServedRulesIT {
   static void start() {
     cluster =
         Cluster.start(
-            LabOptions.article()
+            LabOptions.defaults()
                 .withNodes(3)
                 .withSpeakerEnvironment(Map.of("HERALD_SPREAD_ENABLED", "true")));
     lab = cluster.lab();

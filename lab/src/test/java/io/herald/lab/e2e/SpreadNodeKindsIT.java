@@ -134,7 +134,7 @@ class SpreadNodeKindsIT {
   static void start() {
     cluster =
         Cluster.start(
-            LabOptions.article()
+            LabOptions.defaults()
                 .withNodes(3)
                 .withClusterNetwork(true)
                 .withSpeakerEnvironment(Map.of("HERALD_SPREAD_ENABLED", "true")));

@@ -54,7 +54,7 @@ class FaultIT {
   @BeforeAll
   static void start() {
     lab =
-        Lab.start(LabOptions.article().withoutSpeakers().withoutClient().withClusterNetwork(true));
+        Lab.start(LabOptions.defaults().withoutSpeakers().withoutClient().withClusterNetwork(true));
     node = lab.node("k8s-node");
     orders = new FaultOrders(lab, words -> "passed on");
     lab.api().applyYaml(WORKLOAD);

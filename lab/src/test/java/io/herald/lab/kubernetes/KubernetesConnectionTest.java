@@ -113,7 +113,7 @@ class KubernetesConnectionTest {
         .formatted(name);
   }
 
-  private static final String ARTICLE =
+  private static final String SAMPLE =
       """
       apiVersion: v1
       kind: ConfigMap
@@ -168,7 +168,7 @@ class KubernetesConnectionTest {
 
   @Test
   void articlesObjects_areReadAndTheAddressIsWritten() throws Exception {
-    server.applyYaml(ARTICLE);
+    server.applyYaml(SAMPLE);
     server.applyYaml(service("nginx"));
     connection.watch(listener);
     Service nginx = awaitSnapshot(s -> s.services().containsKey(NGINX)).services().get(NGINX);
@@ -199,7 +199,7 @@ class KubernetesConnectionTest {
   @Test
   void events_areThereForDescribe() throws Exception {
     server.applyYaml(service("nginx"));
-    server.applyYaml(ARTICLE);
+    server.applyYaml(SAMPLE);
     connection.watch(listener);
     Service nginx = awaitSnapshot(s -> s.services().containsKey(NGINX)).services().get(NGINX);
     for (int i = 0; i < 3; i++) {
@@ -224,7 +224,7 @@ class KubernetesConnectionTest {
 
   @Test
   void customResources_installedLater_takeOver() throws Exception {
-    server.applyYaml(ARTICLE);
+    server.applyYaml(SAMPLE);
     connection.watch(listener);
     awaitSnapshot(s -> s.configuration().isPresent());
     installResources();
@@ -262,7 +262,7 @@ class KubernetesConnectionTest {
 
   @Test
   void everyFault_isSurvived() throws Exception {
-    server.applyYaml(ARTICLE);
+    server.applyYaml(SAMPLE);
     connection.watch(listener);
     awaitSnapshot(s -> true);
     awaitReachable(true);
@@ -289,7 +289,7 @@ class KubernetesConnectionTest {
 
   @Test
   void frozenServer_isNoticed_andTheLeaseGoesOnWhereNobodyElseHadIt() throws Exception {
-    server.applyYaml(ARTICLE);
+    server.applyYaml(SAMPLE);
     connection.watch(listener);
     awaitSnapshot(s -> true);
     List<String> told = new CopyOnWriteArrayList<>();
@@ -343,7 +343,7 @@ class KubernetesConnectionTest {
 
   @Test
   void status_afterTheLeaseIsLost_isNotWritten() throws Exception {
-    server.applyYaml(ARTICLE);
+    server.applyYaml(SAMPLE);
     server.applyYaml(service("nginx"));
     connection.watch(listener);
     Service nginx = awaitSnapshot(s -> s.services().containsKey(NGINX)).services().get(NGINX);
@@ -357,7 +357,7 @@ class KubernetesConnectionTest {
   @Test
   void unknownFieldsInEveryKind_fromALaterKubernetes_stopNothing() throws Exception {
     installResources();
-    server.applyYaml(ARTICLE);
+    server.applyYaml(SAMPLE);
     server.applyYaml(service("nginx"));
     server.applyYaml(pool("pool", "10.0.0.0/24"));
     server.applyYaml("{apiVersion: v1, kind: Node, metadata: {name: node-a}}");
@@ -399,7 +399,7 @@ class KubernetesConnectionTest {
   @Test
   void calls_ofAServicesLife_areTheseAndNoOthers() throws Exception {
     installResources();
-    server.applyYaml(ARTICLE);
+    server.applyYaml(SAMPLE);
     server.applyYaml(service("nginx"));
     connection.watch(listener);
     Service nginx = awaitSnapshot(s -> s.services().containsKey(NGINX)).services().get(NGINX);

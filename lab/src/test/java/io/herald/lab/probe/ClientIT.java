@@ -116,7 +116,7 @@ class ClientIT {
   }
 
   /**
-   * By itself, as it takes the neighbour entry from every probe. On a busy machine the entry goes
+   * By itself, as it takes the neighbor entry from every probe. On a busy machine the entry goes
    * while a request still waits for it, and the request goes along.
    */
   @Test
@@ -151,7 +151,7 @@ class ClientIT {
     assertThat(answers.answerer()).isEqualTo(plan.node(2).mac());
   }
 
-  /** The client's neighbour entry is turned over while connections are open, until one breaks. */
+  /** The client's neighbor entry is turned over while connections are open, until one breaks. */
   @Test
   void connectionsOpenWhileTheAddressMoves_areToldFromOtherLosses() {
     var broken =

@@ -29,7 +29,7 @@ record LabTroubledCluster(Lab lab, WrongClocks clocks) implements TroubledCluste
     var environment = new HashMap<>(clocks.environment());
     environment.put("HERALD_SPREAD_ENABLED", "true");
     var options =
-        LabOptions.article()
+        LabOptions.defaults()
             .withNodes(nodes)
             .withClusterNetwork(clusterNetwork)
             .withNodeGrace(NODE_GRACE)

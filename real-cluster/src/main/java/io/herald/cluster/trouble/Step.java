@@ -58,7 +58,7 @@ record Step(int number, List<Hit> hits, Duration length, Duration calm) {
    */
   static Step of(long seed, int number, int nodes, List<Trouble> possible, int resetPercent) {
     var chance = new Random(seed * 1_000_003 + number);
-    // The first numbers of neighbouring seeds are alike.
+    // The first numbers of neighboring seeds are alike.
     chance.nextLong();
     var hits = new ArrayList<Hit>();
     hits.add(new Hit(any(possible, chance), chance.nextInt(nodes)));

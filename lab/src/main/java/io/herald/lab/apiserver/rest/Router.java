@@ -13,7 +13,7 @@ import org.slf4j.LoggerFactory;
 
 /** Finds who answers a request. Thread-safe. */
 public final class Router {
-  private static final Logger LOG = LoggerFactory.getLogger(Router.class);
+  private static final Logger log = LoggerFactory.getLogger(Router.class);
   private static final String BY_NAME = "metadata.name=";
 
   private final Resources resources;
@@ -48,7 +48,7 @@ public final class Router {
     } catch (ApiException e) {
       return completedFuture(Reply.json(e.code(), e.status()));
     } catch (RuntimeException e) {
-      LOG.error("{} /{} failed", request.method(), String.join("/", request.path()), e);
+      log.error("{} /{} failed", request.method(), String.join("/", request.path()), e);
       return completedFuture(Reply.json(500, ApiException.internal(String.valueOf(e)).status()));
     }
   }

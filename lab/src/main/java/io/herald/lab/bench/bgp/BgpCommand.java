@@ -43,7 +43,7 @@ public final class BgpCommand extends Benchmark {
               + " Services");
     }
 
-    try (var routed = RoutedLab.start(LabOptions.article().withNodes(3))) {
+    try (var routed = RoutedLab.start(LabOptions.defaults().withNodes(3))) {
       new Expectations(routed.lab(), WAIT_TIMEOUT).awaitMembers(3);
       return new BgpBench(routed, WAIT_TIMEOUT).run(rounds, services);
     }

@@ -40,7 +40,7 @@ public final class ClassListCommand implements Callable<Integer> {
     try {
       var folder = Files.createTempDirectory("herald-classes");
       var options =
-          LabOptions.article()
+          LabOptions.defaults()
               .withNodes(3)
               .withSpeakerEnvironment(
                   Map.of(

@@ -21,7 +21,7 @@ record FailoverPage(List<Series> series, boolean shortened) implements ReportPag
   public String markdown() {
     return (shortened ? "**Shortened: F9 and F10 do not last as long as they should.**\n\n" : "")
         + "The client's stopwatch is the judge: datagrams and new connections with a warm"
-        + " neighbour cache, new connections with an empty one, and \"who has it\", each every"
+        + " neighbor cache, new connections with an empty one, and \"who has it\", each every"
         + " 5 ms; the longest outage of them counts, unless the target says otherwise. Lost"
         + " requests are those with a warm cache. Cut by the move is one whose connection was open"
         + " while its address moved: by its frames it went on at a node that had not seen it begin,"

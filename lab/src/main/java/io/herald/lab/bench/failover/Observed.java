@@ -14,10 +14,10 @@ import java.util.stream.Stream;
 /**
  * What the client saw of the victim's two addresses.
  *
- * @param warm datagrams to the first address, always from one port, with the neighbour cache left
+ * @param warm datagrams to the first address, always from one port, with the neighbor cache left
  *     alone
  * @param warmTcp a new connection and a request on it each time to the first address
- * @param cold the same to the second address, its neighbour entry forgotten before each; that costs
+ * @param cold the same to the second address, its neighbor entry forgotten before each; that costs
  *     the connection before it, if it is not done by then, so its losses do not count
  * @param questions "who has it", of each address
  * @param answers who answered, of each address
@@ -54,7 +54,7 @@ record Observed(
         .orElseThrow();
   }
 
-  /** Requests with a warm neighbour cache. */
+  /** Requests with a warm neighbor cache. */
   int sent() {
     return warm.sent() + warmTcp.sent();
   }

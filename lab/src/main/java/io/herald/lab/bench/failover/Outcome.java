@@ -9,7 +9,7 @@ import java.util.Map;
  * What one run showed.
  *
  * @param millis the value that the target is about, mostly the longest outage of any probe
- * @param sent requests the client sent with a warm neighbour cache
+ * @param sent requests the client sent with a warm neighbor cache
  * @param lost those without an answer in time
  * @param cut those of them whose connection was open while the address moved
  * @param movesPerAddress how often an address changed hands, by the frames, on average

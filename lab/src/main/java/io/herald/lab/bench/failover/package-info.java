@@ -5,7 +5,7 @@
  * what must hold. The rest is shared: {@link io.herald.lab.bench.failover.Stage} is the lab with
  * its Services, the same for every row, with the settings that ship; {@link
  * io.herald.lab.bench.failover.Watch} is the client, which uses two addresses of the victim all the
- * time, one with a warm and one with an empty neighbour cache, and asks who has them.
+ * time, one with a warm and one with an empty neighbor cache, and asks who has them.
  */
 @NullMarked
 package io.herald.lab.bench.failover;

@@ -48,7 +48,7 @@ public final class FewSpeakers implements AutoCloseable {
 
   /** Starts the lab, and waits until every speaker has reached every other node. */
   public static FewSpeakers start(int speakers, int nodes) {
-    var options = LabOptions.article().withNodes(nodes).withoutSpeakers().withoutClient();
+    var options = LabOptions.defaults().withNodes(nodes).withoutSpeakers().withoutClient();
     var plan = AddressPlan.of(options.subnet4(), options.subnet6());
     var contacts =
         IntStream.rangeClosed(1, speakers)

@@ -45,7 +45,7 @@ public final class LatencyCommand extends Benchmark {
       throw new LabException("--services: must be from 1 to " + MAX_SERVICES);
     }
     var timelines = new ArrayList<Timeline>();
-    try (var lab = Lab.start(LabOptions.article().withNodes(nodes))) {
+    try (var lab = Lab.start(LabOptions.defaults().withNodes(nodes))) {
       var workload = new Workload(lab);
       workload.pool(address(0) + "-" + address(services - 1));
       workload.pods(WAIT_TIMEOUT);

@@ -7,9 +7,9 @@ package io.herald.lab.bench.peers;
  * @param takeoverMillis from the failure to the first frame by which another node claims the
  *     address
  * @param outageMillis the longest time in which neither a datagram nor a new connection was
- *     answered, whichever was longer, with a warm neighbour cache
+ *     answered, whichever was longer, with a warm neighbor cache
  * @param unansweredMillis the longest time in which nobody answered "who has it": what a client
- *     with an empty neighbour cache waits
+ *     with an empty neighbor cache waits
  * @param lost requests without an answer
  * @param twoAnswerersMillis how long two nodes answered
  */

@@ -1,12 +1,12 @@
 package io.herald.lab.bench.scale;
 
-import io.herald.announcer.hello.HelloService;
-import io.herald.announcer.hello.HelloSettings;
-import io.herald.announcer.hello.HelloStats;
-import io.herald.announcer.hello.MeshKey;
-import io.herald.announcer.hello.MeshKeys;
-import io.herald.announcer.hello.Observation;
-import io.herald.announcer.hello.PeerSet;
+import io.herald.health.hello.HelloService;
+import io.herald.health.hello.HelloSettings;
+import io.herald.health.hello.HelloStats;
+import io.herald.health.hello.MeshKey;
+import io.herald.health.hello.MeshKeys;
+import io.herald.health.hello.Observation;
+import io.herald.health.hello.PeerSet;
 import io.herald.lab.network.Addresses;
 import io.herald.lab.network.Namespace;
 import io.herald.lab.network.Sleep;

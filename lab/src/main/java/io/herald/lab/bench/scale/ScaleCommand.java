@@ -74,7 +74,7 @@ public final class ScaleCommand extends Benchmark {
     if (sizes.isEmpty()) {
       return;
     }
-    try (var lab = Lab.start(LabOptions.article().withoutSpeakers().withoutClient())) {
+    try (var lab = Lab.start(LabOptions.defaults().withoutSpeakers().withoutClient())) {
       var where = lab.nodes().get(0).namespace();
       var scale = new HelloScale(where, Duration.ofSeconds(windowSeconds));
       for (int size : sizes) {

@@ -1,0 +1,173 @@
+package io.herald.actors.replication;
+
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.Behavior;
+import akka.actor.typed.javadsl.ActorContext;
+import akka.actor.typed.javadsl.Behaviors;
+import akka.cluster.ddata.LWWRegister;
+import akka.cluster.ddata.SelfUniqueAddress;
+import akka.cluster.ddata.typed.javadsl.DistributedData;
+import akka.cluster.ddata.typed.javadsl.Replicator;
+import io.herald.actors.plan.PlanVersion;
+import io.herald.actors.table.AddressEntry;
+import io.herald.actors.table.Table;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Writes a {@link Table} to every speaker: all of it at first, and then the parts that change. It
+ * overwrites anything that an earlier allocator writes late, or that a speaker brings from another
+ * cluster.
+ */
+public final class TablePublisher<S, E extends AddressEntry> {
+  public sealed interface Command<S, E extends AddressEntry> {}
+
+  /** Replaces the table. */
+  public record Publish<S, E extends AddressEntry>(Table<S, E> table) implements Command<S, E> {}
+
+  private record SeenHead<S, E extends AddressEntry>(Table.Head<S> head) implements Command<S, E> {}
+
+  private record SeenPart<S, E extends AddressEntry>(int number, Table.Part<E> part)
+      implements Command<S, E> {}
+
+  /** The replicator has sent the writes, or, if {@code acknowledged}, has completed one. */
+  private record Written<S, E extends AddressEntry>(boolean acknowledged)
+      implements Command<S, E> {}
+
+  private static final Duration WRITE_TIMEOUT = Duration.ofSeconds(1);
+
+  private final TableReplica<S, E> replica;
+  private final LongSupplier term;
+  private final Consumer<S> onEarlierData;
+  private final MessageSizes sizes;
+  private final ActorRef<Replicator.Command> replicator;
+  private final SelfUniqueAddress self;
+  private final ActorRef<Replicator.UpdateResponse<LWWRegister<byte[]>>> acknowledged;
+  private final ActorRef<Replicator.ReplicaCount> sentReplyTo;
+  private final ActorRef<FlushBroadcast.Command> flushBroadcast;
+  private final LiveMembers liveMembers;
+  private PlanVersion latestVersion = PlanVersion.NONE;
+
+  /** The version of the first complete write. */
+  private PlanVersion firstVersion = PlanVersion.NONE;
+
+  private @Nullable Table<S, E> published;
+  private List<List<E>> parts = List.of();
+  private int pendingWrites;
+
+  /** The parts as they were sent, which differ from {@link #parts} if they had to be shortened. */
+  private final Map<Integer, List<E>> sentParts = new HashMap<>();
+
+  @SuppressWarnings("unchecked")
+  private TablePublisher(
+      ActorContext<Command<S, E>> context,
+      TableReplica<S, E> replica,
+      LongSupplier term,
+      Consumer<S> onEarlierData) {
+    this.term = term;
+    this.onEarlierData = onEarlierData;
+    this.replica = replica;
+    sizes = MessageSizes.of(context.getSystem().settings().config());
+    DistributedData data = DistributedData.get(context.getSystem());
+    replicator = data.replicator();
+    self = data.selfUniqueAddress();
+    liveMembers = LiveMembers.of(context.getSystem());
+    acknowledged =
+        context.messageAdapter(
+            (Class<Replicator.UpdateResponse<LWWRegister<byte[]>>>)
+                (Class<?>) Replicator.UpdateResponse.class,
+            response -> new Written<>(true));
+    sentReplyTo =
+        context.messageAdapter(Replicator.ReplicaCount.class, count -> new Written<>(false));
+    flushBroadcast = context.spawn(FlushBroadcast.create(), "notices");
+    context.watch(flushBroadcast);
+    ActorRef<Command<S, E>> me = context.getSelf();
+    context.watch(
+        context.spawn(
+            replica
+                .pieces()
+                .follow(
+                    head -> me.tell(new SeenHead<>(head)),
+                    (number, part) -> me.tell(new SeenPart<>(number, part))),
+            "replica"));
+  }
+
+  /** The publisher; {@code onEarlierData} gets the shared data that earlier terms wrote. */
+  public static <S, E extends AddressEntry> Behavior<Command<S, E>> create(
+      TableReplica<S, E> replica, LongSupplier term, Consumer<S> onEarlierData) {
+    return Behaviors.setup(
+        context ->
+            Behaviors.receiveMessage(
+                new TablePublisher<>(context, replica, term, onEarlierData)::receive));
+  }
+
+  private Behavior<Command<S, E>> receive(Command<S, E> command) {
+    if (command instanceof Publish<S, E> publish) {
+      publish(publish.table());
+    } else if (command instanceof SeenHead<S, E> seen) {
+      if (published == null) {
+        onEarlierData.accept(seen.head().shared());
+      }
+      supersede(
+          seen.head().version(),
+          published != null && seen.head().shared().equals(published.shared()));
+    } else if (command instanceof SeenPart<S, E> seen) {
+      supersede(
+          seen.part().version(),
+          published != null && seen.part().entries().equals(sentParts.get(seen.number())));
+    } else if (command instanceof Written<S, E> written
+        && (!written.acknowledged() || --pendingWrites == 0)) {
+      // The first flush may overtake the writes, so a second follows the last acknowledgment.
+      flushBroadcast.tell(FlushBroadcast.Trigger.WRITTEN);
+    }
+    return Behaviors.same();
+  }
+
+  /** Writes everything again if there is a newer version, as after the Lease was deleted. */
+  private void supersede(PlanVersion version, boolean isOurs) {
+    if (version.isAfter(latestVersion) || (version.equals(latestVersion) && !isOurs)) {
+      latestVersion = version;
+      Table<S, E> table = published;
+      published = null;
+      if (table != null) {
+        publish(table);
+      }
+    }
+  }
+
+  private void publish(Table<S, E> table) {
+    long own = term.getAsLong();
+    PlanVersion version =
+        latestVersion.term() >= own ? latestVersion.next() : new PlanVersion(own, 1);
+    List<List<E>> next = table.split();
+    for (int i = 0; i < next.size(); i++) {
+      if (published == null || !next.get(i).equals(parts.get(i))) {
+        TableReplica.Encoded<E> part =
+            replica.encode(i, new Table.Part<>(version, next.get(i)), sizes.limit());
+        sentParts.put(i, part.entries());
+        write(version, part.piece());
+      }
+    }
+    firstVersion = published == null ? version : firstVersion;
+    if (published == null || !table.shared().equals(published.shared())) {
+      write(
+          version, replica.pieces().head(new Table.Head<>(version, firstVersion, table.shared())));
+    }
+    published = table;
+    parts = next;
+    // The replicator answers in order, so this answer comes after it has sent the writes.
+    replicator.tell(new Replicator.GetReplicaCount(sentReplyTo));
+  }
+
+  private void write(PlanVersion version, PartedTable.Piece piece) {
+    latestVersion = version;
+    sizes.record(piece.key(), piece.bytes().length);
+    pendingWrites++;
+    replicator.tell(piece.update(self, version, liveMembers.write(WRITE_TIMEOUT), acknowledged));
+  }
+}

@@ -1,0 +1,56 @@
+package io.herald.actors.state;
+
+import java.util.List;
+
+/**
+ * The sections of {@code /state} that a speaker writes and the commands read. The components' names
+ * are the released field names.
+ *
+ * @param speakers every speaker's report, as this speaker has it
+ * @param standsInFor the nodes whose speaker is down and that this one answers for
+ * @param downNodes the nodes that have not answered since their heartbeats stopped
+ * @param wire what prevents this node from announcing
+ */
+public record StateDocument(
+    PlanEntry plan,
+    List<Announced> announced,
+    List<ReportEntry> speakers,
+    List<Peer> peers,
+    List<String> standsInFor,
+    List<String> downNodes,
+    List<FailedNode> failedNodes,
+    List<DeadNode> deadNodes,
+    List<Problem> wire,
+    Spread spread,
+    Rules rules) {
+
+  /** An address that this node answers for. */
+  public record Announced(String address, long epoch, boolean provisional, List<String> services) {}
+
+  /** What the hello knows of another speaker. */
+  public record Peer(
+      String node,
+      String address,
+      String status,
+      boolean watched,
+      boolean watchesUs,
+      boolean listed) {}
+
+  /** A node whose pods were declared not ready. */
+  public record DeadNode(
+      String node, String at, String by, long podsWithdrawn, long podsLeft, String message) {}
+
+  public record Problem(String kind, String subject, String message, String fix) {}
+
+  /** This node's part of the spread addresses. */
+  public record Spread(String problem, List<Share> addresses) {}
+
+  public record Share(String address, long percent, long packets, long bytes) {}
+
+  /** The number of addresses that answer ping, the skipped pods, and the rules that failed. */
+  public record Rules(long pinged, List<Skipped> skipped, List<Failure> failures) {}
+
+  public record Skipped(String address, long pods) {}
+
+  public record Failure(String purpose, String error) {}
+}

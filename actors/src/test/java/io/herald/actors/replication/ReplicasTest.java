@@ -1,0 +1,133 @@
+package io.herald.actors.replication;
+
+import static io.herald.actors.testing.DefaultTimeouts.TIMEOUT;
+import static org.awaitility.Awaitility.await;
+
+import akka.actor.testkit.typed.javadsl.ActorTestKit;
+import akka.actor.typed.ActorRef;
+import akka.cluster.ddata.LWWRegister;
+import akka.cluster.ddata.typed.javadsl.DistributedData;
+import akka.cluster.ddata.typed.javadsl.Replicator;
+import akka.cluster.typed.Cluster;
+import akka.cluster.typed.Join;
+import com.typesafe.config.ConfigFactory;
+import io.herald.actors.plan.Lane;
+import io.herald.actors.plan.SpeakerReport;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** When a speaker writes its report, in a cluster of one member. */
+@Tag("actors")
+class ReplicasTest {
+
+  private static final String CONFIG =
+      """
+      akka.actor.provider = cluster
+      akka.remote.artery.canonical { hostname = "127.0.0.1", port = 0 }
+      akka.cluster.jmx.enabled = off
+      akka.cluster.distributed-data.notify-subscribers-interval = 50ms
+      akka.coordinated-shutdown { exit-jvm = off, run-by-actor-system-terminate = off }
+      """;
+  private static final Duration REPEAT = Duration.ofMillis(50);
+  private static final Lane OTHER = new Lane("127.0.0.2:1#1");
+
+  private final ActorTestKit kit =
+      ActorTestKit.create(ConfigFactory.parseString(CONFIG).withFallback(ConfigFactory.load()));
+  private final Cluster cluster = Cluster.get(kit.system());
+  private final DistributedData data = DistributedData.get(kit.system());
+  private final SpeakerReport own = report("own", Lane.of(cluster.selfMember().uniqueAddress()));
+  private final ActorRef<Replicas.ReporterCommand> reporter = kit.spawn(Replicas.reporter(REPEAT));
+  private volatile Map<String, SpeakerReport> stored = Map.of();
+
+  @BeforeEach
+  void writeOwnReport() {
+    cluster.manager().tell(Join.create(cluster.selfMember().address()));
+    await().until(() -> cluster.state().members().nonEmpty());
+    kit.spawn(
+        ReplicatedReports.SPEAKERS.follow(
+            reports -> {
+              reporter.tell(new Replicas.Stored(reports));
+              stored = reports;
+            }));
+    reporter.tell(new Replicas.Report(own));
+    await().until(() -> own.equals(stored.get("own")));
+  }
+
+  @AfterEach
+  void stop() {
+    kit.shutdownTestKit();
+  }
+
+  @Test
+  void allSpeakersAreReached_sameReportIsNotWrittenAgain() throws Exception {
+    long before = writes();
+
+    reporter.tell(new Replicas.Report(own));
+
+    await().during(REPEAT.multipliedBy(10)).until(() -> writes() == before);
+  }
+
+  @Test
+  void anotherSpeakerIsNotReached_reportIsRepeated() throws Exception {
+    long before = writes();
+
+    write(report("other", OTHER));
+
+    await().until(() -> writes() > before + 3);
+  }
+
+  @Test
+  void reportIsRemoved_isWrittenAgain() throws Exception {
+    long before = writes();
+
+    data.replicator()
+        .tell(
+            ReplicatedReports.SPEAKERS.forget(
+                data.selfUniqueAddress(),
+                "own",
+                Replicator.writeLocal(),
+                kit.system().ignoreRef()));
+
+    await().until(() -> writes() > before + 1 && own.equals(stored.get("own")));
+  }
+
+  @Test
+  void earlierProcessWins_reportIsWrittenAgain() throws Exception {
+    long before = writes();
+
+    write(report("own", OTHER));
+
+    await().until(() -> writes() > before + 1 && own.equals(stored.get("own")));
+  }
+
+  private void write(SpeakerReport report) {
+    data.replicator()
+        .tell(
+            ReplicatedReports.SPEAKERS.update(
+                data.selfUniqueAddress(),
+                report.node(),
+                report,
+                Replicator.writeLocal(),
+                kit.system().ignoreRef()));
+  }
+
+  /** The register's clock counts the writes. */
+  private long writes() throws Exception {
+    return ReplicatedTable.read(
+            kit.system(), ReplicatedReports.SPEAKERS.table().key("own"), Replicator.readLocal())
+        .toCompletableFuture()
+        .get(TIMEOUT.toSeconds(), TimeUnit.SECONDS)
+        .map(LWWRegister::timestamp)
+        .orElseThrow();
+  }
+
+  private static SpeakerReport report(String node, Lane lane) {
+    return new SpeakerReport(node, lane, List.of(), false);
+  }
+}

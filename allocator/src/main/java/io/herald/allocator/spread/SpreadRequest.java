@@ -1,0 +1,121 @@
+package io.herald.allocator.spread;
+
+import io.herald.actors.net.IpAddress;
+import io.herald.actors.plan.LinkSelection;
+import io.herald.actors.routing.RoutedAddress;
+import io.herald.actors.snapshot.ClusterSnapshot;
+import io.herald.actors.snapshot.Endpoints;
+import io.herald.actors.snapshot.Service;
+import io.herald.actors.snapshot.ServiceKey;
+import io.herald.actors.spread.Ports;
+import io.herald.allocator.allocation.Annotations;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * An address that at least one of its Services wants spread.
+ *
+ * @param announcers the nodes that announce it, each with its allowed interfaces
+ * @param routing those that announce it over BGP
+ */
+record SpreadRequest(
+    IpAddress address,
+    List<Service> services,
+    SortedMap<String, LinkSelection> announcers,
+    Set<String> routing) {
+  /** All requests, by address. */
+  static List<SpreadRequest> in(SpreadInput input) {
+    Map<IpAddress, Set<ServiceKey>> users = new HashMap<>();
+    Map<IpAddress, SortedMap<String, LinkSelection>> announcers = new TreeMap<>();
+    for (Service service : input.snapshot().services().values()) {
+      if (isWanted(service)) {
+        Stream.concat(service.ingress().stream(), service.externalIps().stream())
+            .forEach(address -> announcers.put(address, new TreeMap<>()));
+      }
+    }
+    for (RoutedAddress routed : input.routed()) {
+      SortedMap<String, LinkSelection> nodes = announcers.get(routed.address());
+      if (nodes != null) {
+        users.computeIfAbsent(routed.address(), unused -> new TreeSet<>()).add(routed.service());
+        routed
+            .offers()
+            .forEach(offer -> offer.nodes().forEach(node -> nodes.put(node, LinkSelection.ALL)));
+      }
+    }
+    List<SpreadRequest> requests = new ArrayList<>();
+    announcers.forEach(
+        (address, nodes) -> {
+          Set<String> routing = Set.copyOf(nodes.keySet());
+          Set<ServiceKey> keys = users.getOrDefault(address, new TreeSet<>());
+          input
+              .plan()
+              .assignment(address)
+              .ifPresent(
+                  planned -> {
+                    keys.addAll(planned.services());
+                    planned
+                        .owner()
+                        .ifPresent(owner -> nodes.putIfAbsent(owner.node(), owner.links()));
+                  });
+          requests.add(
+              new SpreadRequest(
+                  address,
+                  keys.stream()
+                      .map(input.snapshot().services()::get)
+                      .filter(Objects::nonNull)
+                      .toList(),
+                  nodes,
+                  routing));
+        });
+    return requests;
+  }
+
+  static boolean isWanted(Service service) {
+    return "true".equalsIgnoreCase(value(service));
+  }
+
+  /** Whether the annotation has a value that is neither true nor false. */
+  static boolean isInvalid(Service service) {
+    return !isWanted(service) && !"false".equalsIgnoreCase(value(service));
+  }
+
+  static String value(Service service) {
+    return service.annotations().getOrDefault(Annotations.SPREAD, "false").strip();
+  }
+
+  SortedSet<ServiceKey> keys() {
+    return services.stream().map(Service::key).collect(Collectors.toCollection(TreeSet::new));
+  }
+
+  Ports ports() {
+    return Ports.of(services.stream().flatMap(service -> service.ports().stream()).toList());
+  }
+
+  /** The node's weight: its ready pods under policy Local, and otherwise 1. */
+  int weight(String node, ClusterSnapshot snapshot) {
+    return local(snapshot).mapToInt(endpoints -> endpoints.readyOn(node)).min().orElse(1);
+  }
+
+  boolean mayHaveConnections(String node, ClusterSnapshot snapshot) {
+    return services.stream()
+        .anyMatch(
+            service ->
+                !service.localTrafficOnly() || snapshot.endpointsOf(service.key()).anyOn(node));
+  }
+
+  private Stream<Endpoints> local(ClusterSnapshot snapshot) {
+    return services.stream()
+        .filter(Service::localTrafficOnly)
+        .map(service -> snapshot.endpointsOf(service.key()));
+  }
+}

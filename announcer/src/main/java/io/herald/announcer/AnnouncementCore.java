@@ -1,0 +1,189 @@
+package io.herald.announcer;
+
+import akka.Done;
+import io.herald.actors.net.IpAddress;
+import io.herald.actors.plan.Claim;
+import io.herald.announcer.ControllerCommand.ClaimChanged;
+import io.herald.announcer.ControllerCommand.ClaimsHeard;
+import io.herald.announcer.ControllerCommand.Connected;
+import io.herald.announcer.ControllerCommand.Drain;
+import io.herald.announcer.ControllerCommand.HandOverRequested;
+import io.herald.announcer.ControllerCommand.HealthChanged;
+import io.herald.announcer.ControllerCommand.LinksChanged;
+import io.herald.announcer.ControllerCommand.PlanChanged;
+import io.herald.announcer.ControllerCommand.Probed;
+import io.herald.announcer.ControllerCommand.ReportsChanged;
+import io.herald.announcer.ControllerCommand.Resume;
+import io.herald.announcer.ControllerCommand.RivalSeen;
+import io.herald.announcer.ControllerCommand.Signal;
+import io.herald.announcer.ControllerCommand.Silenced;
+import io.herald.announcer.ControllerCommand.StepAside;
+import io.herald.announcer.takeover.OwnLinks;
+import io.herald.announcer.takeover.SituationTracker;
+import java.time.Duration;
+import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Makes this node announce the right addresses. Each message updates the {@link SituationTracker},
+ * and {@link Reconciliation} then acts on the affected addresses. {@link AnnouncementController}
+ * passes it one message at a time, and so does the simulation.
+ */
+public final class AnnouncementCore {
+
+  /** The time between two ticks, on which pending addresses are reconciled. */
+  public static final Duration TICK = Duration.ofMillis(500);
+
+  private static final Logger log = LoggerFactory.getLogger(AnnouncementCore.class);
+
+  private final AnnouncerContext speaker;
+  private final OwnLane lane;
+  private final SituationTracker tracker;
+  private final Reconciliation reconciliation;
+  private final Claims claims;
+  private final PeerChanges peers;
+  private final StandInDuty standIn;
+  private final NodeShutdown nodeShutdown;
+  private final PodShutdown podShutdown;
+
+  /** {@code onReady} runs once when this node's lane has started. Only then may a plan name it. */
+  public AnnouncementCore(AnnouncerContext speaker, Runnable onReady) {
+    this.speaker = speaker;
+    lane = new OwnLane(speaker, onReady);
+    tracker = new SituationTracker(speaker.node(), speaker.wire().announced(), speaker.nanoTime());
+    reconciliation = new Reconciliation(speaker, tracker, lane::hasStarted);
+    claims = new Claims(speaker, tracker, reconciliation);
+    peers = new PeerChanges(speaker, tracker, reconciliation, claims);
+    standIn = new StandInDuty(speaker, tracker, peers::states);
+    nodeShutdown = new NodeShutdown(tracker, speaker.nanoTime());
+    podShutdown = new PodShutdown(speaker, peers::states);
+  }
+
+  /** Returns the facts on which this node decides. */
+  public SituationTracker tracker() {
+    return tracker;
+  }
+
+  public void handle(ControllerCommand command) {
+    if (command instanceof Signal signal) {
+      onSignal(signal);
+    } else if (command instanceof HealthChanged changed) {
+      peers.applyHealth(changed.health());
+      standIn.update();
+    } else if (command instanceof Probed probed) {
+      reconciliation.applyProbeResult(probed.result().address(), probed.result());
+    } else if (command instanceof ClaimChanged changed) {
+      onClaimChanged(changed.claim());
+    } else if (command instanceof ClaimsHeard heard) {
+      onClaimsHeard(heard);
+    } else if (command instanceof RivalSeen seen) {
+      // The stand-in targets are updated on the next tick, as thousands of these can arrive at
+      // once.
+      claims.onRivalSeen(seen.address(), seen.mac());
+      standIn.markOutdated();
+    } else if (command instanceof HandOverRequested requested) {
+      reconciliation.checkHandOver(requested.hand(), requested.waiting());
+    } else if (command instanceof Resume earlier) {
+      tracker.resume(earlier.plan());
+    } else if (command instanceof PlanChanged changed) {
+      tracker.applyPlan(changed.plan()).ifPresent(this::onAssignmentsChanged);
+    } else if (command instanceof ReportsChanged changed) {
+      peers.applyReports(changed.reports());
+      standIn.update(changed.reports());
+    } else if (command instanceof LinksChanged changed) {
+      updateLinks(speaker.links().get().with(changed.links()));
+      tracker.candidacies().forEach(reconciliation::reconcile);
+    } else if (command instanceof Connected connected) {
+      tracker.peers().updateConnected(connected.hostPorts());
+      claims.recordMembersChanged();
+      claims.tellNewcomers(standIn::absentClaims);
+    } else if (command instanceof Silenced silenced) {
+      onSilenced(silenced.addresses());
+    } else if (command instanceof StepAside request) {
+      podShutdown.begin(request);
+    } else {
+      onDrain((Drain) command);
+    }
+  }
+
+  private void onSignal(Signal signal) {
+    switch (signal) {
+      case TICK -> onTick();
+      case LANE_STARTED -> onLaneStarted();
+      case REANNOUNCE ->
+          tracker.own().claims().forEach(claim -> speaker.wire().reannounce(claim.address()));
+      case TELL_CHANGED -> {
+        standIn.update();
+        claims.tellChanged();
+      }
+    }
+  }
+
+  private void onAssignmentsChanged(Set<IpAddress> addresses) {
+    speaker.wire().updatePools(tracker.plan().pools());
+    speaker.wire().standBy(tracker.candidacies());
+    addresses.forEach(reconciliation::reconcile);
+    standIn.update();
+  }
+
+  private void updateLinks(OwnLinks now) {
+    speaker.links().set(now);
+    tracker.updateLinks(now);
+  }
+
+  private void onClaimChanged(Claim claim) {
+    tracker.recordOwnClaim(claim);
+    if (claims.recordChange(claim.address())) {
+      speaker.out().toController(Signal.TELL_CHANGED);
+    }
+    reconciliation.reconcile(claim.address());
+    nodeShutdown.advance();
+  }
+
+  private void onSilenced(Set<IpAddress> addresses) {
+    log.atWarn()
+        .addKeyValue("addresses", addresses.size())
+        .log("not answering until the LAN has been probed");
+    addresses.forEach(reconciliation::reconcile);
+  }
+
+  private void onClaimsHeard(ClaimsHeard heard) {
+    boolean repeated = heard.claims().stream().allMatch(tracker::isRepeated);
+    heard.claims().forEach(claim -> claims.onClaim(claim, heard.viaHello()));
+    peers.confirmClaimants(heard.claims());
+    // Around a partition, every speaker repeats its claims to all others twice a second.
+    if (!repeated || standIn.isOutdated()) {
+      standIn.update();
+    }
+  }
+
+  private void onLaneStarted() {
+    if (!lane.hasStarted()) {
+      lane.markStarted();
+      tracker.candidacies().forEach(reconciliation::reconcile);
+      // The allocator may have forgotten what an earlier actor system left on the wire.
+      tracker.own().claims().forEach(claim -> speaker.out().toController(new ClaimChanged(claim)));
+    }
+  }
+
+  private void onTick() {
+    if (!lane.hasStarted()) {
+      lane.requestStart();
+    }
+    standIn.update();
+    reconciliation.retryPending();
+    claims.repeat();
+    claims.tellNewcomers(standIn::absentClaims);
+    podShutdown.advance();
+    nodeShutdown.advance();
+  }
+
+  private void onDrain(Drain drain) {
+    log.atInfo().addKeyValue("addresses", tracker.own().claims().size()).log("draining");
+    updateLinks(speaker.links().get().asLeaving());
+    nodeShutdown.begin(() -> drain.replyTo().tell(Done.getInstance()));
+    tracker.own().claims().forEach(claim -> reconciliation.reconcile(claim.address()));
+    nodeShutdown.advance();
+  }
+}

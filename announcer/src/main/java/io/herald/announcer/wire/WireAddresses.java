@@ -1,0 +1,145 @@
+package io.herald.announcer.wire;
+
+import io.herald.actors.net.IpAddress;
+import io.herald.actors.net.IpRange;
+import io.herald.actors.net.MacAddress;
+import io.herald.actors.plan.LinkSelection;
+import io.herald.announcer.standin.StandIn;
+import io.herald.announcer.standin.StandInTarget;
+import io.herald.announcer.takeover.AnnouncedAddress;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentMap;
+import java.util.stream.Collectors;
+
+/**
+ * The {@link AddressWire} of a {@link Wire}: it records each change, and hands the work to the
+ * wire's threads.
+ */
+record WireAddresses(
+    ConcurrentMap<IpAddress, WireEntry> entries,
+    Subscriptions subscriptions,
+    Announcements announcements,
+    Probes probes,
+    StandIn standIn,
+    boolean canStandIn,
+    SpeakerMacs speakers,
+    LinkPorts ports,
+    LinkMonitor monitor,
+    WireThread thread)
+    implements AddressWire {
+
+  @Override
+  public Map<IpAddress, AnnouncedAddress> announced() {
+    return new AnnouncedView(entries);
+  }
+
+  @Override
+  public void announce(AnnouncedAddress next) {
+    IpAddress address = next.address();
+    entries.compute(
+        address,
+        (key, old) -> {
+          if (old == null) {
+            subscriptions.add(address);
+            return new WireEntry(next);
+          }
+          old.update(next);
+          return old;
+        });
+    thread.execute(() -> announcements.sync(address));
+  }
+
+  @Override
+  public void stopAnnouncing(IpAddress address) {
+    entries.computeIfPresent(
+        address,
+        (key, entry) -> {
+          entry.update(entry.announced().asQuiet());
+          return entry;
+        });
+    thread.execute(() -> announcements.sync(address));
+  }
+
+  @Override
+  public void withdraw(IpAddress address) {
+    WireEntry withdrawn = entries.remove(address);
+    if (withdrawn != null) {
+      withdrawn.end();
+      subscriptions.remove(address);
+      thread.execute(() -> announcements.sync(address));
+    }
+  }
+
+  @Override
+  public void reannounce(IpAddress address) {
+    thread.execute(() -> announcements.restart(address));
+  }
+
+  @Override
+  public void standBy(Collection<IpAddress> addresses) {
+    subscriptions.updateStandbys(Set.copyOf(addresses));
+  }
+
+  /** The result is completed on the wire's thread. */
+  @Override
+  public CompletionStage<ProbeResult> probe(
+      IpAddress address, LinkSelection selection, ProbePlan plan) {
+    CompletableFuture<ProbeResult> result = new CompletableFuture<>();
+    if (thread.isClosed()) {
+      result.complete(new ProbeResult.NotProbed(address, "the wire is closed"));
+      return result.minimalCompletionStage();
+    }
+    Runnable start = () -> startProbe(address, selection, plan, result);
+    if (subscriptions.isStandby(address)) {
+      // A takeover does not wait for the monitor, which may be busy closing an interface.
+      thread.execute(start);
+    } else {
+      // Other hosts' probes are sent only to the multicast group, so it is joined first.
+      subscriptions.add(address);
+      monitor.execute(() -> thread.execute(start));
+      result.whenComplete((found, failure) -> subscriptions.remove(address));
+    }
+    return result.minimalCompletionStage();
+  }
+
+  private void startProbe(
+      IpAddress address,
+      LinkSelection selection,
+      ProbePlan plan,
+      CompletableFuture<ProbeResult> result) {
+    List<LinkResponder> selected =
+        ports.open().stream()
+            .filter(port -> selection.includes(port.name()) && port.isReadyFor(address))
+            .toList();
+    probes.start(address, selected, plan, result, System.nanoTime());
+  }
+
+  @Override
+  public void standIn(Collection<StandInTarget> targets) {
+    List<StandInTarget> all = List.copyOf(targets);
+    thread.execute(() -> standIn.update(all, System.nanoTime()));
+    subscriptions.updateStandIns(
+        all.stream().flatMap(StandInTarget::allAddresses).collect(Collectors.toSet()));
+  }
+
+  @Override
+  public void answerNewClients(Map<IpAddress, LinkSelection> addresses) {
+    standIn.answerNewClients(addresses);
+  }
+
+  @Override
+  public void updateSpeakers(Set<MacAddress> macs) {
+    speakers.update(macs, System.nanoTime());
+  }
+
+  @Override
+  public void updatePools(Collection<IpRange> ranges) {
+    CaptureFilter filter = CaptureFilter.of(ranges);
+    monitor.execute(() -> ports.prefer(filter));
+  }
+}

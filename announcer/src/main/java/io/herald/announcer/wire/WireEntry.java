@@ -1,0 +1,112 @@
+package io.herald.announcer.wire;
+
+import io.herald.actors.net.IpAddress;
+import io.herald.actors.plan.Assignment;
+import io.herald.actors.plan.Candidate;
+import io.herald.actors.plan.Claim;
+import io.herald.actors.plan.LinkSelection;
+import io.herald.announcer.takeover.AnnouncedAddress;
+import java.util.List;
+import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.LongAdder;
+
+/** The state of an address that this node answers for, shared with the capture threads. */
+final class WireEntry {
+
+  /** The minimum time between two reactions to other hosts' claims. */
+  private static final long CONFLICT_INTERVAL_NANOS = 1_000_000_000;
+
+  final IpAddress address;
+  final long announcedAt = System.nanoTime();
+  final LongAdder requestsReceived = new LongAdder();
+  final AtomicLong responsesSent = new AtomicLong();
+  final LongAdder gratuitousSent = new LongAdder();
+  final LongAdder clientUpdatesSent = new LongAdder();
+  final LongAdder conflictsSeen = new LongAdder();
+
+  private final AtomicLong nextReport = new AtomicLong(announcedAt);
+  private final AtomicLong nextProofOfLife = new AtomicLong(announcedAt);
+  private volatile AnnouncedAddress announced;
+  private volatile LinkSelection links;
+
+  /** Whether replies to unicast requests are expected from clients. */
+  volatile boolean asking;
+
+  /** Whether the address was withdrawn, which cancels its remaining announcements. */
+  private volatile boolean withdrawn;
+
+  WireEntry(AnnouncedAddress announced) {
+    this.address = announced.address();
+    this.announced = announced;
+    this.links = announced.links();
+  }
+
+  /** Creates an entry with a placeholder claim, for the warm-up and for tests. */
+  WireEntry(IpAddress address, LinkSelection links) {
+    this(
+        new AnnouncedAddress(
+            new Claim(address, "none", 0, false),
+            new Assignment(address, new TreeSet<>(), List.of(new Candidate("none", links)), 1),
+            System.nanoTime()));
+  }
+
+  void update(AnnouncedAddress next) {
+    announced = next;
+    links = next.links();
+  }
+
+  AnnouncedAddress announced() {
+    return announced;
+  }
+
+  boolean announces() {
+    return !announced.announcementsStopped();
+  }
+
+  /** Returns whether gratuitous announcements are sent for it. */
+  boolean sendsGratuitous() {
+    return announces() && !announced.retiring();
+  }
+
+  /** Whether another node answers new clients. */
+  boolean retiring() {
+    return announced.retiring();
+  }
+
+  void end() {
+    withdrawn = true;
+  }
+
+  boolean hasEnded() {
+    return withdrawn;
+  }
+
+  boolean isOn(FramePort port) {
+    return links.includes(port.name());
+  }
+
+  /** Returns whether a conflict may be reported now, which is at most once a second. */
+  boolean reportsConflictAt(long now) {
+    return isDue(nextReport, now);
+  }
+
+  /** Returns whether a proof of life may be sent to a rival speaker now. */
+  boolean provesLifeAt(long now) {
+    return isDue(nextProofOfLife, now);
+  }
+
+  private static boolean isDue(AtomicLong at, long now) {
+    long next = at.get();
+    return now - next >= 0 && at.compareAndSet(next, now + CONFLICT_INTERVAL_NANOS);
+  }
+
+  AddressStats stats() {
+    return new AddressStats(
+        requestsReceived.sum(),
+        responsesSent.get(),
+        gratuitousSent.sum(),
+        clientUpdatesSent.sum(),
+        conflictsSeen.sum());
+  }
+}

@@ -1,0 +1,170 @@
+package io.herald.announcer.wire;
+
+import io.herald.actors.net.IpAddress;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The current problems of the {@link Wire}, worded for the operator. Each new one is logged. */
+final class WireProblems {
+
+  private static final Logger log = LoggerFactory.getLogger(WireProblems.class);
+
+  /** The problems whose subject is a usable interface. */
+  private static final Set<WireProblem.Kind> OF_INTERFACE =
+      Set.of(
+          WireProblem.Kind.INTERFACE_FAILED,
+          WireProblem.Kind.GROUP_NOT_JOINED,
+          WireProblem.Kind.STAND_IN_DROPPED);
+
+  private record Key(WireProblem.Kind kind, String subject) {}
+
+  private final Map<Key, WireProblem> current = new LinkedHashMap<>();
+
+  /** The reason for each group that cannot be joined, by interface. */
+  private final Map<String, SortedMap<IpAddress, String>> refusedGroups = new HashMap<>();
+
+  synchronized List<WireProblem> current() {
+    return new ArrayList<>(current.values());
+  }
+
+  void interfaceFailed(String name, String reason) {
+    put(
+        new WireProblem(
+            WireProblem.Kind.INTERFACE_FAILED,
+            name,
+            "interface " + name + " cannot be opened: " + reason,
+            "add it to herald.network.excluded-interfaces if it is not needed"));
+  }
+
+  void interfaceOpened(String name) {
+    remove(WireProblem.Kind.INTERFACE_FAILED, name);
+  }
+
+  /** Clears the problems of all other interfaces, which are gone or no longer usable. */
+  synchronized void retainInterfaces(Set<String> names) {
+    refusedGroups.keySet().retainAll(names);
+    current
+        .keySet()
+        .removeIf(key -> OF_INTERFACE.contains(key.kind()) && !names.contains(key.subject()));
+  }
+
+  void noUsableInterface(boolean none, SortedMap<String, String> unusable) {
+    if (!none) {
+      remove(WireProblem.Kind.NO_USABLE_INTERFACE, "");
+      return;
+    }
+    String reasons =
+        unusable.entrySet().stream()
+            .map(entry -> entry.getKey() + " (" + entry.getValue() + ")")
+            .collect(Collectors.joining(", "));
+    put(
+        new WireProblem(
+            WireProblem.Kind.NO_USABLE_INTERFACE,
+            "",
+            "no interface of this node can be used"
+                + (reasons.isEmpty() ? "; it has none" : "; left out: " + reasons),
+            "bring one up, or correct herald.network.excluded-interfaces"));
+  }
+
+  /** Replaces the set of unreadable interfaces. */
+  void unreadable(SortedMap<String, String> reasons) {
+    current().stream()
+        .filter(problem -> problem.kind() == WireProblem.Kind.STATE_UNREADABLE)
+        .map(WireProblem::subject)
+        .filter(subject -> !reasons.containsKey(subject))
+        .forEach(subject -> remove(WireProblem.Kind.STATE_UNREADABLE, subject));
+    reasons.forEach(
+        (subject, reason) ->
+            put(
+                new WireProblem(
+                    WireProblem.Kind.STATE_UNREADABLE,
+                    subject,
+                    "the state of "
+                        + subject
+                        + " cannot be read: "
+                        + reason
+                        + "; assuming it is unchanged",
+                    "look at /sys/class/net, and raise the limit of open files if there are too"
+                        + " many")));
+  }
+
+  synchronized void groupRefused(String name, IpAddress group, String reason) {
+    refusedGroups.computeIfAbsent(name, unused -> new TreeMap<>()).put(group, reason);
+    reportGroups(name);
+  }
+
+  synchronized void groupJoined(String name, IpAddress group) {
+    SortedMap<IpAddress, String> refused = refusedGroups.get(name);
+    if (refused != null && refused.remove(group) != null) {
+      reportGroups(name);
+    }
+  }
+
+  /** No address needs the group any more. */
+  synchronized void groupLeft(IpAddress group) {
+    refusedGroups.keySet().forEach(name -> groupJoined(name, group));
+  }
+
+  /** One group stands for all that an interface refuses. */
+  private void reportGroups(String name) {
+    SortedMap<IpAddress, String> refused = refusedGroups.getOrDefault(name, new TreeMap<>());
+    if (refused.isEmpty()) {
+      remove(WireProblem.Kind.GROUP_NOT_JOINED, name);
+      return;
+    }
+    IpAddress group = refused.firstKey();
+    put(
+        new WireProblem(
+            WireProblem.Kind.GROUP_NOT_JOINED,
+            name,
+            "group " + group + " cannot be joined on " + name + ": " + refused.get(group),
+            "enable IPv6 there, or raise net.core.optmem_max"));
+  }
+
+  void noLinkEvents() {
+    put(
+        new WireProblem(
+            WireProblem.Kind.NO_LINK_EVENTS,
+            "rtnetlink",
+            "the kernel refuses an rtnetlink socket: interface changes are noticed after a second",
+            "allow AF_NETLINK sockets in the seccomp profile"));
+  }
+
+  /** Records whether another speaker's stand-in reply for {@code node} arrived on an interface. */
+  void standInHeard(String node, String name, boolean heard) {
+    if (heard) {
+      remove(WireProblem.Kind.STAND_IN_DROPPED, name);
+    } else {
+      put(
+          new WireProblem(
+              WireProblem.Kind.STAND_IN_DROPPED,
+              name,
+              "the network at "
+                  + name
+                  + " drops the replies that speakers send on behalf of another node, most recently of "
+                  + node
+                  + ": while a speaker is down, new clients cannot reach its addresses",
+              "configure the switches not to compare ARP with the frame's source (Dynamic ARP Inspection,"
+                  + " validate src-mac), or set HERALD_ANNOUNCING_STAND_IN to false"));
+    }
+  }
+
+  private synchronized void put(WireProblem problem) {
+    if (!problem.equals(current.put(new Key(problem.kind(), problem.subject()), problem))) {
+      log.atWarn().addKeyValue("subject", problem.subject()).log(problem.toString());
+    }
+  }
+
+  private synchronized void remove(WireProblem.Kind kind, String subject) {
+    current.remove(new Key(kind, subject));
+  }
+}

@@ -1,0 +1,48 @@
+package io.herald.announcer;
+
+import io.herald.actors.plan.Claim;
+import io.herald.actors.protocol.AllocatorCommand;
+import io.herald.actors.protocol.AnnouncerCommand;
+import io.herald.announcer.lane.LaneEntityId;
+import io.herald.health.NodeEvidence;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.BiConsumer;
+
+/** Records what a speaker sends to announcers and to other nodes, and drops everything else. */
+final class RecordingOutput implements SpeakerOutput {
+
+  final List<Claim> toldToNodes = new CopyOnWriteArrayList<>();
+
+  private final BiConsumer<LaneEntityId, AnnouncerCommand> announcers;
+
+  RecordingOutput(BiConsumer<LaneEntityId, AnnouncerCommand> announcers) {
+    this.announcers = announcers;
+  }
+
+  @Override
+  public void toAnnouncer(LaneEntityId id, AnnouncerCommand message) {
+    announcers.accept(id, message);
+  }
+
+  @Override
+  public void toNode(String node, List<Claim> claims) {
+    toldToNodes.addAll(claims);
+  }
+
+  @Override
+  public void toController(ControllerCommand message) {}
+
+  @Override
+  public void toController(ControllerCommand message, Duration delay) {}
+
+  @Override
+  public void toAllocator(AllocatorCommand message) {}
+
+  @Override
+  public void toHealthMonitor(NodeEvidence evidence) {}
+
+  @Override
+  public void toCluster(List<Claim> claims) {}
+}

@@ -1,0 +1,311 @@
+package io.herald.datapath.served;
+
+import io.herald.actors.net.IpAddress;
+import io.herald.actors.net.MacAddress;
+import io.herald.actors.nodes.NodeStatus;
+import io.herald.actors.nodes.NodeView;
+import io.herald.actors.plan.SpeakerReport;
+import io.herald.actors.plan.VirtualMacStatus;
+import io.herald.actors.served.ServedAddress;
+import io.herald.actors.watchdog.Loop;
+import io.herald.actors.watchdog.Progress;
+import io.herald.datapath.Kernel;
+import io.herald.datapath.Nft;
+import io.herald.datapath.netlink.Conntrack;
+import io.herald.datapath.rules.DetourRules;
+import io.herald.datapath.rules.Detours;
+import io.herald.datapath.rules.Detours.Detour;
+import io.herald.datapath.rules.HostState;
+import io.herald.datapath.rules.PingRules;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps this node's rules for three independent features: virtual MAC addresses ({@link
+ * VirtualMacs}), skipping dead pods ({@link DetourRules}) and ping ({@link PingRules}). All three
+ * follow the allocator's table of announced addresses. They have a thread of their own, so that a
+ * failover never waits for a large spreading table. Thread-safe.
+ */
+public final class AddressRules implements AutoCloseable {
+  private static final Logger log = LoggerFactory.getLogger(AddressRules.class);
+  private static final Duration INTERVAL = Duration.ofSeconds(2);
+
+  /** Without a speaker nobody follows the pods, so detours end soon. */
+  private static final Duration DETOUR_LEASE = Duration.ofSeconds(20);
+
+  private static final Duration PING_LEASE = Duration.ofMinutes(10);
+
+  /** The parts that settings can turn off. */
+  public record Options(boolean skipDeadPods, boolean answerPing, boolean virtualMacs) {}
+
+  /**
+   * What is in effect.
+   *
+   * @param skippedPods the dead pods of each address
+   * @param pinged the number of addresses that answer ping
+   * @param problems why a part does not work, by what it should do
+   */
+  public record Status(
+      Map<IpAddress, Set<IpAddress>> skippedPods,
+      long pinged,
+      VirtualMacStatus virtualMacs,
+      Map<String, String> problems) {}
+
+  private interface Step {
+    void run() throws IOException, InterruptedException;
+  }
+
+  private final String node;
+  private final Options options;
+  private final Loop loop = new Loop("herald-served", this::round);
+  private final AtomicBoolean changed = new AtomicBoolean();
+  private final AtomicBoolean contested = new AtomicBoolean();
+  private volatile Optional<List<ServedAddress>> table = Optional.empty();
+  private volatile Map<String, SpeakerReport> reports = Map.of();
+  private volatile NodeView nodes = NodeView.EMPTY;
+  private volatile Set<String> deadNodes = Set.of();
+  private volatile Status status = new Status(Map.of(), 0, VirtualMacStatus.NONE, Map.of());
+  private volatile Runnable listener = () -> {};
+
+  // These belong to the loop's thread.
+  private final VirtualMacs macs;
+  private final LeasedTable detourTable;
+  private final LeasedTable pingTable;
+  private final Detours detours = new Detours();
+  private final Map<String, String> problems = new HashMap<>();
+  private HostState host = HostState.PLAIN;
+
+  private AddressRules(String node, Options options, Nft nft, MacWire wire) {
+    this.node = node;
+    this.options = options;
+    macs = new VirtualMacs(nft, wire, System.nanoTime());
+    detourTable = new LeasedTable(nft, DetourRules.TABLE, DETOUR_LEASE);
+    pingTable = new LeasedTable(nft, PingRules.TABLE, PING_LEASE);
+  }
+
+  /** Starts the thread. The kernel's rules stay as they are until there is a table. */
+  public static AddressRules start(String node, Options options, Nft nft, MacWire wire) {
+    AddressRules rules = new AddressRules(node, options, nft, wire);
+    rules.loop.start();
+    return rules;
+  }
+
+  public void updateTable(List<ServedAddress> next) {
+    table = Optional.of(next);
+    wake();
+  }
+
+  public void updateReports(Map<String, SpeakerReport> next) {
+    reports = next;
+    wake();
+  }
+
+  public void updateNodes(NodeView next) {
+    nodes = next;
+  }
+
+  /** Takes the nodes that the speakers have declared dead. */
+  public void updateDeadNodes(Set<String> next) {
+    deadNodes = next;
+    wake();
+  }
+
+  /** Draws the traffic for its virtual MAC addresses to this node again. */
+  public void reclaim() {
+    contested.set(true);
+    wake();
+  }
+
+  private void wake() {
+    changed.set(true);
+    loop.wake();
+  }
+
+  public Status status() {
+    return status;
+  }
+
+  /**
+   * Replaces the listener, which is called when the speaker's report must change. It must not
+   * block.
+   */
+  public void listen(Runnable next) {
+    listener = next;
+  }
+
+  private void round(Progress progress) throws InterruptedException {
+    changed.set(false);
+    SpeakerReport own = reports.get(node);
+    long pause = INTERVAL.toNanos();
+    if (table.isPresent() && own != null) {
+      List<ServedAddress> current = isTableMaintained() ? table.get() : List.of();
+      VirtualMacStatus before = status.virtualMacs();
+      VirtualMacStatus virtual = syncMacs(current, own);
+      status =
+          new Status(syncDetours(current), syncPing(current, own), virtual, Map.copyOf(problems));
+      if (!virtual.equals(before)) {
+        listener.run();
+      }
+      pause = Math.min(pause, macs.nextBeaconsIn(System.nanoTime()));
+    }
+    // Waiting for nft may have used up the wake-up.
+    if (!changed.get()) {
+      progress.markIdle();
+      LockSupport.parkNanos(this, pause);
+    }
+  }
+
+  /**
+   * Any other speaker may be the allocator, and would take a virtual MAC address for a foreign
+   * host.
+   */
+  private boolean isTableMaintained() {
+    return reports.values().stream()
+        .allMatch(
+            report ->
+                report.followsServedAddresses()
+                    || nodes.status(report.node()) == NodeStatus.NODE_DOWN);
+  }
+
+  private VirtualMacStatus syncMacs(List<ServedAddress> current, SpeakerReport own)
+      throws InterruptedException {
+    if (!options.virtualMacs()) {
+      return new VirtualMacStatus("herald.spread.virtual-macs is off", Map.of(), Map.of());
+    }
+    Set<IpAddress> wanted =
+        current.stream()
+            .filter(ServedAddress::virtualMac)
+            .map(ServedAddress::address)
+            .collect(Collectors.toSet());
+    if (contested.getAndSet(false)) {
+      macs.repeatBeacons();
+    }
+    String purpose = "use virtual MAC addresses";
+    try {
+      VirtualMacStatus next =
+          macs.sync(
+              wanted,
+              holders(),
+              wanted.isEmpty() ? Map.of() : readHost().devices(own.links()),
+              System.nanoTime());
+      problems.remove(purpose);
+      return next;
+    } catch (IOException e) {
+      macs.suspend();
+      report(purpose, e);
+      return new VirtualMacStatus(String.valueOf(e.getMessage()), Map.of(), Map.of());
+    }
+  }
+
+  private HostState readHost() {
+    try {
+      host = Kernel.read();
+    } catch (UncheckedIOException e) {
+      log.debug("an interface changed while it was read", e);
+    }
+    return host;
+  }
+
+  private Map<IpAddress, Set<MacAddress>> holders() {
+    return reports.values().stream()
+        .flatMap(report -> report.dataPath().stream())
+        .flatMap(path -> path.virtualMacs().inUse().entrySet().stream())
+        .collect(
+            Collectors.groupingBy(
+                Map.Entry::getKey, Collectors.mapping(Map.Entry::getValue, Collectors.toSet())));
+  }
+
+  private Map<IpAddress, Set<IpAddress>> syncDetours(List<ServedAddress> current)
+      throws InterruptedException {
+    Set<String> dead = options.skipDeadPods() ? deadNodes : Set.of();
+    long now = System.nanoTime();
+    List<Detour> needed = detours.update(dead.isEmpty() ? List.of() : current, dead, now);
+    Set<Conntrack.Translation> stale =
+        needed.stream()
+            .flatMap(
+                detour ->
+                    detour.dead().stream()
+                        .map(pod -> new Conntrack.Translation(detour.address(), pod.address())))
+            .collect(Collectors.toSet());
+    boolean loaded =
+        attempt(
+            "skip dead pods",
+            () -> {
+              if (detourTable.sync(DetourRules.script(needed), now) && !stale.isEmpty()) {
+                log.atInfo()
+                    .addKeyValue("nodes", dead)
+                    .addKeyValue("ports", needed.size())
+                    .log("skipping the pods of dead nodes");
+                Conntrack.forget(stale);
+              }
+            });
+    return loaded
+        ? stale.stream()
+            .collect(
+                Collectors.groupingBy(
+                    Conntrack.Translation::service,
+                    Collectors.mapping(Conntrack.Translation::pod, Collectors.toSet())))
+        : Map.of();
+  }
+
+  private long syncPing(List<ServedAddress> current, SpeakerReport own)
+      throws InterruptedException {
+    List<ServedAddress> pinged = options.answerPing() ? current : List.of();
+    String script = PingRules.script(pinged, host.devices(own.links()).values());
+    return attempt("answer ping", () -> pingTable.sync(script, System.nanoTime()))
+        ? pinged.stream().filter(entry -> !entry.pingSources().isEmpty()).count()
+        : 0;
+  }
+
+  private boolean attempt(String purpose, Step step) throws InterruptedException {
+    try {
+      step.run();
+      problems.remove(purpose);
+      return true;
+    } catch (IOException e) {
+      report(purpose, e);
+      return false;
+    }
+  }
+
+  private void report(String purpose, IOException failure) {
+    if (problems.put(purpose, String.valueOf(failure.getMessage())) == null) {
+      log.atWarn().addKeyValue("reason", failure.getMessage()).log("this node cannot " + purpose);
+    }
+  }
+
+  /** Deletes the rules, because no speaker follows on this node. Blocks. */
+  public void leave() {
+    close();
+    try {
+      if (loop.join(INTERVAL)) {
+        attempt(
+            "remove its rules, which expire by themselves",
+            () -> {
+              detourTable.sync("", 0);
+              pingTable.sync("", 0);
+              macs.remove();
+            });
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  /** Stops the thread and leaves the rules in the kernel. */
+  @Override
+  public void close() {
+    loop.close();
+  }
+}

@@ -1,0 +1,379 @@
+package io.herald.health;
+
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.Behavior;
+import akka.actor.typed.javadsl.ActorContext;
+import akka.actor.typed.javadsl.Behaviors;
+import akka.actor.typed.javadsl.TimerScheduler;
+import akka.cluster.ClusterEvent;
+import akka.cluster.typed.Cluster;
+import akka.cluster.typed.Subscribe;
+import io.herald.actors.nodes.HelloStatus;
+import io.herald.actors.nodes.NodeFeed;
+import io.herald.actors.nodes.NodeView;
+import io.herald.actors.plan.Assignment;
+import io.herald.actors.plan.Candidate;
+import io.herald.actors.plan.Claim;
+import io.herald.actors.plan.Plan;
+import io.herald.actors.plan.SpeakerReport;
+import io.herald.actors.spread.Backend;
+import io.herald.actors.spread.SpreadAddress;
+import io.herald.health.hello.MeshKey;
+import io.herald.health.hello.MeshKeys;
+import io.herald.health.hello.Observation;
+import io.herald.health.hello.PeerSet;
+import io.herald.health.hello.PeerView;
+import io.herald.health.hello.Suspicion;
+import io.herald.health.hello.WatchPlan;
+import io.herald.health.liveness.NodeStates;
+import io.herald.health.peers.HelloCourier;
+import io.herald.health.peers.HelloKeys;
+import io.herald.health.peers.HelloPort;
+import io.herald.health.peers.MemberHosts;
+import io.herald.health.probe.KubeletProbes;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The actor, one per speaker, that knows the health of the other nodes and is the only writer of
+ * the {@link NodeView}. It tells the hello which speakers to watch, and passes its observations and
+ * all other evidence to the {@link HealthTracker}.
+ */
+public final class HealthMonitor {
+
+  private static final Logger log = LoggerFactory.getLogger(HealthMonitor.class);
+
+  public sealed interface Command {}
+
+  /**
+   * The parts that outlive the actor.
+   *
+   * @param onForeignHost receives the hosts of speakers that belong to another cluster
+   */
+  public record Setup(
+      HelloPort hello,
+      HelloCourier courier,
+      HelloKeys keys,
+      KubeletProbes kubelets,
+      Consumer<String> onForeignHost) {}
+
+  /**
+   * Sets who receives each new view, and the claims that arrive with the hello. Neither may block.
+   */
+  public record Listen(Consumer<NodeHealthView> onView, Consumer<List<Claim>> onClaims)
+      implements Command {}
+
+  /** Evidence from another part of this speaker. */
+  public record Evidence(NodeEvidence evidence) implements Command {}
+
+  public record ReportsChanged(Map<String, SpeakerReport> reports) implements Command {}
+
+  public record PlanChanged(Plan plan) implements Command {}
+
+  /** The members have agreed on a secret, which is used if the speakers have no keys. */
+  public record SecretChanged(MeshKey secret) implements Command {}
+
+  private record Observed(Observation observation) implements Command {}
+
+  private record Listed(List<PeerView> peers) implements Command {}
+
+  private enum Event implements Command {
+    MEMBERS_CHANGED,
+    READ_MEMBERS_AGAIN,
+    TICK
+  }
+
+  /** The speakers' keys may have changed. */
+  public record KeysChanged() implements Command {}
+
+  /** The spread addresses have changed. */
+  public record SpreadChanged(List<SpreadAddress> table) implements Command {}
+
+  private final HelloPort hello;
+  private final HealthTracker tracker;
+  private final NodeFeed feed;
+  private Listen listener = new Listen(view -> {}, claims -> {});
+  private final HelloCourier courier;
+  private final Consumer<String> onForeignHost;
+  private final MemberHosts membership;
+  private Set<String> unreachable = Set.of();
+  private final WatchPlan watchPlan = WatchPlan.DEFAULTS;
+  private Map<String, SpeakerReport> reports = Map.of();
+  private Plan plan = Plan.EMPTY;
+  private List<SpreadAddress> spread = List.of();
+  private Set<List<String>> candidateLists = Set.of();
+  private Map<InetSocketAddress, String> nodes = Map.of();
+  private final HelloKeys keys;
+  private Optional<MeshKeys> signingKeys = Optional.empty();
+
+  /** The members by age. The allocator usually runs on the first, and the next one watches it. */
+  private List<InetSocketAddress> seniority = List.of();
+
+  private HealthMonitor(ActorContext<Command> context, NodeStates states, Setup setup) {
+    hello = setup.hello();
+    keys = setup.keys();
+    courier = setup.courier();
+    onForeignHost = setup.onForeignHost();
+    ActorRef<Command> self = context.getSelf();
+    feed = NodeFeed.of(context.getSystem());
+    tracker =
+        new HealthTracker(
+            states, setup.kubelets(), result -> self.tell(new Evidence(result)), this::publish);
+    membership = new MemberHosts(Cluster.get(context.getSystem()));
+    Cluster.get(context.getSystem())
+        .subscriptions()
+        .tell(
+            Subscribe.create(
+                context.messageAdapter(
+                    ClusterEvent.ClusterDomainEvent.class, event -> Event.MEMBERS_CHANGED),
+                ClusterEvent.ClusterDomainEvent.class));
+
+    hello.listen(observation -> self.tell(new Observed(observation)));
+  }
+
+  /**
+   * Creates the actor.
+   *
+   * @param canStandIn if false, a node whose speaker is down counts as down
+   */
+  public static Behavior<Command> create(String node, boolean canStandIn, Setup setup) {
+    return Behaviors.setup(
+        context ->
+            Behaviors.withTimers(
+                timers ->
+                    new HealthMonitor(
+                            context, new NodeStates(node, canStandIn, System::nanoTime), setup)
+                        .receive(context, timers)));
+  }
+
+  private Behavior<Command> receive(ActorContext<Command> context, TimerScheduler<Command> timers) {
+    timers.startTimerWithFixedDelay(Event.TICK, HealthTracker.TICK);
+    return Behaviors.receive(Command.class)
+        .onMessage(Listen.class, next -> run(() -> listener = next))
+        .onMessage(Evidence.class, added -> run(() -> tracker.record(added.evidence())))
+        .onMessageEquals(Event.TICK, () -> run(tracker::tick))
+        .onMessage(ReportsChanged.class, changed -> onReports(context, changed))
+        .onMessage(PlanChanged.class, changed -> onPlan(changed.plan(), spread))
+        .onMessage(SpreadChanged.class, changed -> onPlan(plan, changed.table()))
+        .onMessage(SecretChanged.class, this::onSecret)
+        .onMessage(KeysChanged.class, may -> onKeys())
+        .onMessage(Observed.class, this::onObserved)
+        .onMessage(Listed.class, this::onListed)
+        .onMessageEquals(Event.MEMBERS_CHANGED, () -> onMembers(timers))
+        .onMessageEquals(Event.READ_MEMBERS_AGAIN, this::readMembers)
+        .build();
+  }
+
+  private static Behavior<Command> run(Runnable action) {
+    action.run();
+    return Behaviors.same();
+  }
+
+  private void publish(NodeHealthView next) {
+    listener.onView().accept(next);
+    if (!next.view().equals(feed.current())) {
+      feed.publish(next.view());
+    }
+  }
+
+  private Behavior<Command> onReports(ActorContext<Command> context, ReportsChanged changed) {
+    Set<InetSocketAddress> news =
+        changed.reports().values().stream()
+            .filter(report -> !report.equals(reports.get(report.node())))
+            .map(this::addressOf)
+            .collect(Collectors.toSet());
+    reports = changed.reports();
+    tracker.record(new NodeEvidence.Reports(reports));
+    Map<InetSocketAddress, String> next = new HashMap<>();
+    reports.values().forEach(report -> next.put(addressOf(report), report.node()));
+    nodes = next;
+
+    Map<String, InetSocketAddress> byNode = new HashMap<>();
+    next.forEach((address, node) -> byNode.put(node, address));
+    courier.updateAddresses(byNode);
+    watch();
+    tellUnreachable();
+    // The hello may have heard these speakers before their reports said who they are.
+    hello
+        .service()
+        .show(
+            peers ->
+                context
+                    .getSelf()
+                    .tell(
+                        new Listed(
+                            peers.stream().filter(peer -> news.contains(peer.peer())).toList())));
+    return Behaviors.same();
+  }
+
+  private Behavior<Command> onPlan(Plan nextPlan, List<SpreadAddress> nextSpread) {
+    plan = nextPlan;
+    spread = nextSpread;
+    Set<List<String>> lists =
+        plan.assignments().values().stream()
+            .map(Assignment::candidates)
+            .map(candidates -> candidates.stream().map(Candidate::node).toList())
+            .collect(Collectors.toCollection(HashSet::new));
+    for (SpreadAddress entry : spread) {
+      // The announcing node watches its backends in the same way as a standby watches an owner.
+      plan.assignment(entry.address())
+          .flatMap(Assignment::owner)
+          .ifPresent(
+              owner ->
+                  entry.backends().stream()
+                      .filter(Backend::mayHaveConnections)
+                      .forEach(backend -> lists.add(List.of(backend.node(), owner.node()))));
+    }
+    if (!lists.equals(candidateLists)) {
+      candidateLists = lists;
+      watch();
+      tellUnreachable();
+    }
+    return Behaviors.same();
+  }
+
+  private void watch() {
+    Function<String, InetSocketAddress> address = node -> addressOf(reports.get(node));
+    List<List<InetSocketAddress>> candidates =
+        candidateLists.stream()
+            .map(list -> list.stream().filter(reports::containsKey).map(address).toList())
+            .collect(Collectors.toList());
+    candidates.add(seniority);
+    // A member without a report is behind a partition. If both sides send hellos, they find each
+    // other sooner afterwards, as each kernel resolves a lost neighbor only once a second.
+    PeerSet peers = watchPlan.peersOf(hello.local(), nodes.keySet(), seniority, candidates);
+    hello.service().updatePeers(peers);
+    tracker.record(
+        new NodeEvidence.WatchChanged(
+            peers.watched().stream().map(nodes::get).collect(Collectors.toSet())));
+  }
+
+  private InetSocketAddress addressOf(SpeakerReport report) {
+    return addressOf(report.lane().host());
+  }
+
+  private InetSocketAddress addressOf(String host) {
+    return new InetSocketAddress(host, hello.local().getPort());
+  }
+
+  private Behavior<Command> onSecret(SecretChanged changed) {
+    keys.agreed(changed.secret());
+    return onKeys();
+  }
+
+  private Behavior<Command> onKeys() {
+    Optional<MeshKeys> now = keys.now();
+    if (!now.equals(signingKeys)) {
+      signingKeys = now;
+      now.ifPresent(hello.service()::updateKeys);
+    }
+    return Behaviors.same();
+  }
+
+  private Behavior<Command> onObserved(Observed observed) {
+    Observation observation = observed.observation();
+    if (observation instanceof Observation.Alive alive) {
+      tell(alive.peer(), HelloStatus.HEARD, alive.incarnation());
+    } else if (observation instanceof Observation.Leaving leaving) {
+      tell(leaving.peer(), HelloStatus.LEAVING, leaving.incarnation());
+    } else if (observation instanceof Observation.Suspected suspected) {
+      log.atInfo()
+          .addKeyValue("peer", suspected.peer())
+          .addKeyValue("reason", suspected.reason())
+          .log("peer suspected");
+      // Every other reason implies that the node's kernel has answered.
+      boolean silent = suspected.reason() == Suspicion.SILENT;
+      tell(observation.peer(), silent ? HelloStatus.SILENT : HelloStatus.NO_PROCESS, 0);
+    } else if (observation instanceof Observation.Forgotten forgotten) {
+      // Nobody watched the peer, so the cluster's failure detector judges it from now on.
+      tell(forgotten.peer(), HelloStatus.UNKNOWN, 0);
+      tracker.record(new NodeEvidence.UnreachableChanged(unreachable));
+    } else if (observation instanceof Observation.Noted noted) {
+      onNote(noted);
+    } else if (observation instanceof Observation.ForeignCluster) {
+      onForeignHost.accept(host(observation.peer()));
+    }
+    return Behaviors.same();
+  }
+
+  // ---- peers that the hello has never heard
+
+  /** Akka may update {@code cluster.state()} after this event, so it is read again later. */
+  private Behavior<Command> onMembers(TimerScheduler<Command> timers) {
+    timers.startSingleTimer(Event.READ_MEMBERS_AGAIN, Duration.ofSeconds(1));
+    return readMembers();
+  }
+
+  private Behavior<Command> readMembers() {
+    List<InetSocketAddress> byAge = membership.byAge().stream().map(this::addressOf).toList();
+    if (!byAge.equals(seniority)) {
+      seniority = byAge;
+      watch();
+    }
+    tellUnreachable();
+    return Behaviors.same();
+  }
+
+  private void tellUnreachable() {
+    Predicate<String> isLost = membership.lost();
+    Set<String> lost =
+        candidateLists.stream()
+            .flatMap(List::stream)
+            .distinct()
+            .filter(
+                node ->
+                    reports.containsKey(node)
+                        && !addressOf(reports.get(node)).equals(hello.local()))
+            .filter(node -> isLost.test(host(addressOf(reports.get(node)))))
+            .collect(Collectors.toSet());
+    if (!lost.equals(unreachable)) {
+      unreachable = lost;
+      tracker.record(new NodeEvidence.UnreachableChanged(lost));
+    }
+  }
+
+  private static String host(InetSocketAddress peer) {
+    return peer.getAddress().getHostAddress();
+  }
+
+  private void onNote(Observation.Noted noted) {
+    try {
+      listener.onClaims().accept(courier.receive(noted.peer(), noted.content()));
+    } catch (IllegalArgumentException e) {
+      log.atDebug().addKeyValue("peer", noted.peer()).setCause(e).log("ignoring an invalid note");
+    }
+  }
+
+  private Behavior<Command> onListed(Listed listed) {
+    for (PeerView peer : listed.peers()) {
+      switch (peer.status()) {
+        case ALIVE -> tell(peer.peer(), HelloStatus.HEARD, peer.incarnation());
+        case LEAVING -> tell(peer.peer(), HelloStatus.LEAVING, peer.incarnation());
+        case DEAD -> tell(peer.peer(), HelloStatus.SILENT, 0);
+        case UNKNOWN -> {
+          // There is nothing to report.
+        }
+      }
+    }
+    return Behaviors.same();
+  }
+
+  private void tell(InetSocketAddress peer, HelloStatus status, long process) {
+    String node = nodes.get(peer);
+    if (node != null) {
+      tracker.record(new NodeEvidence.HelloChanged(node, status, process));
+    }
+  }
+}

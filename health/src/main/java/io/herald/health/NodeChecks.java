@@ -1,0 +1,192 @@
+package io.herald.health;
+
+import akka.actor.typed.Behavior;
+import akka.actor.typed.javadsl.ActorContext;
+import akka.actor.typed.javadsl.Behaviors;
+import akka.actor.typed.javadsl.TimerScheduler;
+import io.herald.actors.nodes.NodeFeed;
+import io.herald.actors.nodes.NodeView;
+import io.herald.actors.plan.CheckReport;
+import io.herald.actors.plan.Plan;
+import io.herald.actors.plan.SpeakerReport;
+import io.herald.actors.snapshot.NodeFailure;
+import io.herald.health.forwarding.ForwardingCheck;
+import io.herald.health.forwarding.ProbeWire;
+import io.herald.health.forwarding.Topology;
+import io.herald.health.liveness.Forwarding;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The actor, one per speaker, that runs the forwarding check. */
+public final class NodeChecks {
+
+  private static final Logger log = LoggerFactory.getLogger(NodeChecks.class);
+  private static final Duration KUBE_PROXY_INTERVAL = Duration.ofSeconds(3);
+
+  /** Messages to this actor. */
+  public sealed interface Command {}
+
+  public record PlanChanged(Plan plan) implements Command {}
+
+  public record ReportsChanged(Map<String, SpeakerReport> reports) implements Command {}
+
+  private record NodesChanged(NodeView nodes) implements Command {}
+
+  private record KubeProxyChecked(boolean healthy) implements Command {}
+
+  private enum Timer implements Command {
+    TICK,
+    CHECK_KUBE_PROXY
+  }
+
+  /** The parts of this speaker's report that come from the check. */
+  public record Outcome(Optional<NodeFailure> failure, CheckReport report) {
+    public static final Outcome NONE = new Outcome(Optional.empty(), CheckReport.NONE);
+  }
+
+  private final ActorContext<Command> context;
+  private final TimerScheduler<Command> timers;
+  private final Supplier<CompletionStage<Boolean>> kubeProxyHealth;
+  private final Consumer<NodeEvidence> health;
+  private final Consumer<Outcome> report;
+  private final ForwardingCheck check;
+
+  /** Replies wait for the next tick, which saves waking this actor for each of them. */
+  private final Queue<ProbeWire.Reply> replies = new ConcurrentLinkedQueue<>();
+
+  private Topology topology;
+  private Duration tickInterval = Duration.ZERO;
+  private Outcome outcome = Outcome.NONE;
+  private Map<String, Forwarding> results = Map.of();
+
+  private NodeChecks(
+      ActorContext<Command> context,
+      TimerScheduler<Command> timers,
+      String node,
+      ProbeWire wire,
+      Supplier<CompletionStage<Boolean>> kubeProxyHealth,
+      Consumer<NodeEvidence> health,
+      Consumer<Outcome> report) {
+    this.context = context;
+    this.timers = timers;
+    this.kubeProxyHealth = kubeProxyHealth;
+    this.health = health;
+    this.report = report;
+    topology = new Topology(node, new TreeMap<>(), NodeView.EMPTY, Plan.EMPTY);
+    check =
+        new ForwardingCheck(
+            topology,
+            wire::send,
+            wire::cancel,
+            ThreadLocalRandom.current().nextInt(),
+            System.nanoTime());
+    wire.onReply(replies::add);
+    NodeFeed.of(context.getSystem())
+        .subscribe(context.messageAdapter(NodeView.class, NodesChanged::new));
+    tickEvery(ForwardingCheck.RESTING_TICK);
+    timers.startTimerWithFixedDelay(Timer.CHECK_KUBE_PROXY, Duration.ZERO, KUBE_PROXY_INTERVAL);
+  }
+
+  /**
+   * Creates the actor.
+   *
+   * @param kubeProxyHealth asks this node's kube-proxy whether it is healthy, without blocking
+   * @param report is called on the actor's thread whenever the outcome changes
+   */
+  public static Behavior<Command> create(
+      String node,
+      ProbeWire wire,
+      Supplier<CompletionStage<Boolean>> kubeProxyHealth,
+      Consumer<NodeEvidence> health,
+      Consumer<Outcome> report) {
+    return Behaviors.setup(
+        context ->
+            Behaviors.withTimers(
+                timers ->
+                    new NodeChecks(context, timers, node, wire, kubeProxyHealth, health, report)
+                        .receive()));
+  }
+
+  private Behavior<Command> receive() {
+    return Behaviors.receive(Command.class)
+        .onMessage(
+            PlanChanged.class, event -> update(topology.reports(), topology.nodes(), event.plan()))
+        .onMessage(
+            ReportsChanged.class,
+            event -> update(new TreeMap<>(event.reports()), topology.nodes(), topology.plan()))
+        .onMessage(
+            NodesChanged.class, event -> update(topology.reports(), event.nodes(), topology.plan()))
+        .onMessage(KubeProxyChecked.class, this::onKubeProxyChecked)
+        .onMessageEquals(Timer.CHECK_KUBE_PROXY, this::checkKubeProxy)
+        .onMessageEquals(Timer.TICK, this::onTick)
+        .build();
+  }
+
+  private Behavior<Command> update(
+      SortedMap<String, SpeakerReport> reports, NodeView nodes, Plan plan) {
+    topology = new Topology(topology.self(), reports, nodes, plan);
+    check.update(topology, System.nanoTime());
+    return publish();
+  }
+
+  /** Periodic timers share their wake-ups with other actors, which single timers do not. */
+  private void tickEvery(Duration interval) {
+    if (!interval.equals(tickInterval)) {
+      tickInterval = interval;
+      timers.startTimerWithFixedDelay(Timer.TICK, interval);
+    }
+  }
+
+  private Behavior<Command> onTick() {
+    long now = System.nanoTime();
+    for (ProbeWire.Reply reply = replies.poll(); reply != null; reply = replies.poll()) {
+      check.replied(reply);
+    }
+    tickEvery(check.tick(now));
+    Map<String, Forwarding> next = check.results(now);
+    if (!next.equals(results)) {
+      results = next;
+      health.accept(new NodeEvidence.ForwardingChanged(next));
+    }
+    return publish();
+  }
+
+  private Behavior<Command> checkKubeProxy() {
+    context.pipeToSelf(
+        kubeProxyHealth.get(),
+        (healthy, failure) -> new KubeProxyChecked(failure == null && healthy));
+    return Behaviors.same();
+  }
+
+  private Behavior<Command> onKubeProxyChecked(KubeProxyChecked checked) {
+    check.kubeProxyChecked(checked.healthy());
+    return publish();
+  }
+
+  private Behavior<Command> publish() {
+    Outcome next = new Outcome(check.failure(), check.report(System.nanoTime()));
+    if (!next.equals(outcome)) {
+      outcome = next;
+      log.atInfo()
+          .addKeyValue("result", next.report().result())
+          .addKeyValue("failure", next.failure().map(NodeFailure::describe).orElse("none"))
+          .addKeyValue("kubeProxy", next.report().kubeProxy())
+          .addKeyValue("servedElsewhere", next.report().servedElsewhere())
+          .addKeyValue("silentPaths", next.report().silentPaths())
+          .log("forwarding check changed");
+      report.accept(next);
+    }
+    return Behaviors.same();
+  }
+}

@@ -1,0 +1,175 @@
+package io.herald.health.deadnodes;
+
+import io.herald.actors.net.IpAddress;
+import io.herald.actors.plan.SpeakerReport;
+import io.herald.health.deadnodes.verdict.SilentNode;
+import io.herald.health.liveness.Kubelet;
+import io.herald.health.neighbor.LanProbes;
+import io.herald.health.neighbor.LanProbes.Result;
+import io.herald.health.neighbor.NeighborPath;
+import io.herald.health.neighbor.NodeIdentity;
+import io.herald.health.probe.TcpProbe;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/**
+ * Probes whether a node's kernel is alive. It is if it accepts or refuses a connection, or if one
+ * of its own MAC addresses answers ARP or NDP, which a firewall does not block. ARP comes second,
+ * because switches limit the replies that the node may send.
+ */
+class KernelProber {
+  /** If only the speaker has crashed, the kernel refuses at once. */
+  private static final Duration QUICK_TIMEOUT = Duration.ofMillis(50);
+
+  private static final Duration TIMEOUT = Duration.ofMillis(250);
+
+  /** A node that responds only to ARP is not probed again for this time per node in the cluster. */
+  private static final Duration COOLDOWN_PER_NODE = Duration.ofMillis(500);
+
+  /** Blocks until one of the ports answers, or for the timeout. */
+  interface Tcp {
+    TcpProbe.Result connect(List<InetSocketAddress> ports, Duration timeout) throws IOException;
+  }
+
+  private final InetSocketAddress local;
+  private final Tcp tcp;
+  private final LanProbes lan;
+  private final Function<String, CompletionStage<Kubelet>> kubelets;
+  private final Supplier<Collection<SpeakerReport>> reports;
+  private final Map<String, Long> cooldownUntil = new ConcurrentHashMap<>();
+  private final Executor executor;
+  private final KernelNeighborTable neighbors = new KernelNeighborTable(Path.of("/proc/net"));
+
+  /** {@code local} is this node's mesh address, and {@code executor} runs the blocking calls. */
+  KernelProber(
+      InetSocketAddress local,
+      Tcp tcp,
+      LanProbes lan,
+      Function<String, CompletionStage<Kubelet>> kubelets,
+      Supplier<Collection<SpeakerReport>> reports,
+      Executor executor) {
+    this.reports = reports;
+    this.local = local;
+    this.tcp = tcp;
+    this.lan = lan;
+    this.kubelets = kubelets;
+    this.executor = executor;
+  }
+
+  /** Returns whether the node's kernel responds immediately. */
+  CompletionStage<Boolean> respondsQuickly(SilentNode node) {
+    return connect(node, QUICK_TIMEOUT)
+        .thenCompose(
+            alive ->
+                alive
+                    ? CompletableFuture.completedStage(true)
+                    : probeLan(node, QUICK_TIMEOUT).thenApply(Result.ANSWERED::equals));
+  }
+
+  /** Probes the node by all means, for a quarter of a second. */
+  CompletionStage<Result> of(SilentNode node) {
+    CompletionStage<Boolean> byTcp = connect(node, TIMEOUT);
+    CompletionStage<Result> byLan =
+        byTcp
+            .toCompletableFuture()
+            .copy()
+            .completeOnTimeout(false, QUICK_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+            .thenCompose(
+                alive ->
+                    alive
+                        ? CompletableFuture.completedStage(Result.ANSWERED)
+                        : probeLan(node, TIMEOUT.minus(QUICK_TIMEOUT)));
+    return any(List.of(byTcp, byLan.thenApply(Result.ANSWERED::equals)))
+        .thenCompose(alive -> alive ? CompletableFuture.completedStage(Result.ANSWERED) : byLan);
+  }
+
+  /** Returns whether the node's kubelet responds to a TLS handshake. */
+  CompletionStage<Boolean> kubeletResponds(SilentNode node) {
+    return kubelets.apply(node.host()).thenApply(Kubelet.ANSWERS::equals);
+  }
+
+  /** Returns whether another host responds on the network that leads to the node. */
+  CompletionStage<Boolean> otherHostResponds(SilentNode node) {
+    List<NeighborPath> paths =
+        LanReference.paths(
+            NodeIdentity.of(node.host(), node.links(), reports.get()),
+            IpAddress.of(local.getAddress()),
+            lan.links(),
+            neighbors.neighbors());
+    return lan.check(paths, TIMEOUT).thenApply(Result.ANSWERED::equals);
+  }
+
+  private CompletionStage<Boolean> connect(SilentNode node, Duration timeout) {
+    String host = node.host();
+    List<InetSocketAddress> ports =
+        List.of(
+            new InetSocketAddress(host, local.getPort()),
+            new InetSocketAddress(host, TcpProbe.KUBELET_PORT));
+    return CompletableFuture.supplyAsync(
+        () -> {
+          try {
+            boolean answers = tcp.connect(ports, timeout) != TcpProbe.Result.NONE;
+            if (answers) {
+              cooldownUntil.remove(node.node());
+            }
+            return answers;
+          } catch (IOException e) {
+            // Without a socket there is no proof that the node is silent.
+            return true;
+          }
+        },
+        executor);
+  }
+
+  /** Probes the node's own interfaces by ARP or NDP. */
+  private CompletionStage<Result> probeLan(SilentNode node, Duration timeout) {
+    long now = System.nanoTime();
+    cooldownUntil.values().removeIf(end -> now - end >= 0);
+    if (cooldownUntil.containsKey(node.node())) {
+      return CompletableFuture.completedStage(Result.ANSWERED);
+    }
+    Collection<SpeakerReport> all = reports.get();
+    return lan.check(NodeIdentity.of(node.host(), node.links(), all).paths(lan.links()), timeout)
+        .thenApply(
+            result -> {
+              if (result == Result.ANSWERED) {
+                cooldownUntil.put(
+                    node.node(), now + COOLDOWN_PER_NODE.multipliedBy(all.size()).toNanos());
+              }
+              return result;
+            });
+  }
+
+  /** Completes with true at the first answer, or with false when all probes have timed out. */
+  private static CompletionStage<Boolean> any(List<CompletionStage<Boolean>> probes) {
+    CompletableFuture<Boolean> found = new CompletableFuture<>();
+    List<CompletableFuture<Void>> ended = new ArrayList<>();
+    for (CompletionStage<Boolean> probe : probes) {
+      ended.add(
+          probe
+              .thenAccept(
+                  yes -> {
+                    if (yes) {
+                      found.complete(true);
+                    }
+                  })
+              .toCompletableFuture());
+    }
+    CompletableFuture.allOf(ended.toArray(CompletableFuture[]::new))
+        .whenComplete((all, failure) -> found.complete(false));
+    return found;
+  }
+}

@@ -1,0 +1,234 @@
+package io.herald.health.deadnodes;
+
+import io.herald.actors.api.Event;
+import io.herald.actors.api.PodWithdrawal;
+import io.herald.actors.api.PodWithdrawal.Outcome;
+import io.herald.actors.meta.ObjectRef;
+import io.herald.actors.protocol.DeadNodeCommand;
+import io.herald.actors.protocol.DeadNodeCommand.Withdrawn;
+import io.herald.actors.snapshot.ServiceKey;
+import io.herald.health.deadnodes.verdict.Reboot;
+import io.herald.health.deadnodes.verdict.VerdictAction.Abandon;
+import io.herald.health.deadnodes.verdict.VerdictAction.Acquit;
+import io.herald.health.deadnodes.verdict.VerdictAction.Condemn;
+import io.herald.health.deadnodes.verdict.VerdictAction.OnPods;
+import io.herald.health.deadnodes.verdict.VerdictAction.Prepare;
+import io.herald.health.deadnodes.verdict.VerdictEvent;
+import io.herald.health.deadnodes.verdict.VerdictEvent.Handled;
+import io.herald.health.deadnodes.verdict.VerdictEvent.VoteAgain;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Acts on verdicts: marks the pods of a condemned node not ready, and ready again when it returns.
+ * Only one of the two is in progress for a node at a time. It runs on its owner's thread.
+ */
+final class PodMarker {
+  private static final Logger log = LoggerFactory.getLogger(PodMarker.class);
+  private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
+
+  /** What the marker needs from the actor that runs it. */
+  interface Owner {
+    /**
+     * Passes a result to {@link PodMarker#complete} on the owner's thread. Any thread may call it.
+     */
+    void post(Completion completion);
+
+    /** Returns the Services whose pods come first. */
+    Set<ServiceKey> announced();
+
+    CompletionStage<Boolean> kubeletResponds(String node);
+
+    void tellOthers(Withdrawn result);
+
+    /** Has the node's own speaker remove the marks that may be left. */
+    void scheduleTakeBack(String node);
+  }
+
+  /** The result of a call to the API server. */
+  sealed interface Completion extends DeadNodeCommand {}
+
+  private record Marked(Condemn verdict, Outcome outcome) implements Completion {}
+
+  private record Released(String node, boolean completely) implements Completion {}
+
+  private enum State {
+    /** Nothing has been written. */
+    UNMARKED,
+    MARKING,
+    /** An attempt has ended. Even one that failed may have written something. */
+    MARKED,
+    /** The node has returned while its pods were being marked. */
+    RELEASE_PENDING,
+    RELEASING
+  }
+
+  private static final class Marks {
+    final List<ObjectRef> pods = new ArrayList<>();
+    final Set<String> loggedProblems = new HashSet<>();
+    State state = State.UNMARKED;
+    Reboot reboot = Reboot.POSSIBLE;
+    Optional<PodWithdrawal.Case> connection = Optional.empty();
+
+    boolean isIdle() {
+      return state == State.UNMARKED || state == State.MARKED;
+    }
+
+    void disconnect(Optional<Event> event) {
+      connection.ifPresent(open -> open.end(event));
+      connection = Optional.empty();
+    }
+  }
+
+  private final String self;
+  private final PodWithdrawal api;
+  private final WithdrawnPods withdrawnPods;
+  private final Owner owner;
+  private final Map<String, Marks> nodes = new HashMap<>();
+
+  PodMarker(String self, PodWithdrawal api, WithdrawnPods withdrawnPods, Owner owner) {
+    this.self = self;
+    this.api = api;
+    this.withdrawnPods = withdrawnPods;
+    this.owner = owner;
+  }
+
+  void perform(OnPods action) {
+    Marks marks = nodes.computeIfAbsent(action.node(), unused -> new Marks());
+    if (action instanceof Acquit acquit) {
+      onAcquit(acquit, marks);
+    } else if (action instanceof Prepare && marks.isIdle()) {
+      connect(action.node(), marks);
+    } else if (action instanceof Abandon && marks.isIdle()) {
+      marks.disconnect(Optional.empty());
+    } else if (action instanceof Condemn verdict && marks.isIdle()) {
+      mark(verdict, marks);
+    }
+  }
+
+  /** Records a result, and returns what it means for the decision about the node. */
+  Optional<VerdictEvent> complete(Completion completion, long now) {
+    return completion instanceof Marked marked
+        ? onMarked(marked.verdict(), marked.outcome(), now)
+        : Optional.of(onReleased((Released) completion));
+  }
+
+  /** Reverts the marks that other speakers have put on the pods of this speaker's node. */
+  void takeBack() {
+    api.takeBack(self).whenComplete((pods, failure) -> logRelease(self, pods, failure));
+  }
+
+  private PodWithdrawal.Case connect(String node, Marks marks) {
+    marks.connection = marks.connection.or(() -> Optional.of(api.open(node)));
+    return marks.connection.orElseThrow();
+  }
+
+  private void mark(Condemn verdict, Marks marks) {
+    marks.state = State.MARKING;
+    connect(verdict.node(), marks)
+        .withdraw(verdict.failing(), owner.announced(), List.copyOf(marks.pods))
+        .exceptionally(failure -> new Outcome(List.of(), 0, String.valueOf(failure), true))
+        .thenAccept(outcome -> owner.post(new Marked(verdict, outcome)));
+  }
+
+  private Optional<VerdictEvent> onMarked(Condemn verdict, Outcome outcome, long now) {
+    String node = verdict.node();
+    Marks marks = nodes.get(node);
+    marks.pods.addAll(outcome.withdrawn());
+    withdrawnPods.count(outcome.withdrawn().size());
+    if (marks.state == State.RELEASE_PENDING) {
+      report(node, marks, outcome);
+      release(node, marks);
+      return Optional.empty();
+    }
+    marks.state = State.MARKED;
+    if (outcome.retryable() && now - verdict.retryUntil() < 0) {
+      if (marks.loggedProblems.add(outcome.problem())) {
+        log.atWarn()
+            .addKeyValue("node", node)
+            .addKeyValue("reason", outcome.problem())
+            .log("a dead node's pods are not withdrawn yet; trying again");
+      }
+      marks.disconnect(Optional.empty());
+      return Optional.of(new VoteAgain(node, RETRY_DELAY));
+    }
+    Withdrawn result = report(node, marks, outcome);
+    withdrawnPods.withdrawn(result);
+    owner.tellOthers(result);
+    return Optional.of(new Handled(node));
+  }
+
+  private Withdrawn report(String node, Marks marks, Outcome outcome) {
+    Withdrawn result =
+        new Withdrawn(
+            node, Instant.now(), self, marks.pods.size(), outcome.skippedPods(), outcome.problem());
+    log.atWarn().addKeyValue("node", node).log("{}", WithdrawnText.of(result));
+    marks.disconnect(WithdrawnText.event(result));
+    return result;
+  }
+
+  private void onAcquit(Acquit acquit, Marks marks) {
+    // After a second silence, the evidence against a reboot covers only a part of the time.
+    marks.reboot = marks.state == State.RELEASE_PENDING ? Reboot.POSSIBLE : acquit.reboot();
+    switch (marks.state) {
+      case UNMARKED -> nodes.remove(acquit.node()).disconnect(Optional.empty());
+      case MARKING -> marks.state = State.RELEASE_PENDING;
+      case MARKED -> release(acquit.node(), marks);
+      case RELEASE_PENDING, RELEASING -> {}
+    }
+  }
+
+  private void release(String node, Marks marks) {
+    marks.state = State.RELEASING;
+    marks.disconnect(Optional.empty());
+    List<ObjectRef> pods = List.copyOf(marks.pods);
+    isSameBoot(node, marks.reboot)
+        .thenCompose(same -> api.release(node, same ? pods : List.of()))
+        .whenComplete(
+            (ready, failure) -> {
+              logRelease(node, ready, failure);
+              owner.post(new Released(node, failure == null && ready >= pods.size()));
+            });
+  }
+
+  private CompletionStage<Boolean> isSameBoot(String node, Reboot reboot) {
+    return reboot == Reboot.RULED_OUT_IF_KUBELET_ANSWERS
+        ? owner.kubeletResponds(node).exceptionally(failure -> false)
+        : CompletableFuture.completedStage(reboot == Reboot.RULED_OUT);
+  }
+
+  private VerdictEvent onReleased(Released released) {
+    nodes.remove(released.node());
+    if (!released.completely()) {
+      owner.scheduleTakeBack(released.node());
+    }
+    // If the node was condemned again in the meantime, that verdict was not acted on.
+    return new VoteAgain(released.node(), Duration.ZERO);
+  }
+
+  private static void logRelease(String node, @Nullable Integer pods, @Nullable Throwable failure) {
+    if (pods == null) {
+      log.atWarn()
+          .addKeyValue("node", node)
+          .setCause(failure)
+          .log("a node's pods may still be declared not ready");
+    } else if (pods > 0) {
+      log.atInfo()
+          .addKeyValue("node", node)
+          .addKeyValue("pods", pods)
+          .log("declared a node's pods ready again");
+    }
+  }
+}

@@ -1,0 +1,91 @@
+package io.herald.health.deadnodes;
+
+import io.herald.actors.net.IpAddress;
+import io.herald.actors.nodes.NodeList;
+import io.herald.actors.nodes.NodeView;
+import io.herald.actors.nodes.SpeakerlessNode;
+import io.herald.actors.plan.SpeakerReport;
+import io.herald.health.deadnodes.verdict.Facts;
+import io.herald.health.deadnodes.verdict.Voters;
+import io.herald.health.liveness.SpeakerlessNodes;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Probes the nodes without a speaker in rounds, and reports their state. Not thread-safe. */
+final class SpeakerlessRounds {
+  private static final Logger log = LoggerFactory.getLogger(SpeakerlessRounds.class);
+
+  /** The interval between rounds while every node has a speaker. */
+  private static final Duration IDLE_INTERVAL = Duration.ofSeconds(2);
+
+  private record Coverage(int reached, Set<String> neverReached) {}
+
+  private final SpeakerlessNodes nodes = new SpeakerlessNodes();
+  private final Heartbeats heartbeats;
+  private final Consumer<Map<String, SpeakerlessNode>> publisher;
+  private Coverage logged = new Coverage(0, Set.of());
+
+  SpeakerlessRounds(Heartbeats heartbeats, Consumer<Map<String, SpeakerlessNode>> publisher) {
+    this.heartbeats = heartbeats;
+    this.publisher = publisher;
+  }
+
+  /**
+   * Ends one round, starts the next, and returns its duration.
+   *
+   * @param list the latest list of Nodes, even if it is too old to judge by
+   * @param members the addresses of the speakers that the cluster reaches
+   */
+  Duration advance(Facts facts, NodeList list, Set<String> members, Voters voters, long now) {
+    heartbeats.finish((name, answered) -> nodes.recordProbe(name, answered, now));
+    nodes.update(
+        find(facts, list, members),
+        facts.reports()::containsKey,
+        voters::watches,
+        voters.rank(),
+        now);
+    Map<String, SpeakerlessNode> states = nodes.states();
+    if (!states.equals(facts.view().speakerless())) {
+      publisher.accept(states);
+    }
+    logCoverage(facts.view().withSpeakerless(states));
+    heartbeats.start(nodes.due(now));
+    return states.isEmpty() ? IDLE_INTERVAL : SpeakerlessNodes.INTERVAL;
+  }
+
+  void close() {
+    heartbeats.close();
+  }
+
+  private static Map<String, IpAddress> find(Facts facts, NodeList list, Set<String> members) {
+    List<SpeakerReport> running =
+        facts.reports().values().stream()
+            .filter(
+                report ->
+                    report.node().equals(facts.self())
+                        || facts.view().entry(report.node()).hello().isHeard()
+                        || members.contains(report.lane().host()))
+            .toList();
+    return Optional.ofNullable(facts.reports().get(facts.self()))
+        .map(own -> SpeakerlessNodes.find(list, IpAddress.parse(own.lane().host()), running))
+        .orElse(Map.of());
+  }
+
+  private void logCoverage(NodeView view) {
+    Set<String> neverReached = view.speakerless(node -> !node.wasReached());
+    Coverage coverage = new Coverage(view.speakerless().size() - neverReached.size(), neverReached);
+    if (view.speakerless(node -> !node.wasTried()).isEmpty() && !coverage.equals(logged)) {
+      logged = coverage;
+      log.atInfo()
+          .addKeyValue("reached", coverage.reached())
+          .addKeyValue("neverReached", neverReached)
+          .log("probing the nodes without a speaker");
+    }
+  }
+}

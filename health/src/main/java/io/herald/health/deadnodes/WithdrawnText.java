@@ -1,0 +1,48 @@
+package io.herald.health.deadnodes;
+
+import io.herald.actors.api.Event;
+import io.herald.actors.meta.ObjectRef;
+import io.herald.actors.protocol.DeadNodeCommand.Withdrawn;
+import java.util.Optional;
+
+/** Describes the withdrawal of a dead node's pods to users. */
+public final class WithdrawnText {
+  private WithdrawnText() {}
+
+  /** Returns one sentence for {@code /state} and for events. */
+  public static String of(Withdrawn result) {
+    String silence = "no speaker hears the node, and its kubelet does not answer: ";
+    if (!result.problem().isEmpty()) {
+      return silence
+          + "Services go on sending connections to its pods until Kubernetes notices, because "
+          + result.problem();
+    }
+    String left =
+        result.kept() == 0
+            ? ""
+            : "; " + pods(result.kept()) + " left alone, as the last of a Service";
+    return silence
+        + pods(result.pods())
+        + " declared not ready, so that Services send no connections there"
+        + left;
+  }
+
+  private static String pods(int number) {
+    return number == 1 ? "1 pod was" : number + " pods were";
+  }
+
+  /** Returns the event for the Node, or nothing if there were no pods and no problem. */
+  public static Optional<Event> event(Withdrawn result) {
+    if (result.pods() == 0 && result.problem().isEmpty()) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        new Event(
+            new ObjectRef("v1", "Node", "", result.node(), result.node()),
+            Event.Type.WARNING,
+            result.problem().isEmpty() ? "EndpointsWithdrawn" : "EndpointsNotWithdrawn",
+            of(result),
+            Event.SPEAKER,
+            result.by()));
+  }
+}

@@ -1,0 +1,33 @@
+package io.herald.health.deadnodes.verdict;
+
+import io.herald.actors.nodes.NodeView;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * The verdicts of other speakers. Each counts only while its speaker repeats it. Not thread-safe.
+ */
+public final class SharedVerdicts {
+  public static final Duration REPEAT_INTERVAL = Duration.ofSeconds(2);
+  private static final Duration LIFETIME = Duration.ofSeconds(5);
+
+  private record Heard(Set<String> nodes, long at) {}
+
+  private final Map<String, Heard> bySpeaker = new HashMap<>();
+
+  public void record(String speaker, Set<String> nodes, long now) {
+    bySpeaker.put(speaker, new Heard(nodes, now));
+  }
+
+  /** The condemned nodes, except this one and those whose heartbeats it receives. */
+  public Set<String> condemned(String self, NodeView view, long now) {
+    bySpeaker.values().removeIf(heard -> now - heard.at() >= LIFETIME.toNanos());
+    return bySpeaker.values().stream()
+        .flatMap(heard -> heard.nodes().stream())
+        .filter(node -> !node.equals(self) && !view.entry(node).hello().isHeard())
+        .collect(Collectors.toSet());
+  }
+}

@@ -1,0 +1,29 @@
+package io.herald.health.deadnodes.verdict;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * The handling of one event: its inputs, and the actions that it has produced so far.
+ *
+ * @param suspects all nodes that this speaker misses, by name
+ */
+record Transition(
+    Facts facts, long now, Map<String, Suspect> suspects, List<VerdictAction> actions) {
+  void emit(VerdictAction action) {
+    actions.add(action);
+  }
+
+  Voters voters() {
+    return facts.voters(suspects.keySet());
+  }
+
+  /** Returns the silent nodes for which there is no evidence that they still serve traffic. */
+  Set<String> failing() {
+    return suspects.keySet().stream()
+        .filter(node -> suspects.get(node).mayBeDead(facts))
+        .collect(Collectors.toSet());
+  }
+}

@@ -1,0 +1,133 @@
+package io.herald.health.deadnodes.verdict;
+
+import io.herald.actors.nodes.HelloStatus;
+import io.herald.actors.nodes.NodeView;
+import io.herald.actors.nodes.SpeakerlessNode;
+import io.herald.health.deadnodes.verdict.VerdictAction.RecordAlive;
+import io.herald.health.deadnodes.verdict.VerdictEvent.NodesChanged;
+import io.herald.health.deadnodes.verdict.VerdictEvent.VoteCast;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+/**
+ * One speaker's state machine for dead nodes, which turns events into actions. It keeps a {@link
+ * Suspect} for each node from the moment it falls silent until it returns. Not thread-safe.
+ */
+public final class Verdicts {
+  /** The part that a speaker takes in votes. */
+  public enum Role {
+    /** It starts votes, and answers those of others. */
+    INITIATOR,
+    /** It only answers the votes of others. */
+    WITNESS
+  }
+
+  private final Role role;
+  private final Map<String, Suspect> suspects = new TreeMap<>();
+
+  public Verdicts(Role role) {
+    this.role = role;
+  }
+
+  /** Applies an event at the time {@code now}, in nanoseconds, and returns what to do, in order. */
+  public List<VerdictAction> handle(VerdictEvent event, Facts facts, long now) {
+    Transition step = new Transition(facts, now, suspects, new ArrayList<>());
+    if (event instanceof VoteCast vote && vote.alive()) {
+      step.emit(new RecordAlive(vote.node()));
+    }
+    if (event instanceof NodesChanged changed) {
+      followHellos(changed.before(), step);
+      followSpeakerless(changed.before(), step);
+      followKubelets(changed.before(), step);
+    } else if (event instanceof VerdictEvent.OfNode one && suspects.containsKey(one.node())) {
+      suspects.get(one.node()).handle(one, step);
+    }
+    return step.actions();
+  }
+
+  /**
+   * Returns the nodes that a vote has found dead and that have shown no sign of life since. Another
+   * speaker's verdict counts only for a node that this one misses too, so that a lost message
+   * cannot keep a node condemned.
+   */
+  public Set<String> condemned() {
+    return suspects.keySet().stream()
+        .filter(node -> suspects.get(node).isCondemned())
+        .collect(Collectors.toUnmodifiableSet());
+  }
+
+  public boolean isSuspected(String node) {
+    return suspects.containsKey(node);
+  }
+
+  public Voters voters(Facts facts) {
+    return facts.voters(suspects.keySet());
+  }
+
+  private void followHellos(NodeView before, Transition step) {
+    Facts facts = step.facts();
+    for (String node : new TreeSet<>(facts.view().nodes().keySet())) {
+      HelloStatus hello = facts.view().entry(node).hello();
+      if (hello.isMissed() && (!facts.isSpeakerless(node) || facts.failsKubeletCheck(node))) {
+        suspect(node, step);
+      } else if (hello.isHeard() && !before.entry(node).hello().isHeard()) {
+        acquit(node, suspect -> suspect.rebootBeforeHello(facts), step);
+      }
+    }
+  }
+
+  private void followSpeakerless(NodeView before, Transition step) {
+    Facts facts = step.facts();
+    for (String node : before.speakerless(SpeakerlessNode::isSilent)) {
+      if (!facts.isSpeakerless(node)) {
+        // It was deleted, or now has a speaker or another address.
+        acquit(node, suspect -> Reboot.POSSIBLE, step);
+      }
+    }
+    for (String node : facts.view().speakerless(SpeakerlessNode::isSilent)) {
+      if (!facts.view().entry(node).hello().isHeard()) {
+        suspect(node, step);
+      }
+    }
+    for (String node : facts.view().speakerless(SpeakerlessNode::answers)) {
+      if (isSuspected(node) && !facts.failsKubeletCheck(node)) {
+        acquit(node, suspect -> suspect.rebootBeforeAnswer(step.now()), step);
+      }
+    }
+  }
+
+  /** A node that begins to fail the kubelet check does not wait for the next regular probe. */
+  private void followKubelets(NodeView before, Transition step) {
+    suspects.forEach(
+        (node, suspect) -> {
+          if (step.facts().failsKubeletCheck(node) && !Facts.failsKubeletCheck(before, node)) {
+            suspect.awaitTurn(step);
+          }
+        });
+  }
+
+  private void suspect(String node, Transition step) {
+    if (role == Role.INITIATOR && !isSuspected(node)) {
+      Suspect suspect = new Suspect(node, step.facts(), step.now());
+      suspects.put(node, suspect);
+      suspect.awaitTurn(step);
+      suspects.values().stream()
+          .filter(other -> other != suspect)
+          .forEach(other -> other.advanceIfFirst(step));
+    }
+  }
+
+  private void acquit(String node, Function<Suspect, Reboot> reboot, Transition step) {
+    step.emit(new RecordAlive(node));
+    Suspect suspect = suspects.remove(node);
+    if (suspect != null) {
+      suspect.acquit(reboot.apply(suspect), step);
+    }
+  }
+}

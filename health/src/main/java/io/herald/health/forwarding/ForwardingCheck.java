@@ -1,0 +1,100 @@
+package io.herald.health.forwarding;
+
+import io.herald.actors.plan.CheckReport;
+import io.herald.actors.plan.CheckReport.KubeProxy;
+import io.herald.actors.snapshot.NodeFailure;
+import io.herald.health.forwarding.ProbeWire.Reply;
+import io.herald.health.forwarding.ProbeWire.Syn;
+import io.herald.health.liveness.Forwarding;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * One speaker's part in the forwarding check: it probes other nodes, and gives the verdict on its
+ * own. Not thread-safe; times are those of {@link System#nanoTime}.
+ */
+public final class ForwardingCheck {
+
+  /** The time between ticks while no node is in doubt. */
+  public static final Duration RESTING_TICK = Prober.TIMEOUT;
+
+  private final Findings findings;
+  private final Prober prober;
+  private final OwnVerdict verdict;
+  private Topology topology;
+
+  /** The topology from which the routes were computed. */
+  private Topology probed;
+
+  private KubeProxy kubeProxy = KubeProxy.UNKNOWN;
+  private boolean kubeProxyMissed;
+
+  /**
+   * Starts without any result.
+   *
+   * @param send sends a probe
+   * @param cancel resets a probe that got no reply
+   * @param firstId a random number
+   */
+  public ForwardingCheck(
+      Topology topology, Consumer<Syn> send, Consumer<Syn> cancel, int firstId, long now) {
+    this.topology = topology;
+    probed = topology;
+    findings = new Findings(topology);
+    prober = new Prober(findings, send, cancel, firstId, now);
+    verdict = new OwnVerdict(topology, findings);
+  }
+
+  /**
+   * Sets the current nodes, targets and reports. The routes follow at the next tick, so that a
+   * burst of changes costs no more than one.
+   */
+  public void update(Topology next, long now) {
+    topology = next;
+    verdict.update(next, now);
+    verdict.conclude(now);
+  }
+
+  /** Records a reply from the wire. */
+  public void replied(Reply reply) {
+    prober.replied(topology, reply);
+  }
+
+  /** Records a health check of this node's kube-proxy. One failure may be a restart. */
+  public void kubeProxyChecked(boolean healthy) {
+    if (healthy || kubeProxyMissed) {
+      kubeProxy = healthy ? KubeProxy.HEALTHY : KubeProxy.DOWN;
+    }
+    kubeProxyMissed = !healthy;
+  }
+
+  /** Sends the probes that are due, and returns the time until the next tick. */
+  @SuppressWarnings("ReferenceEquality") // Comparing two plans would cost as much as the update.
+  public Duration tick(long now) {
+    if (probed != topology) {
+      probed = topology;
+      findings.update(topology);
+    }
+    boolean fast = prober.tick(topology, now);
+    verdict.conclude(now);
+    return fast ? Prober.FAST_INTERVAL : RESTING_TICK;
+  }
+
+  /** The verdict on this node. */
+  public Optional<NodeFailure> failure() {
+    return verdict.failure();
+  }
+
+  /** Everything else that the other speakers and the allocator need to know. */
+  public CheckReport report(long now) {
+    return new CheckReport(
+        verdict.result(now), kubeProxy, verdict.servedElsewhere(), findings.silentPaths(now));
+  }
+
+  /** The result for each probed node whose speaker is down. */
+  public Map<String, Forwarding> results(long now) {
+    return findings.results(now);
+  }
+}

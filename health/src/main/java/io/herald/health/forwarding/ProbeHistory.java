@@ -1,0 +1,115 @@
+package io.herald.health.forwarding;
+
+import java.time.Duration;
+import java.util.Optional;
+
+/** The recent probes of one route. All times are those of sending. Not thread-safe. */
+final class ProbeHistory {
+
+  /**
+   * With a third of the endpoints broken, this many misses in a row have odds of 2 in a million.
+   */
+  private static final int WINDOW = 12;
+
+  /** Fewer misses than this in the window are ordinary packet loss. */
+  private static final int MANY_MISSES = 3;
+
+  /** One bit for each probe, the latest one lowest. A set bit is a miss. */
+  private int outcomes;
+
+  private int count;
+  private int missesInARow;
+  private long silentSince;
+  private long missedAt;
+  private Optional<Long> answeredAt = Optional.empty();
+  private Optional<Long> forwardedAt = Optional.empty();
+  private Optional<Long> firstAnsweredAt = Optional.empty();
+  private Optional<Long> recoveredAt = Optional.empty();
+
+  /**
+   * Records an answer.
+   *
+   * @param forwarded whether it proves that the probed node passed the probe on
+   */
+  void answered(long at, boolean forwarded) {
+    add(0);
+    if (hasStoppedAnswering()) {
+      recoveredAt = Optional.of(at);
+    }
+    missesInARow = 0;
+    answeredAt = Optional.of(at);
+    firstAnsweredAt = firstAnsweredAt.or(() -> answeredAt);
+    forwardedAt = forwarded ? answeredAt : forwardedAt;
+  }
+
+  void missed(long at) {
+    add(1);
+    // A timeout is noticed later than the answer to a newer probe.
+    if (!wasAnsweredAfter(at)) {
+      silentSince = missesInARow++ == 0 ? at : silentSince;
+      missedAt = at;
+    }
+  }
+
+  private void add(int outcome) {
+    outcomes = outcomes << 1 | outcome;
+    count = Math.min(count + 1, WINDOW);
+  }
+
+  /** Makes the next miss the beginning of a silence. */
+  void restartSilence() {
+    missesInARow = 0;
+  }
+
+  boolean hasJustMissed() {
+    return missesInARow > 0;
+  }
+
+  boolean hasStoppedAnswering() {
+    return missesInARow >= MANY_MISSES;
+  }
+
+  /** Whether a whole window of probes, sent over at least this time, got no answer. */
+  boolean isSilentFor(Duration time) {
+    return missesInARow >= WINDOW && missedAt - silentSince >= time.toNanos();
+  }
+
+  long silentSince() {
+    return silentSince;
+  }
+
+  int recentMisses() {
+    return Integer.bitCount(outcomes & ((1 << WINDOW) - 1));
+  }
+
+  boolean isLossy() {
+    return recentMisses() >= MANY_MISSES;
+  }
+
+  /** Whether the route answers well enough to serve as a reference. */
+  boolean isSteady() {
+    return count - recentMisses() > WINDOW - MANY_MISSES;
+  }
+
+  boolean wasEverAnswered() {
+    return answeredAt.isPresent();
+  }
+
+  boolean wasAnsweredAfter(long time) {
+    return answeredAt.filter(at -> at - time > 0).isPresent();
+  }
+
+  boolean wasForwardedAfter(long time) {
+    return forwardedAt.filter(at -> at - time > 0).isPresent();
+  }
+
+  /** When the route first answered, if that was after this time. */
+  Optional<Long> firstAnswerAfter(long time) {
+    return firstAnsweredAt.filter(at -> at - time > 0);
+  }
+
+  /** When the route answered again, if it had stopped and that was after this time. */
+  Optional<Long> recoveryAfter(long time) {
+    return recoveredAt.filter(at -> at - time > 0);
+  }
+}

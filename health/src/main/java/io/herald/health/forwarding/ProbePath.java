@@ -1,0 +1,43 @@
+package io.herald.health.forwarding;
+
+import io.herald.actors.net.Cidr;
+import io.herald.actors.net.IpAddress;
+import io.herald.actors.net.IpFamily;
+import io.herald.actors.net.Link;
+import io.herald.actors.net.MacAddress;
+import io.herald.actors.plan.SpeakerReport;
+import java.util.Optional;
+
+/**
+ * The path from this node to one interface of another node, for one IP family.
+ *
+ * @param link the other node's interface, which has the MAC address {@code via}
+ * @param ownLink this node's interface on the same subnet, which has the address {@code source}
+ */
+record ProbePath(String node, String link, MacAddress via, String ownLink, IpAddress source) {
+
+  IpFamily family() {
+    return source.family();
+  }
+
+  /** Returns a path if both nodes share a subnet. An address that both have does not count. */
+  static Optional<ProbePath> between(SpeakerReport from, String node, Link link, IpFamily family) {
+    for (Link own : from.links()) {
+      for (Cidr subnet : own.subnets()) {
+        IpAddress source = subnet.address();
+        if (own.carrier()
+            && source.family() == family
+            && !source.isLinkLocal()
+            && link.subnets().stream().anyMatch(theirs -> isNeighbor(subnet, theirs))
+            && link.subnets().stream().noneMatch(theirs -> theirs.address().equals(source))) {
+          return Optional.of(new ProbePath(node, link.name(), link.mac(), own.name(), source));
+        }
+      }
+    }
+    return Optional.empty();
+  }
+
+  private static boolean isNeighbor(Cidr one, Cidr other) {
+    return one.contains(other.address()) && other.contains(one.address());
+  }
+}

@@ -1,0 +1,78 @@
+package io.herald.health.peers;
+
+import io.herald.health.hello.HelloService;
+import io.herald.health.hello.HelloSettings;
+import io.herald.health.hello.MeshKey;
+import io.herald.health.hello.MeshKeys;
+import io.herald.health.hello.Observation;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.security.SecureRandom;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+
+/** This process's heartbeat service, which outlives its actor systems. Thread-safe. */
+public final class HelloPort implements AutoCloseable {
+
+  private static final int SECRET_BYTES = 32;
+
+  private final HelloService service;
+  private final InetSocketAddress local;
+  private final long process;
+  private final AtomicReference<Consumer<Observation>> listener;
+
+  private HelloPort(
+      HelloService service,
+      InetSocketAddress local,
+      long process,
+      AtomicReference<Consumer<Observation>> listener) {
+    this.service = service;
+    this.local = local;
+    this.process = process;
+    this.listener = listener;
+  }
+
+  /**
+   * Opens the port with a random key, so no peer accepts its hellos until the real keys are set.
+   *
+   * @param local this node's address and the port between speakers
+   * @throws IOException if the port cannot be bound; the message names the fix
+   */
+  public static HelloPort open(InetSocketAddress local, HelloSettings settings) throws IOException {
+    SecureRandom random = new SecureRandom();
+    AtomicReference<Consumer<Observation>> listener = new AtomicReference<>(seen -> {});
+    MeshKeys randomKeys = MeshKeys.of(MeshKey.derive(random.generateSeed(SECRET_BYTES)));
+    long process = random.nextLong() | 1;
+    HelloService service =
+        HelloService.start(
+            local,
+            process,
+            randomKeys,
+            settings,
+            observation -> listener.get().accept(observation));
+    return new HelloPort(service, local, process, listener);
+  }
+
+  /** Passes observations only to {@code next} from now on. */
+  public void listen(Consumer<Observation> next) {
+    listener.set(next);
+  }
+
+  public HelloService service() {
+    return service;
+  }
+
+  /** The random number of this process, never 0, by which its peers know it. */
+  public long process() {
+    return process;
+  }
+
+  public InetSocketAddress local() {
+    return local;
+  }
+
+  @Override
+  public void close() {
+    service.close();
+  }
+}

@@ -1,0 +1,69 @@
+package io.herald.health.probe;
+
+import io.herald.actors.plan.SpeakerReport;
+import io.herald.actors.watchdog.Threads;
+import io.herald.health.liveness.Kubelet;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/** Probes kubelets over TCP. Each probe has a short-lived thread, since probes are rare. */
+public final class KubeletClient implements KubeletProbes {
+
+  private static final Duration CONNECT_TIMEOUT = Duration.ofMillis(400);
+  private static final Duration TLS_TIMEOUT = Duration.ofSeconds(1);
+
+  private interface Probe {
+    TcpProbe.Result of(InetSocketAddress kubelet) throws IOException;
+  }
+
+  private final InetAddress local;
+
+  /** Connects from the address {@code local}. */
+  public KubeletClient(InetAddress local) {
+    this.local = local;
+  }
+
+  @Override
+  public CompletionStage<Boolean> listens(SpeakerReport node) {
+    return run(
+            node.lane().host(),
+            kubelet -> TcpProbe.connect(local, List.of(kubelet), CONNECT_TIMEOUT))
+        .thenApply(TcpProbe.Result.ACCEPTED::equals);
+  }
+
+  @Override
+  public CompletionStage<Kubelet> probe(SpeakerReport node) {
+    return probe(node.lane().host());
+  }
+
+  /** Probes the kubelet at an address, whose node need not run a speaker. */
+  public CompletionStage<Kubelet> probe(String host) {
+    return run(host, kubelet -> TcpProbe.tls(local, kubelet, TLS_TIMEOUT))
+        .thenApply(
+            result ->
+                switch (result) {
+                  case ANSWERED -> Kubelet.ANSWERS;
+                  case ACCEPTED -> Kubelet.HANGS;
+                  case REFUSED -> Kubelet.STOPPED;
+                  case NONE -> Kubelet.UNREACHABLE;
+                });
+  }
+
+  private static CompletionStage<TcpProbe.Result> run(String host, Probe probe) {
+    return CompletableFuture.supplyAsync(
+        () -> {
+          try {
+            return probe.of(new InetSocketAddress(host, TcpProbe.KUBELET_PORT));
+          } catch (IOException e) {
+            throw new UncheckedIOException(e);
+          }
+        },
+        task -> Threads.start("herald-kubelet", task));
+  }
+}

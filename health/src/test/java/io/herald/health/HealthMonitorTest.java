@@ -1,0 +1,175 @@
+package io.herald.health;
+
+import static io.herald.actors.testing.DefaultTimeouts.TIMEOUT;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import akka.actor.testkit.typed.javadsl.ActorTestKit;
+import akka.actor.typed.ActorRef;
+import akka.cluster.typed.Cluster;
+import akka.cluster.typed.Join;
+import com.typesafe.config.ConfigFactory;
+import io.herald.actors.net.IpAddress;
+import io.herald.actors.nodes.NodeFeed;
+import io.herald.actors.nodes.NodeStatus;
+import io.herald.actors.nodes.NodeView;
+import io.herald.actors.nodes.SpeakerlessNode;
+import io.herald.actors.plan.Lane;
+import io.herald.actors.plan.SpeakerReport;
+import io.herald.health.hello.HelloSettings;
+import io.herald.health.hello.MeshKey;
+import io.herald.health.liveness.Kubelet;
+import io.herald.health.peers.HelloCourier;
+import io.herald.health.peers.HelloKeys;
+import io.herald.health.peers.HelloPort;
+import io.herald.health.probe.KubeletProbes;
+import java.io.IOException;
+import java.net.DatagramSocket;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** A member that is alone, with the reports of others that are not there. */
+@Tag("actors")
+class HealthMonitorTest {
+  private static final String CONFIG =
+      """
+      akka.actor.provider = cluster
+      akka.remote.artery.canonical { hostname = "127.0.0.1", port = 0 }
+      akka.cluster.jmx.enabled = off
+      akka.coordinated-shutdown { exit-jvm = off, run-by-actor-system-terminate = off }
+      """;
+
+  /** The deadlines are long, so that a busy machine causes no suspicion. */
+  private static final HelloSettings PATIENT =
+      new HelloSettings(Duration.ofMillis(50), Duration.ofSeconds(30), Duration.ofSeconds(30));
+
+  private final ActorTestKit kit =
+      ActorTestKit.create(ConfigFactory.parseString(CONFIG).withFallback(ConfigFactory.load()));
+  private HelloPort hello;
+
+  @BeforeEach
+  void openHello() throws IOException {
+    InetAddress loopback = InetAddress.getByName("127.0.0.1");
+    int free;
+    try (DatagramSocket socket = new DatagramSocket(0, loopback)) {
+      free = socket.getLocalPort();
+    }
+    hello = HelloPort.open(new InetSocketAddress(loopback, free), PATIENT);
+  }
+
+  @AfterEach
+  void stop() {
+    kit.shutdownTestKit();
+    hello.close();
+  }
+
+  @Test
+  void reportsChanged_viewHasTheWatchedNodes() {
+    monitor(kit, "1", hello).tell(new HealthMonitor.ReportsChanged(reports("1", "2", "3")));
+
+    await().untilAsserted(() -> assertThat(view().watched()).containsOnly("2", "3"));
+  }
+
+  @Test
+  void helloAndOtherEvidence_endUpInOneView_whichTheListenerAndTheFeedShare() throws IOException {
+    ActorRef<HealthMonitor.Command> monitor = monitor(kit, "1", hello);
+    AtomicReference<NodeHealthView> heard = new AtomicReference<>(NodeHealthView.EMPTY);
+    monitor.tell(new HealthMonitor.Listen(heard::set, claims -> {}));
+    ActorTestKit otherKit = ActorTestKit.create(kit.system().settings().config());
+    try (HelloPort second =
+        HelloPort.open(new InetSocketAddress("127.0.0.2", hello.local().getPort()), PATIENT)) {
+      MeshKey secret = MeshKey.derive(new byte[MeshKey.MINIMUM_SECRET_BYTES]);
+      for (var each : List.of(monitor, monitor(otherKit, "2", second))) {
+        each.tell(new HealthMonitor.SecretChanged(secret));
+        each.tell(new HealthMonitor.ReportsChanged(reports("1", "2")));
+      }
+      var worker =
+          new SpeakerlessNode(
+              IpAddress.parse("127.0.0.3"), SpeakerlessNode.Status.UNTRIED, 0, true);
+      monitor.tell(new HealthMonitor.Evidence(new NodeEvidence.Speakerless(Map.of("3", worker))));
+
+      await()
+          .untilAsserted(
+              () -> {
+                assertThat(view().status("2")).isEqualTo(NodeStatus.UP);
+                assertThat(view().speakerless()).containsOnlyKeys("3");
+                assertThat(heard.get().view()).isEqualTo(view());
+              });
+    } finally {
+      otherKit.shutdownTestKit();
+    }
+  }
+
+  private NodeView view() {
+    return NodeFeed.of(kit.system()).current();
+  }
+
+  @Test
+  void memberWhoseReportIsForgotten_isGreeted_soThatItIsHeardWhenACutHeals() {
+    ActorTestKit other =
+        ActorTestKit.create(
+            kit.system().name(),
+            ConfigFactory.parseString("akka.remote.artery.canonical.hostname = 127.0.0.2")
+                .withFallback(kit.system().settings().config()));
+    try {
+      monitor(kit, "1", hello);
+      Cluster first = Cluster.get(kit.system());
+      first.manager().tell(Join.create(first.selfMember().address()));
+      Cluster.get(other.system()).manager().tell(Join.create(first.selfMember().address()));
+
+      InetSocketAddress greeted = new InetSocketAddress("127.0.0.2", hello.local().getPort());
+      await()
+          .until(
+              () ->
+                  hello
+                      .service()
+                      .peers()
+                      .toCompletableFuture()
+                      .get(TIMEOUT.toSeconds(), TimeUnit.SECONDS)
+                      .stream()
+                      .anyMatch(peer -> peer.listed() && peer.peer().equals(greeted)));
+    } finally {
+      other.shutdownTestKit();
+    }
+  }
+
+  private static ActorRef<HealthMonitor.Command> monitor(
+      ActorTestKit kit, String node, HelloPort hello) {
+    var setup =
+        new HealthMonitor.Setup(
+            hello, new HelloCourier(hello), new HelloKeys(List::of), new NoKubelets(), host -> {});
+    return kit.spawn(HealthMonitor.create(node, true, setup));
+  }
+
+  private static final class NoKubelets implements KubeletProbes {
+    @Override
+    public CompletionStage<Boolean> listens(SpeakerReport node) {
+      return new CompletableFuture<>();
+    }
+
+    @Override
+    public CompletionStage<Kubelet> probe(SpeakerReport node) {
+      return new CompletableFuture<>();
+    }
+  }
+
+  private static Map<String, SpeakerReport> reports(String... nodes) {
+    return Stream.of(nodes)
+        .map(
+            node -> new SpeakerReport(node, new Lane("127.0.0." + node + ":1#1"), List.of(), false))
+        .collect(Collectors.toMap(SpeakerReport::node, report -> report));
+  }
+}

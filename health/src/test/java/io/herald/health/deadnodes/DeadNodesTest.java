@@ -1,0 +1,616 @@
+package io.herald.health.deadnodes;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import akka.actor.testkit.typed.javadsl.ActorTestKit;
+import akka.actor.testkit.typed.javadsl.TestProbe;
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.receptionist.Receptionist;
+import akka.actor.typed.receptionist.ServiceKey;
+import io.herald.actors.api.Event;
+import io.herald.actors.api.PodWithdrawal;
+import io.herald.actors.api.PodWithdrawal.Outcome;
+import io.herald.actors.meta.ObjectRef;
+import io.herald.actors.net.IpAddress;
+import io.herald.actors.nodes.HelloStatus;
+import io.herald.actors.nodes.NodeFeed;
+import io.herald.actors.nodes.NodeList;
+import io.herald.actors.nodes.NodeStatus;
+import io.herald.actors.nodes.NodeView;
+import io.herald.actors.nodes.SpeakerlessNode;
+import io.herald.actors.plan.Lane;
+import io.herald.actors.plan.Plan;
+import io.herald.actors.plan.PlanVersion;
+import io.herald.actors.plan.SpeakerReport;
+import io.herald.actors.protocol.DeadNodeCommand;
+import io.herald.actors.protocol.DeadNodeCommand.Examine;
+import io.herald.actors.protocol.DeadNodeCommand.Examined;
+import io.herald.actors.protocol.DeadNodeCommand.Withdrawn;
+import io.herald.actors.snapshot.NodeFailure;
+import io.herald.actors.state.ClusterState;
+import io.herald.health.NodeEvidence;
+import io.herald.health.deadnodes.verdict.SilentNode;
+import io.herald.health.deadnodes.verdict.Verdicts;
+import io.herald.health.neighbor.LanProbes;
+import io.herald.health.neighbor.LanProbes.Result;
+import io.herald.health.probe.PendingProbe;
+import io.herald.health.probe.TcpProbe;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+@Tag("actors")
+class DeadNodesTest {
+
+  private static final ObjectRef POD = new ObjectRef("v1", "Pod", "default", "web-1", "uid-1");
+  private static final Outcome ONE_POD = new Outcome(List.of(POD), 0, "", false);
+  private static final Duration SHORT = Duration.ofMillis(700);
+
+  private final ActorTestKit kit = ActorTestKit.create();
+  private final ClusterState speakers = new ClusterState();
+  private final WithdrawnPods withdrawnPods = new WithdrawnPods();
+  private final Kubernetes kubernetes = new Kubernetes();
+  private final Set<IpAddress> poweredOff = ConcurrentHashMap.newKeySet();
+  private final Set<IpAddress> answered = ConcurrentHashMap.newKeySet();
+  private volatile boolean kubeletAnswers;
+  private final Set<String> probed = ConcurrentHashMap.newKeySet();
+  private volatile boolean alive;
+  private volatile Result unanswered = Result.SILENT;
+  private volatile boolean othersHeard = true;
+  private final List<Set<String>> condemned = new CopyOnWriteArrayList<>();
+  private Verdicts.Role role = Verdicts.Role.INITIATOR;
+  private Optional<PodWithdrawal> api = Optional.of(kubernetes);
+
+  /** Says what was asked of it. */
+  private static final class Kubernetes implements PodWithdrawal, PodWithdrawal.Case {
+    final List<Set<String>> withdrawn = Collections.synchronizedList(new ArrayList<>());
+    final List<Event> events = Collections.synchronizedList(new ArrayList<>());
+    volatile Supplier<Outcome> outcome = () -> ONE_POD;
+    volatile Optional<CompletableFuture<Outcome>> pending = Optional.empty();
+    volatile int takenBack;
+    final AtomicInteger lists = new AtomicInteger();
+    final List<List<ObjectRef>> released = new CopyOnWriteArrayList<>();
+
+    @Override
+    public Case open(String node) {
+      lists.incrementAndGet();
+      return this;
+    }
+
+    @Override
+    public CompletionStage<Outcome> withdraw(
+        Set<String> silent,
+        Set<io.herald.actors.snapshot.ServiceKey> announced,
+        Collection<ObjectRef> before) {
+      withdrawn.add(silent);
+      return pending.orElseGet(() -> CompletableFuture.completedFuture(outcome.get()));
+    }
+
+    @Override
+    public void end(Optional<Event> event) {
+      event.ifPresent(events::add);
+    }
+
+    @Override
+    public CompletionStage<Integer> takeBack(String node) {
+      takenBack++;
+      return CompletableFuture.completedFuture(1);
+    }
+
+    @Override
+    public CompletionStage<Integer> release(String node, List<ObjectRef> pods) {
+      released.add(pods);
+      return CompletableFuture.completedFuture(pods.size());
+    }
+  }
+
+  private final class Signs extends KernelProber {
+    Signs() {
+      super(
+          new InetSocketAddress("127.0.0.1", 1),
+          (ports, timeout) -> TcpProbe.Result.NONE,
+          LanProbes.NONE,
+          host -> new CompletableFuture<>(),
+          List::of,
+          Runnable::run);
+    }
+
+    @Override
+    CompletionStage<Boolean> respondsQuickly(SilentNode node) {
+      return CompletableFuture.completedFuture(alive);
+    }
+
+    @Override
+    CompletionStage<Result> of(SilentNode node) {
+      probed.add(node.node());
+      return CompletableFuture.completedFuture(alive ? Result.ANSWERED : unanswered);
+    }
+
+    @Override
+    CompletionStage<Boolean> kubeletResponds(SilentNode node) {
+      return CompletableFuture.completedFuture(kubeletAnswers);
+    }
+
+    @Override
+    CompletionStage<Boolean> otherHostResponds(SilentNode node) {
+      return CompletableFuture.completedFuture(othersHeard);
+    }
+  }
+
+  @AfterEach
+  void stop() {
+    kit.shutdownTestKit();
+  }
+
+  /** Of a cluster with these nodes, the first being this one. */
+  private ActorRef<DeadNodeCommand> start(String... nodes) {
+    Map<String, SpeakerReport> reports = new HashMap<>();
+    for (int i = 0; i < nodes.length; i++) {
+      Lane lane = new Lane("192.168.1." + (i + 1) + ":7946#1");
+      reports.put(nodes[i], new SpeakerReport(nodes[i], lane, List.of(), false, 1));
+    }
+    speakers.updateSpeakers(reports);
+    return kit.spawn(
+        DeadNodes.create(
+            new DeadNodes.Setup(
+                nodes[0], role, speakers, withdrawnPods, condemned::add, this::record),
+            new Signs(),
+            new Heartbeats(this::heartbeat),
+            api));
+  }
+
+  /** This and the next method stand in for the health monitor. */
+  private synchronized void record(NodeEvidence evidence) {
+    NodeFeed feed = NodeFeed.of(kit.system());
+    feed.publish(feed.current().withSpeakerless(((NodeEvidence.Speakerless) evidence).nodes()));
+  }
+
+  private synchronized void publish(NodeView view) {
+    NodeFeed feed = NodeFeed.of(kit.system());
+    feed.publish(view.withSpeakerless(feed.current().speakerless()));
+  }
+
+  private void hello(HelloStatus status) {
+    publish(status, Map.of());
+  }
+
+  private void publish(HelloStatus status, Map<String, NodeFailure> failures) {
+    NodeView.Entry entry =
+        new NodeView.Entry(NodeStatus.NODE_DOWN, 0, status, false, false, "192.168.1.2");
+    publish(new NodeView(Map.of("dead", entry), Set.of("dead"), failures));
+  }
+
+  private void silent(String... nodes) {
+    Map<String, NodeView.Entry> entries = new HashMap<>();
+    for (String node : nodes) {
+      entries.put(
+          node, new NodeView.Entry(NodeStatus.NODE_DOWN, 0, HelloStatus.SILENT, false, false, ""));
+    }
+    publish(new NodeView(entries, entries.keySet(), Map.of()));
+  }
+
+  /** The Nodes have the addresses that {@link #start} gives to speakers, in the same order. */
+  private static DeadNodes.NodesListed listed(String... nodes) {
+    Map<String, NodeList.Entry> entries = new HashMap<>();
+    for (int i = 0; i < nodes.length; i++) {
+      entries.put(nodes[i], new NodeList.Entry(List.of(address(i + 1)), false));
+    }
+    return new DeadNodes.NodesListed(new NodeList(1, entries));
+  }
+
+  private static IpAddress address(int number) {
+    return IpAddress.parse("192.168.1." + number);
+  }
+
+  private PendingProbe heartbeat(IpAddress address) {
+    if (poweredOff.contains(address)) {
+      return () -> TcpProbe.Result.NONE;
+    }
+    answered.add(address);
+    return () -> TcpProbe.Result.REFUSED;
+  }
+
+  /** One speaker, and three nodes without one that have answered it. */
+  private ActorRef<DeadNodeCommand> startWithWorkers() {
+    ActorRef<DeadNodeCommand> deadNodes = start("self");
+    deadNodes.tell(listed("self", "dead", "third", "fourth"));
+    await().until(() -> answered.size() + poweredOff.size() == 3);
+    return deadNodes;
+  }
+
+  /** Repeats the votes until the node is dead, since only those within a round count. */
+  private void vote(ActorRef<DeadNodeCommand> deadNodes, String node, String... witnesses) {
+    await()
+        .until(
+            () -> {
+              for (String witness : witnesses) {
+                deadNodes.tell(new Examined(node, witness, false));
+              }
+              return !withdrawnPods.dead().isEmpty();
+            });
+  }
+
+  private void expectNothingWritten(Duration time) {
+    await().during(time).until(kubernetes.withdrawn::isEmpty);
+  }
+
+  private void awaitWithdrawal() {
+    await().until(() -> !withdrawnPods.dead().isEmpty());
+  }
+
+  @Test
+  void twoNodes_otherOneDead_itsPodsAreWithdrawn_andEverybodyIsTold() {
+    TestProbe<DeadNodeCommand> other = kit.createTestProbe();
+    kit.system()
+        .receptionist()
+        .tell(
+            Receptionist.register(
+                ServiceKey.create(DeadNodeCommand.class, "dead-nodes"), other.ref()));
+    start("self", "dead");
+    // The listing reaches the actor before this does only if it was asked first.
+    other.expectNoMessage(Duration.ofMillis(100));
+    hello(HelloStatus.SILENT);
+    Withdrawn told = other.expectMessageClass(Withdrawn.class);
+    assertThat(told.node()).isEqualTo("dead");
+    assertThat(told.pods()).isEqualTo(1);
+    assertThat(kubernetes.withdrawn).containsExactly(Set.of("dead"));
+    assertThat(withdrawnPods.pods()).isEqualTo(1);
+    assertThat(kubernetes.events)
+        .singleElement()
+        .satisfies(
+            event -> {
+              assertThat(event.reason()).isEqualTo("EndpointsWithdrawn");
+              assertThat(event.regarding().name()).isEqualTo("dead");
+              assertThat(event.message()).contains("1 pod was declared not ready");
+            });
+  }
+
+  @Test
+  void twoNodes_nobodyElseHeardOnTheLan_nothingIsWritten() {
+    othersHeard = false;
+    start("self", "dead");
+    hello(HelloStatus.SILENT);
+    expectNothingWritten(SHORT);
+  }
+
+  @Test
+  void crashedSpeaker_nodeAnswers_isLeftAlone_untilTheNodeDiesAsWell() {
+    alive = true;
+    start("self", "dead");
+    hello(HelloStatus.SILENT);
+    expectNothingWritten(SHORT);
+    alive = false;
+    awaitWithdrawal();
+  }
+
+  @Test
+  void kernelAnswers_podsAreWithdrawnOnlyWhenTheKubeletCheckFails() {
+    alive = true;
+    start("self", "dead");
+    publish(HelloStatus.NO_PROCESS, Map.of("dead", NodeFailure.of(NodeFailure.Check.FORWARDING)));
+    expectNothingWritten(SHORT);
+
+    publish(HelloStatus.NO_PROCESS, Map.of("dead", NodeFailure.of(NodeFailure.Check.KUBELET)));
+
+    awaitWithdrawal();
+  }
+
+  @Test
+  void voteOnTheKubelet_ignoresTheKernel_butNotASpeakerThatIsHeard() {
+    alive = true;
+    TestProbe<DeadNodeCommand> asker = kit.createTestProbe();
+    ActorRef<DeadNodeCommand> deadNodes = start("self", "dead", "asker");
+
+    deadNodes.tell(new Examine("dead", true, asker.ref()));
+    asker.expectMessage(new Examined("dead", "self", false));
+
+    hello(HelloStatus.HEARD);
+    deadNodes.tell(new Examine("dead", true, asker.ref()));
+    asker.expectMessage(new Examined("dead", "self", true));
+  }
+
+  @Test
+  void threeNodes_takesAnotherWitness() {
+    ActorRef<DeadNodeCommand> deadNodes = start("self", "dead", "third");
+    hello(HelloStatus.SILENT);
+    expectNothingWritten(SHORT);
+    vote(deadNodes, "dead", "third");
+  }
+
+  @Test
+  void witnessThatCouldNotProbe_abstains() {
+    unanswered = Result.NOT_PROBED;
+    TestProbe<DeadNodeCommand> asker = kit.createTestProbe();
+    start("self", "dead", "asker").tell(new Examine("dead", false, asker.ref()));
+    await().until(() -> probed.contains("dead"));
+    asker.expectNoMessage(SHORT);
+  }
+
+  @Test
+  void initiatorThatCouldNotProbe_leavesTheVerdictToAMajorityOfWitnesses() {
+    unanswered = Result.NOT_PROBED;
+    ActorRef<DeadNodeCommand> deadNodes = start("self", "dead", "c", "d", "e");
+    silent("dead");
+    vote(deadNodes, "dead", "c", "d", "e");
+  }
+
+  @Test
+  void halfOfTheNodesAreSilent_noVoteIsHeld() {
+    start("self", "dead", "c", "d");
+    silent("dead", "c");
+    expectNothingWritten(SHORT);
+    assertThat(probed).isEmpty();
+  }
+
+  @Test
+  void lateVote_counts() {
+    ActorRef<DeadNodeCommand> deadNodes = start("self", "dead", "third");
+    hello(HelloStatus.SILENT);
+    await().pollInterval(Duration.ofMillis(5)).until(() -> kubernetes.lists.get() == 1);
+
+    kit.system()
+        .scheduler()
+        .scheduleOnce(
+            Duration.ofMillis(550),
+            () -> deadNodes.tell(new Examined("dead", "third", false)),
+            kit.system().executionContext());
+
+    awaitWithdrawal();
+  }
+
+  @Test
+  void deletedNode_isNotCounted() {
+    ActorRef<DeadNodeCommand> deadNodes = start("self", "dead", "third", "deleted");
+    deadNodes.tell(listed("self", "dead", "third"));
+    silent("dead", "deleted");
+    vote(deadNodes, "dead", "third");
+  }
+
+  @Test
+  void undecidedVotes_listThePodsOnlyOnce_andAgainAfterTheVerdict() {
+    ActorRef<DeadNodeCommand> deadNodes = start("self", "dead", "third");
+    hello(HelloStatus.SILENT);
+    expectNothingWritten(Duration.ofSeconds(3));
+    assertThat(kubernetes.lists).hasValue(1);
+
+    vote(deadNodes, "dead", "third");
+    assertThat(kubernetes.lists).hasValue(2);
+  }
+
+  @Test
+  void speakerThatIsCutOff_listsNothing() {
+    start("self", "dead", "third");
+    silent("dead", "third");
+    expectNothingWritten(SHORT);
+    assertThat(kubernetes.lists).hasValue(0);
+  }
+
+  @Test
+  void silentNodeOfAnotherSpeakersTurn_doesNotCountAsServing() {
+    ActorRef<DeadNodeCommand> deadNodes = start("self", "dead", "c", "d", "e", "other", "g");
+    silent("dead", "other");
+    vote(deadNodes, "dead", "c", "d", "e");
+    assertThat(kubernetes.withdrawn).containsExactly(Set.of("dead", "other"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"HEARD, 1", "RESTARTED, 0"})
+  void nodeIsBack_marksAreTakenBackAtOnce_onlyIfItsProcessIsTheSame(HelloStatus back, int pods) {
+    start("self", "dead");
+    hello(HelloStatus.SILENT);
+    awaitWithdrawal();
+
+    hello(back);
+
+    await().until(() -> !kubernetes.released.isEmpty());
+    assertThat(kubernetes.released).containsExactly(Collections.nCopies(pods, POD));
+  }
+
+  @Test
+  void nodeIsBackWhilePodsAreMarked_theyAreTakenBackAfterwards() {
+    CompletableFuture<Outcome> written = new CompletableFuture<>();
+    kubernetes.pending = Optional.of(written);
+    start("self", "dead");
+    hello(HelloStatus.SILENT);
+    await().until(() -> !kubernetes.withdrawn.isEmpty());
+
+    hello(HelloStatus.HEARD);
+    written.complete(ONE_POD);
+
+    await().until(() -> !kubernetes.released.isEmpty());
+    assertThat(kubernetes.released).containsExactly(List.of(POD));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"true, 1", "false, 0"})
+  void nodeWithoutSpeaker_isWithdrawn_andTakenBackIfItsKubeletAnswers(boolean kubelet, int pods) {
+    kubeletAnswers = kubelet;
+    startWithWorkers();
+    poweredOff.add(address(2));
+    awaitWithdrawal();
+    assertThat(kubernetes.withdrawn).containsExactly(Set.of("dead"));
+
+    poweredOff.clear();
+
+    await().until(() -> !kubernetes.released.isEmpty());
+    assertThat(kubernetes.released).containsExactly(Collections.nCopies(pods, POD));
+    assertThat(withdrawnPods.dead()).isEmpty();
+  }
+
+  @Test
+  void nodeWithoutSpeaker_behindANewFirewall_isLeftAlone() {
+    alive = true;
+    startWithWorkers();
+    poweredOff.add(address(2));
+    expectNothingWritten(Duration.ofSeconds(2));
+  }
+
+  @Test
+  void nodeWithoutSpeaker_thatNeverAnswered_isNeitherJudgedNorVotedOn() {
+    poweredOff.add(address(2));
+    ActorRef<DeadNodeCommand> deadNodes = startWithWorkers();
+    expectNothingWritten(Duration.ofSeconds(2));
+
+    TestProbe<DeadNodeCommand> asker = kit.createTestProbe();
+    deadNodes.tell(new Examine("dead", false, asker.ref()));
+    deadNodes.tell(new Examine("third", false, asker.ref()));
+    asker.expectMessage(new Examined("third", "self", false));
+  }
+
+  @Test
+  void speakerThatLosesMostNodes_judgesNone() {
+    startWithWorkers();
+    poweredOff.addAll(Set.of(address(2), address(3), address(4)));
+    expectNothingWritten(Duration.ofSeconds(2));
+    assertThat(kubernetes.lists).hasValue(0);
+  }
+
+  @Test
+  void allocatorOfAnEarlierRelease_itsListIsOutdated_soNothingIsJudgedByIt() {
+    startWithWorkers();
+    speakers.updatePlan(new Plan(new PlanVersion(2, 1), new TreeMap<>(), List.of()));
+    poweredOff.add(address(2));
+    expectNothingWritten(Duration.ofSeconds(2));
+  }
+
+  @Test
+  void deadNodeWithoutSpeakerIsDeleted_isForgotten() {
+    ActorRef<DeadNodeCommand> deadNodes = startWithWorkers();
+    poweredOff.add(address(4));
+    awaitWithdrawal();
+    deadNodes.tell(listed("self", "dead", "third"));
+    await().until(() -> withdrawnPods.dead().isEmpty());
+  }
+
+  @Test
+  void serverThatFails_isAskedAgain() {
+    kubernetes.outcome =
+        () -> kubernetes.withdrawn.size() < 2 ? new Outcome(List.of(), 0, "503", true) : ONE_POD;
+    start("self", "dead");
+    hello(HelloStatus.SILENT);
+    awaitWithdrawal();
+    assertThat(kubernetes.withdrawn).hasSize(2);
+    assertThat(kubernetes.events).hasSize(1);
+  }
+
+  @Test
+  void withoutThePolicy_saysSo_once() {
+    kubernetes.outcome = () -> new Outcome(List.of(), 0, "the policy is not in force", false);
+    start("self", "dead");
+    hello(HelloStatus.SILENT);
+    awaitWithdrawal();
+    assertThat(kubernetes.events)
+        .singleElement()
+        .satisfies(
+            event -> {
+              assertThat(event.reason()).isEqualTo("EndpointsNotWithdrawn");
+              assertThat(event.message()).contains("the policy is not in force");
+            });
+  }
+
+  @Test
+  void anotherSpeakerHasSeenToIt_isNotDoneAgain() {
+    // The second before the silent one waits for the first.
+    ActorRef<DeadNodeCommand> deadNodes = start("self", "second", "dead");
+    hello(HelloStatus.SILENT);
+    deadNodes.tell(new Withdrawn("dead", Instant.now(), "second", 3, 0, ""));
+    deadNodes.tell(new Examined("dead", "second", false));
+    expectNothingWritten(Duration.ofSeconds(3));
+    assertThat(withdrawnPods.dead()).hasSize(1);
+    hello(HelloStatus.HEARD);
+    await().until(() -> withdrawnPods.dead().isEmpty());
+  }
+
+  @Test
+  void examine_answersWhatItFinds() {
+    TestProbe<DeadNodeCommand> asker = kit.createTestProbe();
+    ActorRef<DeadNodeCommand> deadNodes = start("self", "dead", "asker");
+    deadNodes.tell(new Examine("dead", false, asker.ref()));
+    asker.expectMessage(new Examined("dead", "self", false));
+  }
+
+  @Test
+  void takeBack_triesThisNodesPods() {
+    start("self", "other").tell(DeadNodeCommand.TakeBack.MARKS);
+    await().until(() -> kubernetes.takenBack == 1);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"true", "false"})
+  void apiServerHangsOrIsNotUsed_verdictsBeginAndEndAnyway(boolean used) {
+    kubernetes.pending = Optional.of(new CompletableFuture<>());
+    api = used ? api : Optional.empty();
+    start("self", "dead");
+
+    hello(HelloStatus.SILENT);
+    await().until(() -> condemned.size() == 2);
+    hello(HelloStatus.HEARD);
+    hello(HelloStatus.SILENT);
+    await().until(() -> condemned.size() == 4);
+
+    assertThat(condemned).containsExactly(Set.of(), Set.of("dead"), Set.of(), Set.of("dead"));
+  }
+
+  @Test
+  void nodeDiesAgainBeforeItsMarksAreTakenBack_isMarkedAgainAfterwards() {
+    CompletableFuture<Outcome> written = new CompletableFuture<>();
+    kubernetes.pending = Optional.of(written);
+    start("self", "dead");
+    hello(HelloStatus.SILENT);
+    await().until(() -> condemned.size() == 2);
+    hello(HelloStatus.HEARD);
+    hello(HelloStatus.SILENT);
+    await().until(() -> condemned.size() == 4);
+    assertThat(kubernetes.withdrawn).hasSize(1);
+
+    written.complete(ONE_POD);
+
+    awaitWithdrawal();
+    assertThat(kubernetes.released).hasSize(1);
+    assertThat(kubernetes.withdrawn).hasSize(2);
+  }
+
+  @Test
+  void witness_startsNoVote_andProbesNoNodeWithoutSpeaker() {
+    role = Verdicts.Role.WITNESS;
+    start("self", "dead").tell(listed("self", "dead", "worker"));
+    hello(HelloStatus.SILENT);
+
+    expectNothingWritten(SHORT);
+    assertThat(answered).isEmpty();
+  }
+
+  @Test
+  void nodeWithoutSpeaker_isInTheView_butNotAmongTheSpeakersThatAreDown() {
+    startWithWorkers();
+    poweredOff.add(address(2));
+    awaitWithdrawal();
+
+    silent("speaker");
+
+    NodeView view = NodeFeed.of(kit.system()).current();
+    assertThat(view.speakerless(SpeakerlessNode::isSilent)).containsExactly("dead");
+    assertThat(view.down()).containsExactly("speaker");
+  }
+}

@@ -1,0 +1,169 @@
+package io.herald.health.deadnodes;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.herald.actors.net.IpAddress;
+import io.herald.actors.nodes.NodeList;
+import io.herald.actors.nodes.NodeView;
+import io.herald.actors.nodes.SpeakerlessNode;
+import io.herald.actors.plan.Lane;
+import io.herald.actors.plan.SpeakerReport;
+import io.herald.health.deadnodes.verdict.Voters;
+import io.herald.health.liveness.SpeakerlessNodes;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class SpeakerlessNodesTest {
+
+  /** One speaker among several, and the nodes that have none. */
+  private static final class Speaker {
+    final SpeakerlessNodes nodes = new SpeakerlessNodes();
+    final Map<String, IpAddress> found = new HashMap<>();
+    final Set<String> off = new HashSet<>();
+    final Voters voters;
+    boolean hadSpeakers;
+    long now;
+
+    Speaker(int self, int speakers, int others) {
+      List<String> ring = IntStream.range(0, speakers).mapToObj(i -> "10.0.0." + i).toList();
+      voters = new Voters(ring.get(self), ring, Set.of());
+      for (int i = 0; i < others; i++) {
+        found.put("node-" + i, IpAddress.parse("10.0.1." + i));
+      }
+    }
+
+    /** Returns the nodes that were probed in the last round. */
+    Set<String> run(int rounds) {
+      Set<String> due = Set.of();
+      for (int i = 0; i < rounds; i++) {
+        nodes.update(found, name -> hadSpeakers, voters::watches, voters.rank(), now);
+        due = nodes.due(now).keySet();
+        now += SpeakerlessNodes.INTERVAL.toNanos();
+        due.forEach(name -> nodes.recordProbe(name, !off.contains(name), now));
+      }
+      return due;
+    }
+
+    Set<String> names(Predicate<SpeakerlessNode> wanted) {
+      return NodeView.EMPTY.withSpeakerless(nodes.states()).speakerless(wanted);
+    }
+
+    void powerOff(int count) {
+      IntStream.range(0, count).forEach(i -> off.add("node-" + i));
+    }
+  }
+
+  private static NodeList.Entry node(String... addresses) {
+    return new NodeList.Entry(Stream.of(addresses).map(IpAddress::parse).toList(), false);
+  }
+
+  @Test
+  void find_leavesOutSpeakersAndTheirOldNames_andUsesTheSpeakersFamily() {
+    NodeList list =
+        new NodeList(
+            1,
+            Map.of(
+                "speaker", node("fd00::9"),
+                "old-name", node("fd00::1"),
+                "worker", node("10.0.0.2", "fd00::2"),
+                "other-family", node("10.0.0.3")));
+    var own = new SpeakerReport("speaker", new Lane("[fd00::1]:7946#1"), List.of(), false);
+
+    assertThat(SpeakerlessNodes.find(list, IpAddress.parse("fd00::1"), List.of(own)))
+        .isEqualTo(Map.of("worker", IpAddress.parse("fd00::2")));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, 50", "2, 50", "3, 50", "10, 200", "30, 1"})
+  void allSpeakersReachEachNode_andThreeKeepWatchingIt(int speakers, int others) {
+    Map<String, Integer> watchers = new HashMap<>();
+    for (int self = 0; self < speakers; self++) {
+      Speaker speaker = new Speaker(self, speakers, others);
+      Set<String> watched = speaker.run(100);
+      watched.forEach(name -> watchers.merge(name, 1, Integer::sum));
+      assertThat(speaker.names(SpeakerlessNode::wasReached)).hasSize(others);
+      assertThat(watched.size()).isLessThanOrEqualTo(4 * others / speakers + 1);
+    }
+    assertThat(watchers).hasSize(others);
+    assertThat(watchers.values()).containsOnly(Math.min(speakers, 3));
+  }
+
+  @Test
+  void oneLostProbe_isNoSilence_butTwoAre() {
+    Speaker speaker = new Speaker(0, 3, 5);
+    speaker.run(5);
+    speaker.powerOff(1);
+    speaker.run(1);
+    assertThat(speaker.names(SpeakerlessNode::isSilent)).isEmpty();
+    speaker.run(1);
+    assertThat(speaker.names(SpeakerlessNode::isSilent)).containsExactly("node-0");
+  }
+
+  @Test
+  void newAndLongDeadNodes_areProbedFewAtATime_andFoundWhenTheyReturn() {
+    Speaker speaker = new Speaker(0, 3, 50);
+    assertThat(speaker.run(1)).hasSize(3);
+    speaker.run(20);
+    speaker.powerOff(50);
+    assertThat(speaker.run(50)).hasSize(1);
+
+    speaker.off.clear();
+    speaker.run(50);
+    assertThat(speaker.names(SpeakerlessNode::answers)).hasSize(50);
+  }
+
+  @Test
+  void nodeWhoseSpeakerHasJustEnded_isLeftToTheHelloAtFirst() {
+    Speaker speaker = new Speaker(0, 3, 1);
+    speaker.hadSpeakers = true;
+    assertThat(speaker.run(20)).isEmpty();
+    assertThat(speaker.run(10)).hasSize(1);
+  }
+
+  @Test
+  void nodeGetsAnotherAddress_itsSilenceIsForgotten() {
+    Speaker speaker = new Speaker(0, 1, 1);
+    speaker.run(1);
+    speaker.powerOff(1);
+    speaker.run(2);
+    Map<String, IpAddress> moved = Map.of("node-0", IpAddress.parse("10.0.2.1"));
+
+    speaker.nodes.update(moved, name -> false, name -> true, 0, speaker.now);
+
+    assertThat(speaker.names(SpeakerlessNode::wasReached)).isEmpty();
+    assertThat(speaker.names(SpeakerlessNode::isSilent)).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    // speakers, other nodes, how many of these fall silent, whether this speaker may judge
+    "3, 47, 1, true",
+    "3, 47, 20, true",
+    "3, 47, 25, false",
+    "3, 47, 47, false",
+    "10, 20, 20, false",
+    "10, 90, 20, true",
+    "2, 1, 1, true",
+    "1, 2, 1, true",
+    "1, 3, 2, false",
+    // Of two nodes, another host on the LAN decides.
+    "1, 1, 1, true"
+  })
+  void hearsMajority(int speakers, int others, int silent, boolean expected) {
+    Speaker speaker = new Speaker(0, speakers, others);
+    speaker.run(50);
+    speaker.powerOff(silent);
+    speaker.run(1);
+    assertThat(speaker.voters.hearsMajority(speaker.nodes.states().values(), speaker.now))
+        .isEqualTo(expected);
+  }
+}

@@ -1,0 +1,24 @@
+package io.herald.health.deadnodes.verdict;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.herald.actors.nodes.HelloStatus;
+import io.herald.actors.nodes.NodeStatus;
+import io.herald.actors.nodes.NodeView;
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+class SharedVerdictsTest {
+  @Test
+  void verdict_countsWhileItIsRepeated_andNotAgainstThisNodeOrOneThatItHears() {
+    var heard = new NodeView.Entry(NodeStatus.UP, 0, HelloStatus.HEARD, false, false, "");
+    var view = new NodeView(Map.of("heard", heard), Set.of("heard"), Map.of());
+    var shared = new SharedVerdicts();
+    shared.record("other", Set.of("self", "heard", "unwatched"), 0);
+    long interval = SharedVerdicts.REPEAT_INTERVAL.toNanos();
+
+    assertThat(shared.condemned("self", view, 2 * interval)).containsExactly("unwatched");
+    assertThat(shared.condemned("self", view, 3 * interval)).isEmpty();
+  }
+}

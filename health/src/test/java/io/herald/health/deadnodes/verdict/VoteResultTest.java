@@ -1,0 +1,50 @@
+package io.herald.health.deadnodes.verdict;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class VoteResultTest {
+
+  @ParameterizedTest
+  @CsvSource({
+    // seats, others asked, silent to, others heard, verdict
+    "3, 1, 2, false, DEAD",
+    "3, 1, 1, true, UNSURE",
+    "3, 0, 1, true, UNSURE",
+    // Half of the nodes are gone: which half?
+    "4, 1, 2, true, UNSURE",
+    "4, 2, 3, true, DEAD",
+    "5, 3, 3, false, DEAD",
+    "5, 3, 2, true, UNSURE",
+    // Of two the other one decides, unless its own cable may be the fault.
+    "2, 0, 1, true, DEAD",
+    "2, 0, 1, false, UNSURE",
+    "2, 0, 0, true, UNSURE",
+    // One or two speakers vote on a node without a speaker.
+    "1, 0, 1, true, DEAD",
+    "1, 0, 1, false, UNSURE",
+    "2, 1, 2, false, DEAD",
+    "2, 1, 1, true, UNSURE",
+  })
+  void verdict(int seats, int asked, int silent, boolean others, VoteResult expected) {
+    assertThat(VoteResult.of(seats, asked, silent, others)).isEqualTo(expected);
+  }
+
+  @Test
+  void undecidedVotes_becomeRare_andEndAfterAMinute() {
+    SimulatedCluster cluster = new SimulatedCluster(new Random(0), 3, 0, 0);
+    String isolated = SimulatedCluster.name(0);
+
+    cluster.split(node -> node.equals(isolated) ? 1 : 0);
+    cluster.run(300_000);
+
+    List<Long> attempts = cluster.probeTimes(isolated, SimulatedCluster.name(1));
+    assertThat(attempts).hasSizeLessThan(25);
+    assertThat(attempts.get(attempts.size() - 1)).isBetween(60_000L, 75_000L);
+  }
+}

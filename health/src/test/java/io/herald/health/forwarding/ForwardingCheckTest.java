@@ -1,0 +1,419 @@
+package io.herald.health.forwarding;
+
+import static io.herald.health.forwarding.SimulatedLan.API;
+import static io.herald.health.forwarding.SimulatedLan.HEALTHY;
+import static io.herald.health.forwarding.SimulatedLan.IPV4;
+import static io.herald.health.forwarding.SimulatedLan.IPV6;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.herald.actors.net.IpAddress;
+import io.herald.actors.net.IpFamily;
+import io.herald.actors.nodes.NodeView;
+import io.herald.actors.plan.CheckReport.KubeProxy;
+import io.herald.actors.plan.CheckReport.Result;
+import io.herald.actors.plan.Plan;
+import io.herald.actors.plan.ProbeTarget;
+import io.herald.actors.snapshot.NodeFailure;
+import io.herald.health.liveness.Forwarding;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.BiPredicate;
+import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The results of the forwarding check, for each kind of failure and of false alarm. */
+class ForwardingCheckTest {
+
+  private static final SimulatedLan.Network SILENT = (from, via, address) -> Optional.empty();
+
+  private static SimulatedLan.Network dropsThrough(String... nodes) {
+    return drops((via, address) -> List.of(nodes).contains(via));
+  }
+
+  private static SimulatedLan.Network drops(BiPredicate<String, IpAddress> dropped) {
+    return (from, via, address) -> Optional.of(via).filter(node -> !dropped.test(via, address));
+  }
+
+  @Nested
+  class BrokenNode {
+
+    @ParameterizedTest
+    @ValueSource(ints = {2, 3, 5, 12})
+    void rulesAreGone_itFails_untilTheyAreBack(int nodes) {
+      SimulatedLan lan = SimulatedLan.settled(nodes);
+      lan.network = dropsThrough("n1");
+      assertThat(lan.run(5).failures())
+          .isEqualTo(Map.of("n1", NodeFailure.of(NodeFailure.Check.FORWARDING)));
+      assertThat(lan.run(60).result("n1")).isEqualTo(Result.BROKEN);
+
+      lan.network = HEALTHY;
+      assertThat(lan.run(3).failures()).isEmpty();
+      assertThat(lan.everFailed).containsExactly("n1");
+    }
+
+    @Test
+    void withOnlyUdpServices_itFails() {
+      SimulatedLan lan = new SimulatedLan(3, 1).services().run(20);
+      lan.network = dropsThrough("n1");
+
+      assertThat(lan.run(4).failures()).containsOnlyKeys("n1");
+    }
+
+    @Test
+    void besideAServiceThatRefusesProbes_itFails_andRecovers() {
+      IpAddress refusing = IPV4.next();
+      SimulatedLan lan =
+          new SimulatedLan(3, 1)
+              .services(
+                  new ProbeTarget(IPV4, 80, Set.of()), new ProbeTarget(refusing, 80, Set.of()));
+      lan.network = drops((via, address) -> address.equals(refusing));
+      lan.run(20);
+
+      lan.network = drops((via, address) -> address.equals(refusing) || via.equals("n1"));
+      assertThat(lan.run(4).failures()).containsOnlyKeys("n1");
+
+      lan.network = drops((via, address) -> address.equals(refusing));
+      assertThat(lan.run(3).failures()).isEmpty();
+    }
+
+    @Test
+    void standbyThatRoutesTheProbesToTheOwner_fails() {
+      SimulatedLan lan = SimulatedLan.settled(4);
+      lan.network = (from, via, address) -> Optional.of(via.equals("n2") ? "n1" : via);
+
+      assertThat(lan.run(4).failures()).containsOnlyKeys("n2");
+    }
+
+    @Test
+    void withRepliesThroughARouter_itFails_andRecovers() {
+      SimulatedLan.Network routed = (from, via, address) -> Optional.of(SimulatedLan.ROUTER);
+      SimulatedLan lan = new SimulatedLan(3, 1);
+      lan.network = routed;
+      lan.run(20);
+
+      // The owner still answers for the Services, whose probes the broken node routes on.
+      lan.network =
+          (from, via, address) ->
+              Optional.of(SimulatedLan.ROUTER)
+                  .filter(r -> !via.equals("n2") || !address.equals(API));
+      assertThat(lan.run(4).failures()).containsOnlyKeys("n2");
+
+      lan.network = routed;
+      assertThat(lan.run(3).failures()).isEmpty();
+    }
+
+    @Test
+    void podInTheHostNetwork_doesNotClearIt() {
+      SimulatedLan lan = SimulatedLan.settled(3);
+      lan.answeredByKernel.add(IPV4);
+      lan.network = drops((via, address) -> via.equals("n1") && !address.equals(IPV4));
+
+      assertThat(lan.run(4).failures()).containsOnlyKeys("n1");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"3, n1 n2, 6", "7, n1 n2 n3 n4 n5, 100"})
+    void severalInARow_allFail(int nodes, String broken, int seconds) {
+      SimulatedLan lan = SimulatedLan.settled(nodes);
+      lan.network = dropsThrough(broken.split(" "));
+
+      assertThat(lan.run(seconds).failures()).containsOnlyKeys(broken.split(" "));
+    }
+
+    @Test
+    void deadPort_itFails_andNotThoseThatItCannotReach() {
+      SimulatedLan lan = SimulatedLan.settled(3);
+      lan.network =
+          (from, via, address) ->
+              Optional.of(via).filter(node -> !node.equals("n1") && !from.equals("n1"));
+
+      assertThat(lan.run(4).failures()).containsOnlyKeys("n1");
+      assertThat(lan.run(60).everFailed).containsExactly("n1");
+    }
+
+    @Test
+    void deadPort_itIsTheOnlyProberLeft_andFailsNobody() {
+      SimulatedLan lan = SimulatedLan.settled(3);
+      lan.network =
+          (from, via, address) -> Optional.of(via).filter(node -> !(from + via).contains("n2"));
+      lan.run(5).stopSpeaker("n1");
+      lan.run(10).startSpeaker("n1");
+
+      assertThat(lan.run(10).everFailed).containsExactly("n2");
+    }
+
+    @Test
+    void itStillForwardsTheOtherFamily_itFailsOnlyForOne() {
+      SimulatedLan lan = SimulatedLan.settled(3);
+      lan.network = drops((via, address) -> via.equals("n1") && address.isIpv4());
+
+      assertThat(lan.run(4).failures().get("n1").families()).containsExactly(IpFamily.IPV4);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {3, 5})
+    void speakersAreUpdated_itKeepsFailing(int nodes) {
+      SimulatedLan lan = SimulatedLan.settled(nodes);
+      lan.network = dropsThrough("n1");
+      lan.run(5);
+
+      for (String node : lan.names) {
+        lan.stopSpeaker(node);
+        lan.run(5).startSpeaker(node);
+        assertThat(lan.run(15).failures()).as("after %s", node).containsOnlyKeys("n1");
+      }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {2, 3, 5})
+    void probesStopWorkingEverywhere_theVerdictEnds(int nodes) {
+      SimulatedLan lan = SimulatedLan.settled(nodes);
+      lan.network = dropsThrough("n1");
+      assertThat(lan.run(10).failures()).containsOnlyKeys("n1");
+
+      lan.network = SILENT;
+
+      assertThat(lan.run(10).failures()).isEmpty();
+      assertThat(lan.names).map(lan::result).containsOnly(Result.UNKNOWN);
+    }
+
+    @Test
+    void breaksDuringAnOutageOfTheApiServer_itFailsWhenTheOthersHaveRecovered() {
+      SimulatedLan lan = SimulatedLan.settled(3);
+      lan.network = drops((via, address) -> address.equals(API));
+      lan.run(20).network = drops((via, address) -> address.equals(API) || via.equals("n1"));
+      assertThat(lan.run(60).servedElsewhere()).containsOnlyKeys(IPV4, IPV6);
+
+      lan.network = dropsThrough("n1");
+
+      assertThat(lan.run(95).failures()).containsOnlyKeys("n1");
+    }
+  }
+
+  @Nested
+  class TenantsService {
+
+    /** The policy sees a client's address on the pod's node, and a tunnel's address elsewhere. */
+    @ParameterizedTest
+    @ValueSource(ints = {2, 3})
+    void answersOnlyThroughItsPodsNode_onlyItsAddressMoves_andThere(int nodes) {
+      SimulatedLan lan = SimulatedLan.settled(nodes);
+      lan.network = drops((via, address) -> address.equals(IPV4) && !via.equals("n2"));
+
+      assertThat(lan.run(22).servedElsewhere()).isEqualTo(Map.of(IPV4, "n2"));
+      assertThat(lan.run(60).everFailed).isEmpty();
+
+      lan.network = HEALTHY;
+      assertThat(lan.run(3).servedElsewhere()).isEmpty();
+    }
+
+    @Test
+    void podStallsForTenSeconds_nothingMoves() {
+      SimulatedLan lan =
+          new SimulatedLan(3, 1)
+              .services(new ProbeTarget(IPV4, 80, Set.of("n1", "n2", "n3")))
+              .run(20);
+      lan.network = drops((via, address) -> via.equals("n1") && address.equals(IPV4));
+
+      assertThat(lan.run(10).servedElsewhere()).isEmpty();
+      assertThat(lan.everFailed).isEmpty();
+    }
+
+    @Test
+    void neverAnsweredThroughItsOwner_nothingMoves() {
+      SimulatedLan lan = new SimulatedLan(3, 1);
+      lan.network = drops((via, address) -> via.equals("n1") && address.equals(IPV4));
+
+      assertThat(lan.run(60).servedElsewhere()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {33, 50, 67, 90, 100})
+    void somePodsAreBroken_nothingMoves_andTheRateStays(int percent) {
+      SimulatedLan lan = SimulatedLan.settled(3);
+      double resting = lan.rate(10);
+      lan.network =
+          drops((via, address) -> !address.equals(API) && lan.random.nextInt(100) < percent);
+
+      for (int i = 0; i < 24; i++) {
+        assertThat(lan.rate(5)).isEqualTo(resting);
+        assertThat(lan.servedElsewhere()).isEmpty();
+      }
+      assertThat(lan.everFailed).isEmpty();
+    }
+
+    @Test
+    void directServerReturn_nothingMoves() {
+      SimulatedLan lan = SimulatedLan.settled(3);
+      lan.network = (from, via, address) -> Optional.of(address.equals(API) ? via : "n3");
+
+      assertThat(lan.run(60).servedElsewhere()).isEmpty();
+      assertThat(lan.everFailed).isEmpty();
+    }
+  }
+
+  @Nested
+  class FalseAlarm {
+
+    @ParameterizedTest
+    @ValueSource(ints = {2, 3, 5})
+    void noProbeIsEverAnswered_theResultIsUnknown_atTheRestingRate(int nodes) {
+      SimulatedLan lan = new SimulatedLan(nodes, 1);
+      lan.network = SILENT;
+
+      assertThat(lan.run(10).rate(60)).isEqualTo(SimulatedLan.settled(nodes).rate(60));
+      assertThat(lan.names).map(lan::result).containsOnly(Result.UNKNOWN);
+
+      lan.network = HEALTHY;
+      assertThat(lan.run(12).names).map(lan::result).containsOnly(Result.WORKS);
+      assertThat(lan.everFailed).isEmpty();
+    }
+
+    @Test
+    void firewallHasAlwaysDroppedTheProbes_theResultIsUnknown_alsoWhileTheSpeakerIsDown() {
+      SimulatedLan lan = new SimulatedLan(3, 1);
+      lan.network = dropsThrough("n1");
+      assertThat(lan.run(30).names)
+          .map(lan::result)
+          .containsExactly(Result.UNKNOWN, Result.WORKS, Result.WORKS);
+
+      lan.stopSpeaker("n1");
+      lan.run(30).startSpeaker("n1");
+
+      assertThat(lan.run(30).everFailed).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {2, 3})
+    void firewallBlocksOnlyTheApiServer_oneAnswerOfAServiceClearsTheNodeForGood(int nodes) {
+      SimulatedLan lan = SimulatedLan.settled(nodes);
+      lan.network = drops((via, address) -> via.equals("n1") && address.equals(API));
+      lan.run(10).network = drops((via, address) -> via.equals("n1") || !address.equals(API));
+
+      assertThat(lan.run(120).everFailed).isEmpty();
+      assertThat(lan.result("n1")).isEqualTo(Result.UNKNOWN);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {2, 3, 5})
+    void apiServerRestarts_andOneKubeProxyLearnsOfItAMinuteLater_nobodyFails(int nodes) {
+      SimulatedLan lan = new SimulatedLan(nodes, 1).services().run(20);
+      lan.network = SILENT;
+      lan.run(5).network = dropsThrough("n1");
+      lan.run(60).network = HEALTHY;
+
+      assertThat(lan.run(10).everFailed).isEmpty();
+    }
+
+    /** Its own node's kernel refuses the probes, and the other nodes forward that refusal. */
+    @Test
+    void apiServerOnANodeIsStopped_nobodyFails() {
+      SimulatedLan lan = new SimulatedLan(3, 1).services().run(20);
+      lan.refusedWithReset.add(API);
+      lan.network = dropsThrough("n1");
+
+      assertThat(lan.run(60).everFailed).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {33, 50, 67})
+    void someApiServersAreDown_nobodyFails(int percent) {
+      SimulatedLan lan = new SimulatedLan(3, 1).services().run(20);
+      lan.network = drops((via, address) -> lan.random.nextInt(100) < percent);
+
+      assertThat(lan.run(300).everFailed).isEmpty();
+    }
+
+    @Test
+    void saturatedLink_dropsAndDelaysProbes_nobodyFails() {
+      SimulatedLan lan = SimulatedLan.settled(3);
+      lan.network = drops((via, address) -> via.equals("n1") && lan.random.nextInt(100) < 30);
+      lan.delay = via -> via.equals("n1") ? Duration.ofMillis(700).toNanos() : 0;
+
+      assertThat(lan.run(300).everFailed).isEmpty();
+      assertThat(lan.servedElsewhere()).isEmpty();
+    }
+
+    @Test
+    void onlyOneProberGetsNoAnswer_nobodyFails() {
+      SimulatedLan lan = SimulatedLan.settled(3);
+      lan.network =
+          (from, via, address) -> Optional.of(via).filter(node -> !(from + via).equals("n2n1"));
+
+      assertThat(lan.run(60).everFailed).isEmpty();
+    }
+  }
+
+  @Nested
+  class SpeakerIsDown {
+
+    @Test
+    void everyWatcherJudgesTheNodeItself() {
+      SimulatedLan lan = SimulatedLan.settled(5);
+      lan.stopSpeaker("n1");
+      assertThat(lan.run(5).results("n5")).isEqualTo(Map.of("n1", Forwarding.PASSING));
+
+      lan.network = drops((via, address) -> via.equals("n1") && !address.equals(IPV4));
+      assertThat(lan.run(4).results("n5")).isEqualTo(Map.of("n1", Forwarding.DEGRADED));
+
+      lan.network = HEALTHY;
+      lan.run(3).network = dropsThrough("n1");
+      assertThat(lan.run(4).results("n5")).isEqualTo(Map.of("n1", Forwarding.FAILING));
+    }
+
+    @Test
+    void kubernetesIsStopped_aWatcherThatNeverProbedTheNodeFindsIt() {
+      SimulatedLan lan = SimulatedLan.settled(5);
+      lan.network = dropsThrough("n1");
+      lan.stopSpeaker("n1");
+
+      assertThat(lan.run(3).results("n5")).isEqualTo(Map.of("n1", Forwarding.FAILING));
+    }
+
+    @Test
+    void serviceRefusesProbes_theKubeletStillHasTimeToRestart() {
+      SimulatedLan lan = SimulatedLan.settled(3);
+      lan.network = drops((via, address) -> address.equals(IPV4));
+      lan.stopSpeaker("n1");
+      lan.kubeletsDown.add("n1");
+
+      assertThat(lan.run(25).everFailed).isEmpty();
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {3, 12})
+  void atRest_eachNodeGetsOneProbeASecondFromTwoSpeakers_andOneForEachFamily(int nodes) {
+    assertThat(SimulatedLan.settled(nodes).rate(10)).isEqualTo(nodes * 2 * 3);
+  }
+
+  @Test
+  void singleNode_theResultIsUnknown() {
+    assertThat(SimulatedLan.settled(1).result("n1")).isEqualTo(Result.UNKNOWN);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "-, UNKNOWN",
+    "--, DOWN",
+    "+-, HEALTHY",
+    "+--, DOWN",
+    "--+, HEALTHY",
+    "+-+-, HEALTHY"
+  })
+  void kubeProxy_isDownAfterTwoFailedHealthChecks(String checks, KubeProxy expected) {
+    Topology empty = new Topology("n1", new TreeMap<>(), NodeView.EMPTY, Plan.EMPTY);
+    ForwardingCheck check = new ForwardingCheck(empty, syn -> {}, syn -> {}, 0, 0);
+
+    checks.chars().forEach(result -> check.kubeProxyChecked(result == '+'));
+
+    assertThat(check.report(0).kubeProxy()).isEqualTo(expected);
+  }
+}

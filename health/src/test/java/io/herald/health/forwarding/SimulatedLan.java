@@ -1,0 +1,278 @@
+package io.herald.health.forwarding;
+
+import io.herald.actors.net.Cidr;
+import io.herald.actors.net.IpAddress;
+import io.herald.actors.net.IpRange;
+import io.herald.actors.net.Link;
+import io.herald.actors.net.MacAddress;
+import io.herald.actors.nodes.HelloStatus;
+import io.herald.actors.plan.Assignment;
+import io.herald.actors.plan.Candidate;
+import io.herald.actors.plan.CheckReport;
+import io.herald.actors.plan.Lane;
+import io.herald.actors.plan.LinkSelection;
+import io.herald.actors.plan.Plan;
+import io.herald.actors.plan.PlanVersion;
+import io.herald.actors.plan.ProbeTarget;
+import io.herald.actors.plan.SpeakerReport;
+import io.herald.actors.snapshot.NodeFailure;
+import io.herald.health.forwarding.ProbeWire.Reply;
+import io.herald.health.forwarding.ProbeWire.Syn;
+import io.herald.health.liveness.Forwarding;
+import io.herald.health.liveness.Kubelet;
+import io.herald.health.liveness.NodeStates;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.PriorityQueue;
+import java.util.Random;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.ToLongFunction;
+import java.util.stream.Collectors;
+
+/**
+ * Nodes "n1", "n2", ... whose speakers run the real checks against each other, in simulated time.
+ * Their reports reach each other with a delay.
+ */
+final class SimulatedLan {
+
+  static final IpAddress API = IpAddress.parse("10.96.0.1");
+  static final IpAddress IPV4 = IpAddress.parse("192.0.2.200");
+  static final IpAddress IPV6 = IpAddress.parse("2001:db8::200");
+  static final ProbeTarget API_SERVER = ProbeTarget.ofApiServer(API, 443);
+
+  /** As the sender of a reply, it stands for a MAC address that belongs to no node. */
+  static final String ROUTER = "n99";
+
+  static final Network HEALTHY = (from, via, address) -> Optional.of(via);
+
+  private static final long STEP = Duration.ofMillis(50).toNanos();
+  private static final long REPORT_DELAY = Duration.ofMillis(200).toNanos();
+  private static final List<IpRange> POOLS =
+      List.of(IpRange.parse("192.0.2.200-192.0.2.250"), IpRange.parse("2001:db8::200/120"));
+
+  /** The network: which node's MAC address replies to a probe, if any does. */
+  interface Network {
+    Optional<String> replier(String from, String via, IpAddress address);
+  }
+
+  private record Event(long at, int order, Runnable action) {}
+
+  /** One process. A restart replaces it, so it forgets everything. */
+  private final class Speaker {
+    final String name;
+    final NodeStates states;
+    final ForwardingCheck check;
+    final List<Reply> replies = new ArrayList<>();
+    Topology topology;
+    SpeakerReport reported;
+    long nextTick = now + random.nextInt(10) * STEP;
+
+    Speaker(String name) {
+      this.name = name;
+      states = new NodeStates(name, true, () -> now);
+      states.watch(names.stream().filter(other -> !other.equals(name)).collect(Collectors.toSet()));
+      topology = new Topology(name, reports, states.view(), plan);
+      check = new ForwardingCheck(topology, this::send, syn -> {}, random.nextInt(), now);
+      reported = bareReport(name);
+      publish(reported);
+    }
+
+    private void send(Syn syn) {
+      sent++;
+      String via = "n" + (syn.via().value() & 0xff);
+      boolean forwarded = !answeredByKernel.contains(syn.address());
+      boolean accepted = !refusedWithReset.contains(syn.address());
+      network
+          .replier(name, via, syn.address())
+          .map(node -> new Reply(syn.id(), mac(node), accepted, forwarded))
+          .ifPresent(reply -> after(delay.applyAsLong(via), () -> replies.add(reply)));
+    }
+
+    void hear(String other) {
+      if (!other.equals(name)) {
+        states.hello(
+            other, speakers.containsKey(other) ? HelloStatus.HEARD : HelloStatus.NO_PROCESS, 0);
+      }
+    }
+
+    void step() {
+      if (nextTick > now && topology.reports().equals(reports)) {
+        return;
+      }
+      states.reports(reports);
+      Topology next = new Topology(name, reports, states.view(), plan);
+      if (!next.equals(topology)) {
+        topology = next;
+        check.update(next, now);
+        everFailed.addAll(next.nodes().failures().keySet());
+      }
+      if (nextTick <= now) {
+        tick();
+      }
+      SpeakerReport report = bareReport(name).withChecks(check.failure(), check.report(now));
+      if (!report.equals(reported)) {
+        reported = report;
+        publish(report);
+      }
+    }
+
+    private void tick() {
+      replies.forEach(check::replied);
+      replies.clear();
+      nextTick = now + check.tick(now).toNanos();
+      states.forwarding(check.results(now));
+      for (SpeakerReport node : states.kubeletsToProbe()) {
+        boolean down = kubeletsDown.contains(node.node());
+        states.kubelet(node.node(), down ? Kubelet.STOPPED : Kubelet.ANSWERS);
+      }
+    }
+  }
+
+  final Random random;
+  final List<String> names = new ArrayList<>();
+  final Set<String> everFailed = new TreeSet<>();
+  final Set<String> kubeletsDown = new HashSet<>();
+  final Set<IpAddress> answeredByKernel = new HashSet<>();
+  final Set<IpAddress> refusedWithReset = new HashSet<>();
+  Network network = HEALTHY;
+  ToLongFunction<String> delay = via -> 0;
+  int sent;
+
+  private final Map<String, Speaker> speakers = new TreeMap<>();
+  private final Map<String, SpeakerReport> bareReports = new HashMap<>();
+  private final PriorityQueue<Event> events =
+      new PriorityQueue<>(Comparator.comparingLong(Event::at).thenComparingInt(Event::order));
+  private SortedMap<String, SpeakerReport> reports = new TreeMap<>();
+  private Plan plan = Plan.EMPTY;
+  private int nextEvent;
+  private long now;
+
+  /** Starts the speakers. "n1" announces one Service of each IP family, with policy Cluster. */
+  SimulatedLan(int nodes, long seed) {
+    random = new Random(seed);
+    for (int i = 1; i <= nodes; i++) {
+      names.add("n" + i);
+    }
+    services(new ProbeTarget(IPV4, 80, Set.of()), new ProbeTarget(IPV6, 80, Set.of()));
+    names.forEach(this::startSpeaker);
+  }
+
+  /** A healthy cluster that has run for a while. */
+  static SimulatedLan settled(int nodes) {
+    return new SimulatedLan(nodes, 1).run(20);
+  }
+
+  /** Sets the tenants' targets. Each is announced by its first node, or by "n1". */
+  SimulatedLan services(ProbeTarget... services) {
+    List<ProbeTarget> targets = new ArrayList<>(List.of(API_SERVER));
+    List<Assignment> assignments = new ArrayList<>();
+    for (ProbeTarget service : services) {
+      targets.add(service);
+      assignments.add(
+          new Assignment(
+              service.address(),
+              new TreeSet<>(),
+              List.of(new Candidate(owner(service), LinkSelection.ALL)),
+              1));
+    }
+    plan = Plan.of(new PlanVersion(1, 1), assignments, POOLS).withProbeTargets(targets);
+    return this;
+  }
+
+  static String owner(ProbeTarget service) {
+    return service.nodes().stream().findFirst().orElse("n1");
+  }
+
+  void stopSpeaker(String name) {
+    speakers.remove(name);
+    speakers.values().forEach(other -> other.hear(name));
+  }
+
+  void startSpeaker(String name) {
+    Speaker speaker = new Speaker(name);
+    speakers.put(name, speaker);
+    names.forEach(speaker::hear);
+    // The others count a new process as up only once its report has arrived.
+    after(REPORT_DELAY, () -> speakers.values().forEach(other -> other.hear(name)));
+  }
+
+  private SpeakerReport bareReport(String name) {
+    return bareReports.computeIfAbsent(
+        name,
+        unused -> {
+          String number = name.substring(1);
+          List<Cidr> subnets =
+              List.of(
+                  Cidr.parse("192.0.2." + number + "/24"),
+                  Cidr.parse("2001:db8::" + number + "/64"));
+          Link link = new Link("eth0", 2, mac(name), true, true, subnets);
+          return new SpeakerReport(
+              name, new Lane("192.0.2." + number + ":7946#1"), List.of(link), false);
+        });
+  }
+
+  private static MacAddress mac(String node) {
+    return new MacAddress(0x0200_0000_0000L + Integer.parseInt(node.substring(1)));
+  }
+
+  private void publish(SpeakerReport report) {
+    after(
+        REPORT_DELAY,
+        () -> {
+          reports = new TreeMap<>(reports);
+          reports.put(report.node(), report);
+        });
+  }
+
+  private void after(long nanos, Runnable action) {
+    events.add(new Event(now + nanos, nextEvent++, action));
+  }
+
+  SimulatedLan run(double seconds) {
+    for (long end = now + (long) (seconds * 1e9); now < end; now += STEP) {
+      while (!events.isEmpty() && events.peek().at() <= now) {
+        events.remove().action().run();
+      }
+      speakers.values().forEach(Speaker::step);
+    }
+    return this;
+  }
+
+  /** The nodes that fail a check in the view of any speaker. */
+  Map<String, NodeFailure> failures() {
+    Map<String, NodeFailure> failures = new TreeMap<>();
+    speakers.values().forEach(speaker -> failures.putAll(speaker.topology.nodes().failures()));
+    return failures;
+  }
+
+  /** The addresses that their owners ask the allocator to move, and where to. */
+  Map<IpAddress, String> servedElsewhere() {
+    Map<IpAddress, String> all = new HashMap<>();
+    speakers.values().forEach(speaker -> all.putAll(speaker.reported.checks().servedElsewhere()));
+    return all;
+  }
+
+  CheckReport.Result result(String node) {
+    return reports.get(node).checks().result();
+  }
+
+  Map<String, Forwarding> results(String observer) {
+    return speakers.get(observer).check.results(now);
+  }
+
+  /** The probes that all speakers send in each of the next seconds, on average. */
+  double rate(int seconds) {
+    sent = 0;
+    run(seconds);
+    return (double) sent / seconds;
+  }
+}

@@ -1,0 +1,179 @@
+package io.herald.health.liveness;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.herald.actors.nodes.HelloStatus;
+import io.herald.actors.nodes.NodeStatus;
+import io.herald.actors.plan.CheckReport;
+import io.herald.actors.plan.Lane;
+import io.herald.actors.plan.SpeakerReport;
+import io.herald.actors.snapshot.NodeFailure;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** What follows from the checks of node "a", as a speaker that also hears "c" sees them. */
+class NodeChecksTableTest {
+
+  private static final long TICK = Duration.ofMillis(500).toNanos();
+
+  private long now;
+  private final NodeStates nodes = new NodeStates("b", true, () -> now);
+  private final Map<String, SpeakerReport> reports = new HashMap<>();
+
+  @BeforeEach
+  void threeNodes() {
+    reports.put("a", new SpeakerReport("a", new Lane("10.0.0.1:7946#1"), List.of(), false, 1));
+    reports.put("c", new SpeakerReport("c", new Lane("10.0.0.3:7946#1"), List.of(), false, 1));
+    nodes.reports(reports);
+    nodes.watch(Set.of("a", "c"));
+    nodes.hello("a", HelloStatus.HEARD, 1);
+    nodes.hello("c", HelloStatus.HEARD, 1);
+  }
+
+  private void run(Duration time, Kubelet kubelet) {
+    for (long end = now + time.toNanos(); now < end; now += TICK) {
+      nodes
+          .kubeletsToProbe()
+          .forEach(
+              node ->
+                  nodes.kubelet(node.node(), node.node().equals("a") ? kubelet : Kubelet.ANSWERS));
+    }
+  }
+
+  private String failure() {
+    return Optional.ofNullable(nodes.view().failures().get("a"))
+        .map(failure -> failure.check().label())
+        .orElse("none");
+  }
+
+  @ParameterizedTest(name = "{0}")
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          speaker update                 | ANSWERS     | NO_PROCESS | ANSWERS     | PASSING  | 200 | SPEAKER_DOWN | none
+          update, one pod is broken      | ANSWERS     | NO_PROCESS | ANSWERS     | DEGRADED | 200 | SPEAKER_DOWN | none
+          update, rules are gone         | ANSWERS     | NO_PROCESS | ANSWERS     | FAILING  | 1   | NODE_DOWN    | forwarding
+          kubelet restarts               | ANSWERS     | HEARD      | STOPPED     | PASSING  | 200 | UP           | none
+          kubelet restarts in an update  | ANSWERS     | NO_PROCESS | STOPPED     | PASSING  | 25  | SPEAKER_DOWN | none
+          kubelet and speaker stay down  | ANSWERS     | NO_PROCESS | STOPPED     | PASSING  | 31  | NODE_DOWN    | kubelet
+          stopped a moment ago           | ANSWERS     | NO_PROCESS | STOPPED     | DEGRADED | 2   | SPEAKER_DOWN | none
+          stopped                        | ANSWERS     | NO_PROCESS | STOPPED     | FAILING  | 3   | NODE_DOWN    | kubelet
+          stopped, nothing to probe      | ANSWERS     | NO_PROCESS | STOPPED     | UNKNOWN  | 6   | NODE_DOWN    | kubelet
+          overloaded                     | ANSWERS     | NO_PROCESS | HANGS       | PASSING  | 6   | SPEAKER_DOWN | none
+          hung                           | ANSWERS     | NO_PROCESS | HANGS       | PASSING  | 8   | NODE_DOWN    | kubelet
+          firewall rejects port 10250    | STOPPED     | NO_PROCESS | STOPPED     | DEGRADED | 200 | SPEAKER_DOWN | none
+          firewall drops port 10250      | UNREACHABLE | NO_PROCESS | UNREACHABLE | DEGRADED | 200 | SPEAKER_DOWN | none
+          cluster network unplugged      | ANSWERS     | SILENT     | UNREACHABLE | DEGRADED | 3   | NODE_DOWN    | kubelet
+          management tunnel restarts     | ANSWERS     | SILENT     | UNREACHABLE | PASSING  | 200 | NODE_DOWN    | none
+          only the hello is blocked      | ANSWERS     | SILENT     | ANSWERS     | DEGRADED | 200 | NODE_DOWN    | none
+          """)
+  void node_whoseKernelAnswers_isJudgedByItsChecks(
+      String what,
+      Kubelet before,
+      HelloStatus hello,
+      Kubelet kubelet,
+      Forwarding forwarding,
+      int seconds,
+      NodeStatus status,
+      String failure) {
+    run(Duration.ofMinutes(1), before);
+
+    nodes.hello("a", hello, 1);
+    nodes.neighborProbe("a", true);
+    nodes.forwarding(Map.of("a", forwarding));
+    run(Duration.ofSeconds(seconds), kubelet);
+
+    assertThat(nodes.view().status("a")).as(what).isEqualTo(status);
+    assertThat(failure()).as(what).isEqualTo(failure);
+    assertThat(nodes.view().entry("a").standIn())
+        .isEqualTo(hello.isMissed() && failure.equals("none"));
+  }
+
+  @Test
+  void powerFailure_isNoFailedCheck() {
+    run(Duration.ofMinutes(1), Kubelet.ANSWERS);
+
+    nodes.hello("a", HelloStatus.SILENT, 0);
+    nodes.neighborProbe("a", false);
+    nodes.forwarding(Map.of("a", Forwarding.FAILING));
+
+    assertThat(nodes.kubeletsToProbe()).isEmpty();
+    assertThat(failure()).isEqualTo("none");
+  }
+
+  @Test
+  void clusterNetworkUnplugged_aLaterProbeOnThatNetwork_doesNotEndTheChecks() {
+    run(Duration.ofMinutes(1), Kubelet.ANSWERS);
+
+    nodes.hello("a", HelloStatus.SILENT, 0);
+    nodes.neighborProbe("a", true);
+    nodes.neighborProbe("a", false);
+    nodes.forwarding(Map.of("a", Forwarding.DEGRADED));
+    run(Duration.ofSeconds(3), Kubelet.UNREACHABLE);
+
+    assertThat(failure()).isEqualTo("kubelet");
+  }
+
+  @Test
+  void speakerThatIsCutOff_blamesNobody() {
+    run(Duration.ofMinutes(1), Kubelet.ANSWERS);
+
+    nodes.hello("a", HelloStatus.SILENT, 0);
+    nodes.hello("c", HelloStatus.SILENT, 0);
+    nodes.neighborProbe("a", true);
+    nodes.forwarding(Map.of("a", Forwarding.DEGRADED));
+    run(Duration.ofMinutes(1), Kubelet.UNREACHABLE);
+    assertThat(failure()).isEqualTo("none");
+
+    // The network returns, and one node is heard a second before the other.
+    nodes.hello("c", HelloStatus.HEARD, 1);
+    run(Duration.ofSeconds(1), Kubelet.UNREACHABLE);
+    assertThat(failure()).isEqualTo("none");
+  }
+
+  @Test
+  void failure_endsWhenASpeakerIsHeard_whichThenReportsItsOwn() {
+    run(Duration.ofMinutes(1), Kubelet.ANSWERS);
+    nodes.hello("a", HelloStatus.NO_PROCESS, 0);
+    run(Duration.ofSeconds(10), Kubelet.STOPPED);
+    assertThat(failure()).isEqualTo("kubelet");
+
+    nodes.hello("a", HelloStatus.HEARD, 2);
+    assertThat(failure()).isEqualTo("none");
+    assertThat(nodes.view().status("a"))
+        .as("its process has not joined")
+        .isEqualTo(NodeStatus.RESTARTED);
+
+    reports.put(
+        "a",
+        reports
+            .get("a")
+            .withChecks(
+                Optional.of(NodeFailure.of(NodeFailure.Check.FORWARDING)), CheckReport.NONE));
+    assertThat(failure()).isEqualTo("forwarding");
+  }
+
+  @Test
+  void clustersDetector_countsOnlyForNodesThatWereNeverHeard() {
+    nodes.unreachable(Set.of("a", "new"));
+    now += Duration.ofSeconds(3).toNanos();
+
+    assertThat(nodes.view().status("a")).isEqualTo(NodeStatus.UP);
+    assertThat(nodes.view().status("new")).isEqualTo(NodeStatus.NODE_DOWN);
+    assertThat(nodes.view().entry("new").hello())
+        .as("downing needs two detectors")
+        .isEqualTo(HelloStatus.UNKNOWN);
+
+    nodes.unreachable(Set.of());
+    assertThat(nodes.view().status("new")).isEqualTo(NodeStatus.UNKNOWN);
+  }
+}

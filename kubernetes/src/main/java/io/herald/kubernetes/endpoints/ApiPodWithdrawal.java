@@ -1,0 +1,99 @@
+package io.herald.kubernetes.endpoints;
+
+import io.herald.actors.api.Event;
+import io.herald.actors.api.PodWithdrawal;
+import io.herald.actors.meta.ObjectRef;
+import io.herald.actors.snapshot.ServiceKey;
+import io.herald.kubernetes.client.KubernetesSettings;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+
+/** Marks the pods of dead nodes, with a separate API connection for each node. */
+public final class ApiPodWithdrawal implements PodWithdrawal {
+
+  private final KubernetesSettings settings;
+  private final Executor executor;
+
+  /** {@code executor} runs the blocking requests. */
+  public ApiPodWithdrawal(KubernetesSettings settings, Executor executor) {
+    this.settings = settings;
+    this.executor = executor;
+  }
+
+  @Override
+  public Case open(String node) {
+    return new Connected(node);
+  }
+
+  @Override
+  public CompletionStage<Integer> takeBack(String node) {
+    return run(
+        () -> {
+          try (DeadEndpoints endpoints = DeadEndpoints.open(settings, node)) {
+            return endpoints.revertMarks();
+          }
+        });
+  }
+
+  @Override
+  public CompletionStage<Integer> release(String node, List<ObjectRef> pods) {
+    return run(
+        () -> {
+          try (DeadEndpoints endpoints = DeadEndpoints.open(settings, node)) {
+            return endpoints.release(pods);
+          }
+        });
+  }
+
+  private <T> CompletableFuture<T> run(Callable<T> work) {
+    CompletableFuture<T> result = new CompletableFuture<>();
+    executor.execute(
+        () -> {
+          try {
+            result.complete(work.call());
+          } catch (Exception e) {
+            result.completeExceptionally(e);
+          }
+        });
+    return result;
+  }
+
+  /** A case with an API connection that is opened when the vote starts. */
+  private final class Connected implements Case {
+    private final CompletableFuture<DeadEndpoints> endpoints;
+    private final CompletableFuture<DeadEndpoints.Survey> survey;
+
+    private Connected(String node) {
+      endpoints = run(() -> DeadEndpoints.open(settings, node));
+      survey = endpoints.thenCompose(open -> run(open::survey));
+    }
+
+    @Override
+    public CompletionStage<Outcome> withdraw(
+        Set<String> silent, Set<ServiceKey> announced, Collection<ObjectRef> before) {
+      return survey
+          .thenApplyAsync(found -> found.withdraw(silent, announced, before), executor)
+          .exceptionally(
+              failure -> {
+                Throwable cause = failure.getCause() == null ? failure : failure.getCause();
+                return new Outcome(List.of(), 0, String.valueOf(cause.getMessage()), true);
+              });
+    }
+
+    @Override
+    public void end(Optional<Event> event) {
+      endpoints.thenAcceptAsync(
+          open -> {
+            event.ifPresent(open::publish);
+            open.close();
+          },
+          executor);
+    }
+  }
+}

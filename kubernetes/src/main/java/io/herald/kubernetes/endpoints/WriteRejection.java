@@ -1,0 +1,32 @@
+package io.herald.kubernetes.endpoints;
+
+import io.herald.kubernetes.client.ApiProblem;
+
+/** The reason why the API server rejected a write to a pod's status. */
+enum WriteRejection {
+  /** Herald's admission policy denied the write. It also denies writes that change nothing. */
+  BY_POLICY,
+  /** The account may not patch pods/status. */
+  NO_PERMISSION,
+  /** The pod was deleted, or another pod has its name. */
+  POD_IS_GONE,
+  /** There is another cause, such as another policy or a webhook. */
+  OTHER;
+
+  /** Classifies by message, because webhooks and policies can return any status code. */
+  static WriteRejection of(ApiProblem problem) {
+    String message = problem.message();
+    return switch (problem.kind()) {
+      case NOT_FOUND, CONFLICT -> POD_IS_GONE;
+      case FORBIDDEN -> message.contains("cannot patch resource") ? NO_PERMISSION : OTHER;
+      case REFUSED -> {
+        if (message.contains("ValidatingAdmissionPolicy 'herald-dead-endpoints'")
+            && message.contains("denied request")) {
+          yield BY_POLICY;
+        }
+        yield message.contains("metadata.uid") ? POD_IS_GONE : OTHER;
+      }
+      default -> OTHER;
+    };
+  }
+}
