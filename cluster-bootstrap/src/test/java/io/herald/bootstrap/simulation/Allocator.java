@@ -11,6 +11,7 @@ import io.herald.allocator.placement.PlacementInput;
 import io.herald.allocator.placement.PlacementSettings;
 import io.herald.allocator.placement.UnreachableOwners;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -29,6 +30,7 @@ final class Allocator {
 
   private final Speaker speaker;
   private final World world;
+  private final Map<Claim, Long> reportedAt = new HashMap<>();
   private long term;
   private long gainedAt;
   private long renewedAt = Long.MIN_VALUE / 2;
@@ -38,7 +40,12 @@ final class Allocator {
     this.world = speaker.machine.world;
   }
 
+  void record(List<Claim> claims) {
+    claims.forEach(claim -> reportedAt.put(claim, world.now));
+  }
+
   void tick() {
+    reportedAt.values().removeIf(at -> world.now - at > READ);
     boolean plans = speaker.machine.isMember() && !speaker.leaving;
     long granted = plans ? world.lease.acquire(speaker) : 0;
     if (granted != 0) {
@@ -66,7 +73,7 @@ final class Allocator {
     List<Assignment> assignments = placed.assignments().values().stream().map(this::moved).toList();
     Plan next = Plan.of(version, assignments, placed.pools());
     if (!next.sameContent(before)) {
-      speaker.note("plans " + version);
+      world.note(speaker.machine.name, "plans " + version);
       speaker.adopt(next);
     }
   }
@@ -80,28 +87,19 @@ final class Allocator {
     return UnreachableOwners.keep(
             Placement.place(input, SETTINGS, version),
             input,
-            world.bug == Bug.BURIES ? Set.of() : outOfSight,
+            world.bug == Bug.PLAN_DROPS_UNREACHABLE_OWNERS ? Set.of() : outOfSight,
             SETTINGS)
         .plan();
   }
 
   /** What the speakers in reach tell that the plan does not know of yet. */
   private Set<Claim> takeovers(Plan before) {
-    return world.machines.stream()
-        .filter(this::reaches)
-        .flatMap(machine -> machine.speaker.toldToTheAllocator().stream())
+    return reportedAt.keySet().stream()
         .filter(
             claim ->
                 claim.epoch()
                     > before.assignment(claim.address()).map(Assignment::epoch).orElse(0L))
         .collect(Collectors.toSet());
-  }
-
-  private boolean reaches(Machine machine) {
-    return machine == speaker.machine
-        || (machine.awake()
-            && world.connected(machine, speaker.machine)
-            && world.settled(machine, speaker.machine));
   }
 
   /** Now and then an operator wants an address elsewhere. */

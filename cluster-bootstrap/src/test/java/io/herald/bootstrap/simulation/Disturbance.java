@@ -1,8 +1,8 @@
 package io.herald.bootstrap.simulation;
 
-import static io.herald.announcer.hello.HelloSettings.DEFAULTS;
+import static io.herald.health.hello.HelloSettings.DEFAULTS;
 
-import io.herald.announcer.hello.HelloSettings;
+import io.herald.health.hello.HelloSettings;
 import java.time.Duration;
 
 /**

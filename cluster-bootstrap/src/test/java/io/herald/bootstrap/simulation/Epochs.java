@@ -85,7 +85,7 @@ final class Epochs {
   private boolean settle(Assignment assignment, List<Speaker> speakers) {
     IpAddress address = assignment.address();
     List<Speaker> answering =
-        speakers.stream().filter(s -> s.machine.wire.containsKey(address)).toList();
+        speakers.stream().filter(s -> s.machine.wire.announced.containsKey(address)).toList();
     boolean settled = answering.size() == 1 && isAsPlanned(answering.get(0), assignment);
     if (settled) {
       for (Speaker speaker : speakers) {

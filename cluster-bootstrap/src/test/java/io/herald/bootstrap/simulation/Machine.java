@@ -6,12 +6,9 @@ import io.herald.actors.net.Link;
 import io.herald.actors.net.MacAddress;
 import io.herald.actors.plan.Lane;
 import io.herald.actors.plan.SpeakerReport;
-import io.herald.announcer.takeover.AnnouncedAddress;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 
 /** A node: power, one process that may run, pause and die. */
 final class Machine {
@@ -19,6 +16,7 @@ final class Machine {
   final int index;
   final String name;
   final InetSocketAddress address;
+  final MacAddress mac;
   boolean powered = true;
 
   /** Of the interface that addresses are announced on; hellos go by another. */
@@ -29,18 +27,16 @@ final class Machine {
   Speaker speaker;
 
   /** The process's hello, which outlives an actor system. */
-  Acquaintances peers;
+  SimulatedHello peers;
 
   /** What the process answers for, which outlives an actor system as well. */
-  Map<IpAddress, AnnouncedAddress> wire;
+  SimulatedWire wire;
 
   /** From when on its kernel forwards: kube-proxy has to write its rules after a boot. */
   private long forwardsFrom = Long.MIN_VALUE;
 
   private long pausedUntil = Long.MIN_VALUE;
-  private long memberFrom;
-
-  private static final MacAddress MAC = MacAddress.parse("02:00:00:00:00:01");
+  long memberFrom;
 
   /** A pause after which the process looks around before it answers. */
   private static final long STALL = 1450 * World.MS;
@@ -62,6 +58,7 @@ final class Machine {
     this.index = index;
     this.name = "node" + (index + 1);
     this.address = address;
+    mac = MacAddress.parse("02:00:00:00:00:0" + (index + 1));
   }
 
   /** Power is back; its speaker has not started yet. */
@@ -84,8 +81,8 @@ final class Machine {
     catchesUp = false;
     backlog.clear();
     incarnation = world.random.nextLong(1, Long.MAX_VALUE);
-    wire = new TreeMap<>();
-    peers = new Acquaintances(this);
+    wire = new SimulatedWire(this);
+    peers = new SimulatedHello(this);
     join();
     if (earlier != null) {
       speaker.restore(earlier);
@@ -104,8 +101,8 @@ final class Machine {
     if (awake() && !speaker.leaving) {
       Speaker earlier = speaker;
       join();
-      if (world.bug == Bug.CLEAN_SLATE) {
-        wire.clear();
+      if (world.bug == Bug.RESTART_CLEARS_THE_WIRE) {
+        wire.announced.clear();
       } else {
         speaker.resume(earlier);
       }
@@ -195,40 +192,41 @@ final class Machine {
         });
   }
 
-  List<Link> links() {
-    return links(carrier);
+  List<Link> links(boolean on) {
+    return List.of(new Link("eth0", 2, mac, on, true, List.of(Cidr.parse("192.168.1.0/24"))));
   }
 
-  private static List<Link> links(boolean on) {
-    Cidr subnet = Cidr.parse("192.168.1.0/24");
-    return List.of(new Link("eth0", 2, MAC, on, true, List.of(subnet)));
+  SpeakerReport report(Speaker.Report written) {
+    List<Link> links = links(written.carrier() || world.bug == Bug.CARRIER_IS_NOT_REPORTED);
+    return new SpeakerReport(
+        name, lane(written.incarnation()), links, false, written.incarnation());
   }
 
-  SpeakerReport report(Message.Known said) {
-    Lane lane = new Lane(hostPort() + "#" + said.incarnation());
-    return new SpeakerReport(name, lane, links(said.carrier()), false, said.incarnation());
+  Lane lane(long process) {
+    return new Lane(hostPort() + "#" + process);
+  }
+
+  String host() {
+    return address.getHostString();
   }
 
   String hostPort() {
-    return address.getHostString() + ":7946";
+    return host() + ":7946";
   }
 
   /** Whether the LAN finds {@code address} here. */
   boolean answers(IpAddress claimed) {
-    return awake() && carrier && wire.containsKey(claimed);
+    return awake() && carrier && wire.announced.containsKey(claimed);
   }
 
   /** Whether clients that ask everybody for {@code address} are sent here. */
   boolean greets(IpAddress address) {
-    return awake()
-        && carrier
-        && (speaker.tracker.newClientAddresses().containsKey(address)
-            || (wire.containsKey(address) && !wire.get(address).retiring()));
+    return awake() && carrier && wire.answersNewClients(address);
   }
 
   /** Whether another answers for {@code claimed} here, in its node's name, and rightly so. */
   boolean answersForAnother(IpAddress claimed) {
-    return awake() && carrier && speaker.standsInFor(claimed);
+    return awake() && carrier && wire.standsInFor(claimed);
   }
 
   /** Whether what is sent to it arrives, with or without a speaker. */

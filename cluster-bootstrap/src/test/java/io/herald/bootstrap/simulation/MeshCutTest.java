@@ -33,7 +33,7 @@ class MeshCutTest {
 
   @Test
   void ownersThatOnlyAnswer_areTakenForSwitches_andThatIsNoticed() {
-    World world = cut(1, Bug.MUTE);
+    World world = cut(1, Bug.OWNER_ONLY_REPLIES);
     assertThatExceptionOfType(Violation.class)
         .isThrownBy(() -> changed(world, CUT))
         .withMessageContaining("both answer");

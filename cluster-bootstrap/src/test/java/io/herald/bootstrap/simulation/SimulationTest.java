@@ -55,20 +55,13 @@ class SimulationTest {
   /** The others have tests of their own: chance finds them too seldom. */
   @ParameterizedTest
   @EnumSource(
-      mode = EnumSource.Mode.EXCLUDE,
       names = {
-        "NONE",
-        "LONELY_KING",
-        "SLEEPWALKS",
-        "NEVER_EXPIRES",
-        "BURIES",
-        "CLUSTER_ONLY",
-        "MUTE",
-        "FAITHFUL",
-        "GULLIBLE",
-        "HASTY",
-        "HEIRLESS",
-        "ALOOF"
+        "DEAD_NODE_COUNTS_AS_UP",
+        "TAKEOVER_KEEPS_EPOCH",
+        "CARRIER_IS_NOT_REPORTED",
+        "LEASE_IGNORED",
+        "NEW_TERM_REVIVES_FIRST_PLAN",
+        "RESTART_CLEARS_THE_WIRE"
       })
   void plantedBug_atMost200Seeds_isFound(Bug bug) {
     assertThatExceptionOfType(AssertionError.class)
@@ -104,14 +97,17 @@ class SimulationTest {
             LongStream.rangeClosed(1, 20)
                 .anyMatch(
                     seed ->
-                        !moved(new World(seed, 5, 10, Bug.LONELY_KING), 4, 2_500 * World.MS)
+                        !moved(
+                                new World(seed, 5, 10, Bug.CLAIMS_ARE_NEVER_IN_DOUBT),
+                                4,
+                                2_500 * World.MS)
                             .isEmpty()))
         .isTrue();
   }
 
   @Test
   void cutOffNode_thatPlansWithoutTheOthers_isNoticed() {
-    World world = new World(1, 5, 10, Bug.BURIES);
+    World world = new World(1, 5, 10, Bug.PLAN_DROPS_UNREACHABLE_OWNERS);
     world.lease.server = world.machines.get(4);
     assertThat(moved(world, 4, 15_000 * World.MS)).isNotEmpty();
   }
@@ -126,7 +122,7 @@ class SimulationTest {
 
   @Test
   void cutOffNode_plansWithoutTheOthers_silenceIsNoticed() {
-    assertThat(silencedByAPlan(new World(1, 3, 6, Bug.BURIES))).isTrue();
+    assertThat(silencedByAPlan(new World(1, 3, 6, Bug.PLAN_DROPS_UNREACHABLE_OWNERS))).isTrue();
   }
 
   /**
@@ -161,7 +157,7 @@ class SimulationTest {
 
   @Test
   void partition_healed_claimsByTheClusterOnly_isNoticed() {
-    assertThat(answeredTwice(new World(1, 5, 10, Bug.CLUSTER_ONLY))).isNotEmpty();
+    assertThat(answeredTwice(new World(1, 5, 10, Bug.CLAIMS_NEED_THE_CLUSTER))).isNotEmpty();
   }
 
   /** What has two answerers half a second after a partition of 20 s was healed. */
@@ -199,7 +195,7 @@ class SimulationTest {
 
   @Test
   void pausedOwner_thatSleepwalks_isNoticed() {
-    assertThat(answerersAfterPause(new World(1, 3, 6, Bug.SLEEPWALKS)).values())
+    assertThat(answerersAfterPause(new World(1, 3, 6, Bug.ANSWERS_AFTER_A_PAUSE)).values())
         .anyMatch(names -> names.size() > 2);
   }
 
@@ -235,7 +231,7 @@ class SimulationTest {
 
   @Test
   void claimGivenUpInSilence_thatNeverExpires_isNoticed() {
-    assertThat(darkAfterSilentClaim(new World(1, 3, 6, Bug.NEVER_EXPIRES))).isTrue();
+    assertThat(darkAfterSilentClaim(new World(1, 3, 6, Bug.CLAIMS_NEVER_EXPIRE))).isTrue();
   }
 
   /**
@@ -252,7 +248,7 @@ class SimulationTest {
     Machine other = world.machines.get((owner.index + 1) % 3);
     long epoch = owner.speaker.own(address).orElseThrow().epoch();
     Claim claim = new Claim(address, other.name, epoch + 1, true);
-    world.tell(other, owner, new Message.Claims(List.of(claim), false));
+    world.tell(other, owner, receiver -> receiver.hear(List.of(claim), false));
     world.run(100 * World.MS);
     assertThat(checks.answerers()).as("it yields").doesNotContainKey(address);
     world.run(2_900 * World.MS);
@@ -305,7 +301,8 @@ class SimulationTest {
 
   @Test
   void speakersCrash_thatAskNobodyAboutTheOthers_isNoticed() {
-    assertThat(movedByCrashes(new World(1, 3, 6, Bug.ALOOF), 5_000, 10_000)).isNotEmpty();
+    assertThat(movedByCrashes(new World(1, 3, 6, Bug.KUBELETS_ARE_NOT_ASKED), 5_000, 10_000))
+        .isNotEmpty();
   }
 
   /** The addresses that another node answers for when all speakers are killed in turn. */
@@ -343,7 +340,8 @@ class SimulationTest {
 
   @Test
   void speakersReplacedAtOnce_withoutWaiting_isNoticed() {
-    assertThat(disturbedByRollout(new World(1, 3, 6, Bug.HASTY), 0)).isNotEmpty();
+    assertThat(disturbedByRollout(new World(1, 3, 6, Bug.STOPS_WITHOUT_A_STAND_IN), 0))
+        .isNotEmpty();
   }
 
   /**
@@ -388,7 +386,8 @@ class SimulationTest {
 
   @Test
   void speakerKilled_thenItsNodeDies_thatNobodyHeeds_isNoticed() {
-    assertThat(darkAfterNodeOfAbsentSpeakerDied(new World(1, 3, 6, Bug.FAITHFUL))).isNotEmpty();
+    assertThat(darkAfterNodeOfAbsentSpeakerDied(new World(1, 3, 6, Bug.STAND_IN_IGNORES_DEATH)))
+        .isNotEmpty();
   }
 
   private static Set<IpAddress> darkAfterNodeOfAbsentSpeakerDied(World world) {
@@ -410,7 +409,7 @@ class SimulationTest {
 
   @Test
   void nodeBoots_thatIsAnsweredFor_isNoticed() {
-    assertThat(darkAfterBoot(new World(1, 2, 6, Bug.GULLIBLE))).isNotEmpty();
+    assertThat(darkAfterBoot(new World(1, 2, 6, Bug.STANDS_IN_AFTER_A_BOOT))).isNotEmpty();
   }
 
   /** Both lose power, and only one has its speaker back. */
@@ -447,17 +446,19 @@ class SimulationTest {
 
   @Test
   void nodeRetires_andLeavesNewClientsToTheDead_isNoticed() {
-    assertThat(unwelcoming(new World(1, 3, 6, Bug.HEIRLESS))).isNotEmpty();
+    assertThat(unwelcoming(new World(1, 3, 6, Bug.RETIREMENT_NEVER_ENDS))).isNotEmpty();
   }
 
   /** The addresses that new clients do not find when both other nodes have lost their power. */
   private static Set<IpAddress> unwelcoming(World world) {
     world.run(20_000 * World.MS);
     Machine owner = world.machines.get(0);
-    Set<IpAddress> kept = new TreeSet<>(owner.wire.keySet());
+    Set<IpAddress> kept = new TreeSet<>(owner.wire.announced.keySet());
     world.services.retire(owner);
     world.run(3_000 * World.MS);
-    assertThat(owner.wire).as("it keeps its clients").containsKeys(kept.toArray(IpAddress[]::new));
+    assertThat(owner.wire.announced)
+        .as("it keeps its clients")
+        .containsKeys(kept.toArray(IpAddress[]::new));
     assertThat(kept)
         .as("another gets the new ones")
         .isNotEmpty()
@@ -481,7 +482,7 @@ class SimulationTest {
 
   @Test
   void ownerWithoutCarrier_thatNobodyHeeds_isNoticed() {
-    assertThat(darkWithoutCarrier(new World(1, 3, 6, Bug.BLIND))).isNotEmpty();
+    assertThat(darkWithoutCarrier(new World(1, 3, 6, Bug.CARRIER_IS_NOT_REPORTED))).isNotEmpty();
   }
 
   /**
@@ -553,9 +554,9 @@ class SimulationTest {
     }
   }
 
-  private record Outcome(World world, Checks checks) {}
+  record Outcome(World world, Checks checks) {}
 
-  private static Outcome simulate(long seed, Bug bug) {
+  static Outcome simulate(long seed, Bug bug) {
     World world = new World(seed, 2 + Math.floorMod(seed, 4), 4, bug);
     world.standIns = Math.floorMod(seed, 5) != 0;
     world.lease.server = Math.floorMod(seed, 3) == 0 ? null : world.machines.get(0);

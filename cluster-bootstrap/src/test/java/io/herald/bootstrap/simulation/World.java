@@ -1,8 +1,8 @@
 package io.herald.bootstrap.simulation;
 
 import io.herald.actors.net.IpAddress;
-import io.herald.announcer.hello.Hello;
-import io.herald.announcer.hello.HelloSettings;
+import io.herald.health.hello.Hello;
+import io.herald.health.hello.HelloSettings;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
@@ -11,6 +11,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.PriorityQueue;
 import java.util.Random;
+import java.util.function.Consumer;
 
 /** Nodes, the network between them, and time. */
 final class World {
@@ -198,8 +199,8 @@ final class World {
         });
   }
 
-  /** A message between actors; {@code false} when it is lost for certain. */
-  void tell(Machine from, Machine to, Message message) {
+  /** Sends a message through the cluster, which loses it while the two are not connected. */
+  void tell(Machine from, Machine to, Consumer<Speaker> message) {
     if (!connected(from, to) || !settled(from, to)) {
       return;
     }
@@ -208,7 +209,7 @@ final class World {
         MS + random.nextInt((int) (4 * MS)),
         () -> {
           if (to.running && to.speaker == receiver && connected(from, to)) {
-            to.whenAwake(() -> to.speaker.told(from, message));
+            to.whenAwake(() -> message.accept(to.speaker));
           }
         });
   }
@@ -222,14 +223,14 @@ final class World {
   }
 
   /** A note beside the hellos: may be lost, and needs no cluster. */
-  void note(Machine from, Machine to, Message message) {
+  void note(Machine from, Machine to, Consumer<Speaker> message) {
     if (!lost(from, to) && to.running) {
       long incarnation = to.incarnation;
       after(
           delay(),
           () -> {
             if (to.running && to.incarnation == incarnation) {
-              to.whenAwake(() -> to.speaker.told(from, message));
+              to.whenAwake(() -> message.accept(to.speaker));
             }
           });
     }
@@ -246,6 +247,10 @@ final class World {
 
   Machine machine(InetSocketAddress address) {
     return machines.stream().filter(m -> m.address.equals(address)).findFirst().orElseThrow();
+  }
+
+  Machine machineAt(String host) {
+    return machines.stream().filter(m -> m.host().equals(host)).findFirst().orElseThrow();
   }
 
   Machine machine(String name) {

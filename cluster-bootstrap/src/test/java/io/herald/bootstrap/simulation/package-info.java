@@ -1,16 +1,12 @@
 /**
- * N speakers in one thread and virtual time: the real judgement of peers ({@link
- * io.herald.announcer.hello.PeerTable}), the real decision ({@link
- * io.herald.announcer.takeover.Takeover}) and the real plan ({@link
- * io.herald.allocator.placement.Placement}), between them a network that loses, delays, cuts and
- * heals, with the API server somewhere in it, processes that crash, pause, restart and replace
- * their actor systems, and an operator who moves addresses. A seed decides all that happens; {@link
- * io.herald.bootstrap.simulation.Checks}, {@link io.herald.bootstrap.simulation.Epochs} and {@link
- * io.herald.bootstrap.simulation.Lease} say what must hold, {@link
- * io.herald.bootstrap.simulation.Disturbance} for how long an address may be dark, and a violation
- * prints the seed and the last things that happened.
+ * Runs several speakers in one thread and in virtual time. The hello, the node states, the
+ * announcement core, the announcers and placement are the real classes. The actor system, the wire,
+ * the network and the Lease are models.
  *
- * <p>What stands in for actors and sockets here is {@link io.herald.bootstrap.simulation.Speaker},
- * kept as plain as possible: facts in, decision, message out.
+ * <p>A seed decides which messages are lost or delayed, which links are cut, and which processes
+ * crash, pause or restart. {@link io.herald.bootstrap.simulation.Checks}, {@link
+ * io.herald.bootstrap.simulation.Epochs} and {@link io.herald.bootstrap.simulation.Lease} state
+ * what must hold, and {@link io.herald.bootstrap.simulation.Disturbance} how long an address may be
+ * unanswered. A violation prints the seed and the last events.
  */
 package io.herald.bootstrap.simulation;

@@ -1,12 +1,13 @@
 package io.herald.bootstrap.simulation;
 
 import io.herald.actors.nodes.HelloStatus;
-import io.herald.announcer.hello.Hello;
-import io.herald.announcer.hello.Observation;
-import io.herald.announcer.hello.PeerSet;
-import io.herald.announcer.hello.PeerTable;
-import io.herald.announcer.hello.Suspicion;
-import io.herald.announcer.liveness.NodeStates;
+import io.herald.health.HealthTracker;
+import io.herald.health.NodeEvidence;
+import io.herald.health.hello.Hello;
+import io.herald.health.hello.Observation;
+import io.herald.health.hello.PeerSet;
+import io.herald.health.hello.PeerTable;
+import io.herald.health.hello.Suspicion;
 import java.net.InetSocketAddress;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -15,7 +16,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /** A process's hello: the real {@link PeerTable} on the simulated network. */
-final class Acquaintances implements PeerTable.Output {
+final class SimulatedHello implements PeerTable.Output {
   /** A peer that neither hello nor the cluster ever reached counts as dead after this. */
   private static final long NEVER_HEARD = 5000 * World.MS;
 
@@ -27,7 +28,7 @@ final class Acquaintances implements PeerTable.Output {
 
   private long wakeScheduled = Long.MAX_VALUE;
 
-  Acquaintances(Machine machine) {
+  SimulatedHello(Machine machine) {
     this.machine = machine;
     this.world = machine.world;
     this.startedAt = world.now;
@@ -99,19 +100,22 @@ final class Acquaintances implements PeerTable.Output {
         || observation instanceof Observation.Suspected) {
       latest.put(peer.name, observation);
     }
-    machine.speaker.peer(peer);
+    machine.speaker.helloChanged(peer);
   }
 
   /** Passes on the hello's latest observation of a node that has a report. */
-  void tell(NodeStates nodes, String node) {
+  void tell(HealthTracker health, String node) {
     Observation observation = latest.get(node);
     if (observation instanceof Observation.Alive alive) {
-      nodes.hello(node, HelloStatus.HEARD, alive.incarnation());
+      health.record(new NodeEvidence.HelloChanged(node, HelloStatus.HEARD, alive.incarnation()));
     } else if (observation instanceof Observation.Leaving leaving) {
-      nodes.hello(node, HelloStatus.LEAVING, leaving.incarnation());
+      health.record(
+          new NodeEvidence.HelloChanged(node, HelloStatus.LEAVING, leaving.incarnation()));
     } else if (observation instanceof Observation.Suspected suspected) {
       boolean silent = suspected.reason() == Suspicion.SILENT;
-      nodes.hello(node, silent ? HelloStatus.SILENT : HelloStatus.NO_PROCESS, 0);
+      health.record(
+          new NodeEvidence.HelloChanged(
+              node, silent ? HelloStatus.SILENT : HelloStatus.NO_PROCESS, 0));
     }
   }
 
