@@ -37,7 +37,7 @@
 
     <!-- Every version of the build stands here and nowhere else. -->
     <scala.binary.version>2.13</scala.binary.version>
-    <!-- The newest releases whose Business Source License has reached its change date: see README. -->
+    <!-- The newest releases whose Business Source License has reached its change date: see CONTRIBUTING.md. -->
     <akka.version>2.8.5</akka.version>
     <akka-http.version>10.5.3</akka-http.version>
     <akka-management.version>1.4.0</akka-management.version>
@@ -48,6 +48,9 @@
     <bouncycastle.version>1.84</bouncycastle.version>
     <cel.version>0.14.0</cel.version>
     <client-java.version>27.0.0</client-java.version>
+    <!-- The versions that client-java brings. -->
+    <gson.version>2.14.0</gson.version>
+    <okhttp.version>5.4.0</okhttp.version>
     <cyclonedx-plugin.version>2.9.3</cyclonedx-plugin.version>
     <!-- Error Prone 2.43 and later need JDK 21 to run. -->
     <error-prone.version>2.42.0</error-prone.version>

@@ -14,8 +14,6 @@
 
   <properties>
     <test.forks>1</test.forks>
-    <!-- The version that client-java brings. -->
-    <gson.version>2.14.0</gson.version>
   </properties>
 
   <dependencies>

@@ -12,11 +12,6 @@
   <artifactId>herald-kubernetes</artifactId>
   <description>The only code that talks to the Kubernetes API.</description>
 
-  <properties>
-    <!-- That of client-java. -->
-    <okhttp.version>5.4.0</okhttp.version>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>io.herald</groupId>

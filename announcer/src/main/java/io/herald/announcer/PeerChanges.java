@@ -9,7 +9,6 @@ import io.herald.actors.plan.Claim;
 import io.herald.actors.plan.SpeakerReport;
 import io.herald.actors.snapshot.NodeFailure;
 import io.herald.announcer.takeover.SituationTracker;
-import io.herald.health.NodeEvidence;
 import io.herald.health.NodeHealthView;
 import io.herald.health.liveness.NodeState;
 import java.time.Duration;
@@ -79,7 +78,7 @@ final class PeerChanges {
         .map(Claim::node)
         .filter(node -> !node.equals(speaker.node()))
         .distinct()
-        .forEach(node -> speaker.out().toHealthMonitor(new NodeEvidence.Confirmed(node)));
+        .forEach(node -> speaker.out().toHealthMonitor(nodes -> nodes.confirmed(node)));
   }
 
   /** Decides again for the nodes that have changed. */

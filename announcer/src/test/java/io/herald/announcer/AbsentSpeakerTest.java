@@ -10,7 +10,6 @@ import io.herald.actors.net.MacAddress;
 import io.herald.actors.nodes.HelloStatus;
 import io.herald.actors.plan.Claim;
 import io.herald.actors.plan.SpeakerReport;
-import io.herald.health.NodeEvidence;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -38,14 +37,14 @@ class AbsentSpeakerTest extends ThreeSpeakers {
   void ownerAway_othersStandIn_untilItsNodeIsSilent_thenTheFirstTakesOver() {
     ownerIsKilled();
 
-    tellAll(new NodeEvidence.HelloChanged("a", HelloStatus.NO_PROCESS, 0));
-    tellAll(new NodeEvidence.NodeAnswers("a", true));
+    recordEverywhere(nodes -> nodes.hello("a", HelloStatus.NO_PROCESS, 0));
+    recordEverywhere(nodes -> nodes.neighborProbe("a", true));
 
     awaitNews("b stands in for a: [192.0.2.10]", "c stands in for a: [192.0.2.10]");
     await().during(Duration.ofMillis(700)).untilAsserted(() -> assertThat(answerers()).isEmpty());
     assertThat(timeline).noneMatch(line -> line.contains("announce"));
 
-    tellAll(new NodeEvidence.NodeAnswers("a", false));
+    recordEverywhere(nodes -> nodes.neighborProbe("a", false));
     awaitAnswerers("b");
   }
 
@@ -55,8 +54,8 @@ class AbsentSpeakerTest extends ThreeSpeakers {
     ownerIsKilled();
     up.add("a");
 
-    tellAll(new NodeEvidence.HelloChanged("a", HelloStatus.UNKNOWN, 0));
-    tellAll(new NodeEvidence.HelloChanged("a", HelloStatus.NO_PROCESS, 0));
+    recordEverywhere(nodes -> nodes.hello("a", HelloStatus.UNKNOWN, 0));
+    recordEverywhere(nodes -> nodes.hello("a", HelloStatus.NO_PROCESS, 0));
 
     awaitNews("b stands in for a: [192.0.2.10]", "c stands in for a: [192.0.2.10]");
     assertThat(answerers()).isEmpty();
@@ -66,8 +65,8 @@ class AbsentSpeakerTest extends ThreeSpeakers {
   void ownerAwayAndNeverHeard_nobodyKnowsItsNode_firstStandbyTakesOver() {
     ownerIsKilled();
 
-    tellAll(new NodeEvidence.HelloChanged("a", HelloStatus.UNKNOWN, 0));
-    tellAll(new NodeEvidence.HelloChanged("a", HelloStatus.NO_PROCESS, 0));
+    recordEverywhere(nodes -> nodes.hello("a", HelloStatus.UNKNOWN, 0));
+    recordEverywhere(nodes -> nodes.hello("a", HelloStatus.NO_PROCESS, 0));
 
     awaitAnswerers("b");
   }
@@ -75,14 +74,11 @@ class AbsentSpeakerTest extends ThreeSpeakers {
   @Test
   void anotherHasTakenOver_nobodyStandsInAnyMore() {
     ownerIsKilled();
-    speakers
-        .get("c")
-        .health()
-        .record(new NodeEvidence.HelloChanged("a", HelloStatus.NO_PROCESS, 0));
+    speakers.get("c").health().record(nodes -> nodes.hello("a", HelloStatus.NO_PROCESS, 0));
     awaitNews("c stands in for a: [192.0.2.10]");
 
     // Of an older release, perhaps, or it has not watched the node.
-    speakers.get("b").health().record(new NodeEvidence.HelloChanged("a", HelloStatus.SILENT, 0));
+    speakers.get("b").health().record(nodes -> nodes.hello("a", HelloStatus.SILENT, 0));
     awaitAnswerers("b");
 
     awaitNews("c stands in for a: []");
@@ -97,7 +93,7 @@ class AbsentSpeakerTest extends ThreeSpeakers {
     Map<String, SpeakerReport> next = new TreeMap<>(reports);
     next.put("b", new SpeakerReport("b", reports.get("b").lane(), List.of(link), false));
     standIn.announcers().tell(new ControllerCommand.ReportsChanged(next));
-    standIn.health().record(new NodeEvidence.HelloChanged("a", HelloStatus.NO_PROCESS, 0));
+    standIn.health().record(nodes -> nodes.hello("a", HelloStatus.NO_PROCESS, 0));
     awaitNews("c stands in for a: [192.0.2.10]");
     TestProbe<Done> handled = standIn.kit().createTestProbe();
 

@@ -8,7 +8,6 @@ import io.herald.actors.nodes.HelloStatus;
 import io.herald.actors.plan.Claim;
 import io.herald.actors.plan.SpeakerReport;
 import io.herald.actors.protocol.AllocatorCommand;
-import io.herald.health.NodeEvidence;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -27,7 +26,7 @@ class AnnouncersTakeoverTest extends ThreeSpeakers {
     Speaker dead = speakers.remove("a");
     dead.wire().withdraw(VIP);
 
-    tellAll(new NodeEvidence.HelloChanged("a", HelloStatus.SILENT, 0));
+    recordEverywhere(nodes -> nodes.hello("a", HelloStatus.SILENT, 0));
 
     awaitAnswerers("b");
     assertThat(speakers.get("b").allocator().receiveMessage())
@@ -42,7 +41,7 @@ class AnnouncersTakeoverTest extends ThreeSpeakers {
     Speaker standby = speakers.get("b");
     standby.wire().putOtherHost(VIP, otherHost);
 
-    standby.health().record(new NodeEvidence.HelloChanged("a", HelloStatus.SILENT, 0));
+    standby.health().record(nodes -> nodes.hello("a", HelloStatus.SILENT, 0));
 
     awaitAnswerers("b");
     assertThat(standby.allocator().receiveMessage())
@@ -68,12 +67,12 @@ class AnnouncersTakeoverTest extends ThreeSpeakers {
     awaitAnswerers("a");
     timeline.clear();
 
-    speakers.get("a").health().record(new NodeEvidence.HelloChanged("b", HelloStatus.SILENT, 0));
+    speakers.get("a").health().record(nodes -> nodes.hello("b", HelloStatus.SILENT, 0));
     speakers
         .get("a")
         .announcers()
         .tell(new ControllerCommand.ClaimsHeard(List.of(new Claim(VIP, "b", 5, false)), true));
-    tellAll(new NodeEvidence.HelloChanged("c", HelloStatus.LEAVING, 0));
+    recordEverywhere(nodes -> nodes.hello("c", HelloStatus.LEAVING, 0));
 
     await()
         .untilAsserted(
@@ -88,10 +87,10 @@ class AnnouncersTakeoverTest extends ThreeSpeakers {
   void peerIsBack_isToldEveryClaim() {
     plan(4, "a", "b", "c");
     awaitAnswerers("a");
-    speakers.get("a").health().record(new NodeEvidence.HelloChanged("b", HelloStatus.SILENT, 0));
+    speakers.get("a").health().record(nodes -> nodes.hello("b", HelloStatus.SILENT, 0));
     timeline.clear();
 
-    speakers.get("a").health().record(new NodeEvidence.HelloChanged("b", HelloStatus.HEARD, 0));
+    speakers.get("a").health().record(nodes -> nodes.hello("b", HelloStatus.HEARD, 0));
 
     await().until(() -> timeline.contains("a tells b of " + new Claim(VIP, "a", 4, false)));
   }
@@ -115,7 +114,7 @@ class AnnouncersTakeoverTest extends ThreeSpeakers {
   void takeoverConfirmedByPlan_staysWhereItIs() {
     plan(4, "a", "b", "c");
     awaitAnswerers("a");
-    speakers.get("b").health().record(new NodeEvidence.HelloChanged("a", HelloStatus.SILENT, 0));
+    speakers.get("b").health().record(nodes -> nodes.hello("a", HelloStatus.SILENT, 0));
     awaitAnswerers("b");
 
     plan(5, "b", "a", "c");

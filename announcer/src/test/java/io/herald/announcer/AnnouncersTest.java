@@ -14,7 +14,6 @@ import io.herald.actors.plan.Plan;
 import io.herald.actors.plan.PlanVersion;
 import io.herald.actors.plan.SpeakerReport;
 import io.herald.actors.protocol.AllocatorCommand;
-import io.herald.health.NodeEvidence;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -75,10 +74,10 @@ class AnnouncersTest extends ThreeSpeakers {
     assertThat(answerers()).containsExactly("a");
     assertThat(speakers.get("a").wire().announced().get(VIP).retiring()).isTrue();
 
-    tellAll(new NodeEvidence.HelloChanged("b", HelloStatus.SILENT, 0));
+    recordEverywhere(nodes -> nodes.hello("b", HelloStatus.SILENT, 0));
     await("who knows b alone is told")
         .until(() -> !speakers.get("a").wire().announced().get(VIP).retiring());
-    tellAll(new NodeEvidence.HelloChanged("b", HelloStatus.HEARD, 0));
+    recordEverywhere(nodes -> nodes.hello("b", HelloStatus.HEARD, 0));
     await().until(() -> speakers.get("a").wire().announced().get(VIP).retiring());
 
     plan(2, "b", "a", "c");
@@ -91,7 +90,7 @@ class AnnouncersTest extends ThreeSpeakers {
     planRetiring(1, "a", "b", "c");
     await().until(() -> timeline.contains("b welcomes [" + VIP + "]"));
 
-    speakers.get("b").health().record(new NodeEvidence.HelloChanged("a", HelloStatus.SILENT, 0));
+    speakers.get("b").health().record(nodes -> nodes.hello("a", HelloStatus.SILENT, 0));
 
     await().until(() -> answerers().contains("b"));
     assertThat(speakers.get("b").wire().announced().get(VIP).retiring()).isFalse();
@@ -120,9 +119,9 @@ class AnnouncersTest extends ThreeSpeakers {
     plan(4, "a", "b", "c");
     awaitAnswerers("a");
 
-    speakers.get("b").health().record(new NodeEvidence.HelloChanged("a", HelloStatus.SILENT, 0));
+    speakers.get("b").health().record(nodes -> nodes.hello("a", HelloStatus.SILENT, 0));
     awaitAnswerers("b");
-    speakers.get("b").health().record(new NodeEvidence.HelloChanged("a", HelloStatus.HEARD, 0));
+    speakers.get("b").health().record(nodes -> nodes.hello("a", HelloStatus.HEARD, 0));
 
     await()
         .during(Duration.ofMillis(1200))
@@ -160,10 +159,10 @@ class AnnouncersTest extends ThreeSpeakers {
     ActorRef<ControllerCommand> owner = speakers.get("a").announcers();
     TestProbe<Done> drained = speakers.get("a").kit().createTestProbe(Done.class);
 
-    speakers.get("a").health().record(new NodeEvidence.HelloChanged("b", HelloStatus.SILENT, 0));
+    speakers.get("a").health().record(nodes -> nodes.hello("b", HelloStatus.SILENT, 0));
     owner.tell(new ControllerCommand.Drain(drained.ref()));
     drained.expectNoMessage(Duration.ofMillis(100));
-    speakers.get("a").health().record(new NodeEvidence.HelloChanged("b", HelloStatus.HEARD, 0));
+    speakers.get("a").health().record(nodes -> nodes.hello("b", HelloStatus.HEARD, 0));
 
     drained.expectMessage(Done.getInstance());
     assertThat(answerers()).containsExactly("b");

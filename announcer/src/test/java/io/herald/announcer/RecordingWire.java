@@ -1,7 +1,6 @@
 package io.herald.announcer;
 
 import io.herald.actors.net.IpAddress;
-import io.herald.actors.net.IpRange;
 import io.herald.actors.net.MacAddress;
 import io.herald.actors.plan.LinkSelection;
 import io.herald.announcer.standin.StandInTarget;
@@ -77,9 +76,6 @@ final class RecordingWire implements AddressWire {
   }
 
   @Override
-  public void standBy(Collection<IpAddress> addresses) {}
-
-  @Override
   public boolean canStandIn() {
     return true;
   }
@@ -99,12 +95,6 @@ final class RecordingWire implements AddressWire {
       timeline.add(node + " welcomes " + newClientAddresses);
     }
   }
-
-  @Override
-  public void updatePools(Collection<IpRange> pools) {}
-
-  @Override
-  public void updateSpeakers(Set<MacAddress> macs) {}
 
   @Override
   public CompletionStage<ProbeResult> probe(

@@ -139,10 +139,10 @@ abstract class ThreeSpeakers {
                         Lane.of(speaker.cluster().selfMember().uniqueAddress()),
                         List.of(link(true)),
                         false)));
-    tellAll(new NodeEvidence.Reports(Map.copyOf(reports)));
+    recordEverywhere(nodes -> nodes.reports(Map.copyOf(reports)));
     tellAll(new ControllerCommand.ReportsChanged(reports));
     for (String node : speakers.keySet()) {
-      tellAll(new NodeEvidence.HelloChanged(node, HelloStatus.HEARD, 0));
+      recordEverywhere(nodes -> nodes.hello(node, HelloStatus.HEARD, 0));
     }
   }
 
@@ -160,7 +160,7 @@ abstract class ThreeSpeakers {
     speakers.values().forEach(speaker -> speaker.announcers().tell(command));
   }
 
-  void tellAll(NodeEvidence evidence) {
+  void recordEverywhere(NodeEvidence evidence) {
     speakers.values().forEach(speaker -> speaker.health().record(evidence));
   }
 

@@ -24,9 +24,6 @@ public record FrrSettings(
     Duration retryInterval,
     Supplier<Optional<IpAddress>> routerId) {
 
-  /** The socket directory of Debian's packages and of the official FRR images. */
-  public static final Path DEFAULT_SOCKETS = Path.of("/var/run/frr");
-
   /** Returns the default settings for an FRR whose sockets are in the given directory. */
   public static FrrSettings of(Path sockets, String node, boolean exclusive) {
     return new FrrSettings(

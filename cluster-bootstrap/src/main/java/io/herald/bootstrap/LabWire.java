@@ -2,7 +2,6 @@ package io.herald.bootstrap;
 
 import io.herald.actors.net.Cidr;
 import io.herald.actors.net.IpAddress;
-import io.herald.actors.net.IpRange;
 import io.herald.actors.net.Link;
 import io.herald.actors.net.MacAddress;
 import io.herald.actors.plan.LinkSelection;
@@ -10,10 +9,8 @@ import io.herald.announcer.takeover.AnnouncedAddress;
 import io.herald.announcer.wire.AddressWire;
 import io.herald.announcer.wire.ProbePlan;
 import io.herald.announcer.wire.ProbeResult;
-import java.util.Collection;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -44,9 +41,6 @@ final class LabWire implements AddressWire {
   }
 
   @Override
-  public void reannounce(IpAddress address) {}
-
-  @Override
   public void stopAnnouncing(IpAddress address) {
     announced.computeIfPresent(address, (key, own) -> own.asQuiet());
   }
@@ -55,15 +49,6 @@ final class LabWire implements AddressWire {
   public void withdraw(IpAddress address) {
     announced.remove(address);
   }
-
-  @Override
-  public void standBy(Collection<IpAddress> addresses) {}
-
-  @Override
-  public void updatePools(Collection<IpRange> ranges) {}
-
-  @Override
-  public void updateSpeakers(Set<MacAddress> macs) {}
 
   @Override
   public CompletionStage<ProbeResult> probe(

@@ -1,5 +1,6 @@
 package io.herald.bootstrap;
 
+import io.herald.actors.nodes.NodeView;
 import io.herald.actors.spread.SpreadAddress;
 import io.herald.actors.state.ClusterState;
 import io.herald.allocator.AllocatorHealth;
@@ -58,12 +59,12 @@ public final class ProcessParts implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(ProcessParts.class);
 
   private final Deque<AutoCloseable> openParts = new ArrayDeque<>();
-  private final ClusterState clusterState = new ClusterState();
-  private final SpeakerState speakerState = new SpeakerState(clusterState);
-  private final WireEvents wireEvents = new WireEvents(speakerState);
-  private final ApiTraffic apiTraffic = new ApiTraffic();
-  private final AllocatorHealth allocatorHealth = new AllocatorHealth();
-  private final WithdrawnPods deadNodes = new WithdrawnPods();
+  final ClusterState clusterState = new ClusterState();
+  final SpeakerState speakerState = new SpeakerState(clusterState);
+  final WireEvents wireEvents = new WireEvents(speakerState);
+  final ApiTraffic apiTraffic = new ApiTraffic();
+  final AllocatorHealth allocatorHealth = new AllocatorHealth();
+  final WithdrawnPods deadNodes = new WithdrawnPods();
   private final LabWire labWire = new LabWire();
   private @Nullable Wire wire;
   private @Nullable HelloPort hello;
@@ -175,8 +176,8 @@ public final class ProcessParts implements AutoCloseable {
               settings.spread().answerPing(),
               settings.spread().virtualMacs());
       var served =
-          closeOnExit(AddressRules.start(node, options, Nft.INSTALLED, new VirtualMacWire(open)));
-      open.virtualMacs().onReclaim(served::reclaim);
+          closeOnExit(AddressRules.start(node, options, Nft.INSTALLED, open.virtualMacs()));
+      open.onReclaim(served::reclaim);
       dataPath =
           new NodeRules(
               closeOnExit(DataPath.start(node, Nft.INSTALLED, new PathProbeSender(open))), served);
@@ -252,28 +253,10 @@ public final class ProcessParts implements AutoCloseable {
     return Objects.requireNonNull(hello, "opened first");
   }
 
-  public ClusterState clusterState() {
-    return clusterState;
-  }
-
-  public SpeakerState speakerState() {
-    return speakerState;
-  }
-
-  public ApiTraffic apiTraffic() {
-    return apiTraffic;
-  }
-
-  public AllocatorHealth allocatorHealth() {
-    return allocatorHealth;
-  }
-
-  public WithdrawnPods deadNodes() {
-    return deadNodes;
-  }
-
-  public WireEvents wireEvents() {
-    return wireEvents;
+  /** Passes the view of the other nodes to the components. It does not block. */
+  void updateNodes(NodeView view) {
+    clusterState.updateNodes(view);
+    dataPath().ifPresent(path -> path.updateNodes(view));
   }
 
   /** Registers a component to be closed with the process. */

@@ -21,32 +21,18 @@ import org.slf4j.LoggerFactory;
  * Deals with a speaker's addresses before its actor system stops. If the process stops, it hands
  * them over, or leaves them to other speakers to answer for if only the pod is replaced. If another
  * actor system follows, the ARP responder keeps answering.
+ *
+ * @param handedOver runs when the handover has completed or timed out
  */
-final class Shutdown {
+record Shutdown(
+    ActorSystem<?> system,
+    Settings settings,
+    HelloService hello,
+    AddressWire wire,
+    ActorRef<ControllerCommand> controller,
+    Runnable handedOver) {
+
   private static final Logger log = LoggerFactory.getLogger(Shutdown.class);
-
-  private final ActorSystem<?> system;
-  private final Settings settings;
-  private final HelloService hello;
-  private final AddressWire wire;
-  private final ActorRef<ControllerCommand> controller;
-  private final Runnable handedOver;
-
-  /** Calls {@code handedOver} when the handover has completed or timed out. */
-  Shutdown(
-      ActorSystem<?> system,
-      Settings settings,
-      HelloService hello,
-      AddressWire wire,
-      ActorRef<ControllerCommand> controller,
-      Runnable handedOver) {
-    this.system = system;
-    this.settings = settings;
-    this.hello = hello;
-    this.wire = wire;
-    this.controller = controller;
-    this.handedOver = handedOver;
-  }
 
   /** Registers the task in the first phase of Akka's coordinated shutdown. */
   void prepare() {

@@ -84,12 +84,12 @@ public final class SpeakerGuardian {
   }
 
   private Behavior<Command> start() {
-    var readiness = new StandbyReadiness(parts.clusterState(), node, () -> OwnReport.lane(system));
+    var readiness = new StandbyReadiness(parts.clusterState, node, () -> OwnReport.lane(system));
     readiness.register(speaker.state());
     var courier = new HelloCourier(parts.hello());
     var health = startHealthMonitor(courier);
     startAnnouncing(startAllocator(), health, courier, readiness);
-    startNodeWatchers(health);
+    children.spawn(deadNodes(health), "dead-nodes", URGENT);
     startMembership();
     return Behaviors.receive(Command.class)
         .onMessage(Ping.class, SpeakerGuardian::onPing)
@@ -108,9 +108,9 @@ public final class SpeakerGuardian {
         settings,
         speaker.state(),
         speaker.cluster(),
-        parts.speakerState(),
-        parts.allocatorHealth(),
-        parts.apiTraffic());
+        parts.speakerState,
+        parts.allocatorHealth,
+        parts.apiTraffic);
   }
 
   private void startAnnouncing(
@@ -128,7 +128,10 @@ public final class SpeakerGuardian {
     var controller = startController(receivers, takeover, ownReport);
     health.tell(
         new HealthMonitor.Listen(
-            view -> controller.tell(new ControllerCommand.HealthChanged(view)),
+            next -> {
+              controller.tell(new ControllerCommand.HealthChanged(next));
+              parts.updateNodes(next.view());
+            },
             claims -> controller.tell(new ControllerCommand.ClaimsHeard(claims, true))));
     var checks = startChecks(health, ownReport);
     new ReplicaRelay(
@@ -139,7 +142,7 @@ public final class SpeakerGuardian {
             speaker.cluster(),
             speaker.knownSpeakers(),
             parts.dataPath())
-        .follow(parts.clusterState());
+        .follow(parts.clusterState);
     connectWire(new WireRelay(node, controller, evidenceTo(health), allocator, ownReport));
     startReplication(readiness, takeover, health);
     prepareShutdown(controller, () -> ownReport.tell(OwnReport.Event.HANDED_OVER));
@@ -163,7 +166,7 @@ public final class SpeakerGuardian {
         };
     return children.spawn(
         AnnouncementController.create(
-            node, parts.addresses(), receivers, parts.speakerState(), onLaneStarted),
+            node, parts.addresses(), receivers, parts.speakerState, onLaneStarted),
         "announcers");
   }
 
@@ -202,7 +205,7 @@ public final class SpeakerGuardian {
   }
 
   private void connectWire(WireRelay relay) {
-    parts.wireEvents().listen(relay);
+    parts.wireEvents.listen(relay);
     relay.linksChanged(parts.wire().map(Wire::links).orElse(LabWire.LINKS));
   }
 
@@ -210,10 +213,10 @@ public final class SpeakerGuardian {
       StandbyReadiness readiness, TakeoverGate takeover, ActorRef<HealthMonitor.Command> health) {
     children.spawn(Replicas.hurryPlan(), "plan-notices");
     children.spawn(
-        ReplicatedReports.SPEAKERS.follow(parts.clusterState()::updateSpeakers), "reports");
+        ReplicatedReports.SPEAKERS.follow(parts.clusterState::updateSpeakers), "reports");
     var receivers =
         new ReplicaStartup.Receivers(
-            parts.clusterState(), readiness, takeover, health, parts.bgp(), parts.dataPath());
+            parts.clusterState, readiness, takeover, health, parts.bgp(), parts.dataPath());
     children.spawn(ReplicaStartup.create(speaker.keys(), receivers), "replicas");
   }
 
@@ -224,12 +227,6 @@ public final class SpeakerGuardian {
     NodeCleanup.register(system, parts.bgp(), parts.dataPath(), settings);
   }
 
-  private void startNodeWatchers(ActorRef<HealthMonitor.Command> health) {
-    children.spawn(
-        NodeViewRelay.create(parts.clusterState(), parts.dataPath()), "node-view", URGENT);
-    children.spawn(deadNodes(health), "dead-nodes", URGENT);
-  }
-
   private Behavior<DeadNodeCommand> deadNodes(ActorRef<HealthMonitor.Command> health) {
     boolean marks =
         settings.kubernetes().enabled() && settings.kubernetes().withdrawDeadEndpoints();
@@ -238,8 +235,8 @@ public final class SpeakerGuardian {
         new DeadNodes.Setup(
             node,
             marks || skips ? Verdicts.Role.INITIATOR : Verdicts.Role.WITNESS,
-            parts.clusterState(),
-            parts.deadNodes(),
+            parts.clusterState,
+            parts.deadNodes,
             condemned ->
                 parts.dataPath().ifPresent(rules -> rules.served().updateDeadNodes(condemned)),
             evidenceTo(health)),

@@ -153,7 +153,7 @@ public final class SpeakerProcess implements SpeakerControl {
     }
   }
 
-  @Override
+  /** Hands over the addresses, leaves the cluster and exits. The reason is logged. */
   public void stop(String reason) {
     synchronized (lock) {
       if (stopping) {

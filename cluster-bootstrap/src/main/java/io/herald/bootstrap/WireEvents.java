@@ -62,6 +62,5 @@ public final class WireEvents implements WireListener {
         .addKeyValue("link", link)
         .addKeyValue("millis", sinceAnnounced.toMillis())
         .log("first answer");
-    target.get().firstAnswer(address, link, sinceAnnounced);
   }
 }

@@ -15,20 +15,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Moves addresses by setting the preferred-node annotation. They stay on the new node without it,
- * so the annotation is removed afterwards, even if the command is interrupted.
+ * so the annotation is removed afterwards, even if the command is interrupted. Creates a mover that
+ * waits at most {@code seconds} for each move.
  */
-final class Mover {
-
-  private final HeraldClient client;
-  private final ProgressLine progress;
-  private final int seconds;
-
-  /** Creates a mover that waits at most {@code seconds} for each move. */
-  Mover(HeraldClient client, ProgressLine progress, int seconds) {
-    this.client = client;
-    this.progress = progress;
-    this.seconds = seconds;
-  }
+record Mover(HeraldClient client, ProgressLine progress, int seconds) {
 
   /**
    * Moves addresses, and returns whether they have moved.

@@ -5,9 +5,7 @@ import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.TimerScheduler;
-import akka.cluster.ClusterEvent;
 import akka.cluster.typed.Cluster;
-import akka.cluster.typed.Subscribe;
 import io.herald.actors.nodes.HelloStatus;
 import io.herald.actors.nodes.NodeFeed;
 import io.herald.actors.nodes.NodeView;
@@ -16,6 +14,7 @@ import io.herald.actors.plan.Candidate;
 import io.herald.actors.plan.Claim;
 import io.herald.actors.plan.Plan;
 import io.herald.actors.plan.SpeakerReport;
+import io.herald.actors.replication.Members;
 import io.herald.actors.spread.Backend;
 import io.herald.actors.spread.SpreadAddress;
 import io.herald.health.hello.MeshKey;
@@ -32,7 +31,6 @@ import io.herald.health.peers.HelloPort;
 import io.herald.health.peers.MemberHosts;
 import io.herald.health.probe.KubeletProbes;
 import java.net.InetSocketAddress;
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -70,7 +68,8 @@ public final class HealthMonitor {
       Consumer<String> onForeignHost) {}
 
   /**
-   * Sets who receives each new view, and the claims that arrive with the hello. Neither may block.
+   * Sets who receives this view and each new one, and the claims that arrive with the hello.
+   * Neither may block.
    */
   public record Listen(Consumer<NodeHealthView> onView, Consumer<List<Claim>> onClaims)
       implements Command {}
@@ -90,8 +89,7 @@ public final class HealthMonitor {
   private record Listed(List<PeerView> peers) implements Command {}
 
   private enum Event implements Command {
-    MEMBERS_CHANGED,
-    READ_MEMBERS_AGAIN,
+    MEMBERS,
     TICK
   }
 
@@ -132,14 +130,6 @@ public final class HealthMonitor {
         new HealthTracker(
             states, setup.kubelets(), result -> self.tell(new Evidence(result)), this::publish);
     membership = new MemberHosts(Cluster.get(context.getSystem()));
-    Cluster.get(context.getSystem())
-        .subscriptions()
-        .tell(
-            Subscribe.create(
-                context.messageAdapter(
-                    ClusterEvent.ClusterDomainEvent.class, event -> Event.MEMBERS_CHANGED),
-                ClusterEvent.ClusterDomainEvent.class));
-
     hello.listen(observation -> self.tell(new Observed(observation)));
   }
 
@@ -159,26 +149,31 @@ public final class HealthMonitor {
   }
 
   private Behavior<Command> receive(ActorContext<Command> context, TimerScheduler<Command> timers) {
+    Members.poll(context, timers, Event.MEMBERS);
     timers.startTimerWithFixedDelay(Event.TICK, HealthTracker.TICK);
     return Behaviors.receive(Command.class)
-        .onMessage(Listen.class, next -> run(() -> listener = next))
+        .onMessage(Listen.class, next -> run(() -> listen(next)))
         .onMessage(Evidence.class, added -> run(() -> tracker.record(added.evidence())))
         .onMessageEquals(Event.TICK, () -> run(tracker::tick))
-        .onMessage(ReportsChanged.class, changed -> onReports(context, changed))
-        .onMessage(PlanChanged.class, changed -> onPlan(changed.plan(), spread))
-        .onMessage(SpreadChanged.class, changed -> onPlan(plan, changed.table()))
-        .onMessage(SecretChanged.class, this::onSecret)
-        .onMessage(KeysChanged.class, may -> onKeys())
-        .onMessage(Observed.class, this::onObserved)
-        .onMessage(Listed.class, this::onListed)
-        .onMessageEquals(Event.MEMBERS_CHANGED, () -> onMembers(timers))
-        .onMessageEquals(Event.READ_MEMBERS_AGAIN, this::readMembers)
+        .onMessage(ReportsChanged.class, changed -> run(() -> onReports(context, changed)))
+        .onMessage(PlanChanged.class, changed -> run(() -> onPlan(changed.plan(), spread)))
+        .onMessage(SpreadChanged.class, changed -> run(() -> onPlan(plan, changed.table())))
+        .onMessage(SecretChanged.class, changed -> run(() -> onSecret(changed)))
+        .onMessage(KeysChanged.class, changed -> run(this::onKeys))
+        .onMessage(Observed.class, observed -> run(() -> onObserved(observed)))
+        .onMessage(Listed.class, listed -> run(() -> onListed(listed)))
+        .onMessageEquals(Event.MEMBERS, () -> run(this::readMembers))
         .build();
   }
 
   private static Behavior<Command> run(Runnable action) {
     action.run();
     return Behaviors.same();
+  }
+
+  private void listen(Listen next) {
+    listener = next;
+    publish(tracker.current());
   }
 
   private void publish(NodeHealthView next) {
@@ -188,14 +183,14 @@ public final class HealthMonitor {
     }
   }
 
-  private Behavior<Command> onReports(ActorContext<Command> context, ReportsChanged changed) {
+  private void onReports(ActorContext<Command> context, ReportsChanged changed) {
     Set<InetSocketAddress> news =
         changed.reports().values().stream()
             .filter(report -> !report.equals(reports.get(report.node())))
             .map(this::addressOf)
             .collect(Collectors.toSet());
     reports = changed.reports();
-    tracker.record(new NodeEvidence.Reports(reports));
+    tracker.record(states -> states.reports(reports));
     Map<InetSocketAddress, String> next = new HashMap<>();
     reports.values().forEach(report -> next.put(addressOf(report), report.node()));
     nodes = next;
@@ -215,10 +210,9 @@ public final class HealthMonitor {
                     .tell(
                         new Listed(
                             peers.stream().filter(peer -> news.contains(peer.peer())).toList())));
-    return Behaviors.same();
   }
 
-  private Behavior<Command> onPlan(Plan nextPlan, List<SpreadAddress> nextSpread) {
+  private void onPlan(Plan nextPlan, List<SpreadAddress> nextSpread) {
     plan = nextPlan;
     spread = nextSpread;
     Set<List<String>> lists =
@@ -241,7 +235,6 @@ public final class HealthMonitor {
       watch();
       tellUnreachable();
     }
-    return Behaviors.same();
   }
 
   private void watch() {
@@ -255,9 +248,8 @@ public final class HealthMonitor {
     // other sooner afterwards, as each kernel resolves a lost neighbor only once a second.
     PeerSet peers = watchPlan.peersOf(hello.local(), nodes.keySet(), seniority, candidates);
     hello.service().updatePeers(peers);
-    tracker.record(
-        new NodeEvidence.WatchChanged(
-            peers.watched().stream().map(nodes::get).collect(Collectors.toSet())));
+    Set<String> watched = peers.watched().stream().map(nodes::get).collect(Collectors.toSet());
+    tracker.record(states -> states.watch(watched));
   }
 
   private InetSocketAddress addressOf(SpeakerReport report) {
@@ -268,21 +260,20 @@ public final class HealthMonitor {
     return new InetSocketAddress(host, hello.local().getPort());
   }
 
-  private Behavior<Command> onSecret(SecretChanged changed) {
+  private void onSecret(SecretChanged changed) {
     keys.agreed(changed.secret());
-    return onKeys();
+    onKeys();
   }
 
-  private Behavior<Command> onKeys() {
+  private void onKeys() {
     Optional<MeshKeys> now = keys.now();
     if (!now.equals(signingKeys)) {
       signingKeys = now;
       now.ifPresent(hello.service()::updateKeys);
     }
-    return Behaviors.same();
   }
 
-  private Behavior<Command> onObserved(Observed observed) {
+  private void onObserved(Observed observed) {
     Observation observation = observed.observation();
     if (observation instanceof Observation.Alive alive) {
       tell(alive.peer(), HelloStatus.HEARD, alive.incarnation());
@@ -299,31 +290,24 @@ public final class HealthMonitor {
     } else if (observation instanceof Observation.Forgotten forgotten) {
       // Nobody watched the peer, so the cluster's failure detector judges it from now on.
       tell(forgotten.peer(), HelloStatus.UNKNOWN, 0);
-      tracker.record(new NodeEvidence.UnreachableChanged(unreachable));
+      tracker.record(states -> states.unreachable(unreachable));
     } else if (observation instanceof Observation.Noted noted) {
       onNote(noted);
     } else if (observation instanceof Observation.ForeignCluster) {
       onForeignHost.accept(host(observation.peer()));
     }
-    return Behaviors.same();
   }
 
   // ---- peers that the hello has never heard
 
-  /** Akka may update {@code cluster.state()} after this event, so it is read again later. */
-  private Behavior<Command> onMembers(TimerScheduler<Command> timers) {
-    timers.startSingleTimer(Event.READ_MEMBERS_AGAIN, Duration.ofSeconds(1));
-    return readMembers();
-  }
+  private void readMembers() {
 
-  private Behavior<Command> readMembers() {
     List<InetSocketAddress> byAge = membership.byAge().stream().map(this::addressOf).toList();
     if (!byAge.equals(seniority)) {
       seniority = byAge;
       watch();
     }
     tellUnreachable();
-    return Behaviors.same();
   }
 
   private void tellUnreachable() {
@@ -340,7 +324,7 @@ public final class HealthMonitor {
             .collect(Collectors.toSet());
     if (!lost.equals(unreachable)) {
       unreachable = lost;
-      tracker.record(new NodeEvidence.UnreachableChanged(lost));
+      tracker.record(states -> states.unreachable(lost));
     }
   }
 
@@ -356,7 +340,7 @@ public final class HealthMonitor {
     }
   }
 
-  private Behavior<Command> onListed(Listed listed) {
+  private void onListed(Listed listed) {
     for (PeerView peer : listed.peers()) {
       switch (peer.status()) {
         case ALIVE -> tell(peer.peer(), HelloStatus.HEARD, peer.incarnation());
@@ -367,13 +351,12 @@ public final class HealthMonitor {
         }
       }
     }
-    return Behaviors.same();
   }
 
   private void tell(InetSocketAddress peer, HelloStatus status, long process) {
     String node = nodes.get(peer);
     if (node != null) {
-      tracker.record(new NodeEvidence.HelloChanged(node, status, process));
+      tracker.record(states -> states.hello(node, status, process));
     }
   }
 }

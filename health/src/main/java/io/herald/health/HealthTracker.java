@@ -39,6 +39,10 @@ public final class HealthTracker {
     this.publish = publish;
   }
 
+  NodeHealthView current() {
+    return published;
+  }
+
   public void record(NodeEvidence evidence) {
     evidence.addTo(nodes);
     refresh();
@@ -65,7 +69,7 @@ public final class HealthTracker {
           .thenAccept(
               listens -> {
                 if (listens) {
-                  results.accept(new NodeEvidence.Confirmed(report.node()));
+                  results.accept(states -> states.confirmed(report.node()));
                 }
               });
     }
@@ -74,8 +78,7 @@ public final class HealthTracker {
       probes
           .probe(report)
           .exceptionally(failure -> Kubelet.ANSWERS)
-          .thenAccept(
-              result -> results.accept(new NodeEvidence.KubeletProbed(report.node(), result)));
+          .thenAccept(result -> results.accept(states -> states.kubelet(report.node(), result)));
     }
   }
 }

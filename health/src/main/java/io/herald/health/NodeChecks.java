@@ -157,7 +157,7 @@ public final class NodeChecks {
     Map<String, Forwarding> next = check.results(now);
     if (!next.equals(results)) {
       results = next;
-      health.accept(new NodeEvidence.ForwardingChanged(next));
+      health.accept(nodes -> nodes.forwarding(next));
     }
     return publish();
   }

@@ -92,8 +92,4 @@ public record Assignment(
   public Optional<Candidate> successor() {
     return retiring && candidates.size() > 1 ? Optional.of(candidates.get(1)) : Optional.empty();
   }
-
-  public List<Candidate> standbys() {
-    return candidates.size() < 2 ? List.of() : candidates.subList(1, candidates.size());
-  }
 }

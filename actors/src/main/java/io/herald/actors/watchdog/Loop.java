@@ -73,6 +73,10 @@ public final class Loop implements AutoCloseable {
     LockSupport.unpark(thread);
   }
 
+  public boolean isClosed() {
+    return closed;
+  }
+
   public boolean isCurrent() {
     return Thread.currentThread() == thread;
   }

@@ -195,7 +195,8 @@ class PlacementPropertiesTest {
       return;
     }
     Assignment assignment = all.get(random.nextInt(all.size()));
-    assignment.standbys().stream()
+    assignment.candidates().stream()
+        .skip(1)
         .filter(standby -> site.speakers.containsKey(standby.node()))
         .findFirst()
         .ifPresent(
@@ -340,7 +341,8 @@ class PlacementPropertiesTest {
       Map<String, Long> counts = new TreeMap<>();
       site.plan.assignments().values().stream()
           .filter(assignment -> assignment.isOwnedBy(owner))
-          .forEach(assignment -> counts.merge(assignment.standbys().get(0).node(), 1L, Long::sum));
+          .forEach(
+              assignment -> counts.merge(assignment.candidates().get(1).node(), 1L, Long::sum));
       assertThat(max(counts, nodes - 1) - min(counts, nodes - 1)).isLessThanOrEqualTo(1);
     }
   }

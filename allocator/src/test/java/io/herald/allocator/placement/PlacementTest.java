@@ -85,7 +85,7 @@ class PlacementTest {
               var now = site.plan.assignment(address).orElseThrow();
               if (assignment.isOwnedBy("b")) {
                 assertThat(now.owner().orElseThrow().node())
-                    .isEqualTo(assignment.standbys().get(0).node());
+                    .isEqualTo(assignment.candidates().get(1).node());
                 assertThat(now.epoch()).isEqualTo(assignment.epoch() + 1);
               } else {
                 assertThat(now.owner()).isEqualTo(assignment.owner());
@@ -228,7 +228,7 @@ class PlacementTest {
   private static Set<String> secondStandbys(Site site, String owner) {
     return site.plan.assignments().values().stream()
         .filter(assignment -> assignment.isOwnedBy(owner))
-        .map(assignment -> assignment.standbys().get(1).node())
+        .map(assignment -> assignment.candidates().get(2).node())
         .collect(Collectors.toSet());
   }
 
@@ -236,7 +236,7 @@ class PlacementTest {
     Map<String, Long> counts = new TreeMap<>();
     site.plan.assignments().values().stream()
         .filter(assignment -> assignment.isOwnedBy(owner))
-        .forEach(assignment -> counts.merge(assignment.standbys().get(0).node(), 1L, Long::sum));
+        .forEach(assignment -> counts.merge(assignment.candidates().get(1).node(), 1L, Long::sum));
     return counts;
   }
 

@@ -28,7 +28,7 @@ public interface AddressWire {
   void announce(AnnouncedAddress next);
 
   /** Repeats the announcements of an address from the beginning. */
-  void reannounce(IpAddress address);
+  default void reannounce(IpAddress address) {}
 
   /**
    * Keeps answering clients for an address, but stops announcing and defending it, and ignores
@@ -44,16 +44,16 @@ public interface AddressWire {
    * Prepares to take over exactly these addresses. It joins their multicast groups so that switches
    * deliver solicitations at once, and records their clients so that it can update their caches.
    */
-  void standBy(Collection<IpAddress> addresses);
+  default void standBy(Collection<IpAddress> addresses) {}
 
   /**
    * Sets the pools' ranges. The kernel captures only frames that concern them, unless an address
    * outside the pools is announced, joined or probed.
    */
-  void updatePools(Collection<IpRange> ranges);
+  default void updatePools(Collection<IpRange> ranges) {}
 
   /** Sets the speakers' MAC addresses, which distinguish speakers from foreign hosts. */
-  void updateSpeakers(Set<MacAddress> macs);
+  default void updateSpeakers(Set<MacAddress> macs) {}
 
   /** Whether this node may stand in for others. */
   default boolean canStandIn() {

@@ -8,8 +8,10 @@ import java.util.function.Predicate;
 /**
  * Classifies another host's use of or probe for an address: a reply to this node's probe, a
  * conflict, or a speaker that needs proof that this node is alive. Called on the capture threads.
+ * {@code isProbing} tests whether this node is probing for an address.
  */
-final class ForeignClaims {
+record ForeignClaims(
+    Map<IpAddress, WireEntry> entries, Predicate<IpAddress> isProbing, Events events) {
 
   /** Receives the results. Must not block. */
   interface Events {
@@ -19,17 +21,6 @@ final class ForeignClaims {
 
     /** A host claims one of this node's addresses. Called at most once a second per address. */
     void conflict(FramePort port, WireEntry entry, Conflict conflict);
-  }
-
-  private final Map<IpAddress, WireEntry> entries;
-  private final Predicate<IpAddress> isProbing;
-  private final Events events;
-
-  /** {@code isProbing} tests whether this node is probing for an address. */
-  ForeignClaims(Map<IpAddress, WireEntry> entries, Predicate<IpAddress> isProbing, Events events) {
-    this.entries = entries;
-    this.isProbing = isProbing;
-    this.events = events;
   }
 
   /** Handles a claim or probe from {@code mac}. {@code now} is a {@link System#nanoTime}. */

@@ -1,5 +1,6 @@
 package io.herald.announcer.wire;
 
+import io.herald.actors.watchdog.Loop;
 import io.herald.actors.watchdog.Progress;
 import java.time.Duration;
 import java.util.Queue;
@@ -8,8 +9,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The thread that follows the node's interfaces: it reads their state whenever the kernel reports a
@@ -17,7 +16,6 @@ import org.slf4j.LoggerFactory;
  */
 final class LinkMonitor implements Executor, AutoCloseable {
 
-  private static final Logger log = LoggerFactory.getLogger(LinkMonitor.class);
   private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
   /** The state is read this often anyway, since events can be lost when thousands come at once. */
@@ -26,18 +24,14 @@ final class LinkMonitor implements Executor, AutoCloseable {
   /** Starting pods causes hundreds of changes. All but the first are handled in batches. */
   private static final long PAUSE_NANOS = 20_000_000;
 
-  private static final long STACK_BYTES = 512 << 10;
-  private static final long JOIN_MILLIS = 2000;
-
   private final LinkScanner scanner;
   private final Consumer<LinkScanner.Scan> onScan;
   private final LinkSignal signal = new LinkSignal();
   private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
   private final AtomicBoolean woken = new AtomicBoolean();
-  private final Thread thread;
-  private final Progress progress;
-  private volatile boolean closed;
+  private final Loop loop = new Loop("wire-links", this::round);
   private volatile boolean retryRequested;
+  private long scannedAt = System.nanoTime();
   private LinkScanner.Scan lastScan = LinkScanner.Scan.NONE;
 
   /**
@@ -48,19 +42,16 @@ final class LinkMonitor implements Executor, AutoCloseable {
   LinkMonitor(LinkScanner scanner, Consumer<LinkScanner.Scan> onScan) {
     this.scanner = scanner;
     this.onScan = onScan;
-    thread = new Thread(null, this::run, "wire-links", STACK_BYTES);
-    thread.setDaemon(true);
-    progress = new Progress(thread);
   }
 
   /** Reads the first state on the calling thread, then starts the monitor's own. */
   void start() {
     scan(true);
-    thread.start();
+    loop.start();
   }
 
-  Progress progress() {
-    return progress;
+  Loop loop() {
+    return loop;
   }
 
   /** Whether the kernel reports changes; otherwise they are found every second. */
@@ -83,28 +74,25 @@ final class LinkMonitor implements Executor, AutoCloseable {
     retryRequested = true;
   }
 
-  private void run() {
-    long scannedAt = System.nanoTime();
-    while (!closed) {
-      boolean retry = retryRequested;
-      progress.markIdle();
-      boolean changed = signal.await(retry || !hasKernelEvents() ? POLL_INTERVAL : RESYNC_INTERVAL);
-      woken.set(false);
-      for (Runnable task = tasks.poll(); task != null && !closed; task = tasks.poll()) {
-        progress.markBusy();
-        guarded(task);
-      }
+  private void round(Progress progress) {
+    boolean retry = retryRequested;
+    progress.markIdle();
+    boolean changed = signal.await(retry || !hasKernelEvents() ? POLL_INTERVAL : RESYNC_INTERVAL);
+    woken.set(false);
+    for (Runnable task = tasks.poll(); task != null && !loop.isClosed(); task = tasks.poll()) {
       progress.markBusy();
-      long now = System.nanoTime();
-      boolean scanDue =
-          now - scannedAt
-              >= (hasKernelEvents() && !retry ? RESYNC_INTERVAL : POLL_INTERVAL).toNanos();
-      if (!closed && (changed || scanDue)) {
-        LockSupport.parkNanos(this, PAUSE_NANOS - (now - scannedAt));
-        retryRequested = false;
-        guarded(() -> scan(retry));
-        scannedAt = System.nanoTime();
-      }
+      WireThread.guarded(task);
+    }
+    progress.markBusy();
+    long now = System.nanoTime();
+    boolean scanDue =
+        now - scannedAt
+            >= (hasKernelEvents() && !retry ? RESYNC_INTERVAL : POLL_INTERVAL).toNanos();
+    if (!loop.isClosed() && (changed || scanDue)) {
+      LockSupport.parkNanos(this, PAUSE_NANOS - (now - scannedAt));
+      retryRequested = false;
+      scan(retry);
+      scannedAt = System.nanoTime();
     }
   }
 
@@ -119,24 +107,11 @@ final class LinkMonitor implements Executor, AutoCloseable {
     }
   }
 
-  private static void guarded(Runnable task) {
-    try {
-      task.run();
-    } catch (RuntimeException e) {
-      log.error("monitoring the interfaces failed", e);
-    }
-  }
-
   @Override
   public void close() {
-    closed = true;
+    loop.close();
     signal.wake();
-    try {
-      thread.join(JOIN_MILLIS);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
-    if (!thread.isAlive()) {
+    if (loop.join(Duration.ofSeconds(2))) {
       signal.close();
     }
   }

@@ -4,6 +4,7 @@ import io.herald.actors.net.IpAddress;
 import io.herald.actors.net.Link;
 import io.herald.actors.net.MacAddress;
 import io.herald.actors.plan.LinkSelection;
+import io.herald.actors.served.MacWire;
 import io.herald.announcer.frame.EthernetFrame;
 import io.herald.announcer.neighbor.NeighborChecks;
 import io.herald.announcer.neighbor.NeighborFrames;
@@ -185,14 +186,22 @@ public final class Wire implements LanProbes, AutoCloseable {
   }
 
   /** Returns the part that the rules for virtual MAC addresses use. */
-  public VirtualMacPort virtualMacs() {
-    return new VirtualMacPort(entries, virtualMacs, announcements, addresses, guard);
+  public MacWire virtualMacs() {
+    return new VirtualMacPort(
+        entries, virtualMacs, guard, addresses, (link, frame) -> sendRaw(link, mac -> frame));
+  }
+
+  /**
+   * Sets what runs when switches must learn this node's virtual MAC addresses. It must not block.
+   */
+  public void onReclaim(Runnable action) {
+    announcements.onReclaim(action);
   }
 
   @Override
   public CompletionStage<Result> check(List<NeighborPath> paths, Duration timeout) {
     CompletableFuture<Result> result = new CompletableFuture<>();
-    if (thread.isClosed()) {
+    if (thread.loop().isClosed()) {
       result.complete(Result.NOT_PROBED);
     } else {
       thread.execute(() -> checks.start(paths, timeout, result, System.nanoTime()));
@@ -243,8 +252,8 @@ public final class Wire implements LanProbes, AutoCloseable {
 
   /** Returns which of the wire's threads have ended or are stuck, or an empty string. */
   public String stuck() {
-    return Stream.of(thread.progress(), monitor.progress())
-        .map(progress -> progress.problem(STUCK))
+    return Stream.of(thread.loop(), monitor.loop())
+        .map(loop -> loop.problem(STUCK))
         .filter(problem -> !problem.isEmpty())
         .collect(Collectors.joining("; "));
   }

@@ -90,7 +90,7 @@ record WireAddresses(
   public CompletionStage<ProbeResult> probe(
       IpAddress address, LinkSelection selection, ProbePlan plan) {
     CompletableFuture<ProbeResult> result = new CompletableFuture<>();
-    if (thread.isClosed()) {
+    if (thread.loop().isClosed()) {
       result.complete(new ProbeResult.NotProbed(address, "the wire is closed"));
       return result.minimalCompletionStage();
     }

@@ -1,6 +1,8 @@
 package io.herald.announcer.wire;
 
+import io.herald.actors.watchdog.Loop;
 import io.herald.actors.watchdog.Progress;
+import java.time.Duration;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
@@ -13,14 +15,9 @@ import org.slf4j.LoggerFactory;
 final class WireThread implements Executor, AutoCloseable {
 
   private static final Logger log = LoggerFactory.getLogger(WireThread.class);
-  private static final long STACK_BYTES = 256 << 10;
-  private static final long JOIN_MILLIS = 2000;
-
   private final Queue<Runnable> commands = new ConcurrentLinkedQueue<>();
   private final LongUnaryOperator pump;
-  private final Thread thread;
-  private final Progress progress;
-  private volatile boolean closed;
+  private final Loop loop = new Loop("wire-announcer", this::round);
 
   /**
    * Starts the thread.
@@ -30,57 +27,34 @@ final class WireThread implements Executor, AutoCloseable {
    */
   WireThread(LongUnaryOperator pump) {
     this.pump = pump;
-    thread = new Thread(null, this::run, "wire-announcer", STACK_BYTES);
-    thread.setDaemon(true);
-    progress = new Progress(thread);
-    thread.start();
+    loop.start();
   }
 
-  boolean isClosed() {
-    return closed;
-  }
-
-  Progress progress() {
-    return progress;
+  Loop loop() {
+    return loop;
   }
 
   /** Runs {@code command} soon, after those given before it. */
   @Override
   public void execute(Runnable command) {
     commands.add(command);
-    LockSupport.unpark(thread);
+    loop.wake();
   }
 
-  private void run() {
-    while (!closed) {
-      for (Runnable next = commands.poll(); next != null; next = commands.poll()) {
-        progress.markBusy();
-        guarded(next);
-      }
+  private void round(Progress progress) {
+    for (Runnable next = commands.poll(); next != null; next = commands.poll()) {
       progress.markBusy();
-      long now = System.nanoTime();
-      long due = guardedPump(now);
-      progress.markIdle();
-      if (commands.isEmpty() && !closed) {
-        if (due == Long.MAX_VALUE) {
-          LockSupport.park(this);
-        } else if (due - System.nanoTime() > 0) {
-          LockSupport.parkNanos(this, due - System.nanoTime());
-        }
-      }
+      guarded(next);
+    }
+    long due = pump.applyAsLong(System.nanoTime());
+    progress.markIdle();
+    if (commands.isEmpty()) {
+      LockSupport.parkNanos(this, due == Long.MAX_VALUE ? due : due - System.nanoTime());
     }
   }
 
-  private long guardedPump(long now) {
-    try {
-      return pump.applyAsLong(now);
-    } catch (RuntimeException e) {
-      log.error("announcing failed, trying again in a second", e);
-      return now + 1_000_000_000;
-    }
-  }
-
-  private static void guarded(Runnable command) {
+  /** One failed command must not delay the others. */
+  static void guarded(Runnable command) {
     try {
       command.run();
     } catch (RuntimeException e) {
@@ -91,12 +65,7 @@ final class WireThread implements Executor, AutoCloseable {
   /** Ends the thread and drops waiting commands. */
   @Override
   public void close() {
-    closed = true;
-    LockSupport.unpark(thread);
-    try {
-      thread.join(JOIN_MILLIS);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
+    loop.close();
+    loop.join(Duration.ofSeconds(2));
   }
 }

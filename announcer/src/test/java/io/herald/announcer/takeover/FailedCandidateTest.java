@@ -101,7 +101,8 @@ class FailedCandidateTest {
   @Test
   void planHasDroppedTheFailedOwner_itsAnswersOnTheLanStillDoNotCount() {
     SituationTracker standby = tracker("b", "a", "a");
-    Assignment next = new Assignment(VIP, new TreeSet<>(), PLANNED.standbys(), 5);
+    Assignment next =
+        new Assignment(VIP, new TreeSet<>(), PLANNED.candidates().stream().skip(1).toList(), 5);
 
     standby.applyPlan(Plan.of(new PlanVersion(1, 2), List.of(next), List.of()));
 

@@ -25,9 +25,9 @@ class ProgressTest {
 
   @Test
   void problem_threadWaits_isNone() {
-    await().until(() -> thread.progress().problem(Duration.ZERO).isEmpty());
+    await().until(() -> thread.loop().problem(Duration.ZERO).isEmpty());
 
-    assertThat(thread.progress().problem(LONG)).isEmpty();
+    assertThat(thread.loop().problem(LONG)).isEmpty();
   }
 
   @Test
@@ -37,16 +37,20 @@ class ProgressTest {
     await()
         .untilAsserted(
             () ->
-                assertThat(thread.progress().problem(Duration.ofMillis(20)))
+                assertThat(thread.loop().problem(Duration.ofMillis(20)))
                     .startsWith("wire-announcer has been stuck for "));
-    assertThat(thread.progress().problem(LONG)).isEmpty();
+    assertThat(thread.loop().problem(LONG)).isEmpty();
   }
 
   @Test
-  void problem_threadHasEnded_saysSo() {
-    thread.close();
+  void commandThrowsAnError_laterCommandsStillRun() {
+    thread.execute(
+        () -> {
+          throw new LinkageError("a test");
+        });
+    thread.execute(release::countDown);
 
-    assertThat(thread.progress().problem(LONG)).isEqualTo("wire-announcer has ended");
+    await().until(() -> release.getCount() == 0);
   }
 
   private void hang() {

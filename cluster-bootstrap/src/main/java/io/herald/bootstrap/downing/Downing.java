@@ -27,7 +27,9 @@ final class Downing {
   private static final Logger log = LoggerFactory.getLogger(Downing.class);
   private static final Duration TICK = Duration.ofMillis(250);
 
-  /** A gap of eight ticks exceeds normal delays, but is within the failure detector's timeout. */
+  /**
+   * This gap between two polls exceeds normal delays, but is within the failure detector's timeout.
+   */
   private static final Duration STALL_THRESHOLD = Duration.ofSeconds(2);
 
   private enum Command {

@@ -13,7 +13,4 @@ public interface SpeakerControl {
    * @param seeds at least one member of the other cluster, excluding this speaker
    */
   void rejoin(Set<Address> seeds, String reason);
-
-  /** Hands over the addresses, leaves the cluster and exits. The reason is logged. */
-  void stop(String reason);
 }

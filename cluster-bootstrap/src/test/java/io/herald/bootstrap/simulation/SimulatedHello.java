@@ -2,7 +2,6 @@ package io.herald.bootstrap.simulation;
 
 import io.herald.actors.nodes.HelloStatus;
 import io.herald.health.HealthTracker;
-import io.herald.health.NodeEvidence;
 import io.herald.health.hello.Hello;
 import io.herald.health.hello.Observation;
 import io.herald.health.hello.PeerSet;
@@ -107,15 +106,13 @@ final class SimulatedHello implements PeerTable.Output {
   void tell(HealthTracker health, String node) {
     Observation observation = latest.get(node);
     if (observation instanceof Observation.Alive alive) {
-      health.record(new NodeEvidence.HelloChanged(node, HelloStatus.HEARD, alive.incarnation()));
+      health.record(nodes -> nodes.hello(node, HelloStatus.HEARD, alive.incarnation()));
     } else if (observation instanceof Observation.Leaving leaving) {
-      health.record(
-          new NodeEvidence.HelloChanged(node, HelloStatus.LEAVING, leaving.incarnation()));
+      health.record(nodes -> nodes.hello(node, HelloStatus.LEAVING, leaving.incarnation()));
     } else if (observation instanceof Observation.Suspected suspected) {
       boolean silent = suspected.reason() == Suspicion.SILENT;
       health.record(
-          new NodeEvidence.HelloChanged(
-              node, silent ? HelloStatus.SILENT : HelloStatus.NO_PROCESS, 0));
+          nodes -> nodes.hello(node, silent ? HelloStatus.SILENT : HelloStatus.NO_PROCESS, 0));
     }
   }
 

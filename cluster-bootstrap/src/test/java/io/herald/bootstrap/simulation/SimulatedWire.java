@@ -1,8 +1,6 @@
 package io.herald.bootstrap.simulation;
 
 import io.herald.actors.net.IpAddress;
-import io.herald.actors.net.IpRange;
-import io.herald.actors.net.MacAddress;
 import io.herald.actors.plan.Claim;
 import io.herald.actors.plan.LinkSelection;
 import io.herald.announcer.ControllerCommand;
@@ -131,11 +129,11 @@ final class SimulatedWire implements AddressWire {
       String node = target.node();
       if (world.share(machine, world.machine(node))) {
         if (kernelHeardAt.put(node, world.now) == null) {
-          health.accept(new NodeEvidence.NodeAnswers(node, true));
+          health.accept(nodes -> nodes.neighborProbe(node, true));
         }
       } else if (world.now - kernelHeardAt.computeIfAbsent(node, unused -> world.now) > SILENCE
           && world.bug != Bug.STAND_IN_IGNORES_DEATH) {
-        health.accept(new NodeEvidence.NodeAnswers(node, false));
+        health.accept(nodes -> nodes.neighborProbe(node, false));
       }
     }
   }
@@ -171,16 +169,4 @@ final class SimulatedWire implements AddressWire {
   public void answerNewClients(Map<IpAddress, LinkSelection> addresses) {
     newClients = addresses.keySet();
   }
-
-  @Override
-  public void reannounce(IpAddress address) {}
-
-  @Override
-  public void standBy(Collection<IpAddress> addresses) {}
-
-  @Override
-  public void updatePools(Collection<IpRange> ranges) {}
-
-  @Override
-  public void updateSpeakers(Set<MacAddress> macs) {}
 }

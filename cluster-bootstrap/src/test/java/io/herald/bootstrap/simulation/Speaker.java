@@ -89,8 +89,7 @@ final class Speaker implements KubeletProbes {
   }
 
   void start() {
-    record(
-        new NodeEvidence.WatchChanged(others().map(peer -> peer.name).collect(Collectors.toSet())));
+    record(nodes -> nodes.watch(others().map(peer -> peer.name).collect(Collectors.toSet())));
     linksChanged();
     later(world.random.nextInt((int) TICK), this::tick);
     later(STAND_IN_PROBE, this::probeAbsentNodes);
@@ -132,7 +131,7 @@ final class Speaker implements KubeletProbes {
   private void tick() {
     later(TICK, this::tick);
     allocator.tick();
-    health.record(new NodeEvidence.UnreachableChanged(machine.peers.unreachable()));
+    health.record(nodes -> nodes.unreachable(machine.peers.unreachable()));
     health.tick();
     updateConnected();
     gossip();
@@ -225,7 +224,7 @@ final class Speaker implements KubeletProbes {
     known.forEach((node, report) -> next.put(node, world.machine(node).report(report)));
     if (!next.equals(reports)) {
       reports = next;
-      health.record(new NodeEvidence.Reports(next));
+      health.record(nodes -> nodes.reports(next));
       tell(new ControllerCommand.ReportsChanged(next));
       others().forEach(this::helloChanged);
     }

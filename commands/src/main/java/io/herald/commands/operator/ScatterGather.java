@@ -16,20 +16,10 @@ import java.util.function.Predicate;
 
 /**
  * Runs requests in parallel. After each response, the others get only a short time to follow. So a
- * slow network causes no timeouts, and a dead node causes little delay.
+ * slow network causes no timeouts, and a dead node causes little delay. Waits {@code timeout} for
+ * the first response and {@code linger} for each further one.
  */
-final class ScatterGather {
-
-  private final ExecutorService threads;
-  private final Duration timeout;
-  private final Duration linger;
-
-  /** Waits {@code timeout} for the first response and {@code linger} for each further one. */
-  ScatterGather(ExecutorService threads, Duration timeout, Duration linger) {
-    this.threads = threads;
-    this.timeout = timeout;
-    this.linger = linger;
-  }
+record ScatterGather(ExecutorService threads, Duration timeout, Duration linger) {
 
   /**
    * Sends all requests, and returns the results that arrived in time.

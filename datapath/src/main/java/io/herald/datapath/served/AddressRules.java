@@ -6,6 +6,7 @@ import io.herald.actors.nodes.NodeStatus;
 import io.herald.actors.nodes.NodeView;
 import io.herald.actors.plan.SpeakerReport;
 import io.herald.actors.plan.VirtualMacStatus;
+import io.herald.actors.served.MacWire;
 import io.herald.actors.served.ServedAddress;
 import io.herald.actors.watchdog.Loop;
 import io.herald.actors.watchdog.Progress;

@@ -3,6 +3,7 @@ package io.herald.datapath.served;
 import io.herald.actors.net.IpAddress;
 import io.herald.actors.net.MacAddress;
 import io.herald.actors.plan.VirtualMacStatus;
+import io.herald.actors.served.MacWire;
 import io.herald.actors.served.VirtualMacUse;
 import io.herald.datapath.Nft;
 import io.herald.datapath.netlink.UnicastFilter;

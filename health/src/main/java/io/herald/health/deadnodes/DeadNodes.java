@@ -59,7 +59,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The actor that runs {@link Verdicts}: it turns messages into events, and carries out the
- * resulting actions. The package documentation has the rules.
+ * resulting actions. {@code DESIGN.md} has the rules.
  */
 public final class DeadNodes {
   private static final Logger log = LoggerFactory.getLogger(DeadNodes.class);
@@ -170,7 +170,7 @@ public final class DeadNodes {
     witness = new Witness(setup.self(), prober);
     rounds =
         new SpeakerlessRounds(
-            heartbeats, states -> setup.health().accept(new NodeEvidence.Speakerless(states)));
+            heartbeats, found -> setup.health().accept(nodes -> nodes.speakerless(found)));
     marker =
         kubernetes.map(
             api -> new PodMarker(setup.self(), api, setup.withdrawnPods(), new MarkerOwner()));

@@ -2,8 +2,6 @@ package io.herald.health.deadnodes;
 
 import io.herald.actors.net.IpAddress;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.UnknownHostException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -61,11 +59,7 @@ final class KernelNeighborTable {
   }
 
   private static Neighbor router(byte[] bytes, String link) {
-    try {
-      return new Neighbor(IpAddress.of(InetAddress.getByAddress(bytes)), link, true);
-    } catch (UnknownHostException e) {
-      throw new IllegalStateException("4 or 16 bytes are an address", e);
-    }
+    return new Neighbor(IpAddress.of(bytes), link, true);
   }
 
   /** Returns the lines of a file without its header. */

@@ -13,7 +13,6 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -22,6 +21,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -92,7 +92,7 @@ class KernelProber {
                     alive
                         ? CompletableFuture.completedStage(Result.ANSWERED)
                         : probeLan(node, TIMEOUT.minus(QUICK_TIMEOUT)));
-    return any(List.of(byTcp, byLan.thenApply(Result.ANSWERED::equals)))
+    return any(byTcp, byLan.thenApply(Result.ANSWERED::equals))
         .thenCompose(alive -> alive ? CompletableFuture.completedStage(Result.ANSWERED) : byLan);
   }
 
@@ -154,21 +154,17 @@ class KernelProber {
   }
 
   /** Completes with true at the first answer, or with false when all probes have timed out. */
-  private static CompletionStage<Boolean> any(List<CompletionStage<Boolean>> probes) {
+  private static CompletionStage<Boolean> any(
+      CompletionStage<Boolean> one, CompletionStage<Boolean> other) {
     CompletableFuture<Boolean> found = new CompletableFuture<>();
-    List<CompletableFuture<Void>> ended = new ArrayList<>();
-    for (CompletionStage<Boolean> probe : probes) {
-      ended.add(
-          probe
-              .thenAccept(
-                  yes -> {
-                    if (yes) {
-                      found.complete(true);
-                    }
-                  })
-              .toCompletableFuture());
-    }
-    CompletableFuture.allOf(ended.toArray(CompletableFuture[]::new))
+    Consumer<Boolean> record =
+        yes -> {
+          if (yes) {
+            found.complete(true);
+          }
+        };
+    one.thenAccept(record)
+        .runAfterBoth(other.thenAccept(record), () -> {})
         .whenComplete((all, failure) -> found.complete(false));
     return found;
   }

@@ -1,6 +1,6 @@
 /**
  * Checks that nodes really forward the traffic of Services. The package is pure; {@link
- * io.herald.health.NodeChecks} runs it, and announcer/DESIGN.md has the reasons.
+ * io.herald.health.NodeChecks} runs it, and health/DESIGN.md has the reasons.
  *
  * <p>{@link io.herald.health.forwarding.Topology} says who probes which node, {@code Prober} sends
  * the probes, {@code Findings} interprets their history, and {@code OwnVerdict} concludes from the

@@ -34,7 +34,7 @@ public final class KubeProxyHealth {
   /** Whether kube-proxy says that its rules are current. It does not block. */
   public CompletionStage<Boolean> isHealthy() {
     return CompletableFuture.supplyAsync(
-        () -> endpoints.stream().anyMatch(endpoint -> Healthz.answersOk(endpoint, timeout)),
+        () -> endpoints.stream().anyMatch(endpoint -> KubeProxyClient.answersOk(endpoint, timeout)),
         task -> Threads.start("herald-kube-proxy", task));
   }
 }

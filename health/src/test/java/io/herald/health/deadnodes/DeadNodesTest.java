@@ -32,6 +32,7 @@ import io.herald.actors.state.ClusterState;
 import io.herald.health.NodeEvidence;
 import io.herald.health.deadnodes.verdict.SilentNode;
 import io.herald.health.deadnodes.verdict.Verdicts;
+import io.herald.health.liveness.NodeStates;
 import io.herald.health.neighbor.LanProbes;
 import io.herald.health.neighbor.LanProbes.Result;
 import io.herald.health.probe.PendingProbe;
@@ -183,7 +184,9 @@ class DeadNodesTest {
   /** This and the next method stand in for the health monitor. */
   private synchronized void record(NodeEvidence evidence) {
     NodeFeed feed = NodeFeed.of(kit.system());
-    feed.publish(feed.current().withSpeakerless(((NodeEvidence.Speakerless) evidence).nodes()));
+    NodeStates states = new NodeStates("self", true, System::nanoTime);
+    evidence.addTo(states);
+    feed.publish(feed.current().withSpeakerless(states.view().speakerless()));
   }
 
   private synchronized void publish(NodeView view) {

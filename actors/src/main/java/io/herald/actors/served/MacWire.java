@@ -1,8 +1,7 @@
-package io.herald.datapath.served;
+package io.herald.actors.served;
 
 import io.herald.actors.net.IpAddress;
 import io.herald.actors.plan.LinkSelection;
-import io.herald.actors.served.VirtualMacUse;
 import java.util.Map;
 import java.util.Set;
 
