@@ -35,12 +35,15 @@ public final class WireEvents implements WireListener {
 
   @Override
   public void conflict(Conflict conflict) {
-    log.atWarn()
+    (conflict.lasting() ? log.atWarn() : log.atInfo())
         .addKeyValue("address", conflict.address())
         .addKeyValue("mac", conflict.mac())
         .addKeyValue("link", conflict.link())
         .addKeyValue("speaker", conflict.speaker())
-        .log("another station claims an announced address");
+        .log(
+            conflict.lasting()
+                ? "another station claims an announced address"
+                : "another speaker claims an address, as it does during a move");
     speakerState.claimed(conflict.address(), conflict.mac());
     target.get().conflict(conflict);
   }

@@ -46,7 +46,8 @@ record ForeignClaims(
       Responder.sendProofOfLife(port, entry, mac);
     }
     if (isConflict(entry, fromSpeaker, evidence) && entry.reportsConflictAt(now)) {
-      events.conflict(port, entry, new Conflict(address, mac, port.name(), fromSpeaker));
+      boolean lasting = !fromSpeaker || entry.recordRivalAt(now);
+      events.conflict(port, entry, new Conflict(address, mac, port.name(), fromSpeaker, lasting));
     }
   }
 

@@ -17,6 +17,12 @@ final class WireEntry {
   /** The minimum time between two reactions to other hosts' claims. */
   private static final long CONFLICT_INTERVAL_NANOS = 1_000_000_000;
 
+  /** Two speakers claim an address for at most the 5 s of its announcements when it moves. */
+  private static final long OVERLAP_NANOS = 10_000_000_000L;
+
+  /** A rival that is silent for two default refresh intervals has given the address up. */
+  private static final long RIVAL_SILENCE_NANOS = 150_000_000_000L;
+
   final IpAddress address;
   final long announcedAt = System.nanoTime();
   final LongAdder requestsReceived = new LongAdder();
@@ -27,6 +33,8 @@ final class WireEntry {
 
   private final AtomicLong nextReport = new AtomicLong(announcedAt);
   private final AtomicLong nextProofOfLife = new AtomicLong(announcedAt);
+  private long rivalSince;
+  private long rivalSeenAt = announcedAt - RIVAL_SILENCE_NANOS;
   private volatile AnnouncedAddress announced;
   private volatile LinkSelection links;
 
@@ -89,6 +97,21 @@ final class WireEntry {
   /** Returns whether a conflict may be reported now, which is at most once a second. */
   boolean reportsConflictAt(long now) {
     return isDue(nextReport, now);
+  }
+
+  /**
+   * Records another speaker's claim, and returns whether such claims have outlasted a move. Those
+   * at the address's arrival do not count, because it may soon leave again.
+   */
+  synchronized boolean recordRivalAt(long now) {
+    if (now - announcedAt < OVERLAP_NANOS) {
+      return false;
+    }
+    if (now - rivalSeenAt >= RIVAL_SILENCE_NANOS) {
+      rivalSince = now;
+    }
+    rivalSeenAt = now;
+    return now - rivalSince >= OVERLAP_NANOS;
   }
 
   /** Returns whether a proof of life may be sent to a rival speaker now. */

@@ -90,6 +90,27 @@ class ForeignClaimsTest {
     assertThat(answer.stats().conflictsSeen()).isEqualTo(10);
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    // The seconds since this node took the address, and how many of the claims are lasting.
+    "the address arrives,              true,  0 1 2 5,                 0",
+    "the address leaves,               true,  600 601 602 605,         0",
+    "it arrives and soon leaves,       true,  0 1 2 5 30 31 32 35,     0",
+    "it leaves long after a partition, true,  100 101 600 601 602 605, 0",
+    "a rival refreshes,                true,  600 601 602 605 665 725, 2",
+    "a rival never gave it up,         true,  0 1 2 5 65 125,          1",
+    "a foreign host,                   false, 0,                       1"
+  })
+  void conflictWithASpeaker_isLastingOnlyIfItOutlastsAMove(
+      String what, boolean speaker, String seconds, int lasting) {
+    WireEntry answer = answer(false);
+    for (String second : seconds.split(" ", -1)) {
+      long now = answer.announcedAt + Long.parseLong(second) * SECOND;
+      claims.claimed(port, ADDRESS, OTHER, speaker, HolderEvidence.QUESTION, now);
+    }
+    assertThat(conflicts).as(what).isNotEmpty().filteredOn(Conflict::lasting).hasSize(lasting);
+  }
+
   @Test
   void otherInterface_isNoConflict() {
     answers.put(ADDRESS, new WireEntry(ADDRESS, LinkSelection.of(Set.of("eth1"))));
