@@ -185,11 +185,22 @@ final class LinkScanner {
     }
   }
 
-  /** Reading an attribute at that moment may fail with ENODEV. */
+  /** Reading an attribute at that moment may fail with ENODEV or EINVAL. */
   private boolean hasVanished(String name, IOException e) {
     return e instanceof NoSuchFileException
         || String.valueOf(e.getMessage()).contains("No such device")
+        || isBeingDeleted(name)
         || !Files.isDirectory(root.resolve(name));
+  }
+
+  /** EINVAL from another attribute has other causes, such as the removal of a bond's member. */
+  private boolean isBeingDeleted(String name) {
+    try {
+      flags(name);
+      return false;
+    } catch (IOException e) {
+      return String.valueOf(e.getMessage()).contains("Invalid argument");
+    }
   }
 
   private static SortedMap<String, String> one(String key, String value) {

@@ -93,8 +93,9 @@ final class WireProblems {
                         + " cannot be read: "
                         + reason
                         + "; assuming it is unchanged",
-                    "look at /sys/class/net, and raise the limit of open files if there are too"
-                        + " many")));
+                    reason.contains("Too many open files")
+                        ? "raise the limit of open files"
+                        : "look at /sys/class/net")));
   }
 
   synchronized void groupRefused(String name, IpAddress group, String reason) {

@@ -1,6 +1,7 @@
 package io.herald.announcer.wire;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.herald.actors.net.Cidr;
 import io.herald.actors.net.IpAddress;
@@ -126,6 +127,22 @@ class LinkScannerTest {
     LinkScanner.Scan after = scanner.scan(before);
     assertThat(after.links()).isNotEmpty().isEqualTo(before.links());
     assertThat(after.unreadable()).containsExactly(Map.entry("eth0", "Too many open files"));
+  }
+
+  /** The kernel answers EINVAL for a deleted interface until it has removed the directory. */
+  @Test
+  void interfaceThatIsBeingDeleted_hasVanished() throws IOException {
+    Path invalid = Path.of("/sys/class/net/lo/speed");
+    assumeTrue(Files.exists(invalid), "needs a file whose reading fails with EINVAL");
+    Path flags = device("veth1", UP_BROADCAST_MULTICAST).resolve("flags");
+    LinkScanner.Scan before = scan();
+    Files.delete(flags);
+    Files.createSymbolicLink(flags, invalid);
+
+    LinkScanner.Scan after = scanner.scan(before);
+
+    assertThat(after.unreadable()).isEmpty();
+    assertThat(after.links()).isEmpty();
   }
 
   @Test

@@ -41,6 +41,16 @@ class WireProblemsTest {
   }
 
   @Test
+  void unreadable_forAnotherReason_doesNotBlameOpenFiles() {
+    problems.unreadable(new TreeMap<>(Map.of("eth0", "Input/output error")));
+    assertThat(problems.current())
+        .singleElement()
+        .asString()
+        .contains("/sys/class/net")
+        .doesNotContain("open files");
+  }
+
+  @Test
   void unreadable_standsUntilItCanBeReadAgain() {
     problems.unreadable(new TreeMap<>(Map.of("eth0", "Too many open files")));
     problems.unreadable(new TreeMap<>(Map.of("eth0", "Too many open files")));
