@@ -13,6 +13,7 @@ import java.util.Set;
  * @param honourExcludeLabelStrictly whether excluded nodes announce nothing even when no other can
  * @param quarantine how long an address is not allocated after another host was seen using it
  * @param spreadPools the pools whose addresses may be spread; empty for all
+ * @param virtualMacPools the pools whose addresses may have a virtual MAC address; empty for all
  */
 public record AllocatorSettings(
     String node,
@@ -20,7 +21,8 @@ public record AllocatorSettings(
     boolean ignoreExcludeLabel,
     boolean honourExcludeLabelStrictly,
     Duration quarantine,
-    Set<String> spreadPools) {
+    Set<String> spreadPools,
+    Set<String> virtualMacPools) {
 
   PlacementSettings placement() {
     return new PlacementSettings(

@@ -152,7 +152,7 @@ final class SpreadTerm {
         published = true;
         publisher.tell(new TablePublisher.Publish<>(new Table<>(Done.getInstance(), table)));
       }
-      var macs = new VirtualMacRequests(input);
+      var macs = new VirtualMacRequests(input, settings.virtualMacPools());
       publishServed(input, macs.addresses());
       conditions.accept(
           Stream.concat(

@@ -48,7 +48,8 @@ class DecisionsTest {
           event -> {});
   private final Decisions decisions =
       new Decisions(
-          new AllocatorSettings("a", Optional.empty(), false, false, Duration.ZERO, Set.of()),
+          new AllocatorSettings(
+              "a", Optional.empty(), false, false, Duration.ZERO, Set.of(), Set.of()),
           update -> {},
           event -> {},
           routes -> {},

@@ -61,7 +61,8 @@ public final class TestSpeaker {
           .withFallback(ConfigFactory.load());
 
   static final AllocatorSettings SETTINGS =
-      new AllocatorSettings("n1", Optional.empty(), false, false, Duration.ofMinutes(10), Set.of());
+      new AllocatorSettings(
+          "n1", Optional.empty(), false, false, Duration.ofMinutes(10), Set.of(), Set.of());
 
   /** Every kube-proxy serves every Service. */
   static final ProxyHealth PROXIES = (host, port) -> CompletableFuture.completedFuture(true);

@@ -1,7 +1,9 @@
 package io.herald.actors.config;
 
+import io.herald.actors.net.IpAddress;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * A valid configuration.
@@ -24,5 +26,12 @@ public record Configuration(
   public boolean isAdvertised(AddressPool pool) {
     return l2Advertisements.stream().anyMatch(ad -> ad.covers(pool))
         || bgp.advertisements().stream().anyMatch(ad -> ad.covers(pool));
+  }
+
+  /** Whether one of the named pools contains the address. */
+  public boolean isInAny(Set<String> names, IpAddress address) {
+    return names.stream()
+        .flatMap(name -> pool(name).stream())
+        .anyMatch(pool -> pool.contains(address));
   }
 }

@@ -1,6 +1,9 @@
 package io.herald.actors.plan;
 
+import io.herald.actors.net.IpAddress;
+import io.herald.actors.net.Link;
 import java.util.Collections;
+import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
@@ -29,6 +32,22 @@ public record LinkSelection(boolean all, SortedSet<String> names) {
 
   public boolean includes(String name) {
     return all || names.contains(name);
+  }
+
+  /**
+   * Narrows several named interfaces to those with the address in their subnet, if there are any.
+   * Most clients are there, so the others cannot replace them.
+   */
+  public LinkSelection primary(List<Link> links, IpAddress address) {
+    if (names.size() < 2) {
+      return this;
+    }
+    List<String> onLink =
+        links.stream()
+            .filter(link -> includes(link.name()) && link.isOnLink(address))
+            .map(Link::name)
+            .toList();
+    return onLink.isEmpty() ? this : of(onLink);
   }
 
   @Override

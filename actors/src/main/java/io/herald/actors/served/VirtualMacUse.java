@@ -1,9 +1,11 @@
 package io.herald.actors.served;
 
 import io.herald.actors.net.IpAddress;
+import io.herald.actors.net.Link;
 import io.herald.actors.net.MacAddress;
 import io.herald.actors.plan.LinkSelection;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -14,10 +16,15 @@ import java.util.Set;
  * @param wanted the addresses that should have one
  * @param links whether the network passes foreign MAC addresses, for each interface with a result
  * @param holders for each address, the interfaces of other nodes that use its virtual MAC address
+ * @param interfaces the node's own interfaces
  */
 public record VirtualMacUse(
-    Set<IpAddress> wanted, Map<String, Boolean> links, Map<IpAddress, Set<MacAddress>> holders) {
-  public static final VirtualMacUse NONE = new VirtualMacUse(Set.of(), Map.of(), Map.of());
+    Set<IpAddress> wanted,
+    Map<String, Boolean> links,
+    Map<IpAddress, Set<MacAddress>> holders,
+    List<Link> interfaces) {
+  public static final VirtualMacUse NONE =
+      new VirtualMacUse(Set.of(), Map.of(), Map.of(), List.of());
 
   /** The locally administered MAC address of an address. It must be the same in every release. */
   public static MacAddress macOf(IpAddress address) {
@@ -30,15 +37,17 @@ public record VirtualMacUse(
   }
 
   /** The interface that carries the MAC address. It is only one, since two may share a segment. */
-  public Optional<String> link(LinkSelection announced) {
-    return links.keySet().stream().filter(announced::includes).min(Comparator.naturalOrder());
+  public Optional<String> link(IpAddress address, LinkSelection announced) {
+    return links.keySet().stream()
+        .filter(announced.primary(interfaces, address)::includes)
+        .min(Comparator.naturalOrder());
   }
 
   /** Whether this node uses it on an interface, if it announces the address on these. */
   public boolean isUsed(IpAddress address, String link, LinkSelection announced) {
     return wanted.contains(address)
         && links.getOrDefault(link, false)
-        && link(announced).equals(Optional.of(link));
+        && link(address, announced).equals(Optional.of(link));
   }
 
   /** Whether the node with this MAC address uses it. */

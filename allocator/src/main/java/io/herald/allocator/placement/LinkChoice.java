@@ -8,8 +8,9 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * Chooses the interfaces of a node that announce an address. If one has the address in its subnet,
- * only that one does: two hardware addresses for one address confuse switches and clients.
+ * Chooses the interfaces of a node that announce an address. Those that an advertisement names all
+ * do. Otherwise, if one has the address in its subnet, only that one does: two hardware addresses
+ * for one address confuse switches and clients.
  */
 final class LinkChoice {
 
@@ -32,15 +33,14 @@ final class LinkChoice {
    * @param allowed the interfaces that the advertisements allow
    */
   static LinkSelection select(List<Link> usable, LinkSelection allowed, IpAddress address) {
+    if (!allowed.all()) {
+      return LinkSelection.of(usable.stream().map(Link::name).toList());
+    }
     return usable.stream()
         .filter(link -> link.isOnLink(address))
         .min(bestFor(address))
         .map(link -> LinkSelection.of(List.of(link.name())))
-        .orElseGet(
-            () ->
-                allowed.all()
-                    ? LinkSelection.ALL
-                    : LinkSelection.of(usable.stream().map(Link::name).toList()));
+        .orElse(LinkSelection.ALL);
   }
 
   private static int prefixLength(Link link, IpAddress address) {

@@ -1,6 +1,7 @@
 package io.herald.allocator.served;
 
 import io.herald.actors.net.IpAddress;
+import io.herald.actors.net.Link;
 import io.herald.actors.net.MacAddress;
 import io.herald.actors.plan.Assignment;
 import io.herald.actors.plan.Candidate;
@@ -33,12 +34,18 @@ public final class VirtualMacRequests {
   static final int MAX_ADDRESSES = 64;
 
   private final SpreadInput input;
+  private final Set<String> pools;
   private final Map<MacAddress, IpAddress> granted = new HashMap<>();
   private final Map<ServiceKey, ServiceCondition> conditions = new HashMap<>();
 
-  /** The oldest Services come first. One request is enough for a shared address. */
-  public VirtualMacRequests(SpreadInput input) {
+  /**
+   * The oldest Services come first. One request is enough for a shared address.
+   *
+   * @param pools the pools whose addresses may have one; empty for all
+   */
+  public VirtualMacRequests(SpreadInput input, Set<String> pools) {
     this.input = input;
+    this.pools = pools;
     List<Service> asking =
         input.snapshot().services().values().stream()
             .filter(service -> !value(service).equalsIgnoreCase("false"))
@@ -94,6 +101,13 @@ public final class VirtualMacRequests {
   }
 
   private Optional<ServiceCondition> grant(IpAddress address, AddressHolders holders) {
+    if (!isAllowed(address)) {
+      return Optional.of(
+          refusal(
+              "PoolNotAllowed",
+              address
+                  + " is in none of the pools that the speakers' setting herald.spread.virtual-mac-pools names; use an address from one of them, or have an administrator add this pool"));
+    }
     if (!holders.of(address).isEmpty()) {
       return Optional.of(
           refusal(
@@ -114,6 +128,11 @@ public final class VirtualMacRequests {
                 "at most "
                     + MAX_ADDRESSES
                     + " addresses can have a virtual MAC address; remove the annotation from another Service"));
+  }
+
+  private boolean isAllowed(IpAddress address) {
+    return pools.isEmpty()
+        || input.snapshot().configuration().filter(all -> all.isInAny(pools, address)).isPresent();
   }
 
   /** A standby that cannot use the MAC address counts too, since a failover would change it. */
@@ -138,7 +157,7 @@ public final class VirtualMacRequests {
     }
     String owner = planned.owner().get().node();
     return planned.candidates().stream()
-        .flatMap(candidate -> objection(candidate).stream())
+        .flatMap(candidate -> objection(planned.address(), candidate).stream())
         .findFirst()
         .or(
             () ->
@@ -150,15 +169,19 @@ public final class VirtualMacRequests {
                             "no other node has returned the probes of " + owner + " yet")));
   }
 
-  private Optional<ServiceCondition> objection(Candidate candidate) {
+  private Optional<ServiceCondition> objection(IpAddress address, Candidate candidate) {
     VirtualMacStatus status = status(candidate.node());
     if (!status.problem().isEmpty()) {
       return Optional.of(
           refusal(
               "NodeUnsupported", candidate.node() + " cannot load the rules: " + status.problem()));
     }
-    return new VirtualMacUse(Set.of(), status.links(), Map.of())
-        .link(candidate.links())
+    List<Link> interfaces =
+        Optional.ofNullable(input.speakers().get(candidate.node()))
+            .map(SpeakerReport::links)
+            .orElse(List.of());
+    return new VirtualMacUse(Set.of(), status.links(), Map.of(), interfaces)
+        .link(address, candidate.links())
         .filter(link -> !status.links().get(link))
         .map(
             link ->

@@ -258,9 +258,7 @@ public final class SpreadPlanner {
 
     private boolean isAllowed(IpAddress address) {
       return pools.isEmpty()
-          || pools.stream()
-              .flatMap(name -> snapshot.configuration().flatMap(all -> all.pool(name)).stream())
-              .anyMatch(pool -> pool.contains(address));
+          || snapshot.configuration().filter(all -> all.isInAny(pools, address)).isPresent();
     }
 
     /** Without a new condition a Service keeps its own. Of several addresses, the worst wins. */

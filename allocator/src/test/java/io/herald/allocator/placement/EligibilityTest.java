@@ -359,6 +359,20 @@ class EligibilityTest {
   }
 
   @Test
+  void twoAdvertisementsNameDifferentInterfaces_bothAnnounce_thoughOneIsOnLink() {
+    Site site = Site.with().advertise(onInterfaces("eth0"), onInterfaces("eth1"));
+    site.node(
+            "a",
+            Map.of(),
+            link("eth0", 2, "192.168.1.5/24"),
+            link("eth1", 3, "10.0.0.5/24"),
+            link("eth2", 4))
+        .service(service("s"), VIP)
+        .place();
+    assertThat(site.links(VIP, "a")).isEqualTo("eth0,eth1");
+  }
+
+  @Test
   void namedInterfaceWithoutAddress_isUsedThoughAnotherIsOnLink() {
     Site site = Site.with().advertise(onInterfaces("br0"));
     site.node("a", Map.of(), link("eth0", 2, "192.168.1.5/24"), link("br0", 4))

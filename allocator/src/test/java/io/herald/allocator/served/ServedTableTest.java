@@ -2,6 +2,8 @@ package io.herald.allocator.served;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.herald.actors.config.BgpConfiguration;
+import io.herald.actors.config.Configuration;
 import io.herald.actors.config.PendingConfiguration;
 import io.herald.actors.net.IpAddress;
 import io.herald.actors.net.IpFamily;
@@ -23,6 +25,7 @@ import io.herald.actors.snapshot.Service;
 import io.herald.actors.snapshot.ServiceKey;
 import io.herald.actors.snapshot.ServicePort;
 import io.herald.actors.table.Table;
+import io.herald.allocator.Pools;
 import io.herald.allocator.ServiceBuilder;
 import io.herald.allocator.allocation.Annotations;
 import io.herald.allocator.spread.SpreadInput;
@@ -87,7 +90,11 @@ class ServedTableTest {
             endpoints,
             Map.of(),
             Map.of(),
-            Optional.empty(),
+            Optional.of(
+                new Configuration(
+                    List.of(Pools.pool("lan", "fd00::/120"), Pools.pool("other", "fd01::/120")),
+                    List.of(),
+                    BgpConfiguration.NONE)),
             List.of(),
             PendingConfiguration.NONE);
     var speaker = new SpeakerReport("a", new Lane("a:1#1"), List.of(), false).withDataPath(status);
@@ -130,8 +137,28 @@ class ServedTableTest {
     ServiceKey key = add(1, value);
     status = Optional.of(new DataPathStatus("", true, Set.of(), Set.of(), Map.of(), legacy));
 
-    assertThat(new VirtualMacRequests(input()).conditions().get(key))
+    assertThat(new VirtualMacRequests(input(), Set.of()).conditions().get(key))
         .extracting("holds", "reason")
         .containsExactly(false, reason);
+  }
+
+  /** Speakers send from a second MAC address only if the table has an address that needs one. */
+  @ParameterizedTest
+  @CsvSource({
+    "lan, 1, Verifying, probes",
+    "other, 0, PoolNotAllowed, herald.spread.virtual-mac-pools",
+    "missing, 0, PoolNotAllowed, herald.spread.virtual-mac-pools"
+  })
+  void virtualMac_isGrantedOnlyInTheAllowedPools(
+      String pool, int granted, String reason, String text) {
+    ServiceKey key = add(1, "true");
+
+    var requests = new VirtualMacRequests(input(), Set.of(pool));
+
+    assertThat(ServedTable.of(input(), requests.addresses()))
+        .filteredOn(ServedAddress::virtualMac)
+        .hasSize(granted);
+    assertThat(requests.conditions().get(key)).extracting("reason").isEqualTo(reason);
+    assertThat(requests.conditions().get(key)).extracting("message").asString().contains(text);
   }
 }

@@ -58,8 +58,9 @@ public record OwnLinks(Optional<List<Link>> links, boolean leaving) {
 
   /** Whether one of {@code links} suits the address and has its carrier. */
   static boolean carries(List<Link> links, IpAddress address, LinkSelection selection) {
+    LinkSelection primary = selection.primary(links, address);
     for (Link link : links) {
-      if (link.carrier() && suits(link, address, selection)) {
+      if (link.carrier() && suits(link, address, primary)) {
         return true;
       }
     }

@@ -48,7 +48,7 @@ final class VirtualMacFrames {
 
   private static Optional<String> usedOn(VirtualMacUse use, WireEntry entry) {
     LinkSelection links = entry.announced().links();
-    return use.link(links).filter(link -> use.isUsed(entry.address, link, links));
+    return use.link(entry.address, links).filter(link -> use.isUsed(entry.address, link, links));
   }
 
   boolean isWanted(IpAddress address) {

@@ -100,7 +100,8 @@ public final class AllocatorWiring {
         services.ignoreExcludeLabel(),
         services.honourExcludeLabelStrictly(),
         QUARANTINE,
-        Set.copyOf(settings.spread().pools()));
+        Set.copyOf(settings.spread().pools()),
+        Set.copyOf(settings.spread().virtualMacPools()));
   }
 
   private static KubernetesApi open(KubernetesSettings settings, ApiTraffic traffic) {

@@ -120,7 +120,8 @@ public record Settings(
       List<String> pools,
       boolean skipDeadPods,
       boolean answerPing,
-      boolean virtualMacs) {}
+      boolean virtualMacs,
+      List<String> virtualMacPools) {}
 
   /** The Lease that fences allocation. */
   public record Allocator(
@@ -162,7 +163,8 @@ public record Settings(
                 herald.child("spread").texts("pools"),
                 herald.child("spread").flag("skip-dead-pods"),
                 herald.child("spread").flag("answer-ping"),
-                herald.child("spread").flag("virtual-macs")),
+                herald.child("spread").flag("virtual-macs"),
+                herald.child("spread").texts("virtual-mac-pools")),
             allocator(herald.child("allocator")),
             new Log(
                 herald.child("log").choice("level", List.of(LogLevel.values()), LogLevel::label)),

@@ -49,6 +49,12 @@ class SettingsLoaderTest {
   }
 
   @Test
+  void load_defaultExclusions_coverWeavesBridge() {
+    assertThat(load(LEAST).network().excludedInterfaces())
+        .anyMatch(pattern -> pattern.matcher("weave").find());
+  }
+
+  @Test
   void load_keyInEveryLayer_theFirstLayerWins() throws IOException {
     var file = file("herald.log.level = error, herald.services.config-map = from-file");
     var environment = with("HERALD_LOG_LEVEL", "warn");

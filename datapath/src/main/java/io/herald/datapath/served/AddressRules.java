@@ -198,6 +198,7 @@ public final class AddressRules implements AutoCloseable {
           macs.sync(
               wanted,
               holders(),
+              own.links(),
               wanted.isEmpty() ? Map.of() : readHost().devices(own.links()),
               System.nanoTime());
       problems.remove(purpose);

@@ -1,7 +1,9 @@
 package io.herald.datapath.served;
 
 import io.herald.actors.net.IpAddress;
+import io.herald.actors.net.Link;
 import io.herald.actors.net.MacAddress;
+import io.herald.actors.plan.LinkSelection;
 import io.herald.actors.plan.VirtualMacStatus;
 import io.herald.actors.served.MacWire;
 import io.herald.actors.served.VirtualMacUse;
@@ -21,6 +23,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -41,6 +44,7 @@ final class VirtualMacs {
   private final Map<UnicastFilter, Long> filters = new HashMap<>();
   private MacProof proof = new MacProof();
   private Map<Device, List<MacAddress>> beacons = Map.of();
+  private Map<Device, List<MacAddress>> accepted = Map.of();
   private long pause = MIN_PAUSE.toNanos();
   private long sentAt;
   private long readAt;
@@ -71,6 +75,7 @@ final class VirtualMacs {
   VirtualMacStatus sync(
       Set<IpAddress> wanted,
       Map<IpAddress, Set<MacAddress>> holders,
+      List<Link> interfaces,
       Map<String, Device> devices,
       long now)
       throws IOException, InterruptedException {
@@ -87,26 +92,41 @@ final class VirtualMacs {
     if (due && pause > 0 && (proof.results().isEmpty() || now - readAt >= MAX_PAUSE.toNanos())) {
       readEchoes(now);
     }
-    VirtualMacUse use = new VirtualMacUse(wanted, proof.results(), holders);
+    VirtualMacUse use = new VirtualMacUse(wanted, proof.results(), holders, interfaces);
     Map<Device, List<MacAddress>> owned = new HashMap<>();
     devices
         .values()
         .forEach(device -> owned.put(device, new ArrayList<>(List.of(MacRules.testMac(device)))));
     Map<IpAddress, MacAddress> inUse = new HashMap<>();
+    Map<Device, List<MacAddress>> unverified = new HashMap<>();
     new TreeMap<>(wire.announcing(wanted))
         .forEach(
-            (address, links) ->
-                use.link(links)
-                    .map(devices::get)
-                    .ifPresent(
-                        device -> {
-                          owned.get(device).add(VirtualMacUse.macOf(address));
-                          if (use.isUsed(address, device.name(), links)) {
-                            inUse.put(address, device.mac());
-                          }
-                        }));
-    if (due || !owned.equals(beacons)) {
-      claim(owned, now);
+            (address, links) -> {
+              MacAddress mac = VirtualMacUse.macOf(address);
+              Device device = use.link(address, links).map(devices::get).orElse(null);
+              if (device == null) {
+                // A node without a running peer never gets a result, but a router may still know
+                // the address.
+                LinkSelection primary = links.primary(interfaces, address);
+                devices.values().stream()
+                    .filter(each -> primary.includes(each.name()))
+                    .forEach(
+                        each ->
+                            unverified.computeIfAbsent(each, unused -> new ArrayList<>()).add(mac));
+              } else {
+                owned.get(device).add(mac);
+                if (use.isUsed(address, device.name(), links)) {
+                  inUse.put(address, device.mac());
+                }
+              }
+            });
+    Map<Device, List<MacAddress>> next = new HashMap<>(owned);
+    unverified.forEach(
+        (device, macs) ->
+            next.put(device, Stream.concat(owned.get(device).stream(), macs.stream()).toList()));
+    if (due || !owned.equals(beacons) || !next.equals(accepted)) {
+      accept(next, now);
+      sendBeacons(owned, now);
     }
     wire.use(use);
     return new VirtualMacStatus("", use.links(), inUse);
@@ -121,18 +141,25 @@ final class VirtualMacs {
     }
   }
 
-  private void claim(Map<Device, List<MacAddress>> owned, long now)
+  private void accept(Map<Device, List<MacAddress>> next, long now)
       throws IOException, InterruptedException {
-    nft.apply(MacRules.script(owned) + MacRules.removal(beacons.keySet(), owned.keySet()));
-    owned.forEach(
+    nft.apply(MacRules.script(next) + MacRules.removal(accepted.keySet(), next.keySet()));
+    next.forEach(
         (device, macs) -> {
           for (MacAddress mac : macs) {
             device
                 .receivers()
                 .values()
                 .forEach(index -> addFilter(new UnicastFilter(index, mac), now));
-            wire.send(device.name(), MacRules.beacon(mac));
           }
+        });
+    accepted = next;
+  }
+
+  private void sendBeacons(Map<Device, List<MacAddress>> owned, long now) {
+    owned.forEach(
+        (device, macs) -> {
+          macs.forEach(mac -> wire.send(device.name(), MacRules.beacon(mac)));
           wire.send(device.name(), MacRules.beacon(device.mac()));
         });
     pause =
@@ -177,6 +204,7 @@ final class VirtualMacs {
   void suspend() {
     wire.use(VirtualMacUse.NONE);
     beacons = Map.of();
+    accepted = Map.of();
     proof = new MacProof();
   }
 

@@ -9,6 +9,7 @@ import io.herald.actors.testing.NeedsRoot;
 import io.herald.lab.Lab;
 import io.herald.lab.LabOptions;
 import io.herald.lab.apiserver.json.Json;
+import io.herald.lab.bench.SpeakerLog;
 import io.herald.lab.bench.Workload;
 import io.herald.lab.kubeproxy.Protocol;
 import io.herald.lab.network.Addresses;
@@ -136,6 +137,18 @@ class ServedRulesIT {
   }
 
   @Test
+  @Order(1)
+  void plannedHandOver_logsNoConflict() {
+    long since = System.nanoTime();
+    moveTo(b);
+    moveTo(a);
+
+    SpeakerLog logged = SpeakerLog.read(List.of(lab.speaker(a).log(), lab.speaker(b).log()));
+    assertThat(logged.count("announcing", since)).isPositive();
+    assertThat(logged.count("another station claims", since)).isZero();
+  }
+
+  @Test
   @Order(2)
   void switchFiltersForeignMacs_theNodesOwnIsAnnounced() {
     String own = a.host().addresses().mac();
@@ -222,9 +235,30 @@ class ServedRulesIT {
     }
   }
 
-  /** This is the last test, because it is not undone. */
+  /** The switch drops the beacons, so the node is as alone as the first one after a power cut. */
   @Test
   @Order(6)
+  void nodeThatStartsWithoutRulesOrPeers_acceptsTheVirtualMac_butAnnouncesItsOwn() {
+    pinNeighbors();
+    Namespace lan = lab.lan().namespace();
+    lan.run(
+            "nft",
+            "add table bridge alone; add chain bridge alone c { type filter hook forward priority 0; }; add rule bridge alone c ether type 0x88b5 drop")
+        .orThrow("nft");
+    try {
+      lab.speaker(a).kill();
+      a.namespace().run("nft", "delete table netdev herald-mac").orThrow("nft");
+      lab.speaker(a).start();
+      BOTH.forEach(address -> awaitMac(address, a.host().addresses().mac()));
+      awaitServers(a, b, c);
+    } finally {
+      lan.run("nft", "delete table bridge alone");
+    }
+  }
+
+  /** This is the last test, because it is not undone. */
+  @Test
+  @Order(7)
   void bridgedNode_takesTheMacOver() {
     pinNeighbors();
     lab.kubectl(
