@@ -11,8 +11,8 @@ spec:
           env:
             - name: HERALD_BGP_EXCLUSIVE
               value: "true"
-        # Knows the node's interfaces and routes, and leads bgpd to bfdd. It is given no route to set, and with -K and
-        # -r leaves those alone that another FRR on the node has set.
+        # Knows the node's interfaces and routes, and leads bgpd to bfdd. It sets only the routes that bgpextras
+        # accepts, and with -K and -r leaves those alone that another FRR on the node has set.
         - name: zebra
           image: herald-frr:0.3.0
           imagePullPolicy: IfNotPresent

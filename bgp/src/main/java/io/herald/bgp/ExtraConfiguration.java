@@ -57,6 +57,11 @@ final class ExtraConfiguration {
     leave(0);
   }
 
+  boolean definesRouteMap(String name) {
+    return parts.stream()
+        .anyMatch(part -> part.lines().get(0).startsWith("route-map " + name + " "));
+  }
+
   private void read(String line) {
     if (line.startsWith("exit") || line.equals("end")) {
       leave(line.equals("end") ? 0 : Math.max(0, path.size() - (unit.isEmpty() ? 1 : 0)));

@@ -22,7 +22,7 @@ final class PeerRendering {
 
   private PeerRendering() {}
 
-  static Part render(BgpPeer peer, String instance) {
+  static Part render(BgpPeer peer, String instance, ExtraConfiguration extra) {
     String neighbor = neighbor(peer);
     String prefix = "neighbor " + neighbor + " ";
     boolean unnumbered = peer.neighbor() instanceof Neighbor.Through;
@@ -37,7 +37,7 @@ final class PeerRendering {
       if (families(peer).contains(family)) {
         lines.add(prefix + "activate");
         lines.add(prefix + "send-community all");
-        lines.add(prefix + "route-map " + Markers.INBOUND + " in");
+        lines.add(prefix + "route-map " + inbound(peer, extra) + " in");
         lines.add(prefix + "route-map " + Markers.outbound(peer.name()) + " out");
       } else {
         lines.add("no " + prefix + "activate");
@@ -81,6 +81,15 @@ final class PeerRendering {
 
   static String key(String instance, String neighbor) {
     return instance + " neighbor " + neighbor;
+  }
+
+  /**
+   * MetalLB's users accept routes by defining its inbound route map in the extra configuration. If
+   * FRR rejects that, the map is missing, and FRR denies all routes.
+   */
+  private static String inbound(BgpPeer peer, ExtraConfiguration extra) {
+    String name = neighbor(peer) + (peer.vrf().isEmpty() ? "" : "-" + peer.vrf()) + "-in";
+    return extra.definesRouteMap(name) ? name : Markers.INBOUND;
   }
 
   private static List<String> settings(BgpPeer peer) {

@@ -85,8 +85,13 @@ record Rendering(
     parts.addAll(routeMaps.policies());
     parts.addAll(instances(peers, others, routerId, exclusive));
     parts.addAll(routeMaps.networks());
+    // Without a neighbor, the extra lines would create an unwanted instance.
+    ExtraConfiguration extra =
+        new ExtraConfiguration(peers.isEmpty() ? "" : routing.extraConfiguration());
     peers.forEach(
-        peer -> parts.add(PeerRendering.render(peer, Markers.instance(peer.myAsn(), peer.vrf()))));
+        peer ->
+            parts.add(
+                PeerRendering.render(peer, Markers.instance(peer.myAsn(), peer.vrf()), extra)));
     for (BgpPeer peer : peers) {
       ForeignInstance other = others.get(peer.vrf());
       if (other != null && other.checksNetworks()) {
@@ -96,9 +101,7 @@ record Rendering(
                 + " for; add \"%s\" to its \"%s\"".formatted(NO_IMPORT_CHECK, other.header()));
       }
     }
-    // Without a neighbor, the extra lines would create an unwanted instance.
-    ExtraConfiguration extra =
-        new ExtraConfiguration(peers.isEmpty() ? "" : routing.extraConfiguration());
+
     List<String> refusedExtras = new ArrayList<>(extra.problems);
     for (Part part : extra.parts) {
       if (peers.stream().anyMatch(peer -> describes(part, peer))) {

@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
@@ -552,5 +553,37 @@ class FrrRouterIT {
 
     router.apply(routing(List.of()));
     await().atMost(Duration.ofSeconds(5)).until(() -> heard.extras.isEmpty());
+  }
+
+  @Test
+  void inboundRouteMapOfMetalLb_inTheExtras_acceptsRoutes_untilItIsRemoved() {
+    router.apply(
+        new NodeRouting(
+            PEERS,
+            PROFILES,
+            List.of(),
+            """
+            ip prefix-list allowed permit 20.0.0.0/31 le 32
+            route-map 10.7.0.6-in permit 20
+              match ip address prefix-list allowed
+            """));
+    Supplier<List<String>> accepted =
+        () ->
+            node.ip("route show proto bgp")
+                .lines()
+                .map(line -> line.replaceFirst(" .*", ""))
+                .toList();
+    await()
+        .atMost(Duration.ofSeconds(60))
+        .untilAsserted(() -> assertThat(accepted.get()).containsExactly("20.0.0.0", "20.0.0.1"));
+
+    router.apply(routing(List.of()));
+    await().atMost(Duration.ofSeconds(30)).until(() -> accepted.get().isEmpty());
+    await()
+        .atMost(Duration.ofSeconds(30))
+        .until(() -> !frr.configuration().contains("10.7.0.6-in"));
+    await()
+        .atMost(Duration.ofSeconds(60))
+        .until(() -> bird.ask("show protocols all p_watched").contains(FLOOD + " exported"));
   }
 }

@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Run with {@code -Dherald.golden=write} to write the golden files anew, and read the change. */
@@ -112,5 +113,28 @@ class RenderingTest {
         .filteredOn(part -> part.kind() == Part.Kind.EXTRA)
         .singleElement()
         .satisfies(part -> assertThat(part.lines().get(0)).contains("10.0.0.10"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "10.0.0.1, '',  10.0.0.1-in,     10.0.0.1-in",
+    "fd00::1,  '',  fd00::1-in,      fd00::1-in",
+    "10.0.0.1, red, 10.0.0.1-red-in, 10.0.0.1-red-in",
+    "10.0.0.1, red, 10.0.0.1-in,     herald-in",
+    "10.0.0.1, '',  110.0.0.1-in,    herald-in"
+  })
+  void extraRouteMap_withMetalLbsName_filtersWhatTheNeighborSends(
+      String address, String vrf, String defined, String used) {
+    NodeRouting routing =
+        new NodeRouting(
+            List.of(Peers.at("tor", address).with(peer -> peer.vrf = vrf).peer()),
+            List.of(),
+            List.of(),
+            "route-map " + defined + " permit 20\n");
+
+    assertThat(Rendering.of(routing, Map.of(), Optional.empty()).parts())
+        .flatMap(Part::lines)
+        .filteredOn(line -> line.endsWith(" in"))
+        .containsExactly("neighbor %s route-map %s in".formatted(address, used));
   }
 }

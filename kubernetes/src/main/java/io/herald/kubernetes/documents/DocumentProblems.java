@@ -4,6 +4,7 @@ import com.google.gson.JsonPrimitive;
 import io.herald.actors.config.ConfigurationProblem;
 import io.herald.actors.json.Json;
 import io.herald.actors.meta.ObjectRef;
+import io.herald.kubernetes.configuration.BgpExtras;
 import io.herald.kubernetes.configuration.CustomResourceReader;
 import io.herald.kubernetes.configuration.LabelSyntax;
 import io.herald.kubernetes.configuration.Spelling;
@@ -100,6 +101,10 @@ public final class DocumentProblems {
       problems.addAll(ServiceProblems.of(document));
     } else if (document.apiVersion().equals("v1") && kind.equals("ConfigMap")) {
       checkConfigMap(document);
+      if (document.name().equals(BgpExtras.NAME)) {
+        String extras = Json.text(Json.child(document.content(), "data"), BgpExtras.KEY);
+        BgpExtras.warning(document.ref(), extras).ifPresent(problems::add);
+      }
     } else {
       checkGroup(document, kind);
     }

@@ -1,5 +1,8 @@
 package io.herald.kubernetes.secrets;
 
+import static io.herald.kubernetes.configuration.BgpExtras.KEY;
+import static io.herald.kubernetes.configuration.BgpExtras.NAME;
+
 import com.google.gson.JsonObject;
 import io.herald.actors.api.ExtrasAnswer;
 import io.herald.actors.config.ConfigurationProblem;
@@ -9,6 +12,7 @@ import io.herald.actors.watchdog.Threads;
 import io.herald.kubernetes.client.ApiConnection;
 import io.herald.kubernetes.client.ApiProblem;
 import io.herald.kubernetes.client.Timeouts;
+import io.herald.kubernetes.configuration.BgpExtras;
 import io.kubernetes.client.openapi.ApiException;
 import java.util.Map;
 import java.util.Optional;
@@ -17,10 +21,6 @@ import java.util.concurrent.CompletionStage;
 
 /** Reads raw FRR configuration from MetalLB's ConfigMap {@code bgpextras}. Thread-safe. */
 public final class ExtrasReader {
-
-  static final String NAME = "bgpextras";
-
-  private static final String KEY = "extras";
 
   private final ApiConnection connection;
   private final String path;
@@ -55,7 +55,7 @@ public final class ExtrasReader {
         found,
         Optional.of(Json.text(data, KEY)),
         data.has(KEY)
-            ? Optional.empty()
+            ? BgpExtras.warning(found, Json.text(data, KEY))
             : Optional.of(
                 ConfigurationProblem.warning(
                     found,

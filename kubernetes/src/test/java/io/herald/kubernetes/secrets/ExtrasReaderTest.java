@@ -52,6 +52,23 @@ class ExtrasReaderTest {
     assertThat(answer.toString()).doesNotContain("prefix-list");
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "route-map 10.0.0.1-out permit 5, 10.0.0.1-out",
+    "route-map fd00::1-red-out deny 1\\nroute-map fd00::1-red-out deny 2, fd00::1-red-out",
+    "route-map 10.0.0.1-in permit 20, ''",
+    "route-map my-out permit 5\\nrouter bgp 1\\n neighbor 10.0.0.7 route-map my-out out, ''"
+  })
+  void outboundRouteMapOfMetalLb_isAWarning(String extras, String named) throws Exception {
+    ExtrasAnswer answer = read(configMap("{'extras': '" + extras + "'}"));
+    assertThat(
+            answer
+                .problem()
+                .map(problem -> problem.severity() + " " + problem.message())
+                .orElse(""))
+        .matches(named.isEmpty() ? "" : "WARNING .*: " + named);
+  }
+
   @Test
   void configMap_withoutTheKey_saysSo() throws Exception {
     ExtrasAnswer answer = read(configMap("{'frr.conf': 'x'}"));
