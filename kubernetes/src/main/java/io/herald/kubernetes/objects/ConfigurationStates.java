@@ -7,6 +7,9 @@ import com.google.gson.JsonObject;
 import io.herald.actors.api.ConfigurationReport;
 import io.herald.actors.config.ConfigurationProblem;
 import io.herald.actors.json.Json;
+import io.herald.actors.meta.ObjectRef;
+import io.herald.kubernetes.configuration.BgpExtras;
+import io.herald.kubernetes.configuration.ConfigurationReader;
 import io.herald.kubernetes.objects.Conditions.Condition;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -14,12 +17,13 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 
 /**
  * Computes the changes that make the ConfigurationState objects match a report. One object is
- * called {@code controller}, as with MetalLB, and the others {@code speaker-NODE}. All have the
- * same result, because one allocator reads the configuration for every speaker.
+ * called {@code controller}, as with MetalLB, and the others {@code speaker-NODE}. The speakers
+ * have the same result, because one allocator reads the configuration for all of them.
  */
 final class ConfigurationStates {
 
@@ -34,6 +38,10 @@ final class ConfigurationStates {
   private static final String API_VERSION = "metallb.io/v1beta1";
   private static final int MAX_NAME_LENGTH = 253;
   private static final int MAX_LABEL_LENGTH = 63;
+
+  /** MetalLB's controller does not read these kinds, so their errors leave it valid. */
+  private static final Set<String> SPEAKER_KINDS =
+      Set.of("BGPPeer", "BGPAdvertisement", "BFDProfile", "L2Advertisement");
 
   private ConfigurationStates() {}
 
@@ -70,15 +78,16 @@ final class ConfigurationStates {
         (name, conditions) -> {
           JsonObject object = found.get(name);
           JsonObject before = object == null ? new JsonObject() : Json.child(object, "status");
-          String result = report.isValid() ? "Valid" : "Invalid";
+          String summary = summary(report, name.equals(CONTROLLER));
+          String result = summary.isEmpty() ? "Valid" : "Invalid";
           boolean same =
               Json.text(before, "result").equals(result)
-                  && Json.text(before, "errorSummary").equals(summary(report))
+                  && Json.text(before, "errorSummary").equals(summary)
                   && Conditions.read(before).equals(conditions);
           JsonObject patch =
               status(
                   field("result", result),
-                  field("errorSummary", summary(report)),
+                  field("errorSummary", summary),
                   field("conditions", Conditions.write(conditions, before, now)));
           if (object == null) {
             changes.add(new Change.Create(name, create(name, namespace), patch));
@@ -143,14 +152,15 @@ final class ConfigurationStates {
 
   private static Map<String, Condition> conditions(ConfigurationReport report, boolean controller) {
     Map<String, Condition> conditions = new LinkedHashMap<>();
-    String errors = report.isValid() ? "" : "configuration error: " + summary(report);
+    String summary = summary(report, controller);
+    String errors = summary.isEmpty() ? "" : "configuration error: " + summary;
     conditions.put(
         controller ? "poolReconcilerValid" : "configReconcilerValid",
         condition("ConfigurationError", Conditions.shorten(errors)));
     if (controller) {
       String warnings =
           Conditions.lines(
-              report.problems().stream().filter(problem -> !problem.isError()).toList());
+              report.problems().stream().filter(problem -> !isError(problem)).toList());
       conditions.put("warningsAbsent", condition("ConfigurationWarning", warnings));
     }
     return conditions;
@@ -162,9 +172,22 @@ final class ConfigurationStates {
         : new Condition("False", reason, wrong);
   }
 
-  private static String summary(ConfigurationReport report) {
+  private static String summary(ConfigurationReport report, boolean controller) {
     return Conditions.lines(
-        report.problems().stream().filter(ConfigurationProblem::isError).toList());
+        report.problems().stream()
+            .filter(ConfigurationStates::isError)
+            .filter(problem -> !controller || !isOnlyForSpeakers(problem.object()))
+            .toList());
+  }
+
+  /** MetalLB calls a configuration without pools valid. */
+  private static boolean isError(ConfigurationProblem problem) {
+    return problem.isError() && !ConfigurationReader.isLackOfPools(problem);
+  }
+
+  private static boolean isOnlyForSpeakers(ObjectRef object) {
+    return SPEAKER_KINDS.contains(object.kind())
+        || (object.kind().equals("ConfigMap") && object.name().equals(BgpExtras.NAME));
   }
 
   private static String name(JsonObject object) {

@@ -23,6 +23,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 @Tag("io")
 class ConfigurationStateWriterTest {
@@ -113,6 +115,48 @@ class ConfigurationStateWriterTest {
     assertThat(text(condition("speaker-n1", 0), "type")).isEqualTo("configReconcilerValid");
     assertThat(text(condition("speaker-n1", 0), "status")).isEqualTo("True");
     assertThat(text(condition("speaker-n1", 0), "reason")).isEqualTo("Reconciled");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "BGPPeer, a, Valid",
+    "BGPAdvertisement, a, Valid",
+    "BFDProfile, a, Valid",
+    "L2Advertisement, a, Valid",
+    "ConfigMap, bgpextras, Valid",
+    "ConfigMap, config, Invalid",
+    "IPAddressPool, a, Invalid",
+    "Community, a, Invalid"
+  })
+  void error_invalidatesEverySpeaker_butTheControllerOnlyIfMetalLbsReadsTheObject(
+      String kind, String name, String controller) {
+    var object = new ObjectRef("v1", kind, "herald-system", name, "");
+    writer.report(report(new ConfigurationProblem(object, "", "is wrong", "correct it")));
+    await()
+        .until(
+            () -> result("speaker-n1").equals("Invalid") && result("speaker-n2").equals("Invalid"));
+    await().until(() -> !result("controller").isEmpty());
+
+    boolean valid = controller.equals("Valid");
+    assertThat(result("controller")).isEqualTo(controller);
+    assertThat(text(condition("controller", 0), "status")).isEqualTo(valid ? "True" : "False");
+    assertThat(text(state("controller").getAsJsonObject("status"), "errorSummary").isEmpty())
+        .isEqualTo(valid);
+  }
+
+  @Test
+  void noPools_isValid_withAWarning() {
+    writer.report(
+        report(
+            new ConfigurationProblem(
+                new ObjectRef("v1", "ConfigMap", "herald-system", "config", ""),
+                "",
+                "there is no configuration: neither an IPAddressPool nor this ConfigMap",
+                "create one")));
+    await().until(() -> !result("controller").isEmpty() && !result("speaker-n1").isEmpty());
+
+    assertThat(List.of(result("controller"), result("speaker-n1"))).containsOnly("Valid");
+    assertThat(text(condition("controller", 1), "message")).contains("there is no configuration");
   }
 
   @Test
