@@ -69,6 +69,7 @@ final class DoctorCommand extends OperatorCommand {
                 ? DeadEndpointsCheck::finding
                 : DeadEndpointsCheck::leftover)
         .ifPresent(findings::add);
+    findings.addAll(CiliumPools.findings(client.cluster(), progress));
     findings.addAll(SpreadStatus.findings(list(client, progress, "/api/v1/services"), speakers));
     findings.sort(Comparator.comparing(finding -> !finding.error()));
     ReportedChecks checks = new ReportedChecks(speakers);

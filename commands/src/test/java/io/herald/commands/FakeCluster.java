@@ -19,6 +19,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.BiFunction;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** An API server on loopback, with a proxy to speakers whose answers the test gives. */
 final class FakeCluster implements AutoCloseable {
@@ -26,9 +28,12 @@ final class FakeCluster implements AutoCloseable {
   /** A response. */
   record Answer(int status, String body) {}
 
+  private static final Pattern BY_NAME = Pattern.compile("fieldSelector=metadata.name=([^&]+)");
+
   private final HttpServer server;
   private final Map<String, JsonObject> objects = new TreeMap<>();
   private final List<String> forbidden = new ArrayList<>();
+  private final List<String> missing = new ArrayList<>();
   private final BiFunction<String, String, Answer> speakers;
 
   /**
@@ -84,6 +89,11 @@ final class FakeCluster implements AutoCloseable {
     forbidden.add(resource);
   }
 
+  /** Answers 404 for a path and everything below it, unless that is forbidden. */
+  synchronized void lack(String path) {
+    missing.add(path + "/");
+  }
+
   private synchronized void handle(HttpExchange exchange) throws IOException {
     try (exchange) {
       Answer answer = answer(exchange);
@@ -106,6 +116,9 @@ final class FakeCluster implements AutoCloseable {
         || forbidden.contains(exchange.getRequestURI().getPath())) {
       return new Answer(403, "{\"message\": \"User cannot get resource " + resource + "\"}");
     }
+    if (missing.stream().anyMatch((exchange.getRequestURI().getPath() + "/")::startsWith)) {
+      return new Answer(404, "{\"message\": \"not found\"}");
+    }
     if (resource.equals("pods/proxy")) {
       String token = exchange.getRequestHeaders().getFirst("Herald-Token");
       return speakers.apply(
@@ -113,8 +126,10 @@ final class FakeCluster implements AutoCloseable {
     }
     if (name.equals(resource)) {
       JsonArray items = new JsonArray();
+      Matcher selected = BY_NAME.matcher(String.valueOf(exchange.getRequestURI().getQuery()));
       objects.keySet().stream()
           .filter(key -> key.startsWith(resource + "/"))
+          .filter(key -> !selected.find(0) || key.equals(resource + "/" + selected.group(1)))
           .map(objects::get)
           .forEach(items::add);
       return new Answer(200, "{\"metadata\": {}, \"items\": " + items + "}");

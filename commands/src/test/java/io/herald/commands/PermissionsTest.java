@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The commands find the speakers' Secret, and name a permission that the user lacks. */
@@ -153,6 +154,53 @@ class PermissionsTest {
     assertThat(commands.err())
         .containsOnlyOnce("not checked")
         .contains("whether another load balancer runs");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    // The missing API, whether the list is forbidden, and whether there is a warning or a note.
+    "/apis/cilium.io/v2alpha1, false, true,  false",
+    "/apis/cilium.io/v2,       false, true,  false",
+    "/apis/cilium.io,          false, false, false",
+    "/apis/cilium.io/v2alpha1, true,  false, true",
+    "/apis/cilium.io,          true,  false, false"
+  })
+  void doctor_reportsCiliumsPools_orThatItCannotListThem(
+      String missing, boolean forbidden, boolean warning, boolean note) throws IOException {
+    publish(token);
+    cluster.put("ciliumloadbalancerippools/lan", "metadata: {name: lan}");
+    // The fake takes the path of the group's discovery document for an object's name.
+    cluster.put("/apis/cilium.io", "kind: APIGroup");
+    cluster.lack(missing);
+    if (forbidden) {
+      cluster.forbid("ciliumloadbalancerippools");
+    }
+
+    herald("doctor");
+
+    assertThat(commands.out()).as(commands.err()).isNotEmpty();
+    assertThat(commands.out().contains("CiliumLoadBalancerIPPool lan")).isEqualTo(warning);
+    assertThat(commands.err().contains("not checked: whether Cilium")).isEqualTo(note);
+  }
+
+  @Test
+  void check_ofAClusterWithPeers_readsTheExtraConfiguration() throws IOException {
+    cluster.put(
+        "bgppeers/tor",
+        """
+        metadata: {name: tor, namespace: herald-system}
+        spec: {myASN: 64512, peerASN: 64513, peerAddress: 10.0.0.1}
+        """);
+    cluster.put(
+        "configmaps/bgpextras",
+        """
+        metadata: {name: bgpextras, namespace: herald-system}
+        data: {extras: route-map 10.0.0.1-out permit 5}
+        """);
+
+    herald("check");
+
+    assertThat(commands.out()).as(commands.err()).contains("data.extras", "10.0.0.1-out");
   }
 
   @Test

@@ -201,18 +201,65 @@ class InstallIT {
               "Deployment default/controller is MetalLB",
               "Deployment default/vip is another load balancer",
               "--disable servicelb",
-              "enable-l2-announcements",
               "ValidatingWebhookConfiguration",
               "set ipvs.strictARP: true",
               "the image is for amd64, but node/pi is not",
               "run bin/load with --bgp")
-          .doesNotContain("control-plane-only");
+          .doesNotContain("control-plane-only", "cilium", "not checked");
     } finally {
       kubectl("delete -f-", OBSTACLES);
     }
     assertThat(fail(64, "bin/install 192.168.1.220-192.168.1.210")).contains("spec.addresses");
-    assertThat(succeed("bin/install --check")).contains("no problems found");
+    assertThat(succeed("bin/install --check --spread"))
+        .contains(
+            "no problems found",
+            "not checked: kube-proxy's mode",
+            "port security",
+            "HERALD_SPREAD_VIRTUAL_MAC_POOLS");
     assertThat(kubectl("get namespaces,crds -o name")).doesNotContain("herald", "metallb");
+  }
+
+  @Test
+  @Order(2)
+  void install_withCiliumsPools_refuses_orSaysThatItCannotListThem() {
+    var definition =
+        """
+        {apiVersion: apiextensions.k8s.io/v1, kind: CustomResourceDefinition,
+         metadata: {name: ciliumloadbalancerippools.cilium.io},
+         spec: {group: cilium.io, scope: Cluster,
+          names: {plural: ciliumloadbalancerippools, kind: CiliumLoadBalancerIPPool},
+          versions: [{name: v2, served: true, storage: true, schema: {openAPIV3Schema: {type: object}}}]}}
+        """;
+    kubectl("create -f-", definition);
+    try {
+      TestCluster.poll(
+          "Cilium's API",
+          () ->
+              Optional.of(kubectl("api-resources -o name")).filter(all -> all.contains("cilium")));
+      assertThat(succeed("bin/install --check")).doesNotContain("Cilium", "port security");
+
+      kubectl(
+          "create -f-",
+          "{apiVersion: cilium.io/v2, kind: CiliumLoadBalancerIPPool, metadata: {name: lan}}");
+      assertThat(fail(1, "bin/install --check")).contains("CiliumLoadBalancerIPPool lan");
+
+      // This kubectl lists the pools as a user who has no permissions.
+      var restricted =
+          """
+          mkdir -p restricted
+          cat >restricted/kubectl <<END
+          #!/bin/sh
+          case "\\$*" in *ciliumloadbalancerippools*) set -- --as nobody "\\$@" ;; esac
+          exec $(command -v kubectl) "\\$@"
+          END
+          chmod +x restricted/kubectl
+          PATH=$PWD/restricted:$PATH copy/bin/install --check
+          """;
+      assertThat(terminal.run(restricted).orThrow("bin/install"))
+          .contains("not checked: whether Cilium", "forbidden");
+    } finally {
+      kubectl("delete -f-", definition);
+    }
   }
 
   @Test
