@@ -17,10 +17,10 @@ class ContractTest {
   private static final Map<String, Integer> FACTS = new LinkedHashMap<>();
 
   static {
-    count("1.", 13, 7, 16, 7, 32, 4, 4, 23, 12, 2, 7, 4);
+    count("1.", 13, 7, 16, 7, 35, 4, 4, 23, 12, 2, 7, 4);
     count("2.", 8, 7, 5, 1, 6, 6, 3, 4);
     count("3.", 3, 8, 6, 5, 4, 4, 8, 3, 10);
-    count("4.", 6, 10, 10, 11, 3);
+    count("4.", 6, 10, 10, 13, 3);
     FACTS.put("5.1", 16);
   }
 
