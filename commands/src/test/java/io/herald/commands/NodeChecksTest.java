@@ -118,7 +118,7 @@ class NodeChecksTest {
     for (String command : List.of("status", "doctor")) {
       assertThat(herald(command)).as(out).isZero();
       assertThat(out)
-          .contains("the forwarding check is unknown for n1,")
+          .contains("the forwarding check is unknown for n1,", "set kube-proxy's clusterCIDR")
           .doesNotContain("not healthy");
       herald(command, "--output=json");
       assertThat(out.replaceAll("\\s", "")).contains("\"forwardingUnknown\":[\"n1\"]");

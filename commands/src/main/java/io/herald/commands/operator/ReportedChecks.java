@@ -41,7 +41,8 @@ public final class ReportedChecks {
         "Note: the result of the forwarding check is unknown for "
             + nodes
             + ", so lost kube-proxy rules would move no address. This is normal with one node, an"
-            + " eBPF data plane, or a firewall between the nodes.");
+            + " eBPF data plane, or a firewall between the nodes. Otherwise, set kube-proxy's"
+            + " clusterCIDR to the pod network.");
   }
 
   /** The nodes whose kube-proxy is down. There are none in a cluster without kube-proxy. */

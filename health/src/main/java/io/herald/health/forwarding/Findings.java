@@ -105,6 +105,28 @@ final class Findings {
     return histories.get(route).hasJustMissed() && shouldAnswer(route) && !isSilent(route);
   }
 
+  /** Whether faster probes could lead to a verdict, which needs a steady route as a reference. */
+  boolean deservesFastProbes(ProbeRoute route) {
+    return route.apiServer()
+        && isInDoubt(route)
+        && (!histories.get(route).isErratic()
+            || apiServerHistories().anyMatch(ProbeHistory::isSteady));
+  }
+
+  /** Whether none of the probed nodes answers well enough to be a reference for another node. */
+  boolean lacksReference() {
+    return apiServerHistories().findAny().isPresent()
+        && apiServerHistories()
+            .allMatch(
+                history ->
+                    history.isErratic()
+                        || (history.hasStoppedAnswering() && !history.wasEverAnswered()));
+  }
+
+  private Stream<ProbeHistory> apiServerHistories() {
+    return routes().filter(ProbeRoute::apiServer).map(histories::get);
+  }
+
   /** A route that never answered may be filtered. A Service matters only where it is announced. */
   private boolean shouldAnswer(ProbeRoute route) {
     return route.apiServer()

@@ -184,7 +184,7 @@ final class OwnVerdict {
     if (probedSince.isEmpty()) {
       return topology.plan().version().equals(PlanVersion.NONE) ? Result.PENDING : Result.UNKNOWN;
     }
-    if (!silent.isEmpty()) {
+    if (!silent.isEmpty() || ownProbes.lacksReference()) {
       return Result.UNKNOWN;
     }
     return probedSince.values().stream().allMatch(since -> now - since > FIRST_RESULT.toNanos())

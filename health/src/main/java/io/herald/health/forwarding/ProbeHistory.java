@@ -14,11 +14,15 @@ final class ProbeHistory {
   /** Fewer misses than this in the window are ordinary packet loss. */
   private static final int MANY_MISSES = 3;
 
+  /** An outage is one run of misses. This many separate runs show continuous loss. */
+  private static final int MANY_GAPS = 3;
+
   /** One bit for each probe, the latest one lowest. A set bit is a miss. */
   private int outcomes;
 
   private int count;
   private int missesInARow;
+  private boolean erratic;
   private long silentSince;
   private long missedAt;
   private Optional<Long> answeredAt = Optional.empty();
@@ -33,6 +37,11 @@ final class ProbeHistory {
    */
   void answered(long at, boolean forwarded) {
     add(0);
+    int gaps = Integer.bitCount(outcomes & ~(outcomes << 1));
+
+    erratic =
+        (erratic && recentMisses() > 1)
+            || (gaps >= MANY_GAPS && count >= WINDOW && 2 * Integer.bitCount(outcomes) >= count);
     if (hasStoppedAnswering()) {
       recoveredAt = Optional.of(at);
     }
@@ -53,7 +62,7 @@ final class ProbeHistory {
 
   private void add(int outcome) {
     outcomes = outcomes << 1 | outcome;
-    count = Math.min(count + 1, WINDOW);
+    count = Math.min(count + 1, Integer.SIZE);
   }
 
   /** Makes the next miss the beginning of a silence. */
@@ -88,7 +97,12 @@ final class ProbeHistory {
 
   /** Whether the route answers well enough to serve as a reference. */
   boolean isSteady() {
-    return count - recentMisses() > WINDOW - MANY_MISSES;
+    return Math.min(count, WINDOW) - recentMisses() > WINDOW - MANY_MISSES;
+  }
+
+  /** Whether the route keeps losing half of its probes or more, as it does without masquerading. */
+  boolean isErratic() {
+    return erratic;
   }
 
   boolean wasEverAnswered() {

@@ -90,7 +90,7 @@ final class Prober {
             .routes()
             .filter(
                 route ->
-                    (route.apiServer() && findings.isInDoubt(route))
+                    findings.deservesFastProbes(route)
                         || hasJustLostSpeaker(topology, route.node(), now))
             .map(ProbeRoute::node)
             .collect(Collectors.toSet());

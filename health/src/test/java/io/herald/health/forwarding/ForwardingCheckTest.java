@@ -331,6 +331,35 @@ class ForwardingCheckTest {
       assertThat(lan.run(300).everFailed).isEmpty();
     }
 
+    /** A node then answers only the probes that it sends to its own API server. */
+    @ParameterizedTest
+    @ValueSource(ints = {2, 3})
+    void withoutMasquerading_theResultIsUnknown_atTheRestingRate(int apiServers) {
+      SimulatedLan lan = new SimulatedLan(apiServers, 1);
+      lan.network =
+          drops((via, address) -> address.equals(API) && lan.random.nextInt(apiServers) > 0);
+      lan.run(20).sent = 0;
+      int unknown = 0;
+      for (int second = 0; second < 200; second++) {
+        unknown += lan.run(1).result("n1") == Result.UNKNOWN ? 1 : 0;
+      }
+      assertThat(unknown).isGreaterThan(190);
+      assertThat(lan.sent / 200.0).isLessThan(1.1 * SimulatedLan.settled(apiServers).rate(10));
+      assertThat(lan.everFailed).isEmpty();
+
+      lan.network = HEALTHY;
+      assertThat(lan.run(20).names).map(lan::result).containsOnly(Result.WORKS);
+      lan.network = dropsThrough("n1");
+      assertThat(lan.run(5).failures()).containsOnlyKeys("n1");
+    }
+
+    @Test
+    void withoutMasquerading_theOnlyApiServersNodeHasNoReference_soItsResultIsUnknown() {
+      SimulatedLan lan = new SimulatedLan(3, 1);
+      lan.network = drops((via, address) -> address.equals(API) && !via.equals("n1"));
+      assertThat(lan.run(20).names).map(lan::result).containsOnly(Result.UNKNOWN);
+    }
+
     @Test
     void saturatedLink_dropsAndDelaysProbes_nobodyFails() {
       SimulatedLan lan = SimulatedLan.settled(3);
