@@ -179,7 +179,7 @@ public final class SpeakerGuardian {
         NodeChecks.create(
             node,
             parts.wire().orElseThrow().probeWire(),
-            KubeProxyHealth.onNode(parts.hello().local().getAddress())::isHealthy,
+            KubeProxyHealth.onNode(parts.hello().local().getAddress())::check,
             evidenceTo(health),
             outcome -> ownReport.tell(new OwnReport.Checked(outcome))),
         "node-checks");

@@ -165,6 +165,22 @@ class NodeChecksTest {
   }
 
   @Test
+  void kubeProxyIsReplaced_explainSaysThatTheOverlaysFeaturesAreUnsupported() throws IOException {
+    String rules =
+        """
+        "rules": {"failures": [{"purpose": "answer ping",
+          "error": "an eBPF data plane replaces kube-proxy"}]}
+        """;
+    checked("n1", "unknown", "absent", rules, PLAN.formatted("n2"));
+    checked("n2", "unknown", "absent", rules, ALLOCATES, ANNOUNCES, PLAN.formatted("n2"));
+
+    assertThat(herald("explain", "default/web")).as(out).isZero();
+    assertThat(out).containsOnlyOnce("and ping are unsupported, because an eBPF data plane");
+    assertThat(herald("doctor")).as(out).isZero();
+    assertThat(out).contains("n1: it cannot answer ping").doesNotContain("not healthy");
+  }
+
+  @Test
   void failedNodeWhoseSpeakerIsSilent_isNamedByEveryCommand() throws IOException {
     says("n2", ALLOCATES, ANNOUNCES, PLAN.formatted("n2"), N1_FAILS);
 

@@ -2,6 +2,7 @@ package io.herald.datapath;
 
 import io.herald.actors.net.IpAddress;
 import io.herald.actors.nodes.NodeView;
+import io.herald.actors.plan.CheckReport.KubeProxy;
 import io.herald.actors.plan.DataPathStatus;
 import io.herald.actors.plan.SpeakerReport;
 import io.herald.actors.spread.SpreadAddress;
@@ -118,7 +119,10 @@ final class Reconciler {
   /** Makes one round, and returns whether the next one should follow at once. */
   boolean reconcile(Inputs next) throws InterruptedException {
     long now = clock.getAsLong();
-    if (state == State.UNCHECKED
+    if (KubeProxy.isReplaced(view.self(), next.reports())) {
+      setProblem(KubeProxy.REPLACED, now);
+    } else if (state == State.UNCHECKED
+        || problem.equals(KubeProxy.REPLACED)
         || (state == State.UNSUPPORTED && now - checkedAt >= RETRY_INTERVAL.toNanos())) {
       setProblem(Kernel.problem(nft), now);
     }

@@ -12,6 +12,7 @@ import io.herald.actors.plan.SpeakerReport;
 import io.herald.actors.snapshot.NodeFailure;
 import io.herald.health.forwarding.ForwardingCheck;
 import io.herald.health.forwarding.ProbeWire;
+import io.herald.health.forwarding.ProxyAnswer;
 import io.herald.health.forwarding.Topology;
 import io.herald.health.liveness.Forwarding;
 import java.time.Duration;
@@ -43,7 +44,7 @@ public final class NodeChecks {
 
   private record NodesChanged(NodeView nodes) implements Command {}
 
-  private record KubeProxyChecked(boolean healthy) implements Command {}
+  private record KubeProxyChecked(ProxyAnswer answer) implements Command {}
 
   private enum Timer implements Command {
     TICK,
@@ -57,7 +58,7 @@ public final class NodeChecks {
 
   private final ActorContext<Command> context;
   private final TimerScheduler<Command> timers;
-  private final Supplier<CompletionStage<Boolean>> kubeProxyHealth;
+  private final Supplier<CompletionStage<ProxyAnswer>> kubeProxyHealth;
   private final Consumer<NodeEvidence> health;
   private final Consumer<Outcome> report;
   private final ForwardingCheck check;
@@ -75,7 +76,7 @@ public final class NodeChecks {
       TimerScheduler<Command> timers,
       String node,
       ProbeWire wire,
-      Supplier<CompletionStage<Boolean>> kubeProxyHealth,
+      Supplier<CompletionStage<ProxyAnswer>> kubeProxyHealth,
       Consumer<NodeEvidence> health,
       Consumer<Outcome> report) {
     this.context = context;
@@ -107,7 +108,7 @@ public final class NodeChecks {
   public static Behavior<Command> create(
       String node,
       ProbeWire wire,
-      Supplier<CompletionStage<Boolean>> kubeProxyHealth,
+      Supplier<CompletionStage<ProxyAnswer>> kubeProxyHealth,
       Consumer<NodeEvidence> health,
       Consumer<Outcome> report) {
     return Behaviors.setup(
@@ -165,12 +166,12 @@ public final class NodeChecks {
   private Behavior<Command> checkKubeProxy() {
     context.pipeToSelf(
         kubeProxyHealth.get(),
-        (healthy, failure) -> new KubeProxyChecked(failure == null && healthy));
+        (answer, failure) -> new KubeProxyChecked(failure == null ? answer : ProxyAnswer.NONE));
     return Behaviors.same();
   }
 
   private Behavior<Command> onKubeProxyChecked(KubeProxyChecked checked) {
-    check.kubeProxyChecked(checked.healthy());
+    check.kubeProxyChecked(checked.answer(), System.nanoTime());
     return publish();
   }
 

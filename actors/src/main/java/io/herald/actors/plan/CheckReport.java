@@ -44,7 +44,34 @@ public record CheckReport(
     UNKNOWN,
     HEALTHY,
     /** It is unhealthy or does not answer, which is normal in a cluster without kube-proxy. */
-    DOWN;
+    DOWN,
+
+    /** It does not run, and the node has an eBPF data plane that can replace it. */
+    ABSENT;
+
+    /** Why the features that need kube-proxy are off where it is replaced. */
+    public static final String REPLACED = "an eBPF data plane replaces kube-proxy";
+
+    /**
+     * Whether a node works without kube-proxy by design. It does not while any node's kube-proxy is
+     * healthy. A speaker that has no result yet relies on the others.
+     */
+    public static boolean isReplaced(String node, Map<String, SpeakerReport> reports) {
+      SpeakerReport own = reports.get(node);
+      return own != null
+          && own.checks().kubeProxy() != DOWN
+          && !HEALTHY.isReportedIn(reports)
+          && ABSENT.isReportedIn(reports);
+    }
+
+    private boolean isReportedIn(Map<String, SpeakerReport> reports) {
+      return reports.values().stream().anyMatch(report -> report.checks().kubeProxy() == this);
+    }
+
+    /** Whether it is known not to work. */
+    public boolean isMissing() {
+      return this == DOWN || this == ABSENT;
+    }
 
     /** The name in JSON. */
     public String label() {

@@ -33,7 +33,7 @@ final class CheckMapping {
       List.of(Result.NOT_RUN, Result.PENDING, Result.UNKNOWN, Result.WORKS, Result.BROKEN);
 
   private static final List<KubeProxy> KUBE_PROXY_STATES =
-      List.of(KubeProxy.UNKNOWN, KubeProxy.HEALTHY, KubeProxy.DOWN);
+      List.of(KubeProxy.UNKNOWN, KubeProxy.HEALTHY, KubeProxy.DOWN, KubeProxy.ABSENT);
 
   private CheckMapping() {}
 

@@ -48,7 +48,7 @@ class CheckMappingTest {
     "0, NOT_RUN, UNKNOWN",
     "1, PENDING, HEALTHY",
     "2, UNKNOWN, DOWN",
-    "3, WORKS, UNKNOWN",
+    "3, WORKS, ABSENT",
     "4, BROKEN, UNKNOWN",
     "5, UNKNOWN, UNKNOWN"
   })

@@ -8,6 +8,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /** Tracks the nodes whose kube-proxy is down, so that their rules are frozen. Not thread-safe. */
@@ -21,21 +22,21 @@ final class KubeProxyOutages {
    * There are none unless some kube-proxy is healthy, since the cluster may not use kube-proxy.
    */
   Map<String, Set<IpAddress>> update(ClusterSnapshot snapshot, Collection<SpeakerReport> speakers) {
-    Set<String> healthy = nodes(speakers, KubeProxy.HEALTHY);
+    Set<String> healthy = nodes(speakers, KubeProxy.HEALTHY::equals);
     addressesAtStart.keySet().retainAll(snapshot.nodes().keySet());
     addressesAtStart.keySet().removeAll(healthy);
     Map<String, Set<IpAddress>> outages = new HashMap<>();
     if (!healthy.isEmpty()) {
-      for (String node : nodes(speakers, KubeProxy.DOWN)) {
+      for (String node : nodes(speakers, KubeProxy::isMissing)) {
         outages.put(node, addressesAtStart.computeIfAbsent(node, unused -> addresses(snapshot)));
       }
     }
     return outages;
   }
 
-  private static Set<String> nodes(Collection<SpeakerReport> speakers, KubeProxy state) {
+  private static Set<String> nodes(Collection<SpeakerReport> speakers, Predicate<KubeProxy> state) {
     return speakers.stream()
-        .filter(speaker -> speaker.checks().kubeProxy() == state)
+        .filter(speaker -> state.test(speaker.checks().kubeProxy()))
         .map(SpeakerReport::node)
         .collect(Collectors.toSet());
   }

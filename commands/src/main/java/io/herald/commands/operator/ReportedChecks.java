@@ -49,7 +49,7 @@ public final class ReportedChecks {
   public List<Finding> kubeProxies() {
     return nodes(report -> report.kubeProxy() == KubeProxy.HEALTHY).isEmpty()
         ? List.of()
-        : nodes(report -> report.kubeProxy() == KubeProxy.DOWN).stream()
+        : nodes(report -> report.kubeProxy().isMissing()).stream()
             .map(
                 node ->
                     Finding.warning(

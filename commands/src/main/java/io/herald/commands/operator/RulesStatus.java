@@ -1,6 +1,7 @@
 package io.herald.commands.operator;
 
 import io.herald.actors.net.IpAddress;
+import io.herald.actors.plan.CheckReport.KubeProxy;
 import io.herald.actors.snapshot.Service;
 import io.herald.actors.snapshot.ServiceCondition;
 import io.herald.actors.state.StateDocument;
@@ -19,7 +20,7 @@ public final class RulesStatus {
 
   /** Describes in sentences what applies to a Service. */
   public static List<String> explain(Service service, Speakers speakers) {
-    List<String> lines = new ArrayList<>();
+    List<String> lines = new ArrayList<>(withoutKubeProxy(speakers));
     ServiceCondition mac = service.conditions().get(ServiceCondition.VIRTUAL_MAC);
     if (mac != null) {
       lines.add(
@@ -82,5 +83,16 @@ public final class RulesStatus {
                           "remove the cause, or the annotation " + Annotations.VIRTUAL_MAC)));
     }
     return findings;
+  }
+
+  private static List<String> withoutKubeProxy(Speakers speakers) {
+    return speakers.answering().stream()
+            .flatMap(view -> view.document().rules().failures().stream())
+            .anyMatch(failure -> failure.error().equals(KubeProxy.REPLACED))
+        ? List.of(
+            "Spreading, skipping dead pods, virtual MAC addresses and ping are unsupported, because "
+                + KubeProxy.REPLACED
+                + ".")
+        : List.of();
   }
 }

@@ -4,6 +4,7 @@ import io.herald.actors.net.IpAddress;
 import io.herald.actors.net.MacAddress;
 import io.herald.actors.nodes.NodeStatus;
 import io.herald.actors.nodes.NodeView;
+import io.herald.actors.plan.CheckReport.KubeProxy;
 import io.herald.actors.plan.SpeakerReport;
 import io.herald.actors.plan.VirtualMacStatus;
 import io.herald.actors.served.MacWire;
@@ -150,12 +151,14 @@ public final class AddressRules implements AutoCloseable {
     SpeakerReport own = reports.get(node);
     long pause = INTERVAL.toNanos();
     if (table.isPresent() && own != null) {
-      List<ServedAddress> current = isTableMaintained() ? table.get() : List.of();
+      boolean replaced = KubeProxy.isReplaced(node, reports);
+      List<ServedAddress> current = isTableMaintained() && !replaced ? table.get() : List.of();
       VirtualMacStatus before = status.virtualMacs();
       VirtualMacStatus virtual = syncMacs(current, own);
-      status =
+      Status next =
           new Status(syncDetours(current), syncPing(current, own), virtual, Map.copyOf(problems));
-      if (!virtual.equals(before)) {
+      status = replaced ? withoutKubeProxy() : next;
+      if (!status.virtualMacs().equals(before)) {
         listener.run();
       }
       pause = Math.min(pause, macs.nextBeaconsIn(System.nanoTime()));
@@ -165,6 +168,23 @@ public final class AddressRules implements AutoCloseable {
       progress.markIdle();
       LockSupport.parkNanos(this, pause);
     }
+  }
+
+  /** An eBPF data plane translates a packet before any of these rules sees it. */
+  private Status withoutKubeProxy() {
+    Map<String, String> unsupported = new HashMap<>();
+    Map.of(
+            "skip dead pods", options.skipDeadPods(),
+            "answer ping", options.answerPing(),
+            "use virtual MAC addresses", options.virtualMacs())
+        .forEach(
+            (purpose, wanted) -> {
+              if (wanted) {
+                unsupported.put(purpose, KubeProxy.REPLACED);
+              }
+            });
+    return new Status(
+        Map.of(), 0, new VirtualMacStatus(KubeProxy.REPLACED, Map.of(), Map.of()), unsupported);
   }
 
   /**

@@ -20,6 +20,9 @@ public final class ForwardingCheck {
   /** The time between ticks while no node is in doubt. */
   public static final Duration RESTING_TICK = Prober.TIMEOUT;
 
+  /** A kube-proxy that has run may be restarting for this long, before it counts as removed. */
+  private static final Duration RESTART_TIME = Duration.ofMinutes(10);
+
   private final Findings findings;
   private final Prober prober;
   private final OwnVerdict verdict;
@@ -30,6 +33,7 @@ public final class ForwardingCheck {
 
   private KubeProxy kubeProxy = KubeProxy.UNKNOWN;
   private boolean kubeProxyMissed;
+  private Optional<Long> kubeProxyRanAt = Optional.empty();
 
   /**
    * Starts without any result.
@@ -63,8 +67,15 @@ public final class ForwardingCheck {
   }
 
   /** Records a health check of this node's kube-proxy. One failure may be a restart. */
-  public void kubeProxyChecked(boolean healthy) {
-    if (healthy || kubeProxyMissed) {
+  public void kubeProxyChecked(ProxyAnswer answer, long now) {
+    boolean healthy = answer == ProxyAnswer.HEALTHY;
+    if (healthy || answer == ProxyAnswer.RUNS) {
+      kubeProxyRanAt = Optional.of(now);
+    }
+    if (answer == ProxyAnswer.ONLY_EBPF
+        && kubeProxyRanAt.filter(at -> now - at < RESTART_TIME.toNanos()).isEmpty()) {
+      kubeProxy = KubeProxy.ABSENT;
+    } else if (healthy || kubeProxyMissed) {
       kubeProxy = healthy ? KubeProxy.HEALTHY : KubeProxy.DOWN;
     }
     kubeProxyMissed = !healthy;

@@ -42,8 +42,15 @@ public record Topology(
     return plan.assignment(address).filter(planned -> planned.isOwnedBy(node)).isPresent();
   }
 
+  /** An eBPF data plane drops packets of other hosts for a cluster IP, and reports each drop. */
+  private List<ProbeTarget> targets() {
+    return CheckReport.KubeProxy.isReplaced(self, reports)
+        ? plan.probeTargets().stream().filter(target -> !target.apiServer()).toList()
+        : plan.probeTargets();
+  }
+
   Optional<ProbeTarget> apiServer() {
-    return plan.probeTargets().stream().filter(ProbeTarget::apiServer).findFirst();
+    return targets().stream().filter(ProbeTarget::apiServer).findFirst();
   }
 
   /** The last result that a node's speaker has reported for it. */
@@ -86,7 +93,7 @@ public record Topology(
     Stream<ProbeRoute> regular =
         after(self)
             .filter(this::probesAnyLink)
-            .flatMap(other -> plan.probeTargets().stream().flatMap(each -> routes(other, each)))
+            .flatMap(other -> targets().stream().flatMap(each -> routes(other, each)))
             .filter(route -> probes(route.node(), route.path().link(), route.path().family()));
     return Stream.concat(regular, apiServer().stream().flatMap(this::extraReference))
         .distinct()

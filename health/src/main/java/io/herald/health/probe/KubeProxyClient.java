@@ -30,6 +30,16 @@ public final class KubeProxyClient {
         .orTimeout(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
   }
 
+  /** Returns whether the port is open. It blocks. */
+  static boolean accepts(InetSocketAddress endpoint, Duration timeout) {
+    try (Socket socket = new Socket(Proxy.NO_PROXY)) {
+      socket.connect(endpoint, (int) timeout.toMillis());
+      return true;
+    } catch (IOException e) {
+      return false;
+    }
+  }
+
   /**
    * Returns whether {@code /healthz} has the status 200. It blocks. An HTTP client would build a
    * connection pool for each port, which costs much more than the request.

@@ -1,40 +1,77 @@
 package io.herald.health.probe;
 
 import io.herald.actors.watchdog.Threads;
+import io.herald.health.forwarding.ProxyAnswer;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 
 /** Asks this node's kube-proxy for its health. */
 public final class KubeProxyHealth {
 
   private static final int PORT = 10256;
+  private static final int METRICS_PORT = 10249;
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
+  /** Cilium and Calico's eBPF data plane create these interfaces. */
+  private static final List<String> EBPF_INTERFACES = List.of("cilium_host", "bpfin.cali");
+
   private final List<InetSocketAddress> endpoints;
+  private final List<InetSocketAddress> metricsEndpoints;
+  private final BooleanSupplier hasEbpfDataPlane;
   private final Duration timeout;
 
-  KubeProxyHealth(List<InetSocketAddress> endpoints, Duration timeout) {
+  KubeProxyHealth(
+      List<InetSocketAddress> endpoints,
+      List<InetSocketAddress> metricsEndpoints,
+      BooleanSupplier hasEbpfDataPlane,
+      Duration timeout) {
     this.timeout = timeout;
     this.endpoints = endpoints;
+    this.metricsEndpoints = metricsEndpoints;
+    this.hasEbpfDataPlane = hasEbpfDataPlane;
   }
 
-  /** Distributions bind the port to all addresses, to the loopback address or to the node's. */
+  /** Distributions bind the ports to all addresses, to a loopback address or to the node's. */
   public static KubeProxyHealth onNode(InetAddress node) {
     return new KubeProxyHealth(
-        List.of(
-            new InetSocketAddress(InetAddress.getLoopbackAddress(), PORT),
-            new InetSocketAddress(node, PORT)),
+        endpoints(node, PORT),
+        endpoints(node, METRICS_PORT),
+        () ->
+            EBPF_INTERFACES.stream()
+                .anyMatch(name -> Files.exists(Path.of("/sys/class/net", name))),
         TIMEOUT);
   }
 
-  /** Whether kube-proxy says that its rules are current. It does not block. */
-  public CompletionStage<Boolean> isHealthy() {
+  private static List<InetSocketAddress> endpoints(InetAddress node, int port) {
+    return List.of(
+        new InetSocketAddress(InetAddress.getLoopbackAddress(), port),
+        new InetSocketAddress(node, port),
+        new InetSocketAddress("::1", port));
+  }
+
+  /** Asks kube-proxy whether its rules are current. It does not block. */
+  public CompletionStage<ProxyAnswer> check() {
     return CompletableFuture.supplyAsync(
-        () -> endpoints.stream().anyMatch(endpoint -> KubeProxyClient.answersOk(endpoint, timeout)),
-        task -> Threads.start("herald-kube-proxy", task));
+        this::ask, task -> Threads.start("herald-kube-proxy", task));
+  }
+
+  private ProxyAnswer ask() {
+    if (endpoints.stream().anyMatch(endpoint -> KubeProxyClient.answersOk(endpoint, timeout))) {
+      return ProxyAnswer.HEALTHY;
+    }
+    if (!hasEbpfDataPlane.getAsBoolean()) {
+      return ProxyAnswer.NONE;
+    }
+    // The metrics port reveals a kube-proxy whose health port was moved or turned off.
+    var ports = Stream.concat(endpoints.stream(), metricsEndpoints.stream()).toList();
+    return ports.stream().anyMatch(port -> KubeProxyClient.accepts(port, timeout)) ? ProxyAnswer.RUNS : ProxyAnswer.ONLY_EBPF;
   }
 }

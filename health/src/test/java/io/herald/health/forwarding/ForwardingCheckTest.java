@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.BiPredicate;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
@@ -441,8 +442,61 @@ class ForwardingCheckTest {
     Topology empty = new Topology("n1", new TreeMap<>(), NodeView.EMPTY, Plan.EMPTY);
     ForwardingCheck check = new ForwardingCheck(empty, syn -> {}, syn -> {}, 0, 0);
 
-    checks.chars().forEach(result -> check.kubeProxyChecked(result == '+'));
+    checks
+        .chars()
+        .forEach(
+            result ->
+                check.kubeProxyChecked(result == '+' ? ProxyAnswer.HEALTHY : ProxyAnswer.NONE, 0));
 
     assertThat(check.report(0).kubeProxy()).isEqualTo(expected);
+  }
+
+  /** The checks are four minutes apart. */
+  @ParameterizedTest
+  @CsvSource({
+    "ONLY_EBPF, ABSENT",
+    "NONE NONE ONLY_EBPF, ABSENT",
+    "NONE NONE NONE NONE NONE, DOWN",
+    "RUNS RUNS RUNS RUNS ONLY_EBPF, DOWN",
+    "HEALTHY ONLY_EBPF ONLY_EBPF, DOWN",
+    "HEALTHY ONLY_EBPF ONLY_EBPF ONLY_EBPF, ABSENT",
+    "ONLY_EBPF RUNS, DOWN",
+    "ONLY_EBPF HEALTHY, HEALTHY"
+  })
+  void kubeProxy_isAbsentOnlyBesideAnEbpfDataPlane_unlessItHasJustRun(
+      String answers, KubeProxy expected) {
+    Topology empty = new Topology("n1", new TreeMap<>(), NodeView.EMPTY, Plan.EMPTY);
+    ForwardingCheck check = new ForwardingCheck(empty, syn -> {}, syn -> {}, 0, 0);
+    long now = 0;
+    for (String answer : answers.split(" ", -1)) {
+      now += Duration.ofMinutes(4).toNanos();
+      check.kubeProxyChecked(ProxyAnswer.valueOf(answer), now);
+    }
+    assertThat(check.report(now).kubeProxy()).isEqualTo(expected);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "ONLY_EBPF, ONLY_EBPF, ''",
+    "ONLY_EBPF, RUNS, n2",
+    "ONLY_EBPF, HEALTHY, n1 n2",
+    "RUNS, RUNS, n1 n2",
+    "NONE, NONE, n1 n2"
+  })
+  void clusterIp_isNotProbedWhereKubeProxyIsReplaced(
+      ProxyAnswer first, ProxyAnswer second, String expected) {
+    SimulatedLan lan = new SimulatedLan(2, 1);
+    lan.kubeProxyAnswers("n1", first).kubeProxyAnswers("n2", second).run(2);
+    Set<String> probers = new TreeSet<>();
+    lan.network =
+        (from, via, address) -> {
+          if (address.equals(API)) {
+            probers.add(from);
+          }
+          return Optional.of(via);
+        };
+    lan.run(20);
+    assertThat(String.join(" ", probers)).isEqualTo(expected);
+    assertThat(lan.result("n1")).isEqualTo(probers.contains("n1") ? Result.WORKS : Result.UNKNOWN);
   }
 }

@@ -192,6 +192,13 @@ final class SimulatedLan {
     return service.nodes().stream().findFirst().orElse("n1");
   }
 
+  /** Has two health checks of a node's kube-proxy give this result. */
+  SimulatedLan kubeProxyAnswers(String name, ProxyAnswer answer) {
+    speakers.get(name).check.kubeProxyChecked(answer, now);
+    speakers.get(name).check.kubeProxyChecked(answer, now);
+    return this;
+  }
+
   void stopSpeaker(String name) {
     speakers.remove(name);
     speakers.values().forEach(other -> other.hear(name));

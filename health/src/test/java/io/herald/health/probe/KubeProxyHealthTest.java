@@ -3,6 +3,7 @@ package io.herald.health.probe;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
+import io.herald.health.forwarding.ProxyAnswer;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -21,16 +22,18 @@ class KubeProxyHealthTest {
   private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
 
   @ParameterizedTest
-  @CsvSource({"200, true", "503, false"})
-  void onlyTheSecondAddressListens_itsStatusCounts(int status, boolean healthy) throws IOException {
+  @CsvSource({"200, true, HEALTHY", "503, false, NONE", "503, true, RUNS"})
+  void onlyTheSecondAddressListens_itsStatusCounts(int status, boolean ebpf, ProxyAnswer answer)
+      throws IOException {
     HttpServer server = HttpServer.create(new InetSocketAddress(LOOPBACK, 0), 0);
     server.createContext("/healthz", exchange -> exchange.sendResponseHeaders(status, -1));
     server.start();
     try {
       var closed = new InetSocketAddress("127.0.0.2", server.getAddress().getPort());
-      var health = new KubeProxyHealth(List.of(closed, server.getAddress()), TIMEOUT);
+      var health =
+          new KubeProxyHealth(List.of(closed, server.getAddress()), List.of(), () -> ebpf, TIMEOUT);
 
-      assertThat(health.isHealthy()).succeedsWithin(TIMEOUT).isEqualTo(healthy);
+      assertThat(health.check()).succeedsWithin(TIMEOUT).isEqualTo(answer);
     } finally {
       server.stop(0);
     }
@@ -40,9 +43,24 @@ class KubeProxyHealthTest {
   void processHangs_itIsNotHealthy() throws IOException {
     try (ServerSocket silent = new ServerSocket(0, 1, LOOPBACK)) {
       var address = new InetSocketAddress(LOOPBACK, silent.getLocalPort());
-      var health = new KubeProxyHealth(List.of(address), Duration.ofMillis(100));
+      var health =
+          new KubeProxyHealth(List.of(address), List.of(), () -> false, Duration.ofMillis(100));
 
-      assertThat(health.isHealthy()).succeedsWithin(TIMEOUT).isEqualTo(false);
+      assertThat(health.check()).succeedsWithin(TIMEOUT).isEqualTo(ProxyAnswer.NONE);
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"true, true, RUNS", "false, true, ONLY_EBPF", "false, false, NONE"})
+  void healthPortIsClosed_theMetricsPortShowsThatItRuns(
+      boolean metrics, boolean ebpf, ProxyAnswer answer) throws IOException {
+    try (ServerSocket server = new ServerSocket(0, 1, LOOPBACK)) {
+      var open = new InetSocketAddress(LOOPBACK, server.getLocalPort());
+      var closed = new InetSocketAddress("127.0.0.2", server.getLocalPort());
+      var health =
+          new KubeProxyHealth(
+              List.of(closed), List.of(metrics ? open : closed), () -> ebpf, TIMEOUT);
+      assertThat(health.check()).succeedsWithin(TIMEOUT).isEqualTo(answer);
     }
   }
 }

@@ -11,6 +11,7 @@ import io.herald.lab.LabOptions;
 import io.herald.lab.apiserver.json.Json;
 import io.herald.lab.bench.SpeakerLog;
 import io.herald.lab.bench.Workload;
+import io.herald.lab.fault.NodeSoftware;
 import io.herald.lab.kubeproxy.Protocol;
 import io.herald.lab.network.Addresses;
 import io.herald.lab.network.Namespace;
@@ -18,6 +19,7 @@ import io.herald.lab.node.Node;
 import io.herald.lab.probe.HeldConnections;
 import java.io.IOException;
 import java.net.DatagramSocket;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -254,6 +256,56 @@ class ServedRulesIT {
     } finally {
       lan.run("nft", "delete table bridge alone");
     }
+  }
+
+  /** The lab's rules stay when kube-proxy stops, and stand for Cilium's translation. */
+  @Test
+  @Order(7)
+  void ciliumReplacesKubeProxy_theFeaturesAreOff_andNoProbeGoesUnanswered() {
+    lab.kubectl("annotate", "service", "open", "herald.io/spread=true").orThrow("kubectl");
+    try {
+      for (Node node : lab.nodes()) {
+        node.namespace().ip("link add cilium_host type veth peer name cilium_net");
+        lab.software(node).stop(NodeSoftware.KUBE_PROXY);
+        lab.speaker(node).kill();
+      }
+      lab.nodes().forEach(node -> lab.speaker(node).start());
+      awaitCondition("NodeUnsupported");
+      eventually(
+          () ->
+              assertThat(lab.api().get("v1", "Service", "default", "open").orElseThrow().toString())
+                  .contains("cannot spread: an eBPF data plane replaces kube-proxy"));
+      awaitMac(OPEN.get(0), a.host().addresses().mac());
+      eventually(
+          () ->
+              assertThat(a.namespace().run("nft", "list tables").output())
+                  .doesNotContain("herald-ping"));
+      // The allocator's plan has arrived, so the speakers would probe by now.
+      String counting =
+          """
+          add table netdev cilium
+          add chain netdev cilium c { type filter hook ingress device eth0 priority -10; }
+          add rule netdev cilium c ip daddr %s counter drop
+          add rule netdev cilium c ip saddr 198.19.255.254 counter
+          """;
+      var api = lab.api().get("v1", "Service", "default", "kubernetes").orElseThrow();
+      b.namespace()
+          .run("nft", counting.formatted(Json.text(api, "spec", "clusterIP")))
+          .orThrow("nft");
+      await()
+          .during(Duration.ofSeconds(3))
+          .atMost(Duration.ofSeconds(15))
+          .untilAsserted(
+              () ->
+                  assertThat(b.namespace().run("nft", "list table netdev cilium").orThrow("nft"))
+                      .doesNotContainPattern("packets [1-9]"));
+      awaitServers(a, b, c);
+    } finally {
+      b.namespace().run("nft", "delete table netdev cilium");
+      lab.kubectl("annotate", "service", "open", "herald.io/spread-");
+      lab.nodes().forEach(node -> lab.software(node).start(NodeSoftware.KUBE_PROXY));
+    }
+    awaitCondition("True");
   }
 
   /** This is the last test, because it is not undone. */
