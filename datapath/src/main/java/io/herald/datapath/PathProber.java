@@ -1,8 +1,10 @@
 package io.herald.datapath;
 
+import io.herald.actors.net.IpAddress;
 import io.herald.actors.net.IpFamily;
 import io.herald.actors.plan.DataPathStatus;
 import io.herald.actors.plan.PathResult;
+import io.herald.actors.plan.PodReach;
 import io.herald.datapath.rules.PathProbe;
 import io.herald.datapath.rules.PathProbePlan;
 import io.herald.datapath.rules.PathProof;
@@ -37,6 +39,10 @@ final class PathProber {
 
   Map<DataPathStatus.Path, PathResult> results() {
     return proof.results();
+  }
+
+  Map<IpAddress, PodReach> pods() {
+    return proof.pods();
   }
 
   /** Forgets the results, because the node has no rules. */

@@ -113,7 +113,8 @@ final class Reconciler {
     boolean hasRunLongEnough =
         joinedAt.isPresent() && clock.getAsLong() - joinedAt.getAsLong() >= SETTLING_TIME.toNanos();
     return new DataPathStatus(
-        problem, loaded && hasRunLongEnough, installed, held, prober.results(), false);
+            problem, loaded && hasRunLongEnough, installed, held, prober.results(), false)
+        .withPods(prober.pods());
   }
 
   /** Makes one round, and returns whether the next one should follow at once. */

@@ -2,9 +2,11 @@ package io.herald.datapath;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.herald.actors.net.IpAddress;
 import io.herald.actors.nodes.NodeStatus;
 import io.herald.actors.plan.PathResult;
 import io.herald.actors.plan.PathResult.Delivery;
+import io.herald.actors.plan.PodReach;
 import io.herald.actors.spread.SpreadAddress;
 import io.herald.datapath.Reconciler.State;
 import io.herald.datapath.rules.HostState;
@@ -140,6 +142,25 @@ class ReconcilerTest {
     sightings = ARRIVED + SEARCHED;
     rounds(1);
     assertThat(deliveries()).containsExactly(Delivery.WORKS);
+  }
+
+  @Test
+  void podsStopAnswering_aFewAddressesSaySoAfterTenRounds_andRecoverWithOneReply()
+      throws InterruptedException {
+    IpAddress first = IpAddress.parse("10.9.0.1");
+    rounds(10);
+    sightings = "10.9.0.1 . tcp . 50000 . 1:9";
+    rounds(1);
+    assertThat(reconciler.status().pods()).containsEntry(first, PodReach.REMOTE);
+    // The kernel lists a reply for several rounds, but it counts only once.
+    rounds(10);
+    assertThat(reconciler.status().pods()).hasSize(8).containsEntry(first, PodReach.SILENT);
+    sightings = "10.9.0.1 . tcp . 50001 . 1:8";
+    rounds(1);
+    assertThat(reconciler.status().pods()).containsEntry(first, PodReach.LOCAL_ONLY);
+    sightings = "10.9.0.1 . tcp . 50002 . 1:9";
+    rounds(1);
+    assertThat(reconciler.status().pods()).containsEntry(first, PodReach.REMOTE);
   }
 
   @Test

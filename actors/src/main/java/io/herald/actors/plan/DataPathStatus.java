@@ -21,6 +21,7 @@ import java.util.TreeSet;
  * @param paths the current results of its path probes; a path without a result is unknown
  * @param legacy whether the speaker is of release 0.1.0, which returns no path probes and searches
  *     all nodes for a connection
+ * @param pods which pods answer this node's probes, for the few addresses that have a result
  */
 public record DataPathStatus(
     String problem,
@@ -29,7 +30,8 @@ public record DataPathStatus(
     Set<IpAddress> held,
     Map<Path, PathResult> paths,
     boolean legacy,
-    VirtualMacStatus virtualMacs) {
+    VirtualMacStatus virtualMacs,
+    Map<IpAddress, PodReach> pods) {
   /** Beyond this many paths, a node probes only those that resemble no other. */
   public static final int MAX_PATHS = 64;
 
@@ -56,9 +58,10 @@ public record DataPathStatus(
     installed = Set.copyOf(installed);
     held = Set.copyOf(held);
     paths = Map.copyOf(paths);
+    pods = Map.copyOf(pods);
   }
 
-  /** A status without virtual MAC addresses. */
+  /** A status without virtual MAC addresses and results for pods. */
   public DataPathStatus(
       String problem,
       boolean settled,
@@ -66,7 +69,7 @@ public record DataPathStatus(
       Set<IpAddress> held,
       Map<Path, PathResult> paths,
       boolean legacy) {
-    this(problem, settled, installed, held, paths, legacy, VirtualMacStatus.NONE);
+    this(problem, settled, installed, held, paths, legacy, VirtualMacStatus.NONE, Map.of());
   }
 
   /**
@@ -100,10 +103,11 @@ public record DataPathStatus(
           lowest(held, MAX_ADDRESS_BYTES),
           paths,
           legacy,
-          virtualMacs);
+          virtualMacs,
+          pods);
     }
     return new DataPathStatus(
-        problem, settled, lowest(installed, space), held, paths, legacy, virtualMacs);
+        problem, settled, lowest(installed, space), held, paths, legacy, virtualMacs, pods);
   }
 
   private static Set<IpAddress> lowest(Set<IpAddress> addresses, int bytes) {
@@ -128,6 +132,10 @@ public record DataPathStatus(
   }
 
   public DataPathStatus with(VirtualMacStatus next) {
-    return new DataPathStatus(problem, settled, installed, held, paths, legacy, next);
+    return new DataPathStatus(problem, settled, installed, held, paths, legacy, next, pods);
+  }
+
+  public DataPathStatus withPods(Map<IpAddress, PodReach> next) {
+    return new DataPathStatus(problem, settled, installed, held, paths, legacy, virtualMacs, next);
   }
 }

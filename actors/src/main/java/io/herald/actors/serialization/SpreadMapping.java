@@ -1,12 +1,15 @@
 package io.herald.actors.serialization;
 
 import akka.Done;
+import io.herald.actors.net.IpAddress;
 import io.herald.actors.net.IpFamily;
 import io.herald.actors.plan.DataPathStatus;
 import io.herald.actors.plan.PathResult;
+import io.herald.actors.plan.PodReach;
 import io.herald.actors.serialization.proto.DataPath;
 import io.herald.actors.serialization.proto.NodeList;
 import io.herald.actors.serialization.proto.ProbedPath;
+import io.herald.actors.serialization.proto.ProbedPods;
 import io.herald.actors.serialization.proto.SpreadBackend;
 import io.herald.actors.serialization.proto.SpreadEntry;
 import io.herald.actors.serialization.proto.SpreadHead;
@@ -149,6 +152,16 @@ final class SpreadMapping {
                 .toList())
         .setVirtualMacs(ServedMapping.toProto(status.virtualMacs()))
         .setReturnsProbes(!status.legacy())
+        .addAllPods(
+            status.pods().entrySet().stream()
+                .sorted(Map.Entry.comparingByKey())
+                .map(
+                    entry ->
+                        ProbedPods.newBuilder()
+                            .setAddress(ProtoMapping.toProto(entry.getKey()))
+                            .setReach(ProbedPods.Reach.valueOf(entry.getValue().name()))
+                            .build())
+                .toList())
         .build();
   }
 
@@ -182,7 +195,19 @@ final class SpreadMapping {
         status.getHeldList().stream().map(ProtoMapping::fromProto).collect(Collectors.toSet()),
         paths,
         !status.getReturnsProbes(),
-        ServedMapping.fromProto(status.getVirtualMacs()));
+        ServedMapping.fromProto(status.getVirtualMacs()),
+        pods(status));
+  }
+
+  /** Skips results that only a later release knows. */
+  private static Map<IpAddress, PodReach> pods(DataPath status) {
+    Map<IpAddress, PodReach> pods = new HashMap<>();
+    for (ProbedPods probed : status.getPodsList()) {
+      Stream.of(PodReach.values())
+          .filter(reach -> reach.name().equals(probed.getReach().name()))
+          .forEach(reach -> pods.put(ProtoMapping.fromProto(probed.getAddress()), reach));
+    }
+    return pods;
   }
 
   private static PathResult.Delivery fromProto(ProbedPath.Delivery delivery) {

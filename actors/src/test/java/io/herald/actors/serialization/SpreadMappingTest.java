@@ -8,6 +8,7 @@ import io.herald.actors.plan.DataPathStatus;
 import io.herald.actors.plan.Lane;
 import io.herald.actors.plan.PathResult;
 import io.herald.actors.plan.PlanVersion;
+import io.herald.actors.plan.PodReach;
 import io.herald.actors.plan.SpeakerReport;
 import io.herald.actors.snapshot.ServicePort;
 import io.herald.actors.spread.Backend;
@@ -73,6 +74,9 @@ class SpreadMappingTest {
         List.of(
             Optional.<DataPathStatus>empty(),
             Optional.of(DataPathStatus.STARTING),
+            Optional.of(
+                DataPathStatus.STARTING.withPods(
+                    Map.of(ADDRESS, PodReach.SILENT, ADDRESS.next(), PodReach.REMOTE))),
             Optional.of(
                 new DataPathStatus(
                     "no nft", true, Set.of(ADDRESS), Set.of(ADDRESS.next()), paths, false)))) {

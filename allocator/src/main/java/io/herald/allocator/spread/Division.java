@@ -127,7 +127,7 @@ final class Division {
         request.address(),
         active,
         request.services().stream().anyMatch(Service::clientAffinity),
-        request.services().stream().mapToInt(Service::probePort).max().orElse(0),
+        request.probePort(snapshot),
         request.ports(),
         true,
         all,

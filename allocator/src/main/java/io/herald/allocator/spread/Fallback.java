@@ -112,6 +112,12 @@ record Fallback(String reason, String message) {
             .formatted(node, link, announcer));
   }
 
+  static Fallback podsUnreachable(String node, String reference) {
+    return unverified(
+        "probes through %s do not reach pods that answer through %s; check the pod network of %s and the NetworkPolicies"
+            .formatted(node, reference, node));
+  }
+
   private static Fallback unverified(String message) {
     return new Fallback("PathNotVerified", message);
   }

@@ -32,6 +32,7 @@ final class Proofs {
       Set<String> announcers,
       Map<String, Segments.Port> segment,
       SpreadNodes nodes,
+      PodNetworks pods,
       Optional<SpreadAddress> previous,
       boolean admitting) {
     IpAddress address = request.address();
@@ -52,7 +53,11 @@ final class Proofs {
                       () ->
                           references.stream()
                               .flatMap(other -> own.compareWith(other).stream())
-                              .findFirst());
+                              .findFirst())
+                  .or(
+                      () ->
+                          pods.objection(request, node)
+                              .map(cause -> new Evidence.Objection(Proof.ONE_WAY, cause)));
           objection.ifPresent(found -> objections.put(node, found.cause()));
           // While a speaker restarts there is no evidence, and nothing changes.
           Proof unopposed =

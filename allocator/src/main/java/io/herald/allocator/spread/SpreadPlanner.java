@@ -70,8 +70,9 @@ public final class SpreadPlanner {
 
   /** Makes one pass over all Services. */
   public Result plan(SpreadInput input, long now) {
-    Pass pass = new Pass(input, now);
-    SpreadRequest.in(input).forEach(pass::decide);
+    List<SpreadRequest> requests = SpreadRequest.in(input);
+    Pass pass = new Pass(input, requests, now);
+    requests.forEach(pass::decide);
     for (Service service : input.snapshot().services().values()) {
       if (SpreadRequest.isInvalid(service)) {
         pass.conditions.put(service.key(), Fallback.invalid(service).condition());
@@ -93,11 +94,12 @@ public final class SpreadPlanner {
     private final ClusterSnapshot snapshot;
     private final long now;
     private final SpreadNodes nodes;
+    private final PodNetworks pods;
     private final Segments segments;
     private final Optional<Fallback> notEnabled;
     private final List<IpAddress> routers;
 
-    Pass(SpreadInput input, long now) {
+    Pass(SpreadInput input, List<SpreadRequest> requests, long now) {
       this.now = now;
       snapshot = input.snapshot();
       Set<String> dead =
@@ -105,6 +107,7 @@ public final class SpreadPlanner {
               .filter(node -> silentTimers.hasLasted(node, DOWN_DELAY, now))
               .collect(Collectors.toSet());
       nodes = new SpreadNodes(input, dead, settings);
+      pods = new PodNetworks(requests, nodes, snapshot);
       segments = new Segments(nodes.speakers(), snapshot.nodes());
       notEnabled = nodes.withoutDataPath().map(Fallback::notEnabled);
       routers =
@@ -137,7 +140,8 @@ public final class SpreadPlanner {
         return;
       }
       Set<String> announcing = announcers.keySet();
-      Proofs proofs = new Proofs(request, announcing, ports, nodes, previous, obstacle.isEmpty());
+      Proofs proofs =
+          new Proofs(request, announcing, ports, nodes, pods, previous, obstacle.isEmpty());
       Division division =
           new Division(
               request,

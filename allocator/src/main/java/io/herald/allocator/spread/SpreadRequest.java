@@ -101,6 +101,20 @@ record SpreadRequest(
     return Ports.of(services.stream().flatMap(service -> service.ports().stream()).toList());
   }
 
+  /** Whether a node forwards the address only to its own pods. */
+  boolean isLocal() {
+    return services.stream().anyMatch(Service::localTrafficOnly);
+  }
+
+  /** A TCP port on which a ready pod may answer a probe, or 0. */
+  int probePort(ClusterSnapshot snapshot) {
+    return services.stream()
+        .filter(service -> !snapshot.endpointsOf(service.key()).readyNodes().isEmpty())
+        .mapToInt(Service::probePort)
+        .max()
+        .orElse(0);
+  }
+
   /** The node's weight: its ready pods under policy Local, and otherwise 1. */
   int weight(String node, ClusterSnapshot snapshot) {
     return local(snapshot).mapToInt(endpoints -> endpoints.readyOn(node)).min().orElse(1);

@@ -25,6 +25,7 @@ import io.herald.actors.plan.PathResult.Delivery;
 import io.herald.actors.plan.PathResult.Exit;
 import io.herald.actors.plan.Plan;
 import io.herald.actors.plan.PlanVersion;
+import io.herald.actors.plan.PodReach;
 import io.herald.actors.plan.SpeakerReport;
 import io.herald.actors.routing.Offer;
 import io.herald.actors.routing.RoutedAddress;
@@ -144,12 +145,13 @@ class SpreadPlannerTest {
                                 .map(
                                     status ->
                                         new DataPathStatus(
-                                            status.problem(),
-                                            status.settled(),
-                                            Set.of(),
-                                            status.held(),
-                                            status.paths(),
-                                            false)))));
+                                                status.problem(),
+                                                status.settled(),
+                                                Set.of(),
+                                                status.held(),
+                                                status.paths(),
+                                                false)
+                                            .withPods(status.pods())))));
   }
 
   private void pass(int seconds) {
@@ -377,6 +379,55 @@ class SpreadPlannerTest {
 
     pass(30);
     assertThat(entry().buckets()).containsOnly(List.of("a"));
+  }
+
+  /**
+   * The results of a, b and c are for the address itself, and for two other addresses with policy
+   * Cluster. A dash stands for no result.
+   */
+  @ParameterizedTest
+  @CsvSource({
+    "false, REMOTE REMOTE SILENT, - - -, - - -, a b",
+    "false, LOCAL REMOTE LOCAL_ONLY, - - -, - - -, a b",
+    "false, LOCAL_ONLY REMOTE REMOTE, - - -, - - -, b c",
+    "false, LOCAL_ONLY LOCAL_ONLY SILENT, - - -, - - -, a b",
+    "false, REMOTE REMOTE LOCAL, - - -, - - -, a b c",
+    "false, SILENT SILENT SILENT, - - -, - - -, a b c",
+    "false, - - SILENT, - - -, - - -, a b c",
+    "false, - - -, REMOTE REMOTE SILENT, - - -, a b",
+    "false, - - -, LOCAL SILENT SILENT, LOCAL REMOTE REMOTE, a b c",
+    "false, LOCAL REMOTE REMOTE, LOCAL SILENT SILENT, - - -, a b c",
+    "true, LOCAL LOCAL SILENT, - - -, - - -, a b",
+    "true, LOCAL LOCAL LOCAL_ONLY, - - -, - - -, a b c",
+    "true, - - -, REMOTE REMOTE SILENT, - - -, a b c"
+  })
+  void nodeThatReachesThePodsWorseThanAnother_getsNoNewConnections_untilItReachesThem(
+      boolean local, String own, String second, String third, String expected) {
+    var service =
+        ServiceBuilder.service("web").annotation(Annotations.SPREAD, "true").ingress("10.0.0.200");
+    services.set(0, (local ? service.local() : service).build());
+    settle();
+    for (String node : NODES) {
+      Map<IpAddress, PodReach> pods = new HashMap<>();
+      IpAddress address = ADDRESS;
+      for (String results : List.of(own, second, third)) {
+        String reach = results.split(" ", -1)[NODES.indexOf(node)];
+        if (!reach.equals("-")) {
+          pods.put(address, PodReach.valueOf(reach));
+        }
+        address = address.next();
+      }
+      report(node, Optional.of(probed(WORKS).withPods(pods)), "10.0.0.");
+    }
+    pass(1);
+    pass(60);
+    assertThat(NODES.stream().filter(node -> entry().share(node) > 0))
+        .containsExactly(expected.split(" ", -1));
+    assertThat(entry().backends()).allMatch(each -> each.mayHaveConnections());
+
+    NODES.forEach(node -> report(node, Optional.of(probed(WORKS)), "10.0.0."));
+    pass(1);
+    assertThat(NODES).allMatch(node -> entry().share(node) > 0.3);
   }
 
   @Test

@@ -1,6 +1,7 @@
 package io.herald.datapath.rules;
 
 import io.herald.actors.net.IpAddress;
+import io.herald.actors.net.IpFamily;
 import io.herald.actors.net.Link;
 import io.herald.actors.net.MacAddress;
 import io.herald.actors.plan.DataPathStatus;
@@ -17,6 +18,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -24,12 +26,18 @@ import java.util.stream.Stream;
  *
  * @param paths the probes of each path. There are none while no other node can return them
  * @param replies for each interface and family, the probes that a pod may answer
+ * @param pods those of them that are sent in every round, to find out which pods answer
  */
 public record PathProbePlan(
-    Map<Path, List<PathProbe>> paths, Map<LocalView.Path, List<PathProbe>> replies) {
+    Map<Path, List<PathProbe>> paths,
+    Map<LocalView.Path, List<PathProbe>> replies,
+    List<PathProbe> pods) {
 
   /** One working peer is enough, so the failure of a peer does not count against this node. */
   private static final int PEERS = 3;
+
+  /** The pods of this many addresses are probed in each IP family. */
+  private static final int MAX_POD_PROBES = 8;
 
   /**
    * Plans the probes. One address stands for all with the same port.
@@ -40,6 +48,8 @@ public record PathProbePlan(
       Target target, Map<String, SpeakerReport> reports, Set<IpAddress> held) {
     Map<Path, List<PathProbe>> paths = new HashMap<>();
     Map<LocalView.Path, List<PathProbe>> replies = new HashMap<>();
+    Set<IpAddress> sampled = sample(target);
+    List<PathProbe> pods = new ArrayList<>();
     // An address for which this node is verified is known to its peers, unlike a new one.
     List<SpreadAddress> entries =
         target.addresses().values().stream()
@@ -67,13 +77,40 @@ public record PathProbePlan(
       }
       if (entry.probePort() != 0 && self.mayHaveConnections() && !peers.isEmpty()) {
         ServicePort port = new ServicePort(Ports.TCP, entry.probePort());
+        PathProbe probe =
+            new PathProbe(self.link(), peers.get(0), address, port, ProbeRules.REPLY_TTL);
+        // A node that is left out keeps probing, so that it can get its share back.
+        if (sampled.contains(address)
+            && (self.isActive() || self.proof() == Backend.Proof.ONE_WAY)) {
+          pods.add(probe);
+        }
         replies
             .computeIfAbsent(
                 new LocalView.Path(self.link(), address.family()), unused -> new ArrayList<>())
-            .add(new PathProbe(self.link(), peers.get(0), address, port, ProbeRules.REPLY_TTL));
+            .add(probe);
       }
     }
-    return new PathProbePlan(paths, replies);
+    return new PathProbePlan(paths, replies, pods);
+  }
+
+  /**
+   * The addresses whose pods are probed. All nodes choose the same, so that their results can be
+   * compared. Those with the most nodes come first, which prefers policy Cluster.
+   */
+  private static Set<IpAddress> sample(Target target) {
+    Comparator<SpreadAddress> byNodes =
+        Comparator.comparingLong(
+            entry -> entry.backends().stream().filter(Backend::mayHaveConnections).count());
+    return Stream.of(IpFamily.values())
+        .flatMap(
+            family ->
+                target.addresses().values().stream()
+                    .filter(entry -> entry.address().family() == family)
+                    .filter(entry -> entry.active() && entry.probePort() != 0)
+                    .sorted(byNodes.reversed())
+                    .limit(MAX_POD_PROBES))
+        .map(SpreadAddress::address)
+        .collect(Collectors.toSet());
   }
 
   /** The next nodes after this one that can return a probe, the verified ones first. */

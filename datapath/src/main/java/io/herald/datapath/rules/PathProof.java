@@ -5,6 +5,8 @@ import io.herald.actors.plan.DataPathStatus.Path;
 import io.herald.actors.plan.PathResult;
 import io.herald.actors.plan.PathResult.Delivery;
 import io.herald.actors.plan.PathResult.Exit;
+import io.herald.actors.plan.PodReach;
+import io.herald.actors.plan.ReachHistory;
 import io.herald.datapath.rules.Sighting.Stage;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -29,16 +31,25 @@ public final class PathProof {
   /** A probe that is younger may still be on its way. */
   private static final Duration TRAVEL_TIME = Duration.ofMillis(400);
 
-  private record Round(long at, Map<Path, List<PathProbe>> probes) {}
+  private record Round(long at, Map<Path, List<PathProbe>> probes, List<PathProbe> pods) {}
 
   private final Deque<Round> rounds = new ArrayDeque<>();
   private final Map<Path, PathResult> results = new HashMap<>();
   private final Map<LocalView.Path, PathProbe> replyProbes = new HashMap<>();
+  private final Map<IpAddress, ReachHistory> podHistories = new HashMap<>();
   private Set<Sighting> sightings = Set.of();
 
   /** The results so far. */
   public Map<Path, PathResult> results() {
     return Map.copyOf(results);
+  }
+
+  /** Which pods answer, for each address with a result. */
+  public Map<IpAddress, PodReach> pods() {
+    Map<IpAddress, PodReach> pods = new HashMap<>();
+    podHistories.forEach(
+        (address, history) -> history.reach().ifPresent(reach -> pods.put(address, reach)));
+    return pods;
   }
 
   /** Forgets the probes that were sent, because the set of their sightings was replaced. */
@@ -50,11 +61,12 @@ public final class PathProof {
   public void reset() {
     rounds.clear();
     results.clear();
+    podHistories.clear();
   }
 
   /** Begins a round, and returns the probes to send. */
   public List<PathProbe> startRound(PathProbePlan plan, long now) {
-    rounds.add(new Round(now, plan.paths()));
+    rounds.add(new Round(now, plan.paths(), plan.pods()));
     replyProbes.keySet().retainAll(plan.replies().keySet());
     // Any Service's reply shows the node's routing, so one that answers is kept.
     plan.replies()
@@ -66,14 +78,16 @@ public final class PathProof {
                   path, candidates.get(answered ? last : (last + 1) % candidates.size()));
             });
     List<PathProbe> probes = new ArrayList<>(replyProbes.values());
+    plan.pods().stream().filter(probe -> !replyProbes.containsValue(probe)).forEach(probes::add);
     plan.paths().values().forEach(probes::addAll);
     return probes;
   }
 
   /** Takes the kernel's sightings, which were read between {@code readAt} and {@code now}. */
   public void evaluate(PathProbePlan plan, Set<Sighting> seen, long readAt, long now) {
-    sightings = seen;
     rounds.removeIf(round -> now - round.at() >= Sighting.LIFETIME.toNanos());
+    countPodReplies(plan, seen);
+    sightings = seen;
     results.keySet().retainAll(plan.paths().keySet());
     for (Path path : plan.paths().keySet()) {
       List<List<PathProbe>> sent =
@@ -97,6 +111,25 @@ public final class PathProof {
                 reached.test(Stage.ARRIVED) ? Delivery.SEARCH_BLOCKED : Delivery.LOST));
       }
     }
+  }
+
+  /** A sighting that was not there at the last reading is the reply to the last round. */
+  private void countPodReplies(PathProbePlan plan, Set<Sighting> seen) {
+    for (PathProbe probe : rounds.isEmpty() ? List.<PathProbe>of() : rounds.getLast().pods()) {
+      Set<Stage> stages =
+          seen.stream()
+              .filter(one -> one.address().equals(probe.address()) && !sightings.contains(one))
+              .map(Sighting::stage)
+              .collect(Collectors.toSet());
+      ReachHistory history =
+          podHistories.computeIfAbsent(probe.address(), unused -> new ReachHistory());
+      if (stages.contains(Stage.LOCAL_POD) || stages.contains(Stage.REMOTE_POD)) {
+        history.answered(stages.contains(Stage.REMOTE_POD));
+      } else {
+        history.missed();
+      }
+    }
+    podHistories.keySet().retainAll(plan.pods().stream().map(PathProbe::address).toList());
   }
 
   private PathResult working(Path path, Predicate<Stage> reached) {

@@ -2,6 +2,7 @@ package io.herald.datapath.rules;
 
 import static io.herald.datapath.rules.Template.chain;
 
+import io.herald.actors.plan.PodReach;
 import io.herald.datapath.rules.Sighting.Stage;
 import java.util.List;
 
@@ -79,7 +80,14 @@ final class ProbeRules {
                     + "\n",
                 devices)
             + template.expand(
-                "ct status dnat update @probes { ct original $ip daddr . meta l4proto . tcp sport . meta priority }\ndrop");
+                """
+                ct status dnat update @probes { ct original $ip daddr . meta l4proto . tcp sport . meta priority }
+                meta priority set %s
+                $ttl <= %d meta priority set %s
+                meta l4proto tcp ct status dnat update @probes { ct original $ip daddr . meta l4proto . tcp dport . meta priority }
+                drop"""
+                    .formatted(
+                        Stage.LOCAL_POD.code(), PodReach.MAX_REMOTE_TTL, Stage.REMOTE_POD.code()));
     return chain(template.expand("$ip $table probe"), arrival)
         + chain(template.expand("$ip $table reply"), reply)
         + template.expand(

@@ -22,7 +22,13 @@ public record Sighting(IpAddress address, ServicePort port, Stage stage) {
     HAS_ROUTE,
     HAS_ROUTE_ON_LINK,
     REPLIED_ELSEWHERE,
-    REPLIED_ON_LINK;
+    REPLIED_ON_LINK,
+
+    /** A pod on this node replied. The port is the probe's source port, so each reply counts. */
+    LOCAL_POD,
+
+    /** The same for a pod on another node. */
+    REMOTE_POD;
 
     /** The value of the priority field that stands for this stage. */
     String code() {
@@ -33,7 +39,7 @@ public record Sighting(IpAddress address, ServicePort port, Stage stage) {
   private static final List<Stage> STAGES = List.of(Stage.values());
 
   private static final Pattern ELEMENT =
-      Pattern.compile("([\\p{XDigit}.:]+) \\. (tcp|udp|6|17) \\. (\\d+) \\. 1:([1-7])");
+      Pattern.compile("([\\p{XDigit}.:]+) \\. (tcp|udp|6|17) \\. (\\d+) \\. 1:([1-9])");
 
   /** Reads the output of {@code nft list set}, which names protocols if /etc/protocols exists. */
   public static Set<Sighting> parse(String listing) {

@@ -11,13 +11,18 @@ import io.herald.lab.bench.Workload;
 import io.herald.lab.kubeproxy.Protocol;
 import io.herald.lab.network.Namespace;
 import io.herald.lab.node.Node;
+import io.herald.lab.probe.HeldConnections;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,6 +33,7 @@ import org.slf4j.LoggerFactory;
  * newer.
  */
 @NeedsRoot
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class SpreadNodeKindsIT {
   private static final Logger log = LoggerFactory.getLogger(SpreadNodeKindsIT.class);
   private static final String A = "k8s-master";
@@ -41,6 +47,21 @@ class SpreadNodeKindsIT {
      nft 'add table inet wall; add chain inet wall out { type filter hook output priority 0; }
      add rule inet wall out ct state != { new, established, related } meta l4proto %s drop'
      """;
+
+  private static final String POD_ROUTES =
+      """
+      for i in 1 2; do
+        ip route %1$s 10.244.$i.0/24 via 10.20.0.1$i
+        ip route %1$s fd00:10:244:$i::/64 via fd00:10:20::1$i
+      done
+      """;
+
+  private static final String POD_FIREWALL =
+      """
+      nft 'add table inet wall; add chain inet wall pods { type filter hook forward priority 0; }
+      add rule inet wall pods ip daddr 10.244.0.0/16 drop
+      add rule inet wall pods ip6 daddr fd00:10:244::/48 drop'
+      """;
 
   /** Moves the LAN of host number $N to a bridge. */
   static final String BRIDGE =
@@ -167,7 +188,73 @@ class SpreadNodeKindsIT {
     }
   }
 
+  /** The node keeps its own connections too, which continue after the repair. */
   @ParameterizedTest
+  @Order(1)
+  @CsvSource({"routes, 'app: web', 50", "firewall, 'bench/node: k8s-master', 51"})
+  void nodeWithABrokenPodNetwork_losesItsShare_untilItIsRepaired(
+      String fault, String selector, int service) throws IOException {
+    boolean routes = fault.equals("routes");
+    createService(service, "Cluster", selector);
+    awaitShareOfC(service, true);
+    try (var held =
+        HeldConnections.open(cluster.lab().clientHost(), "10.30.0." + service, Workload.TCP_PORT)) {
+      long begun = System.nanoTime();
+      on(C, routes ? POD_ROUTES.formatted("del") : POD_FIREWALL).run();
+      try {
+        awaitShareOfC(service, false);
+        log.warn("{}, share lost: {} ms", fault, (System.nanoTime() - begun) / 1_000_000);
+      } finally {
+        begun = System.nanoTime();
+        on(C, routes ? POD_ROUTES.formatted("add") : "nft delete table inet wall").run();
+      }
+      awaitShareOfC(service, true);
+      log.warn("{}, share regained: {} ms", fault, (System.nanoTime() - begun) / 1_000_000);
+      assertThat(held.cut()).isZero();
+    } finally {
+      cluster.lab().api().delete("v1", "Service", "default", "s" + service);
+    }
+  }
+
+  /** Waits until all requests are answered, and the node either forwards some or is left out. */
+  private static void awaitShareOfC(int service, boolean hasShare) {
+    await()
+        .atMost(Cluster.WAIT_TIMEOUT)
+        .untilAsserted(
+            () -> {
+              String status =
+                  cluster
+                      .lab()
+                      .api()
+                      .get("v1", "Service", "default", "s" + service)
+                      .orElseThrow()
+                      .path("status")
+                      .toString();
+              assertThat(status).contains("connections are spread");
+              assertThat(status.contains("pod network of " + C)).as(status).isEqualTo(!hasShare);
+              for (String address : List.of("10.30.0." + service, "fd00:30::" + service)) {
+                long before = connectionsOfC(address);
+                assertThat(clients.servers(address, Protocol.TCP)).isSubsetOf(ALL);
+                assertThat(connectionsOfC(address) > before).as(address).isEqualTo(hasShare);
+              }
+            });
+  }
+
+  private static long connectionsOfC(String address) {
+    String family = address.contains(":") ? "ipv6" : "ipv4";
+    return cluster
+        .lab()
+        .node(C)
+        .namespace()
+        .run("conntrack", "-L", "-f", family, "-d", address)
+        .orThrow("conntrack")
+        .lines()
+        .filter(line -> line.contains("src=10.77.") || line.contains("src=fd00:77:"))
+        .count();
+  }
+
+  @ParameterizedTest
+  @Order(2)
   @MethodSource("kinds")
   void spreadService_servesWhatAnOrdinaryOneServes(Kind kind) {
     int older = lastService;
@@ -262,6 +349,10 @@ class SpreadNodeKindsIT {
   }
 
   private static void createService(int number) {
+    createService(number, "Local", "app: web");
+  }
+
+  private static void createService(int number, String policy, String selector) {
     cluster.configure(
         """
       apiVersion: v1
@@ -275,11 +366,11 @@ class SpreadNodeKindsIT {
           herald.io/spread: "%3$s"
       spec:
         type: LoadBalancer
-        externalTrafficPolicy: Local
+        externalTrafficPolicy: %4$s
         ipFamilyPolicy: RequireDualStack
-        selector: {app: web}
+        selector: {%5$s}
         ports: [{name: web, port: 80}, {name: echo, port: 7, protocol: UDP}]
       """
-            .formatted(number, A, number != ORDINARY));
+            .formatted(number, A, number != ORDINARY, policy, selector));
   }
 }
