@@ -19,6 +19,7 @@ import io.herald.announcer.AnnouncementController;
 import io.herald.announcer.ControllerCommand;
 import io.herald.announcer.wire.Wire;
 import io.herald.bootstrap.allocation.AllocatorWiring;
+import io.herald.bootstrap.http.StateSections;
 import io.herald.bootstrap.merge.ClusterMerge;
 import io.herald.bootstrap.merge.OutsiderWatch;
 import io.herald.bootstrap.settings.Settings;
@@ -181,7 +182,8 @@ public final class SpeakerGuardian {
             parts.wire().orElseThrow().probeWire(),
             KubeProxyHealth.onNode(parts.hello().local().getAddress())::check,
             evidenceTo(health),
-            outcome -> ownReport.tell(new OwnReport.Checked(outcome))),
+            outcome -> ownReport.tell(new OwnReport.Checked(outcome)),
+            StateSections.registerPodProbes(speaker.state())),
         "node-checks");
   }
 

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What the commands say about n1 when it fails a check or its speaker is away. */
@@ -162,6 +163,39 @@ class NodeChecksTest {
     assertThat(out).contains("n1 its kube-proxy is not healthy");
     assertThat(herald("doctor")).as(out).isZero();
     assertThat(out).contains("n1: its kube-proxy is not healthy");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "works, local-only, remote, true",
+    "works, silent, local, true",
+    "unknown, local-only, remote, true",
+    "unknown, silent, remote, false",
+    "works, silent, silent, false",
+    "works, local, remote, false",
+    "works, remote, silent, false"
+  })
+  void announcingNodeReachesPodsWorseThanAnother_doctorWarns(
+      String forwarding, String throughAnnouncer, String throughOther, boolean warns)
+      throws IOException {
+    String probes =
+        """
+        "podProbes": [{"node": "%s", "address": "192.168.1.210", "reach": "%s"}]
+        """;
+    String plan = PLAN.formatted("n2");
+    checked("n1", "works", "healthy", plan, probes.formatted("n2", throughAnnouncer));
+    checked(
+        "n2",
+        forwarding,
+        "healthy",
+        ALLOCATES,
+        ANNOUNCES,
+        plan,
+        probes.formatted("n1", throughOther));
+
+    assertThat(herald("doctor")).as(out).isZero();
+    assertThat(out.contains("n2: its pod network seems broken")).as(out).isEqualTo(warns);
+    assertThat(out).doesNotContain("n1: its pod network");
   }
 
   @Test

@@ -10,12 +10,14 @@ import io.herald.actors.plan.CheckReport;
 import io.herald.actors.plan.Plan;
 import io.herald.actors.plan.SpeakerReport;
 import io.herald.actors.snapshot.NodeFailure;
+import io.herald.actors.state.StateDocument.PodProbe;
 import io.herald.health.forwarding.ForwardingCheck;
 import io.herald.health.forwarding.ProbeWire;
 import io.herald.health.forwarding.ProxyAnswer;
 import io.herald.health.forwarding.Topology;
 import io.herald.health.liveness.Forwarding;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
@@ -61,6 +63,7 @@ public final class NodeChecks {
   private final Supplier<CompletionStage<ProxyAnswer>> kubeProxyHealth;
   private final Consumer<NodeEvidence> health;
   private final Consumer<Outcome> report;
+  private final Consumer<List<PodProbe>> podProbes;
   private final ForwardingCheck check;
 
   /** Replies wait for the next tick, which saves waking this actor for each of them. */
@@ -78,12 +81,14 @@ public final class NodeChecks {
       ProbeWire wire,
       Supplier<CompletionStage<ProxyAnswer>> kubeProxyHealth,
       Consumer<NodeEvidence> health,
-      Consumer<Outcome> report) {
+      Consumer<Outcome> report,
+      Consumer<List<PodProbe>> podProbes) {
     this.context = context;
     this.timers = timers;
     this.kubeProxyHealth = kubeProxyHealth;
     this.health = health;
     this.report = report;
+    this.podProbes = podProbes;
     topology = new Topology(node, new TreeMap<>(), NodeView.EMPTY, Plan.EMPTY);
     check =
         new ForwardingCheck(
@@ -104,18 +109,21 @@ public final class NodeChecks {
    *
    * @param kubeProxyHealth asks this node's kube-proxy whether it is healthy, without blocking
    * @param report is called on the actor's thread whenever the outcome changes
+   * @param podProbes is called on the actor's thread with the current results
    */
   public static Behavior<Command> create(
       String node,
       ProbeWire wire,
       Supplier<CompletionStage<ProxyAnswer>> kubeProxyHealth,
       Consumer<NodeEvidence> health,
-      Consumer<Outcome> report) {
+      Consumer<Outcome> report,
+      Consumer<List<PodProbe>> podProbes) {
     return Behaviors.setup(
         context ->
             Behaviors.withTimers(
                 timers ->
-                    new NodeChecks(context, timers, node, wire, kubeProxyHealth, health, report)
+                    new NodeChecks(
+                            context, timers, node, wire, kubeProxyHealth, health, report, podProbes)
                         .receive()));
   }
 
@@ -155,6 +163,7 @@ public final class NodeChecks {
       check.replied(reply);
     }
     tickEvery(check.tick(now));
+    podProbes.accept(check.podProbes());
     Map<String, Forwarding> next = check.results(now);
     if (!next.equals(results)) {
       results = next;

@@ -22,7 +22,11 @@ public record StateDocument(
     List<DeadNode> deadNodes,
     List<Problem> wire,
     Spread spread,
-    Rules rules) {
+    Rules rules,
+    List<PodProbe> podProbes) {
+
+  /** Which pods of an address answer this speaker's probes through another node. */
+  public record PodProbe(String node, String address, String reach) {}
 
   /** An address that this node answers for. */
   public record Announced(String address, long epoch, boolean provisional, List<String> services) {}

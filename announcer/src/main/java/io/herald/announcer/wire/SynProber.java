@@ -4,6 +4,7 @@ import static io.herald.announcer.frame.TcpSegment.ACK;
 import static io.herald.announcer.frame.TcpSegment.RST;
 import static io.herald.announcer.frame.TcpSegment.SYN;
 
+import io.herald.actors.plan.PodReach;
 import io.herald.announcer.frame.TcpSegment;
 import io.herald.announcer.frame.TcpSegment.Endpoint;
 import io.herald.announcer.standin.Port;
@@ -97,7 +98,12 @@ final class SynProber implements ProbeWire {
     }
     if (reply.is(SYN | ACK) || reply.is(RST | ACK)) {
       listener.accept(
-          new Reply(id, reply.source().mac(), reply.is(SYN | ACK), wasForwarded(reply)));
+          new Reply(
+              id,
+              reply.source().mac(),
+              reply.is(SYN | ACK),
+              wasForwarded(reply),
+              reply.hopLimit() <= PodReach.MAX_REMOTE_TTL));
     }
     return true;
   }

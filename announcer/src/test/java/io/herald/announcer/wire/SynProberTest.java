@@ -56,7 +56,7 @@ class SynProberTest {
     prober.onFrame(eth1, new TcpSegment(other, SELF, 1000, 8, SYN | ACK, 64).encode());
 
     assertThat(eth1.raw).containsExactly(TcpSegment.reset(SELF, other, 8).encode());
-    assertThat(replies).containsExactly(new Reply(7, other.mac(), true, false));
+    assertThat(replies).containsExactly(new Reply(7, other.mac(), true, false, false));
   }
 
   @Test
@@ -91,7 +91,7 @@ class SynProberTest {
     receive(SERVER, 7, SYN | ACK, 63);
     receive(SERVER, 100, SYN | ACK, 63);
 
-    assertThat(replies).containsExactly(new Reply(100, NODE, true, true));
+    assertThat(replies).containsExactly(new Reply(100, NODE, true, true, false));
   }
 
   @Test

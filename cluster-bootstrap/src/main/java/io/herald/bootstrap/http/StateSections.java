@@ -20,6 +20,7 @@ import io.herald.actors.state.StateDocument.Announced;
 import io.herald.actors.state.StateDocument.DeadNode;
 import io.herald.actors.state.StateDocument.Failure;
 import io.herald.actors.state.StateDocument.Peer;
+import io.herald.actors.state.StateDocument.PodProbe;
 import io.herald.actors.state.StateDocument.Problem;
 import io.herald.actors.state.StateDocument.Rules;
 import io.herald.actors.state.StateDocument.Share;
@@ -47,6 +48,8 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -119,6 +122,13 @@ public final class StateSections {
             write(
                 new Spread(
                     problem.get(), shares.get().stream().map(StateSections::share).toList())));
+  }
+
+  /** Registers {@code podProbes}, and returns the receiver of its content. */
+  public static Consumer<List<PodProbe>> registerPodProbes(StateRegistry state) {
+    AtomicReference<List<PodProbe>> probes = new AtomicReference<>(List.of());
+    state.section("podProbes", () -> write(probes.get()));
+    return probes::set;
   }
 
   /** Registers {@code rules}. */

@@ -85,6 +85,7 @@ public final class DoctorChecks {
         .filter(failed -> !attendance.down().containsKey(failed.node()))
         .forEach(failed -> error(failed.node(), failed.message(), failed.fix()));
     findings.addAll(new ReportedChecks(speakers).kubeProxies());
+    findings.addAll(PodNetworkCheck.findings(speakers));
   }
 
   private void pods() {

@@ -59,6 +59,10 @@ public final class ReportedChecks {
             .toList();
   }
 
+  boolean has(String node, Result result) {
+    return reports.getOrDefault(node, CheckReport.NONE).result() == result;
+  }
+
   private List<String> nodes(Predicate<CheckReport> wanted) {
     return reports.keySet().stream().filter(node -> wanted.test(reports.get(node))).toList();
   }

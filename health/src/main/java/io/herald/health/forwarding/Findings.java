@@ -4,6 +4,7 @@ import io.herald.actors.net.IpAddress;
 import io.herald.actors.net.IpFamily;
 import io.herald.actors.plan.CheckReport.Result;
 import io.herald.actors.plan.SilentPath;
+import io.herald.actors.state.StateDocument.PodProbe;
 import io.herald.health.liveness.Forwarding;
 import java.time.Duration;
 import java.util.HashMap;
@@ -85,9 +86,9 @@ final class Findings {
   }
 
   /** Records an answer; {@code forwarded} is whether the probed node provably passed it on. */
-  void answered(ProbeRoute route, long sentAt, boolean forwarded) {
+  void answered(ProbeRoute route, long sentAt, boolean forwarded, boolean remote) {
     if (histories.containsKey(route)) {
-      histories.get(route).answered(sentAt, forwarded);
+      histories.get(route).answered(sentAt, forwarded, remote);
       if (route.apiServer()) {
         proven.add(NodeLink.of(route));
       }
@@ -212,6 +213,21 @@ final class Findings {
   private Stream<ProbeRoute> sameTarget(String ownLink, IpAddress address) {
     return routes()
         .filter(route -> route.address().equals(address) && route.path().ownLink().equals(ownLink));
+  }
+
+  // ---- for the commands
+
+  /** Which pods answer through each probed node, for the Services with policy Cluster. */
+  List<PodProbe> podProbes() {
+    return routes()
+        .filter(route -> !route.apiServer() && topology.isForwardedByAll(route.address()))
+        .flatMap(
+            route ->
+                histories.get(route).reach().stream()
+                    .map(
+                        reach ->
+                            new PodProbe(route.node(), route.address().toString(), reach.label())))
+        .toList();
   }
 
   // ---- for nodes whose speaker is down

@@ -3,10 +3,12 @@ package io.herald.health.forwarding;
 import io.herald.actors.plan.CheckReport;
 import io.herald.actors.plan.CheckReport.KubeProxy;
 import io.herald.actors.snapshot.NodeFailure;
+import io.herald.actors.state.StateDocument.PodProbe;
 import io.herald.health.forwarding.ProbeWire.Reply;
 import io.herald.health.forwarding.ProbeWire.Syn;
 import io.herald.health.liveness.Forwarding;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -107,5 +109,10 @@ public final class ForwardingCheck {
   /** The result for each probed node whose speaker is down. */
   public Map<String, Forwarding> results(long now) {
     return findings.results(now);
+  }
+
+  /** Which pods answer through the probed nodes. Only {@code doctor} draws conclusions from it. */
+  public List<PodProbe> podProbes() {
+    return findings.podProbes();
   }
 }

@@ -1,5 +1,7 @@
 package io.herald.health.forwarding;
 
+import io.herald.actors.plan.PodReach;
+import io.herald.actors.plan.ReachHistory;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -16,6 +18,8 @@ final class ProbeHistory {
 
   /** An outage is one run of misses. This many separate runs show continuous loss. */
   private static final int MANY_GAPS = 3;
+
+  private final ReachHistory pods = new ReachHistory();
 
   /** One bit for each probe, the latest one lowest. A set bit is a miss. */
   private int outcomes;
@@ -34,8 +38,10 @@ final class ProbeHistory {
    * Records an answer.
    *
    * @param forwarded whether it proves that the probed node passed the probe on
+   * @param remote whether it comes from a pod on another node
    */
-  void answered(long at, boolean forwarded) {
+  void answered(long at, boolean forwarded, boolean remote) {
+    pods.answered(remote);
     add(0);
     int gaps = Integer.bitCount(outcomes & ~(outcomes << 1));
 
@@ -52,6 +58,7 @@ final class ProbeHistory {
   }
 
   void missed(long at) {
+    pods.missed();
     add(1);
     // A timeout is noticed later than the answer to a newer probe.
     if (!wasAnsweredAfter(at)) {
@@ -103,6 +110,10 @@ final class ProbeHistory {
   /** Whether the route keeps losing half of its probes or more, as it does without masquerading. */
   boolean isErratic() {
     return erratic;
+  }
+
+  Optional<PodReach> reach() {
+    return pods.reach();
   }
 
   boolean wasEverAnswered() {

@@ -22,8 +22,10 @@ public interface ProbeWire {
    * @param from the source MAC address of its frame
    * @param accepted whether it is a SYN-ACK
    * @param forwarded whether it has passed a router, and so does not come from its sender's kernel
+   * @param remote whether it has passed two, and so comes from a pod on another node than its
+   *     sender
    */
-  record Reply(int id, MacAddress from, boolean accepted, boolean forwarded) {}
+  record Reply(int id, MacAddress from, boolean accepted, boolean forwarded, boolean remote) {}
 
   /**
    * Replaces the listener. It is called on a capture thread and must not block. A retransmitted

@@ -53,6 +53,11 @@ public record Topology(
     return targets().stream().filter(ProbeTarget::apiServer).findFirst();
   }
 
+  boolean isForwardedByAll(IpAddress address) {
+    return plan.probeTargets().stream()
+        .anyMatch(target -> target.address().equals(address) && target.nodes().isEmpty());
+  }
+
   /** The last result that a node's speaker has reported for it. */
   CheckReport.Result result(String node) {
     SpeakerReport report = reports.get(node);

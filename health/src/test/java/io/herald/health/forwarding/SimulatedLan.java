@@ -93,7 +93,7 @@ final class SimulatedLan {
       boolean accepted = !refusedWithReset.contains(syn.address());
       network
           .replier(name, via, syn.address())
-          .map(node -> new Reply(syn.id(), mac(node), accepted, forwarded))
+          .map(node -> new Reply(syn.id(), mac(node), accepted, forwarded, forwarded))
           .ifPresent(reply -> after(delay.applyAsLong(via), () -> replies.add(reply)));
     }
 

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.herald.actors.testing.NeedsRoot;
 import io.herald.lab.Checkout;
 import io.herald.lab.HostNames;
+import io.herald.lab.bench.Workload;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -34,6 +35,7 @@ class CommandsIT {
         plannedMove(cluster, address);
         closedPort(cluster, address);
         powerOff(cluster, address);
+        brokenPodNetwork(cluster);
       } catch (RuntimeException | AssertionError e) {
         cluster.keepLogs("CommandsIT");
         throw e;
@@ -94,6 +96,23 @@ class CommandsIT {
 
     cluster.lab().powerOn(victim);
     healthy(cluster);
+  }
+
+  /** The node's own pod still answers, so the address stays. */
+  private void brokenPodNetwork(Cluster cluster) {
+    var workload = new Workload(cluster.lab());
+    workload.delete("web");
+    workload.pods(LIMIT);
+    workload.service("everywhere");
+    var address = cluster.serve("everywhere");
+    var owner = cluster.awaitOneAnswerer(address);
+    owner.namespace().ip("route flush root 10.244.0.0/16 dev eth0");
+    eventually(
+        () ->
+            assertThat(herald(cluster, "doctor", 0))
+                .containsOnlyOnce("its pod network")
+                .contains(owner.name() + ": its pod network seems broken", address));
+    assertThat(cluster.awaitOneAnswerer(address)).isEqualTo(owner);
   }
 
   private static void eventually(ThrowingRunnable assertions) {
