@@ -163,7 +163,8 @@ final class Eligibility {
         new Requirements(
             matching,
             Optional.of(endpoints).filter(all -> local),
-            Optional.of(endpoints).filter(all -> !local && service.prefersSameNode()));
+            Optional.of(endpoints).filter(all -> !local && service.prefersSameNode()),
+            service.wantsSpreading());
     List<String> withoutSpeaker =
         local
             ? endpoints.servingNodes().stream().filter(node -> !liveNodes.contains(node)).toList()

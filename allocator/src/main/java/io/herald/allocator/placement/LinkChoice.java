@@ -31,16 +31,22 @@ final class LinkChoice {
    *
    * @param usable the node's allowed and usable interfaces, at least one
    * @param allowed the interfaces that the advertisements allow
+   * @param spread whether the address is to be spread, which works on only one interface
    */
-  static LinkSelection select(List<Link> usable, LinkSelection allowed, IpAddress address) {
-    if (!allowed.all()) {
-      return LinkSelection.of(usable.stream().map(Link::name).toList());
+  static LinkSelection select(
+      List<Link> usable, LinkSelection allowed, IpAddress address, boolean spread) {
+    LinkSelection every =
+        allowed.all()
+            ? LinkSelection.ALL
+            : LinkSelection.of(usable.stream().map(Link::name).toList());
+    if (!allowed.all() && !spread) {
+      return every;
     }
     return usable.stream()
         .filter(link -> link.isOnLink(address))
         .min(bestFor(address))
         .map(link -> LinkSelection.of(List.of(link.name())))
-        .orElse(LinkSelection.ALL);
+        .orElse(every);
   }
 
   private static int prefixLength(Link link, IpAddress address) {

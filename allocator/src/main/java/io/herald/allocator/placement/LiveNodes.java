@@ -169,7 +169,11 @@ final class LiveNodes {
             .sum();
     return new Contender(
         speaker.node(),
-        LinkChoice.select(usable(speaker, address, allowed), allowed, address),
+        LinkChoice.select(
+            usable(speaker, address, allowed),
+            allowed,
+            address,
+            requirements.stream().anyMatch(Requirements::spread)),
         false,
         health.fails(speaker.node(), address.family()),
         health.isNotReady(speaker.node()),

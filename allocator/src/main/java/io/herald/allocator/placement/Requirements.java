@@ -10,11 +10,13 @@ import java.util.Optional;
  * @param advertisements the advertisements that cover the address and the Service
  * @param requiredLocalEndpoints the Service's endpoints, if traffic has to stay on the node
  * @param preferredLocalEndpoints the Service's endpoints, if traffic should stay on the node
+ * @param spread whether the Service asks to be spread
  */
 record Requirements(
     List<SelectedNodes> advertisements,
     Optional<Endpoints> requiredLocalEndpoints,
-    Optional<Endpoints> preferredLocalEndpoints) {
+    Optional<Endpoints> preferredLocalEndpoints,
+    boolean spread) {
 
   boolean covers(String node) {
     for (SelectedNodes advertisement : advertisements) {

@@ -220,7 +220,7 @@ public final class SpreadPlanner {
           .or(
               () ->
                   request.services().stream()
-                      .filter(service -> !SpreadRequest.isWanted(service))
+                      .filter(service -> !service.wantsSpreading())
                       .findFirst()
                       .map(other -> Fallback.shared(address, other)))
           .or(
@@ -268,7 +268,7 @@ public final class SpreadPlanner {
     /** Without a new condition a Service keeps its own. Of several addresses, the worst wins. */
     private void report(SpreadRequest request, Optional<ServiceCondition> condition) {
       for (Service service : request.services()) {
-        if (SpreadRequest.isWanted(service)) {
+        if (service.wantsSpreading()) {
           condition
               .or(() -> Optional.ofNullable(service.conditions().get(ServiceCondition.SPREAD)))
               .ifPresent(

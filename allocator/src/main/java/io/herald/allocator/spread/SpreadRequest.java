@@ -38,7 +38,7 @@ record SpreadRequest(
     Map<IpAddress, Set<ServiceKey>> users = new HashMap<>();
     Map<IpAddress, SortedMap<String, LinkSelection>> announcers = new TreeMap<>();
     for (Service service : input.snapshot().services().values()) {
-      if (isWanted(service)) {
+      if (service.wantsSpreading()) {
         Stream.concat(service.ingress().stream(), service.externalIps().stream())
             .forEach(address -> announcers.put(address, new TreeMap<>()));
       }
@@ -80,13 +80,9 @@ record SpreadRequest(
     return requests;
   }
 
-  static boolean isWanted(Service service) {
-    return "true".equalsIgnoreCase(value(service));
-  }
-
   /** Whether the annotation has a value that is neither true nor false. */
   static boolean isInvalid(Service service) {
-    return !isWanted(service) && !"false".equalsIgnoreCase(value(service));
+    return !service.wantsSpreading() && !"false".equalsIgnoreCase(value(service));
   }
 
   static String value(Service service) {

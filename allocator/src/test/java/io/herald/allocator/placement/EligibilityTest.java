@@ -373,6 +373,15 @@ class EligibilityTest {
   }
 
   @Test
+  void spreadAddress_withSeveralNamedInterfaces_usesTheOneOnLink() {
+    Site site = Site.with().advertise(onInterfaces("eth0"), onInterfaces("eth1"));
+    site.node("a", Map.of(), link("eth0", 2, "192.168.1.5/24"), link("eth1", 3, "10.0.0.5/24"))
+        .service(service("s").annotation("herald.io/spread", "true"), VIP)
+        .place();
+    assertThat(site.links(VIP, "a")).isEqualTo("eth0");
+  }
+
+  @Test
   void namedInterfaceWithoutAddress_isUsedThoughAnotherIsOnLink() {
     Site site = Site.with().advertise(onInterfaces("br0"));
     site.node("a", Map.of(), link("eth0", 2, "192.168.1.5/24"), link("br0", 4))

@@ -310,7 +310,7 @@ class ServedRulesIT {
 
   /** This is the last test, because it is not undone. */
   @Test
-  @Order(7)
+  @Order(8)
   void bridgedNode_takesTheMacOver() {
     pinNeighbors();
     lab.kubectl(
