@@ -76,7 +76,7 @@ public final class PingRules {
             + elements(TABLE + " own", devices.stream().map(Device::mac))
             + sets
             + Template.natChain(TABLE + " answer", "prerouting priority -110", answer.toString())
-            + chain(TABLE + " closed", "forward priority -490", closed.toString());
+            + chain(TABLE + " closed", Template.AFTER_FILTERS, closed.toString());
   }
 
   private static String redirect(String match) {

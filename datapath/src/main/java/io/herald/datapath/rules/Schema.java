@@ -107,17 +107,20 @@ public record Schema(List<Device> devices, Set<IpFamily> families, boolean tcpLo
     StringBuilder script = new StringBuilder();
     for (IpFamily family : families) {
       Template template = Template.of(table, family);
-      String forward =
-          TRANSLATED
-              + template.expand(ProbeRules.forwarded())
-              + template.expand(UNTRANSLATED, devices);
+      String untranslated = TRANSLATED + template.expand(UNTRANSLATED, devices);
       script
           .append(IngressRules.chains(template, devices))
           .append(ProbeRules.chains(template, devices))
           .append(template.expand(SearchRules.chains(tcpLoose)))
           .append(
+              template.expand(
+                  Template.chain(
+                      "$ip $table forward", "forward priority -500", ProbeRules.forwarded())))
+          .append(
               Template.chain(
-                  template.expand("$ip $table forward"), "forward priority -500", forward));
+                  template.expand("$ip $table untranslated"),
+                  Template.AFTER_FILTERS,
+                  untranslated));
     }
     devices.forEach(device -> script.append(IngressRules.hooks(table, families, device)));
     return script

@@ -11,6 +11,12 @@ import java.util.stream.Stream;
 
 /** Expands the variables in nftables scripts, so that one text serves both IP families. */
 final class Template {
+  /**
+   * The hook for dropping untranslated packets. kube-proxy also leaves those for a Service without
+   * endpoints untranslated, and must reject them first, at priority 0.
+   */
+  static final String AFTER_FILTERS = "forward priority 500";
+
   private static final Pattern VARIABLE = Pattern.compile("\\$([a-zA-Z]+)");
 
   /** Each line has a variable, its value for IPv4, and its value for IPv6. */
