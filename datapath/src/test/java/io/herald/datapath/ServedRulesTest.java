@@ -35,6 +35,7 @@ class ServedRulesTest {
               new ServedAddress.Port(
                   ThreeNodes.WEB,
                   false,
+                  false,
                   List.of(
                       new ServedAddress.Pod(IpAddress.parse("10.244.1.2"), 80, "a"),
                       new ServedAddress.Pod(IpAddress.parse("10.244.2.2"), 80, "b")))));

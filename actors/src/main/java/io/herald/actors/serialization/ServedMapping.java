@@ -44,7 +44,8 @@ final class ServedMapping {
         ServedPart.Port.newBuilder()
             .setProtocol(port.port().protocol())
             .setPort(port.port().port())
-            .setSelective(port.selective());
+            .setSelective(port.selective())
+            .setWithoutAffinity(port.selective() && !port.affinity());
     for (ServedAddress.Pod pod : port.pods()) {
       builder.addPods(
           ServedPart.Pod.newBuilder()
@@ -79,6 +80,7 @@ final class ServedMapping {
     return new ServedAddress.Port(
         new ServicePort(port.getProtocol(), port.getPort()),
         port.getSelective(),
+        port.getSelective() && !port.getWithoutAffinity(),
         port.getPodsList().stream()
             .map(
                 pod ->

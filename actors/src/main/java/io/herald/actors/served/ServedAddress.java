@@ -20,8 +20,9 @@ public record ServedAddress(
    *
    * @param selective whether kube-proxy treats clients or pods differently, as with source ranges,
    *     session affinity or topology hints
+   * @param affinity whether a client must stay with one pod. Such a port is also selective
    */
-  public record Port(ServicePort port, boolean selective, List<Pod> pods) {}
+  public record Port(ServicePort port, boolean selective, boolean affinity, List<Pod> pods) {}
 
   /** A ready endpoint. Its node is empty if it is outside the cluster. */
   public record Pod(IpAddress address, int port, String node) {}

@@ -7,6 +7,7 @@ import io.herald.actors.net.IpFamily;
 import io.herald.actors.net.Link;
 import io.herald.actors.served.ServedAddress;
 import io.herald.actors.snapshot.ClusterSnapshot;
+import io.herald.actors.snapshot.Exposure;
 import io.herald.actors.snapshot.ReadyPods;
 import io.herald.actors.snapshot.Service;
 import io.herald.actors.snapshot.ServiceKey;
@@ -151,7 +152,7 @@ public final class ServedTable {
     for (Service service : services) {
       List<ReadyPods> slices = slices(service, family);
       boolean selective =
-          service.exposure().restricted()
+          excludesClients(service.exposure(), family)
               || service.clientAffinity()
               || slices.stream().anyMatch(ReadyPods::hinted);
       service
@@ -166,11 +167,17 @@ public final class ServedTable {
                         .sorted(Comparator.comparing(ServedAddress.Pod::address))
                         .toList();
                 if (!pods.isEmpty() && Ports.isTcpOrUdp(port)) {
-                  ports.putIfAbsent(port.toString(), new ServedAddress.Port(port, selective, pods));
+                  ports.putIfAbsent(
+                      port.toString(),
+                      new ServedAddress.Port(port, selective, service.clientAffinity(), pods));
                 }
               });
     }
     return List.copyOf(ports.values());
+  }
+
+  private static boolean excludesClients(Exposure exposure, IpFamily family) {
+    return exposure.restricted() && !exposure.sourceRanges().contains(Link.EVERYWHERE.get(family));
   }
 
   private Stream<ServedAddress.Pod> pods(ReadyPods slice, long portName) {

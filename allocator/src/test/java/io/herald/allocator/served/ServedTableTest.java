@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.herald.actors.config.BgpConfiguration;
 import io.herald.actors.config.Configuration;
 import io.herald.actors.config.PendingConfiguration;
+import io.herald.actors.net.Cidr;
 import io.herald.actors.net.IpAddress;
 import io.herald.actors.net.IpFamily;
 import io.herald.actors.plan.Assignment;
@@ -34,11 +35,13 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -121,6 +124,35 @@ class ServedTableTest {
       assertThat(bytes.length).isLessThan(64 << 10);
       assertThat(ReplicatedBytes.SERVED_PART.read(bytes)).isEqualTo(part);
     }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "           , false, false",
+    "fd00:7::/64, false, true",
+    "::/0       , false, false",
+    "0.0.0.0/0  , false, true",
+    "           , true,  true",
+    "fd00:7::/64, true,  true"
+  })
+  void port_isSelectiveIfKubeProxyTellsClientsApart_andHasAffinityOnlyIfTheServiceHas(
+      @Nullable String range, boolean affinity, boolean selective) throws IOException {
+    Service plain = Objects.requireNonNull(services.get(add(2, "false")));
+    List<Cidr> ranges = Stream.ofNullable(range).map(Cidr::parse).toList();
+    var builder =
+        ServiceBuilder.service(plain.key().toString())
+            .ingress(planned.get(0).address().toString())
+            .exposure(new Exposure(plain.exposure().ports(), !ranges.isEmpty(), ranges));
+    services.put(plain.key(), (affinity ? builder.clientAffinity() : builder).build());
+
+    var part = new Table.Part<>(new PlanVersion(1, 1), ServedTable.of(input(), Set.of()));
+
+    assertThat(part.entries().get(0).ports())
+        .singleElement()
+        .extracting("selective", "affinity")
+        .containsExactly(selective, affinity);
+    assertThat(ReplicatedBytes.SERVED_PART.read(ReplicatedBytes.SERVED_PART.write(part)))
+        .isEqualTo(part);
   }
 
   @ParameterizedTest

@@ -51,9 +51,13 @@ public final class DetourRules {
           + MARK
           + " meta l4proto { tcp, udp } dnat $ip to $ip daddr . meta l4proto . th dport . meta priority map @pods$v";
 
+  /**
+   * This is in the postrouting hook, because IPVS bypasses the forward hook. The node's own packets
+   * have no input interface, and are left alone because they cannot take the detour.
+   */
   private static final String STRAND =
       """
-      ct state new meta pkttype @lease meta l4proto %s ct original $ip daddr . meta l4proto . $ip daddr . th dport @dead$v \
+      ct state new meta iif != 0 meta pkttype @lease meta l4proto %s ct original $ip daddr . meta l4proto . $ip daddr . th dport @dead$v \
       update @stranded$v { $ip saddr . ct original $ip daddr . meta l4proto . ct original proto-dst } drop
       """;
 
@@ -86,7 +90,7 @@ public final class DetourRules {
     for (Detour detour : detours) {
       // A hash keeps a client with one pod, as session affinity requires.
       String number =
-          detour.selective() ? "jhash $ip saddr mod %d seed 0x1" : "numgen random mod %d";
+          detour.affinity() ? "jhash $ip saddr mod %d seed 0x1" : "numgen random mod %d";
       choices.computeIfAbsent(
           choice(detour),
           name ->
@@ -101,7 +105,7 @@ public final class DetourRules {
         + Template.natChain("$table select$v", "prerouting priority -110", SELECT)
         + chain(
             "$table strand$v",
-            "forward priority -480",
+            "postrouting priority -480",
             STRAND.formatted("tcp") + STRAND.formatted("udp"))
         + Template.natChain("$table source$v", "postrouting priority 110", MASQUERADE);
   }
@@ -144,6 +148,6 @@ public final class DetourRules {
   }
 
   private static String choice(Detour detour) {
-    return (detour.selective() ? "hash$v_" : "random$v_") + detour.live().size();
+    return (detour.affinity() ? "hash$v_" : "random$v_") + detour.live().size();
   }
 }

@@ -25,7 +25,12 @@ public final class Detours {
 
   /** A port that has both live and dead pods. */
   public record Detour(
-      IpAddress address, ServicePort port, boolean selective, List<Pod> live, List<Pod> dead) {}
+      IpAddress address,
+      ServicePort port,
+      boolean selective,
+      boolean affinity,
+      List<Pod> live,
+      List<Pod> dead) {}
 
   private record Key(IpAddress address, ServicePort port) {}
 
@@ -55,6 +60,7 @@ public final class Detours {
                   entry.address(),
                   port.port(),
                   port.selective(),
+                  port.affinity(),
                   live,
                   List.copyOf(listed.keySet())));
         }

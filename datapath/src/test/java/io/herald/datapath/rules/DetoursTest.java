@@ -18,7 +18,7 @@ class DetoursTest {
   private final Detours detours = new Detours();
 
   private List<Detours.Detour> update(int second, Set<String> dead, Pod... pods) {
-    var port = new ServedAddress.Port(ThreeNodes.WEB, false, List.of(pods));
+    var port = new ServedAddress.Port(ThreeNodes.WEB, false, false, List.of(pods));
     return detours.update(
         List.of(new ServedAddress(IpAddress.parse("10.9.0.1"), false, List.of(), List.of(port))),
         dead,

@@ -40,12 +40,17 @@ final class RoutedClients {
 
   /** The nodes whose pods answer one request of each client, and the first error. */
   Set<String> servers(String address, Protocol protocol) {
+    return servers(address, protocol, COUNT);
+  }
+
+  /** The same for as many requests from fewer clients. */
+  Set<String> servers(String address, Protocol protocol, int clients) {
     return client.call(
         () -> {
           Set<String> servers = new TreeSet<>();
           try {
             for (int i = 1; i <= COUNT; i++) {
-              var source = source(address, i);
+              var source = source(address, 1 + i % clients);
               Matcher pod =
                   POD.matcher(
                       protocol == Protocol.TCP ? get(source, address) : query(source, address));

@@ -210,6 +210,13 @@ class ServedRulesIT {
       c.host().isolate();
       eventually(() -> assertThat(RoutedClients.servers(flows)).containsOnly(a.name(), b.name()));
       awaitServers(a, b);
+      // Source ranges must not tie a client to one pod, as session affinity would.
+      for (String address : RESTRICTED) {
+        eventually(
+            () ->
+                assertThat(clients.servers(address, Protocol.TCP, 1))
+                    .containsExactlyInAnyOrder(a.name(), b.name()));
+      }
       assertThat(c.namespace().run("nft", "list tables").output()).doesNotContain("dead-pods");
 
       c.host().join();
