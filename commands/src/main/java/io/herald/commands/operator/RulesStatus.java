@@ -46,7 +46,8 @@ public final class RulesStatus {
         && speakers.answering().stream().anyMatch(view -> view.document().rules().pinged() > 0)) {
       lines.add(
           "While it is announced, it answers ping"
-              + (service.exposure().restricted() ? " from its source ranges." : "."));
+              + (service.exposure().restricted() ? " from its source ranges" : "")
+              + ", except from the announcing node and its pods.");
     }
     return lines;
   }

@@ -60,6 +60,6 @@ class RulesStatusTest {
         .containsExactly(
             "Its MAC address may change in a failover: filtered",
             "n1 skips 2 of its pods, which are on dead nodes.",
-            "While it is announced, it answers ping from its source ranges.");
+            "While it is announced, it answers ping from its source ranges, except from the announcing node and its pods.");
   }
 }
