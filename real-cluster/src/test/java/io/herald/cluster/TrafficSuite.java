@@ -13,6 +13,7 @@ import org.junit.platform.suite.api.Suite;
   FailuresIT.class,
   TroubleIT.class,
   RecoveryIT.class,
+  OverlayIT.class,
   // It removes Herald.
   SpreadIT.class
 })
