@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.herald.lab.Checkout;
 import java.nio.file.Files;
+import java.util.Optional;
 import org.junit.jupiter.api.extension.AfterTestExecutionCallback;
 import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.junit.jupiter.api.extension.ConditionEvaluationResult;
@@ -25,15 +26,22 @@ final class SharedCluster
 
   @Override
   public ConditionEvaluationResult evaluateExecutionCondition(ExtensionContext context) {
+    return obstacle()
+        .map(ConditionEvaluationResult::disabled)
+        .orElse(ConditionEvaluationResult.enabled("everything is there"));
+  }
+
+  /** Returns the reason why no cluster can start on this machine. */
+  static Optional<String> obstacle() {
     if (!"root".equals(System.getProperty("user.name"))) {
-      return ConditionEvaluationResult.disabled("a cluster needs root");
+      return Optional.of("a cluster needs root");
     }
     if (Programs.installed().isEmpty()) {
-      return ConditionEvaluationResult.disabled("run real-cluster/programs/install first");
+      return Optional.of("run real-cluster/programs/install first");
     }
     return Files.exists(TestCluster.IMAGE) && Files.exists(Checkout.file(TestCluster.BASE))
-        ? ConditionEvaluationResult.enabled("everything is there")
-        : ConditionEvaluationResult.disabled("run bin/image first");
+        ? Optional.empty()
+        : Optional.of("run bin/image first");
   }
 
   @Override

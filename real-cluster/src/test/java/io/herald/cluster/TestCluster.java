@@ -50,8 +50,11 @@ public final class TestCluster implements AutoCloseable {
   }
 
   public static TestCluster start(int nodes) {
-    var options = new ClusterOptions(nodes, ProxyMode.iptables, List.of(IMAGE), "");
-    return new TestCluster(RealCluster.start(options));
+    return start(new ClusterOptions(nodes, ProxyMode.iptables, List.of(), ""));
+  }
+
+  static TestCluster start(ClusterOptions options) {
+    return new TestCluster(RealCluster.start(options.withImages(List.of(IMAGE))));
   }
 
   public RealCluster cluster() {
