@@ -176,7 +176,9 @@ public final class ProcessParts implements AutoCloseable {
               settings.spread().answerPing(),
               settings.spread().virtualMacs());
       var served =
-          closeOnExit(AddressRules.start(node, options, Nft.INSTALLED, open.virtualMacs()));
+          closeOnExit(
+              AddressRules.start(
+                  node, options, Nft.INSTALLED, open.virtualMacs(), new GatewayNetwork(open)));
       open.onReclaim(served::reclaim);
       dataPath =
           new NodeRules(

@@ -1,10 +1,13 @@
 package io.herald.commands;
 
+import io.herald.actors.config.Configuration;
+import io.herald.commands.operator.ApiServerAddress;
 import io.herald.commands.operator.Attendance;
 import io.herald.commands.operator.DeadEndpointsCheck;
 import io.herald.commands.operator.DoctorChecks;
 import io.herald.commands.operator.Finding;
 import io.herald.commands.operator.HeraldClient;
+import io.herald.commands.operator.ReplyPaths;
 import io.herald.commands.operator.ReportedChecks;
 import io.herald.commands.operator.SettingsCheck;
 import io.herald.commands.operator.Speakers;
@@ -71,6 +74,11 @@ final class DoctorCommand extends OperatorCommand {
         .ifPresent(findings::add);
     findings.addAll(CiliumPools.findings(client.cluster(), progress));
     findings.addAll(SpreadStatus.findings(list(client, progress, "/api/v1/services"), speakers));
+    Optional<Configuration> configuration = configuration(client, progress, speakers);
+    configuration.ifPresent(known -> findings.addAll(ReplyPaths.findings(known, speakers)));
+    List<String> notes =
+        configuration.map(known -> ReplyPaths.notes(known, speakers)).orElse(List.of());
+    ApiServerAddress.finding(kubeProxyConfig(client), speakers.plan()).ifPresent(findings::add);
     findings.sort(Comparator.comparing(finding -> !finding.error()));
     ReportedChecks checks = new ReportedChecks(speakers);
     Recorded recorded = Recorded.read(client, progress, attendance);
@@ -82,6 +90,7 @@ final class DoctorCommand extends OperatorCommand {
       findings.forEach(this::printFinding);
       recorded.print(out());
       checks.note().ifPresent(this::printLine);
+      notes.forEach(this::printLine);
     } else {
       output.print(
           out(),
@@ -89,6 +98,8 @@ final class DoctorCommand extends OperatorCommand {
               Output.row(
                   "problems",
                   findings.stream().map(DoctorCommand::row).toList(),
+                  "replies",
+                  notes,
                   "forwardingUnknown",
                   checks.unknown())));
     }
@@ -96,6 +107,29 @@ final class DoctorCommand extends OperatorCommand {
       return PROBLEMS;
     }
     return attendance.unknown().isEmpty() ? SUCCESS : UNKNOWN;
+  }
+
+  /** The other checks are still useful if the configuration cannot be read. */
+  private static Optional<Configuration> configuration(
+      HeraldClient client, ProgressLine progress, Speakers speakers) {
+    try {
+      return client.decisions(speakers).facts().snapshot().configuration();
+    } catch (IOException e) {
+      progress.note("not checked: the way of the replies; " + e.getMessage());
+      return Optional.empty();
+    }
+  }
+
+  /** Returns an empty tree if there is no such ConfigMap, or if the user may not read it. */
+  private static Tree kubeProxyConfig(HeraldClient client) throws AccessException {
+    try {
+      return client.cluster().get(ApiServerAddress.KUBE_PROXY_CONFIG);
+    } catch (AccessException e) {
+      if (e.isForbidden() || e.isNotFound()) {
+        return Tree.EMPTY;
+      }
+      throw e;
+    }
   }
 
   /** Lists the workloads that the user may see. A viewer sees only Herald's own DaemonSets. */

@@ -10,6 +10,7 @@ import io.herald.commands.operator.AddressHistory;
 import io.herald.commands.operator.Diagnosis;
 import io.herald.commands.operator.HeraldClient;
 import io.herald.commands.operator.NodeEligibility;
+import io.herald.commands.operator.ReplyPaths;
 import io.herald.commands.operator.RulesStatus;
 import io.herald.commands.operator.Speakers;
 import io.herald.commands.operator.SpreadStatus;
@@ -95,6 +96,8 @@ final class ExplainCommand extends OperatorCommand {
             : List.of();
     List<Map<String, Object>> shares =
         SpreadStatus.shares(found, speakers).stream().map(ExplainCommand::share).toList();
+    List<String> replies =
+        ReplyPaths.explain(found, cluster.facts().snapshot().configuration(), speakers);
     Recorded recorded =
         diagnosis.isUnknown()
             ? Recorded.read(client, progress, one -> one.service().equals(key.toString()))
@@ -104,6 +107,7 @@ final class ExplainCommand extends OperatorCommand {
       SpreadStatus.fallback(object).ifPresent(cause -> printLine("It is not spread: " + cause));
       SpreadStatus.leftOut(object).forEach(cause -> printLine("A node is left out: " + cause));
       RulesStatus.explain(found, speakers).forEach(this::printLine);
+      replies.forEach(this::printLine);
       if (!speakers.attendance().isAllUnknown()) {
         List.of(pools, addresses, shares, nodes).forEach(rows -> Output.section(out(), rows));
       }
@@ -132,6 +136,8 @@ final class ExplainCommand extends OperatorCommand {
                   shares,
                   "rules",
                   RulesStatus.explain(found, speakers),
+                  "replies",
+                  replies,
                   "leftOut",
                   SpreadStatus.leftOut(object),
                   "notSpread",

@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -42,6 +43,16 @@ public final class Kernel {
       return new HostState(tcpLoose(), bridges, addresses);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
+    }
+  }
+
+  /** Returns an interface's MTU, unless it has just been removed. */
+  public static OptionalInt mtu(String name) {
+    try {
+      return OptionalInt.of(
+          Integer.parseInt(Files.readString(DEVICES.resolve(name).resolve("mtu")).strip()));
+    } catch (IOException e) {
+      return OptionalInt.empty();
     }
   }
 

@@ -10,6 +10,7 @@ import io.herald.actors.served.MacWire;
 import io.herald.actors.served.ServedAddress;
 import io.herald.actors.served.VirtualMacUse;
 import io.herald.datapath.served.AddressRules;
+import io.herald.datapath.served.FakeNetwork;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -84,7 +85,11 @@ class ServedRulesTest {
     }
     try (var rules =
         AddressRules.start(
-            "a", new AddressRules.Options(skip, ping, macs), refusing, new IdleWire())) {
+            "a",
+            new AddressRules.Options(skip, ping, macs),
+            refusing,
+            new IdleWire(),
+            new FakeNetwork())) {
       var initial = rules.status();
       rules.updateReports(reports);
       rules.updateDeadNodes(Set.of("b"));

@@ -16,6 +16,7 @@ import java.util.Set;
  * @param ranges disjoint ranges, in the order of allocation
  * @param autoAssign whether it is used for Services that request no pool or address
  * @param serviceAllocation the Services that may use it; empty for all
+ * @param gateways where replies from its addresses are sent, at most one of each IP family
  */
 public record AddressPool(
     String name,
@@ -23,11 +24,27 @@ public record AddressPool(
     List<IpRange> ranges,
     boolean autoAssign,
     boolean avoidBuggyIps,
-    Optional<ServiceAllocation> serviceAllocation) {
+    Optional<ServiceAllocation> serviceAllocation,
+    List<IpAddress> gateways) {
+
+  /** The annotation that names a pool's gateways. */
+  public static final String GATEWAY = "herald.io/gateway";
 
   public AddressPool {
     labels = Map.copyOf(labels);
     ranges = List.copyOf(ranges);
+    gateways = List.copyOf(gateways);
+  }
+
+  /** Creates a pool whose replies follow the nodes' own routes. */
+  public AddressPool(
+      String name,
+      Map<String, String> labels,
+      List<IpRange> ranges,
+      boolean autoAssign,
+      boolean avoidBuggyIps,
+      Optional<ServiceAllocation> serviceAllocation) {
+    this(name, labels, ranges, autoAssign, avoidBuggyIps, serviceAllocation, List.of());
   }
 
   public boolean contains(IpAddress address) {

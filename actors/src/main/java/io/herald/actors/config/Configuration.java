@@ -23,6 +23,20 @@ public record Configuration(
     return pools.stream().filter(pool -> pool.name().equals(name)).findFirst();
   }
 
+  /** Returns the gateway for the replies from an address, unless BGP advertises its pool too. */
+  public Optional<IpAddress> gatewayOf(IpAddress address) {
+    return pools.stream()
+        .filter(pool -> !pool.gateways().isEmpty() && pool.contains(address) && !isRouted(pool))
+        .flatMap(pool -> pool.gateways().stream())
+        .filter(gateway -> gateway.family() == address.family())
+        .findFirst();
+  }
+
+  /** Returns whether the pool is advertised to any BGP peer. */
+  public boolean isRouted(AddressPool pool) {
+    return !bgp.peers().isEmpty() && bgp.advertisements().stream().anyMatch(ad -> ad.covers(pool));
+  }
+
   public boolean isAdvertised(AddressPool pool) {
     return l2Advertisements.stream().anyMatch(ad -> ad.covers(pool))
         || bgp.advertisements().stream().anyMatch(ad -> ad.covers(pool));

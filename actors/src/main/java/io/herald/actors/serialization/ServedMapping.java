@@ -11,6 +11,7 @@ import io.herald.actors.table.Table;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
@@ -34,6 +35,7 @@ final class ServedMapping {
                 .setPrefixLength(source.prefixLength()));
       }
       served.ports().forEach(port -> entry.addPorts(toProto(port, nodes)));
+      served.gateway().map(ProtoMapping::toProto).ifPresent(entry::setGateway);
       builder.addEntries(entry);
     }
     return builder.addAllNodes(nodes.keySet()).build();
@@ -73,7 +75,10 @@ final class ServedMapping {
                 source ->
                     new Cidr(ProtoMapping.fromProto(source.getAddress()), source.getPrefixLength()))
             .toList(),
-        entry.getPortsList().stream().map(port -> fromProto(port, nodes)).toList());
+        entry.getPortsList().stream().map(port -> fromProto(port, nodes)).toList(),
+        Optional.of(entry.getGateway())
+            .filter(bytes -> !bytes.isEmpty())
+            .map(ProtoMapping::fromProto));
   }
 
   private static ServedAddress.Port fromProto(ServedPart.Port port, List<String> nodes) {

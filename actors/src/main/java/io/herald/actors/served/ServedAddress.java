@@ -5,16 +5,29 @@ import io.herald.actors.net.IpAddress;
 import io.herald.actors.snapshot.ServicePort;
 import io.herald.actors.table.AddressEntry;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * What a node's own rules need to know about an announced address.
  *
  * @param pingSources the networks whose pings are answered. None contains another
  * @param ports the ports whose pods may be on other nodes
+ * @param gateway where its replies are sent instead of by the node's routes
  */
 public record ServedAddress(
-    IpAddress address, boolean virtualMac, List<Cidr> pingSources, List<Port> ports)
+    IpAddress address,
+    boolean virtualMac,
+    List<Cidr> pingSources,
+    List<Port> ports,
+    Optional<IpAddress> gateway)
     implements AddressEntry {
+
+  /** Creates an entry without a gateway. */
+  public ServedAddress(
+      IpAddress address, boolean virtualMac, List<Cidr> pingSources, List<Port> ports) {
+    this(address, virtualMac, pingSources, ports, Optional.empty());
+  }
+
   /**
    * A port and its ready pods.
    *

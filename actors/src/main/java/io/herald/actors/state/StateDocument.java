@@ -1,5 +1,6 @@
 package io.herald.actors.state;
 
+import io.herald.actors.served.GatewayStatus;
 import java.util.List;
 
 /**
@@ -10,6 +11,7 @@ import java.util.List;
  * @param standsInFor the nodes whose speaker is down and that this one answers for
  * @param downNodes the nodes that have not answered since their heartbeats stopped
  * @param wire what prevents this node from announcing
+ * @param defaultRoutes the interface of this node's default route, for each IP family that has one
  */
 public record StateDocument(
     PlanEntry plan,
@@ -21,6 +23,7 @@ public record StateDocument(
     List<FailedNode> failedNodes,
     List<DeadNode> deadNodes,
     List<Problem> wire,
+    List<DefaultRoute> defaultRoutes,
     Spread spread,
     Rules rules,
     List<PodProbe> podProbes) {
@@ -46,13 +49,19 @@ public record StateDocument(
 
   public record Problem(String kind, String subject, String message, String fix) {}
 
+  public record DefaultRoute(String family, String link) {}
+
   /** This node's part of the spread addresses. */
   public record Spread(String problem, List<Share> addresses) {}
 
   public record Share(String address, long percent, long packets, long bytes) {}
 
-  /** The number of addresses that answer ping, the skipped pods, and the rules that failed. */
-  public record Rules(long pinged, List<Skipped> skipped, List<Failure> failures) {}
+  /**
+   * The number of addresses that answer ping, the skipped pods, the gateways, and the rules that
+   * failed.
+   */
+  public record Rules(
+      long pinged, List<Skipped> skipped, List<GatewayStatus> gateways, List<Failure> failures) {}
 
   public record Skipped(String address, long pods) {}
 

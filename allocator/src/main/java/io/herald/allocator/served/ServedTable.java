@@ -88,7 +88,8 @@ public final class ServedTable {
               address,
               virtual.contains(address),
               pingSources(address, services),
-              ports(services, address.family())));
+              ports(services, address.family()),
+              snapshot.configuration().flatMap(configuration -> configuration.gatewayOf(address))));
     }
     return List.copyOf(entries.values());
   }

@@ -1,6 +1,7 @@
 package io.herald.announcer.wire;
 
 import io.herald.actors.net.IpAddress;
+import io.herald.actors.net.IpFamily;
 import io.herald.actors.net.Link;
 import io.herald.actors.plan.LinkSelection;
 import java.io.IOException;
@@ -21,9 +22,6 @@ final class KernelChecks {
 
   /** Where kube-proxy puts the address of every Service in IPVS mode. */
   private static final String IPVS = "kube-ipvs0";
-
-  /** A documentation address (RFC 5737), which only the default route covers. */
-  private static final IpAddress REMOTE_ADDRESS = IpAddress.parse("192.0.2.1");
 
   private static final int STRICT = 1;
 
@@ -65,7 +63,7 @@ final class KernelChecks {
                     announced.keySet().stream().anyMatch(at -> at.isIpv4() && link.isOnLink(at)))
             .toList();
     if (!strict.isEmpty()) {
-      Optional<Link> defaultLink = defaultLink(links);
+      Optional<Link> defaultLink = defaultLink(links, IpFamily.IPV4);
       strict.stream()
           .filter(link -> defaultLink.isPresent() && !defaultLink.get().equals(link))
           .forEach(link -> problems.add(drops(link, defaultLink.get())));
@@ -129,10 +127,10 @@ final class KernelChecks {
   }
 
   /** The interface that the default route leads through. */
-  private Optional<Link> defaultLink(List<Link> links) {
+  Optional<Link> defaultLink(List<Link> links, IpFamily family) {
     try {
       return routes
-          .sourceTowards(REMOTE_ADDRESS)
+          .sourceTowards(KernelRoutes.remoteAddress(family))
           .flatMap(
               source ->
                   links.stream()

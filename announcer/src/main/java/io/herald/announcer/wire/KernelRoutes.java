@@ -61,6 +61,11 @@ final class KernelRoutes {
     this.lookup = lookup;
   }
 
+  /** Returns an address that only the default route covers. */
+  static IpAddress remoteAddress(IpFamily family) {
+    return REMOTE_ADDRESSES.get(family == IpFamily.IPV4 ? 0 : 1);
+  }
+
   /**
    * The routes that an interface with these addresses lacks, for {@link Link#unrouted}.
    *

@@ -1,6 +1,7 @@
 package io.herald.announcer.wire;
 
 import io.herald.actors.net.IpAddress;
+import io.herald.actors.net.IpFamily;
 import io.herald.actors.net.Link;
 import io.herald.actors.net.MacAddress;
 import io.herald.actors.plan.LinkSelection;
@@ -18,6 +19,7 @@ import io.herald.health.probe.TcpProbe;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -248,6 +250,15 @@ public final class Wire implements LanProbes, AutoCloseable {
     entries.forEach((address, entry) -> selections.put(address, entry.announced().links()));
     all.addAll(kernel.problems(links, selections));
     return all;
+  }
+
+  /** Returns the interface of the default route, for each IP family that has one. */
+  public Map<IpFamily, Link> defaultLinks() {
+    Map<IpFamily, Link> found = new EnumMap<>(IpFamily.class);
+    for (IpFamily family : IpFamily.values()) {
+      kernel.defaultLink(links, family).ifPresent(link -> found.put(family, link));
+    }
+    return found;
   }
 
   /** Returns which of the wire's threads have ended or are stuck, or an empty string. */

@@ -89,6 +89,14 @@ public final class StateSections {
     state.section("allocator", () -> AllocatorFormat.write(speaker.allocator()));
     state.section(
         "wire", () -> each(wire.map(Wire::problems).orElse(List.of()), StateSections::problem));
+    state.section(
+        "defaultRoutes",
+        () ->
+            each(
+                wire.map(Wire::defaultLinks).orElse(Map.of()).entrySet(),
+                route ->
+                    new StateDocument.DefaultRoute(
+                        route.getKey().toString(), route.getValue().name())));
   }
 
   public static void register(StateRegistry state, WithdrawnPods withdrawnPods) {
@@ -165,6 +173,7 @@ public final class StateSections {
         status.skippedPods().entrySet().stream()
             .map(each -> new Skipped(each.getKey().toString(), each.getValue().size()))
             .toList(),
+        status.gateways(),
         status.problems().entrySet().stream()
             .map(each -> new Failure(each.getKey(), each.getValue()))
             .toList());

@@ -16,7 +16,7 @@ public record Device(String name, int index, MacAddress mac, Map<String, Integer
     bridgePorts = Collections.unmodifiableSortedMap(new TreeMap<>(bridgePorts));
   }
 
-  boolean isBridge() {
+  public boolean isBridge() {
     return !bridgePorts.isEmpty();
   }
 

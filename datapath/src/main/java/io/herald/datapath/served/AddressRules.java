@@ -7,6 +7,7 @@ import io.herald.actors.nodes.NodeView;
 import io.herald.actors.plan.CheckReport.KubeProxy;
 import io.herald.actors.plan.SpeakerReport;
 import io.herald.actors.plan.VirtualMacStatus;
+import io.herald.actors.served.GatewayStatus;
 import io.herald.actors.served.MacWire;
 import io.herald.actors.served.ServedAddress;
 import io.herald.actors.watchdog.Loop;
@@ -34,10 +35,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps this node's rules for three independent features: virtual MAC addresses ({@link
- * VirtualMacs}), skipping dead pods ({@link DetourRules}) and ping ({@link PingRules}). All three
- * follow the allocator's table of announced addresses. They have a thread of their own, so that a
- * failover never waits for a large spreading table. Thread-safe.
+ * Keeps this node's rules for four independent features: virtual MAC addresses ({@link
+ * VirtualMacs}), skipping dead pods ({@link DetourRules}), ping ({@link PingRules}) and gateways
+ * ({@link GatewayTable}). All follow the allocator's table of announced addresses. They have a
+ * thread of their own, so that a failover never waits for a large spreading table. Thread-safe.
  */
 public final class AddressRules implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(AddressRules.class);
@@ -62,6 +63,7 @@ public final class AddressRules implements AutoCloseable {
       Map<IpAddress, Set<IpAddress>> skippedPods,
       long pinged,
       VirtualMacStatus virtualMacs,
+      List<GatewayStatus> gateways,
       Map<String, String> problems) {}
 
   private interface Step {
@@ -77,28 +79,33 @@ public final class AddressRules implements AutoCloseable {
   private volatile Map<String, SpeakerReport> reports = Map.of();
   private volatile NodeView nodes = NodeView.EMPTY;
   private volatile Set<String> deadNodes = Set.of();
-  private volatile Status status = new Status(Map.of(), 0, VirtualMacStatus.NONE, Map.of());
+  private volatile Status status =
+      new Status(Map.of(), 0, VirtualMacStatus.NONE, List.of(), Map.of());
   private volatile Runnable listener = () -> {};
 
   // These belong to the loop's thread.
   private final VirtualMacs macs;
   private final LeasedTable detourTable;
   private final LeasedTable pingTable;
+  private final GatewayTable gatewayTable;
   private final Detours detours = new Detours();
   private final Map<String, String> problems = new HashMap<>();
   private HostState host = HostState.PLAIN;
 
-  private AddressRules(String node, Options options, Nft nft, MacWire wire) {
+  private AddressRules(
+      String node, Options options, Nft nft, MacWire wire, Gateways.Network gateways) {
     this.node = node;
     this.options = options;
     macs = new VirtualMacs(nft, wire, System.nanoTime());
     detourTable = new LeasedTable(nft, DetourRules.TABLE, DETOUR_LEASE);
     pingTable = new LeasedTable(nft, PingRules.TABLE, PING_LEASE);
+    gatewayTable = new GatewayTable(nft, wire, new Gateways(gateways, this::wake));
   }
 
   /** Starts the thread. The kernel's rules stay as they are until there is a table. */
-  public static AddressRules start(String node, Options options, Nft nft, MacWire wire) {
-    AddressRules rules = new AddressRules(node, options, nft, wire);
+  public static AddressRules start(
+      String node, Options options, Nft nft, MacWire wire, Gateways.Network gateways) {
+    AddressRules rules = new AddressRules(node, options, nft, wire, gateways);
     rules.loop.start();
     return rules;
   }
@@ -156,7 +163,7 @@ public final class AddressRules implements AutoCloseable {
       VirtualMacStatus before = status.virtualMacs();
       VirtualMacStatus virtual = syncMacs(current, own);
       Status next =
-          new Status(syncDetours(current), syncPing(current, own), virtual, Map.copyOf(problems));
+          new Status(syncDetours(current), syncPing(current, own), virtual, gatewayTable.sync(current, own.links(), this::readHost, System.nanoTime()), Map.copyOf(problems));
       status = replaced ? withoutKubeProxy() : next;
       if (!status.virtualMacs().equals(before)) {
         listener.run();
@@ -317,6 +324,7 @@ public final class AddressRules implements AutoCloseable {
             () -> {
               detourTable.sync("", 0);
               pingTable.sync("", 0);
+              gatewayTable.remove();
               macs.remove();
             });
       }

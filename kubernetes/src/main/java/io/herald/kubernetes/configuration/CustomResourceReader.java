@@ -75,7 +75,9 @@ public final class CustomResourceReader {
   private ParseResult read() {
     List<ConfigurationRules.Entry> entries = new ArrayList<>();
     List<AddressPool> pools =
-        each("IPAddressPool", (source, fields) -> PoolReader.pool(source, fields, entries));
+        each(
+            "IPAddressPool",
+            (source, fields) -> PoolReader.pool(source, fields, entries, problems::add));
     problems.addAll(ConfigurationRules.overlaps(entries));
     List<L2Advertisement> l2Advertisements =
         each("L2Advertisement", L2AdvertisementReader::advertisement);

@@ -1,11 +1,14 @@
 package io.herald.kubernetes.configuration;
 
 import io.herald.actors.config.AddressPool;
+import io.herald.actors.config.ConfigurationProblem;
 import io.herald.actors.config.ServiceAllocation;
 import io.herald.actors.meta.LabelSelector;
+import io.herald.actors.net.IpRange;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Consumer;
 
 /** Reads the custom resource IPAddressPool. */
 final class PoolReader {
@@ -14,17 +17,23 @@ final class PoolReader {
 
   /**
    * @param entries receives the pool's addresses, for the check of overlaps between pools
+   * @param problems receives the problems of its annotations
    */
   static AddressPool pool(
-      ResourceSource source, Fields spec, List<ConfigurationRules.Entry> entries) {
+      ResourceSource source,
+      Fields spec,
+      List<ConfigurationRules.Entry> entries,
+      Consumer<ConfigurationProblem> problems) {
     String name = source.ref().name();
+    List<IpRange> ranges = AddressReader.ranges(source.ref(), name, spec, entries);
     return new AddressPool(
         name,
         source.labels(),
-        AddressReader.ranges(source.ref(), name, spec, entries),
+        ranges,
         spec.flag("autoAssign").orElse(true),
         spec.flag("avoidBuggyIPs").orElse(false),
-        spec.map("serviceAllocation").map(fields -> serviceAllocation(fields, source.asWritten())));
+        spec.map("serviceAllocation").map(fields -> serviceAllocation(fields, source.asWritten())),
+        GatewayReader.read(source, ranges, problems));
   }
 
   private static ServiceAllocation serviceAllocation(Fields fields, boolean strict) {

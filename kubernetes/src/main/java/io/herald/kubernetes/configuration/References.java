@@ -60,6 +60,9 @@ final class References {
     }
     read.bgp().peers().forEach(peer -> checkProfile(peer, problems));
     read.pools().stream()
+        .filter(pool -> !pool.gateways().isEmpty() && read.isRouted(pool))
+        .forEach(pool -> problems.add(GatewayReader.routed(ref("IPAddressPool", pool.name()))));
+    read.pools().stream()
         .filter(pool -> read.l2Advertisements().stream().noneMatch(ad -> ad.covers(pool)))
         .filter(pool -> read.bgp().peers().isEmpty() || !read.isAdvertised(pool))
         .limit(Problems.MAX_PROBLEMS)

@@ -1,6 +1,7 @@
 package io.herald.kubernetes.watch;
 
 import com.google.gson.JsonObject;
+import io.herald.actors.config.AddressPool;
 import io.herald.actors.json.Json;
 import io.herald.actors.meta.ObjectRef;
 import io.herald.actors.net.Hashes;
@@ -61,7 +62,8 @@ public final class ObjectReader {
   static final Selection CONFIG_MAP =
       Selection.of("data " + ConfigMapSource.KEY, "binaryData " + ConfigMapSource.KEY);
 
-  static final Selection RESOURCE = LABELS.and("spec");
+  static final Selection RESOURCE =
+      LABELS.and("spec", "metadata annotations " + AddressPool.GATEWAY);
 
   private ObjectReader() {}
 
@@ -228,7 +230,8 @@ public final class ObjectReader {
     // The server may omit apiVersion from the items of a list.
     String known = asWritten && !written.isEmpty() ? written : "metallb.io/" + kind.version();
     return new ResourceSource(
-        ref(known, kind.kind(), object), labels(object), Json.child(object, "spec"), asWritten);
+            ref(known, kind.kind(), object), labels(object), Json.child(object, "spec"), asWritten)
+        .withGateway(Json.text(Json.child(metadata(object), "annotations"), AddressPool.GATEWAY));
   }
 
   private static ObjectRef ref(String apiVersion, String kind, JsonObject object) {

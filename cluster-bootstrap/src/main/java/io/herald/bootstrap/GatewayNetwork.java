@@ -1,0 +1,30 @@
+package io.herald.bootstrap;
+
+import io.herald.actors.net.IpAddress;
+import io.herald.actors.net.Link;
+import io.herald.announcer.wire.Wire;
+import io.herald.datapath.served.Gateways;
+import io.herald.health.neighbor.LanProbes;
+import io.herald.health.neighbor.NodeIdentity;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Collectors;
+
+/** Lets the rules for gateways use the wire. */
+record GatewayNetwork(Wire wire) implements Gateways.Network {
+
+  private static final Duration TIMEOUT = Duration.ofSeconds(1);
+
+  @Override
+  public Set<String> defaultLinks() {
+    return wire.defaultLinks().values().stream().map(Link::name).collect(Collectors.toSet());
+  }
+
+  @Override
+  public CompletionStage<Boolean> answers(IpAddress gateway, Link link) {
+    var path = new NodeIdentity(gateway, List.of(), Set.of()).pathTo(gateway, link);
+    return wire.check(path.stream().toList(), TIMEOUT).thenApply(LanProbes.Result.ANSWERED::equals);
+  }
+}

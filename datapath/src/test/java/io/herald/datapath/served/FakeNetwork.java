@@ -1,0 +1,27 @@
+package io.herald.datapath.served;
+
+import io.herald.actors.net.IpAddress;
+import io.herald.actors.net.Link;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/** A node whose default route is on eth0, and whose probes the test completes. */
+public final class FakeNetwork implements Gateways.Network {
+
+  final List<CompletableFuture<Boolean>> probes = new ArrayList<>();
+
+  @Override
+  public Set<String> defaultLinks() {
+    return Set.of("eth0");
+  }
+
+  @Override
+  public CompletionStage<Boolean> answers(IpAddress gateway, Link link) {
+    var probe = new CompletableFuture<Boolean>();
+    probes.add(probe);
+    return probe;
+  }
+}
