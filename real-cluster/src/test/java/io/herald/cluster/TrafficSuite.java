@@ -14,6 +14,7 @@ import org.junit.platform.suite.api.Suite;
   TroubleIT.class,
   RecoveryIT.class,
   OverlayIT.class,
+  GatewayIT.class,
   // It removes Herald.
   SpreadIT.class
 })

@@ -2,6 +2,7 @@ package io.herald.cluster.spread;
 
 import io.herald.cluster.RealCluster;
 import io.herald.cluster.spread.Results.Value;
+import io.herald.lab.probe.Client;
 import io.herald.lab.probe.Client.RunningProbe;
 import io.herald.lab.probe.ProbeResult;
 import io.herald.lab.probe.ProbeSpec;
@@ -19,15 +20,17 @@ final class NewConnections implements AutoCloseable {
   private final Map<Target, RunningProbe> probes = new HashMap<>();
 
   NewConnections(RealCluster cluster, List<Target> targets) {
+    this(cluster.client(), targets);
+  }
+
+  NewConnections(Client client, List<Target> targets) {
     for (var target : targets) {
       probes.put(
           target,
-          cluster
-              .client()
-              .start(
-                  ProbeSpec.tcp(target.address(), Target.WEB_PORT)
-                      .every(INTERVAL_MILLIS)
-                      .timeout(TIMEOUT_MILLIS)));
+          client.start(
+              ProbeSpec.tcp(target.address(), Target.WEB_PORT)
+                  .every(INTERVAL_MILLIS)
+                  .timeout(TIMEOUT_MILLIS)));
     }
   }
 

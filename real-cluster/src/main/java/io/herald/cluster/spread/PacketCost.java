@@ -15,6 +15,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.DoubleStream;
@@ -68,15 +69,32 @@ final class PacketCost {
    */
   List<Map<Target, Double>> measure(List<Runnable> states) {
     far.routeFromNodes();
-    var lan = workload.cluster().lan().namespace();
+    return measure(states, TARGETS, this::flowToAnotherNode, Map.of());
+  }
+
+  /** Opens a socket, in the client's namespace, whose packets the announcing node passes on. */
+  interface Flow {
+    DatagramSocket open(Target target) throws IOException;
+  }
+
+  /**
+   * Measures other flows to {@link Target#ECHO_PORT} in the same way.
+   *
+   * @param otherExits the interfaces, besides the switch's port, at which packets from the node
+   *     arrive
+   */
+  List<Map<Target, Double>> measure(
+      List<Runnable> states, List<Target> targets, Flow opener, Map<Namespace, String> otherExits) {
+    var exits = new HashMap<>(otherExits);
+    exits.put(workload.cluster().lan().namespace(), announcer.name());
     var flows = new LinkedHashMap<Target, DatagramSocket>();
     var baselines = new HashMap<Target, DatagramSocket>();
     try {
-      for (var target : TARGETS) {
-        flows.put(target, workload.inClient(() -> flowToAnotherNode(target)));
+      for (var target : targets) {
+        flows.put(target, workload.inClient(() -> opener.open(target)));
         baselines.put(target, workload.inClient(() -> connect(target, Target.UPLOAD_PORT)));
       }
-      drop(lan, announcer.name(), Target.ECHO_PORT);
+      exits.forEach((namespace, device) -> drop(namespace, device, Target.ECHO_PORT));
       drop(announcer.namespace(), Lan.INTERFACE, Target.UPLOAD_PORT);
       var samples = new ArrayList<Sample>();
       for (int round = 0; round < ROUNDS; round++) {
@@ -87,12 +105,12 @@ final class PacketCost {
         }
       }
       long sent = (long) samples.size() * BATCHES * BATCH;
-      requireAllDropped(lan, sent);
-      requireAllDropped(announcer.namespace(), sent);
+      requireAllDropped(exits.keySet(), sent);
+      requireAllDropped(Set.of(announcer.namespace()), sent);
       return states.stream()
           .map(
               state ->
-                  TARGETS.stream()
+                  targets.stream()
                       .collect(
                           Collectors.toMap(
                               target -> target, target -> cost(samples, state, target))))
@@ -100,7 +118,7 @@ final class PacketCost {
     } finally {
       flows.values().forEach(DatagramSocket::close);
       baselines.values().forEach(DatagramSocket::close);
-      Stream.of(lan, announcer.namespace())
+      Stream.concat(exits.keySet().stream(), Stream.of(announcer.namespace()))
           .forEach(namespace -> namespace.run("nft", "delete", "table", "netdev", TABLE));
     }
   }
@@ -173,13 +191,17 @@ final class PacketCost {
   }
 
   /** Packets that took another path would make the times meaningless. */
-  private static void requireAllDropped(Namespace namespace, long sent) {
+  private static void requireAllDropped(Set<Namespace> places, long sent) {
+    long dropped = places.stream().mapToLong(PacketCost::dropped).sum();
+    if (dropped < 0.99 * sent) {
+      throw new LabException("only " + dropped + " of " + sent + " packets reached " + places);
+    }
+  }
+
+  private static long dropped(Namespace namespace) {
     var counter =
         COUNTER.matcher(namespace.run("nft", "list", "table", "netdev", TABLE).orThrow("nft"));
-    long dropped = counter.find() ? Long.parseLong(counter.group(1)) : 0;
-    if (dropped < 0.99 * sent) {
-      throw new LabException("only " + dropped + " of " + sent + " packets reached " + namespace);
-    }
+    return counter.find() ? Long.parseLong(counter.group(1)) : 0;
   }
 
   private static long timeBatch(DatagramSocket socket) {

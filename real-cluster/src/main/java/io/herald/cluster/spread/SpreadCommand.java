@@ -55,6 +55,7 @@ public final class SpreadCommand implements Callable<Integer> {
     POWER_ANNOUNCER,
     POWER_OTHER,
     FIXED_NEIGHBOR,
+    GATEWAY,
     MANY,
     RULES;
 
@@ -167,6 +168,7 @@ public final class SpreadCommand implements Callable<Integer> {
       case POWER_OTHER ->
           repeat(changes, () -> changes.powerOff("another node powers off", changes.other()));
       case FIXED_NEIGHBOR -> new FixedNeighborCase(workload, changes).run();
+      case GATEWAY -> new GatewayCase(workload, cost, changes, results, bench.rounds()).run();
       case MANY -> {
         many.compareCost();
         repeat(changes, many::powerOff);

@@ -213,6 +213,11 @@ public record Workload(RealCluster cluster, ClusterApi api) {
         .forEach(name -> api.patch(SERVICES + "/" + name, Json.read(yaml)));
   }
 
+  /** Gives the addresses virtual MAC addresses, or takes them away, and waits for the change. */
+  public void useVirtualMacs(boolean wanted) {
+    FixedNeighborCase.useVirtualMacs(this, wanted);
+  }
+
   void scale(int pods) {
     kubectl("scale deployment/server --replicas=" + pods);
     kubectl("rollout status deployment/server --timeout=180s");

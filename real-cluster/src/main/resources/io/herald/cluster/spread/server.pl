@@ -9,7 +9,7 @@ use strict;
 use IO::Socket::IP;
 
 my $block = 'x' x 65536;
-my (%listeners, %connections, $readers, $writers);
+my (%listeners, %udp, %connections, $readers, $writers);
 
 sub open_port {
     my $socket = IO::Socket::IP->new(LocalHost => '::', V6Only => 0, ReuseAddr => 1, @_) or die $@;
@@ -53,7 +53,11 @@ $SIG{TERM} = sub {
     syswrite $_->{socket}, '!' for grep { $_->{port} == 7 } values %connections;
     exit;
 };
-my $udp = open_port(LocalPort => 7, Proto => 'udp');
+# On the host's network, a socket without an address would answer from that of the default route's interface.
+for my $address (split /,/, $ENV{ADDRESSES}) {
+    my $socket = open_port(LocalHost => $address, LocalPort => 7, Proto => 'udp');
+    $udp{fileno $socket} = $socket;
+}
 for my $port (7, 9, 19, 80) {
     my $listener = open_port(LocalPort => $port, Listen => 1024);
     $listeners{fileno $listener} = $listener;
@@ -63,7 +67,7 @@ while (1) {
     my $ready = unpack 'b*', $readable | ($writable // '');
     while ($ready =~ /1/g) {
         my $fd = pos($ready) - 1;
-        if ($fd == fileno $udp) {
+        if (my $udp = $udp{$fd}) {
             $udp->send(greeting($udp) . ' ' . length $_) if $udp->recv($_, 65536);
         } elsif ($listeners{$fd}) {
             1 while accept_on($listeners{$fd});

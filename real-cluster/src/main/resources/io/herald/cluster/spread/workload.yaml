@@ -33,6 +33,7 @@ spec:
         args: [-c, 'ln -s usr/lib usr/lib64 / && exec /usr/bin/perl -e "$SERVER"']
         env:
         - {name: NODE, valueFrom: {fieldRef: {fieldPath: spec.nodeName}}}
+        - {name: ADDRESSES, valueFrom: {fieldRef: {fieldPath: status.podIPs}}}
         - {name: SERVER, value: ${SERVER}}
         volumeMounts: [{name: usr, mountPath: /usr, readOnly: true}]
         # Without a share it starves beside a speaker that starts.
