@@ -20,7 +20,7 @@ import java.util.TreeMap;
 public final class ReplyPaths {
 
   private static final String NO_OVERLAY =
-      "install the overlay spread, of version 0.3.0 or later, on every node";
+      "install the overlay spread, of version 0.3.0 or later, on every node; it needs kube-proxy";
 
   private ReplyPaths() {}
 

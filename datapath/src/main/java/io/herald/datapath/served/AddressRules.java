@@ -163,7 +163,12 @@ public final class AddressRules implements AutoCloseable {
       VirtualMacStatus before = status.virtualMacs();
       VirtualMacStatus virtual = syncMacs(current, own);
       Status next =
-          new Status(syncDetours(current), syncPing(current, own), virtual, gatewayTable.sync(current, own.links(), this::readHost, System.nanoTime()), Map.copyOf(problems));
+          new Status(
+              syncDetours(current),
+              syncPing(current, own),
+              virtual,
+              gatewayTable.sync(current, own.links(), this::readHost, System.nanoTime()),
+              Map.copyOf(problems));
       status = replaced ? withoutKubeProxy() : next;
       if (!status.virtualMacs().equals(before)) {
         listener.run();
@@ -191,7 +196,11 @@ public final class AddressRules implements AutoCloseable {
               }
             });
     return new Status(
-        Map.of(), 0, new VirtualMacStatus(KubeProxy.REPLACED, Map.of(), Map.of()), unsupported);
+        Map.of(),
+        0,
+        new VirtualMacStatus(KubeProxy.REPLACED, Map.of(), Map.of()),
+        List.of(),
+        unsupported);
   }
 
   /**
