@@ -33,10 +33,10 @@ class GatewayIT {
     herald = cluster;
     nodes = herald.cluster().nodes();
     terminal = new Terminal(herald.cluster(), folder);
-    herald.kubectl("apply -k target/manifests/overlays/spread");
+    herald.useSpreadOverlay();
     workload = new Workload(herald.cluster(), herald.api());
     workload.create(Target.ON_LAN);
-    herald.replaceSpeakers();
+    herald.awaitSpeakers();
     workload.awaitHealthy(Target.ON_LAN);
     network = new SecondNetwork(workload);
   }

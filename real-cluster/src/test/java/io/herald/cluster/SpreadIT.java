@@ -23,10 +23,10 @@ class SpreadIT {
       TestCluster herald) {
     var cluster = herald.cluster();
     var nodes = cluster.nodes();
-    herald.kubectl("apply -k target/manifests/overlays/spread");
+    herald.useSpreadOverlay();
     var workload = new Workload(cluster, herald.api());
     workload.create(TARGETS);
-    herald.replaceSpeakers();
+    herald.awaitSpeakers();
     workload.awaitHealthy(TARGETS);
     workload.announceFrom(nodes.get(0), TARGETS);
 

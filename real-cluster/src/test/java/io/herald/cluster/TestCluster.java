@@ -331,6 +331,14 @@ public final class TestCluster implements AutoCloseable {
     }
   }
 
+  /** Installs the overlay {@code spread}, unless the previous test has left it installed. */
+  void useSpreadOverlay() {
+    if (!kubectl("apply -k target/manifests/overlays/spread")
+        .contains("daemonset.apps/speaker unchanged")) {
+      deleteSpeakers();
+    }
+  }
+
   /** Waits until every speaker is ready. */
   public void awaitSpeakers() {
     kubectl("-n herald-system rollout status daemonset/speaker --timeout=180s");
