@@ -74,11 +74,6 @@ public record Service(
     externalIps = List.copyOf(externalIps);
   }
 
-  /** Whether its annotation asks for its connections to be spread over the nodes. */
-  public boolean wantsSpreading() {
-    return "true".equalsIgnoreCase(annotations.getOrDefault(Annotations.SPREAD, "").strip());
-  }
-
   /** Whether its status says that its connections are spread over the nodes. */
   public boolean isSpread() {
     ServiceCondition spread = conditions.get(ServiceCondition.SPREAD);

@@ -115,6 +115,11 @@ public final class Annotations {
     return "metadata.annotations." + (current ? PREFIX : DEPRECATED_PREFIX) + suffix;
   }
 
+  /** Returns whether a Service asks for its connections to be spread over the nodes. */
+  public static boolean wantsSpreading(Service service) {
+    return "true".equalsIgnoreCase(service.annotations().getOrDefault(SPREAD, "").strip());
+  }
+
   private static Optional<String> value(Service service, String suffix) {
     String value = service.annotations().get(PREFIX + suffix);
     return Optional.ofNullable(

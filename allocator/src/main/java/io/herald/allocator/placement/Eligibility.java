@@ -164,7 +164,7 @@ final class Eligibility {
             matching,
             Optional.of(endpoints).filter(all -> local),
             Optional.of(endpoints).filter(all -> !local && service.prefersSameNode()),
-            service.wantsSpreading());
+            Annotations.wantsSpreading(service));
     List<String> withoutSpeaker =
         local
             ? endpoints.servingNodes().stream().filter(node -> !liveNodes.contains(node)).toList()

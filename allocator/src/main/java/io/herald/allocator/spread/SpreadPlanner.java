@@ -9,6 +9,7 @@ import io.herald.actors.snapshot.ServiceCondition;
 import io.herald.actors.snapshot.ServiceKey;
 import io.herald.actors.spread.Backend;
 import io.herald.actors.spread.SpreadAddress;
+import io.herald.allocator.allocation.Annotations;
 import io.herald.allocator.placement.PlacementSettings;
 import java.time.Duration;
 import java.util.HashMap;
@@ -220,7 +221,7 @@ public final class SpreadPlanner {
           .or(
               () ->
                   request.services().stream()
-                      .filter(service -> !service.wantsSpreading())
+                      .filter(service -> !Annotations.wantsSpreading(service))
                       .findFirst()
                       .map(other -> Fallback.shared(address, other)))
           .or(
@@ -268,7 +269,7 @@ public final class SpreadPlanner {
     /** Without a new condition a Service keeps its own. Of several addresses, the worst wins. */
     private void report(SpreadRequest request, Optional<ServiceCondition> condition) {
       for (Service service : request.services()) {
-        if (service.wantsSpreading()) {
+        if (Annotations.wantsSpreading(service)) {
           condition
               .or(() -> Optional.ofNullable(service.conditions().get(ServiceCondition.SPREAD)))
               .ifPresent(

@@ -38,7 +38,7 @@ record SpreadRequest(
     Map<IpAddress, Set<ServiceKey>> users = new HashMap<>();
     Map<IpAddress, SortedMap<String, LinkSelection>> announcers = new TreeMap<>();
     for (Service service : input.snapshot().services().values()) {
-      if (service.wantsSpreading()) {
+      if (Annotations.wantsSpreading(service)) {
         Stream.concat(service.ingress().stream(), service.externalIps().stream())
             .forEach(address -> announcers.put(address, new TreeMap<>()));
       }
@@ -82,7 +82,7 @@ record SpreadRequest(
 
   /** Whether the annotation has a value that is neither true nor false. */
   static boolean isInvalid(Service service) {
-    return !service.wantsSpreading() && !"false".equalsIgnoreCase(value(service));
+    return !Annotations.wantsSpreading(service) && !"false".equalsIgnoreCase(value(service));
   }
 
   static String value(Service service) {

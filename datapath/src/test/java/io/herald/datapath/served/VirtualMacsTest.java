@@ -8,6 +8,7 @@ import io.herald.actors.net.Link;
 import io.herald.actors.net.MacAddress;
 import io.herald.actors.plan.LinkSelection;
 import io.herald.actors.plan.VirtualMacStatus;
+import io.herald.actors.served.MacWire;
 import io.herald.actors.served.VirtualMacUse;
 import io.herald.datapath.FakeNft;
 import io.herald.datapath.rules.Device;
