@@ -19,9 +19,12 @@ public enum PodReach {
   /** A pod sends with a TTL of 64, and its own node and the probed one each subtract 1. */
   public static final int MAX_REMOTE_TTL = 62;
 
-  /** Whether probes are lost here that a node with the other result would not lose. */
+  /**
+   * Whether probes are lost here that a node with the other result would not lose. Pods in the host
+   * network always look local, so partial loss counts only against an answer of a remote pod.
+   */
   public boolean isWorseThan(PodReach other) {
-    return (this == SILENT || this == LOCAL_ONLY) && compareTo(other) < 0;
+    return this == SILENT ? other != SILENT : this == LOCAL_ONLY && other == REMOTE;
   }
 
   /** The name in JSON. */

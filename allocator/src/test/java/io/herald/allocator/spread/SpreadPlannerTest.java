@@ -392,6 +392,7 @@ class SpreadPlannerTest {
     "false, LOCAL_ONLY REMOTE REMOTE, - - -, - - -, b c",
     "false, LOCAL_ONLY LOCAL_ONLY SILENT, - - -, - - -, a b",
     "false, REMOTE REMOTE LOCAL, - - -, - - -, a b c",
+    "false, LOCAL LOCAL_ONLY LOCAL_ONLY, - - -, - - -, a b c",
     "false, SILENT SILENT SILENT, - - -, - - -, a b c",
     "false, - - SILENT, - - -, - - -, a b c",
     "false, - - -, REMOTE REMOTE SILENT, - - -, a b",

@@ -84,6 +84,14 @@ class SynProberTest {
   }
 
   @Test
+  void replyThatHasPassedTwoRouters_comesFromAnotherNodesPod() {
+    prober.send(probe(100, "eth0"));
+    receive(SERVER, 100, SYN | ACK, 62);
+
+    assertThat(replies).containsExactly(new Reply(100, NODE, true, true, true));
+  }
+
+  @Test
   void tooManyProbes_theOldestIsForgotten() {
     for (int i = 0; i < SynProber.MAX_REMEMBERED; i++) {
       prober.send(probe(100 + i, "eth0"));

@@ -128,6 +128,22 @@ final class Cluster implements AutoCloseable {
     return lab.client();
   }
 
+  /**
+   * Has the replies of pods leave their node with the TTL that they have in a real cluster. The
+   * lab's pods are in their node's network namespace, and so are one hop closer.
+   */
+  void addHopToPods() {
+    String rules =
+        """
+        add table inet pod-hop
+        add chain inet pod-hop out { type filter hook output priority 0; }
+        flush chain inet pod-hop out
+        add rule inet pod-hop out ip saddr 10.244.0.0/16 ip ttl set 63
+        add rule inet pod-hop out ip6 saddr fd00:10:244::/48 meta l4proto tcp ip6 hoplimit set 63
+        """;
+    lab.nodes().forEach(node -> node.namespace().run("nft", rules).orThrow("nft"));
+  }
+
   /** Applies objects. */
   void configure(String yaml) {
     lab.api().applyYaml(yaml);

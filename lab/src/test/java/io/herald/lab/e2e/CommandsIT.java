@@ -35,11 +35,17 @@ class CommandsIT {
         plannedMove(cluster, address);
         closedPort(cluster, address);
         powerOff(cluster, address);
-        brokenPodNetwork(cluster);
       } catch (RuntimeException | AssertionError e) {
         cluster.keepLogs("CommandsIT");
         throw e;
       }
+    }
+  }
+
+  @Test
+  void doctor_reportsAnAnnouncingNodeWithoutPodRoutes() throws Exception {
+    try (var cluster = Cluster.start(3)) {
+      brokenPodNetwork(cluster);
     }
   }
 
@@ -101,7 +107,7 @@ class CommandsIT {
   /** The node's own pod still answers, so the address stays. */
   private void brokenPodNetwork(Cluster cluster) {
     var workload = new Workload(cluster.lab());
-    workload.delete("web");
+    cluster.addHopToPods();
     workload.pods(LIMIT);
     workload.service("everywhere");
     var address = cluster.serve("everywhere");

@@ -277,6 +277,8 @@ class ServedRulesIT {
         lab.speaker(node).kill();
       }
       lab.nodes().forEach(node -> lab.speaker(node).start());
+      cluster.expect().awaitMembers(3);
+      cluster.expect().awaitReady();
       awaitCondition("NodeUnsupported");
       eventually(
           () ->

@@ -108,10 +108,13 @@ class SpreadNodeKindsIT {
                 "ip route add default via 192.168.1.1; ip route add default via fd00:192:168:1::1"),
             List.of(A, B),
             C + " has no default route"),
+        // A strict rp_filter would apply the rule to the requests too, and drop them.
         new Kind(
             "policy route",
-            on(C, "ip route add default via 10.20.0.2 table 8; ip rule add sport 80 table 8"),
-            on(C, "ip rule del table 8"),
+            on(
+                C,
+                "sysctl -w net.ipv4.conf.eth0.rp_filter=2; ip route add default via 10.20.0.2 table 8; ip rule add sport 80 table 8"),
+            on(C, "ip rule del table 8; sysctl -w net.ipv4.conf.eth0.rp_filter=1"),
             List.of(A, B),
             C + " does not route replies through eth0"),
         new Kind(
@@ -195,6 +198,7 @@ class SpreadNodeKindsIT {
   void nodeWithABrokenPodNetwork_losesItsShare_untilItIsRepaired(
       String fault, String selector, int service) throws IOException {
     boolean routes = fault.equals("routes");
+    cluster.addHopToPods();
     createService(service, "Cluster", selector);
     awaitShareOfC(service, true);
     try (var held =
