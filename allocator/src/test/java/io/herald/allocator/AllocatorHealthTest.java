@@ -16,7 +16,9 @@ class AllocatorHealthTest {
     now += Duration.ofSeconds(seconds).toNanos();
   }
 
-  /** The times of failures, and when it is asked, all in seconds from the first. */
+  /**
+   * Each row has the failure times and the time of the check, in seconds since the first failure.
+   */
   @ParameterizedTest
   @CsvSource({
     "0,     0,   false",
@@ -27,7 +29,7 @@ class AllocatorHealthTest {
     "0 200 400, 400, false",
     "0 200 400 450, 450, true"
   })
-  void problem_fromFailures_whenThereWereManyOfLate(String failures, int asked, boolean problem) {
+  void problem_manyRecentFailures_isReported(String failures, int asked, boolean problem) {
     int last = 0;
     for (String at : failures.split(" ")) {
       pass(Integer.parseInt(at) - last);
@@ -39,10 +41,13 @@ class AllocatorHealthTest {
     assertThat(health.failures()).isEqualTo(failures.split(" ").length);
   }
 
-  /** How long there was no sign, and how long the allocator has been here; in seconds. */
+  /**
+   * Each row has the seconds without a sign of life, and the seconds the allocator has run on this
+   * node.
+   */
   @ParameterizedTest
   @CsvSource({"61, 100, 61", "61, 50, 0", "59, 100, 0", "500, -1, 0", "500, 90, 90"})
-  void problem_fromSilence_onlyWhereTheAllocatorIs(int silent, int here, int said) {
+  void problem_silence_isReportedOnlyOnTheAllocatorsNode(int silent, int here, int said) {
     if (here > silent) {
       health.recordStart();
       pass(here - silent);
@@ -58,9 +63,9 @@ class AllocatorHealthTest {
     assertThat(health.shouldStepDown()).isEqualTo(said != 0);
   }
 
-  /** What failed in an earlier turn here is no reason to give up this one. */
+  /** Failures of an earlier run on this node are no reason to step down from the current one. */
   @Test
-  void hopeless_onlyByWhatFailedSinceItBegan() {
+  void shouldStepDown_countsOnlyFailuresSinceTheLastStart() {
     health.recordStart();
     for (int i = 0; i < AllocatorHealth.MAX_FAILURES; i++) {
       assertThat(health.shouldStepDown()).isFalse();

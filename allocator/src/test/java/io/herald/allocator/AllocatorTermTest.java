@@ -52,7 +52,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * One term after another on one member of a real cluster, which stands for the speakers of two
+ * Runs consecutive terms on one member of a real cluster, which represents the speakers of two
  * nodes. The plan outlives each test, as it outlives terms.
  */
 @Tag("actors")
@@ -86,7 +86,7 @@ class AllocatorTermTest {
     speaker.report("n1", "n2");
     server = new FakeApiServer(LAST_TERM.addAndGet(10), "192.0.2.10-192.0.2.19", "n1", "n2");
     term = start();
-    // What the last test left in the plan goes, since this server has no such Services.
+    // What the previous test left in the plan is removed, because this server has no such Services.
     soon().untilAsserted(() -> assertThat(speaker.plan().assignments()).isEmpty());
   }
 
@@ -172,7 +172,7 @@ class AllocatorTermTest {
   }
 
   @Test
-  void newPlan_followersHearOfItWhenItIsInTheirReplica() {
+  void newPlan_followersAreNotifiedWhenItIsInTheirReplica() {
     TestProbe<PlanPublished> follower = speaker.kit.createTestProbe(PlanPublished.class);
     speaker
         .kit
@@ -180,7 +180,7 @@ class AllocatorTermTest {
         .receptionist()
         .tell(Receptionist.register(PlanParts.FOLLOWERS, follower.getRef()));
 
-    // The receptionist lets the allocator know of the follower some plans later.
+    // The receptionist notifies the allocator of the follower a few plans later.
     AtomicInteger services = new AtomicInteger();
     soon()
         .untilAsserted(
@@ -189,7 +189,7 @@ class AllocatorTermTest {
               follower.expectMessage(Duration.ofSeconds(1), PlanPublished.NOTICE);
             });
 
-    // Its subscribers, such as this speaker's plan, hear of it when they have their turn.
+    // Subscribers of the replica, such as this speaker's plan, are notified later.
     assertThat(new PlanReader(speaker.kit.system()).read(Replicator.readLocal()))
         .succeedsWithin(TIMEOUT)
         .satisfies(plan -> assertThat(plan.assignments()).isNotEmpty());
@@ -201,7 +201,7 @@ class AllocatorTermTest {
   }
 
   @Test
-  void speakerWithoutInterface_isAnEventOnItsNode() {
+  void speakerWithoutInterface_causesAnEventOnItsNode() {
     speaker.report(List.of(), "n3");
 
     soon()
@@ -214,7 +214,7 @@ class AllocatorTermTest {
   }
 
   @Test
-  void newService_isOneStatusWriteWithItsConditionsAndOneEvent() {
+  void newService_causesOneStatusWriteWithConditionsAndOneEvent() {
     server.apply(service("seen"));
     awaitOwner(FIRST, "n1", "n2");
     int writes = server.written.size();
@@ -423,7 +423,7 @@ class AllocatorTermTest {
   }
 
   @Test
-  void speakerBringsANewerPlanOfAnEarlierTerm_termGoesOnFromThere() {
+  void speakerBringsANewerPlanOfAnEarlierTerm_termContinuesFromIt() {
     server.apply(service("web"));
     awaitOwner(FIRST, "n1", "n2");
     Plan before = speaker.plan();
@@ -485,7 +485,7 @@ class AllocatorTermTest {
   }
 
   @Test
-  void provisionalClaim_planAmendedToWhatIsTrueOnTheWire() {
+  void provisionalClaim_planIsAmendedToMatchTheWire() {
     server.apply(service("web"));
     awaitOwner(FIRST, "n1", "n2");
     String taker = speaker.owner(FIRST).equals("n1") ? "n2" : "n1";
@@ -509,7 +509,7 @@ class AllocatorTermTest {
   }
 
   @Test
-  void otherHostOnTheWire_serviceGetsAnotherAddressAndIsTold() {
+  void otherHostOnTheWire_serviceGetsAnotherAddressAndAnEvent() {
     server.apply(service("web"));
     awaitOwner(FIRST, "n1", "n2");
     MacAddress mac = MacAddress.parse("02:00:00:00:00:99");
@@ -592,7 +592,7 @@ class AllocatorTermTest {
   }
 
   @Test
-  void configurationProblem_saidOnceAndAgainAfterItWasMended() {
+  void configurationProblem_isReportedOnce_andAgainIfItReturnsAfterAFix() {
     ConfigurationProblem problem =
         new ConfigurationProblem(
             new ObjectRef("v1", "ConfigMap", "metallb-system", "config", ""),
@@ -614,7 +614,7 @@ class AllocatorTermTest {
                         "write FIRST-LAST",
                         "the last valid configuration stays in force"));
     server.breakConfiguration();
-    // Of snapshots that come together only the newest counts.
+    // When snapshots arrive together, only the newest is processed.
     soon().until(() -> server.reported.isValid());
     server.breakConfiguration(problem);
     soon().until(() -> server.events("InvalidConfiguration").size() == 2);
@@ -655,7 +655,7 @@ class AllocatorTermTest {
   }
 
   @Test
-  void noPlanKnown_onlyAnAddressJustGivenIsNewToTheLan() {
+  void noPlanKnown_onlyANewlyAssignedAddressIsNewToTheLan() {
     IpAddress old = IpAddress.parse("192.0.2.15");
     server.apply(service("old").assigned("default", "192.0.2.15"));
     server.apply(service("new"));

@@ -18,11 +18,11 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Gains and losses of the Lease that follow each other closely. */
+/** Tests gaining and losing the Lease in quick succession. */
 @Tag("actors")
 class AllocatorTest {
 
-  /** Whoever is started does not run before its parent has done what waits for it. */
+  /** A child actor does not run until its parent has processed its pending messages. */
   private static final Config ONE_THREAD =
       ConfigFactory.parseString(
           "akka.actor.default-dispatcher.fork-join-executor"
@@ -44,7 +44,7 @@ class AllocatorTest {
     speaker.stop();
   }
 
-  /** Called as soon as it contends, before it hears anything. */
+  /** Called as soon as the allocator contends, before it receives any message. */
   private void takeTheLeaseAwayAtFirst(AllocatorStatus status) {
     if (statuses.isEmpty()) {
       server.seizeLease();
@@ -103,8 +103,8 @@ class AllocatorTest {
   }
 
   /**
-   * After an etcd was restored. Otherwise two allocators could make plans of one version, of which
-   * either may stay.
+   * This happens after an etcd restore. Otherwise two allocators could create plans with the same
+   * version, and either might win.
    */
   @Test
   void leaseWithALowerNumberThanThePlan_getsAHigherOne() {
@@ -152,9 +152,9 @@ class AllocatorTest {
     assertThat(health.failures()).isZero();
   }
 
-  /** As where the image lacks a part of the runtime, or the credentials cannot be read. */
+  /** This happens when the image lacks a part of the runtime, or the credentials cannot be read. */
   @Test
-  void connectionThatCannotBeOpened_againAndAgain_isAProblemThatNamesTheCause() {
+  void connectionRepeatedlyFailsToOpen_isAProblemThatNamesTheCause() {
     allocate(
         () -> {
           throw new IllegalStateException("no such module");
@@ -167,9 +167,9 @@ class AllocatorTest {
     assertThat(health.failures()).isGreaterThanOrEqualTo(AllocatorHealth.MAX_FAILURES);
   }
 
-  /** Akka would end the process for it, and with it every announcement. */
+  /** Akka would terminate the process on this error, which would stop every announcement. */
   @Test
-  void errorOfTheVirtualMachine_isOneMoreFailure() {
+  void virtualMachineError_countsAsAnOrdinaryFailure() {
     allocate(
         () -> {
           throw new NoClassDefFoundError("java/util/random/RandomGenerator");
@@ -178,7 +178,7 @@ class AllocatorTest {
   }
 
   @Test
-  void connectionThatIsBroken_isReplacedAndCounts() {
+  void brokenConnection_isReplacedAndCountsAsAFailure() {
     allocate(() -> server.connect("n1"));
     await().until(() -> server.opened.get(0).isWatching());
 

@@ -28,7 +28,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 
 /**
- * The allocators of three members, one set for all tests: each goes on where the last one ended.
+ * Tests the allocators of three members. All tests share them, so each continues from the previous
+ * test's state.
  */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Tag("actors")
@@ -135,7 +136,7 @@ class AllocatorsTest {
 
   @Test
   @Order(2)
-  void threeMembers_oneConnectionOneWatcherOneActs() {
+  void threeMembers_oneConnectsWatchesAndActs() {
     assertThat(server.opened).hasSize(1);
     assertThat(server.opened.get(0).node).isEqualTo("n1");
     soon().untilAsserted(() -> assertThat(acting()).isEqualTo(1));

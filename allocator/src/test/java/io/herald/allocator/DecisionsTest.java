@@ -31,7 +31,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
-/** What one pass hands to the next. */
+/** Tests the state that one pass hands to the next. */
 class DecisionsTest {
 
   private static final String VIP = "192.168.1.210";
@@ -57,22 +57,25 @@ class DecisionsTest {
           new ReportedClaims(event -> {}));
 
   @Test
-  void lastPodOfTheOwnersNodeGoes_addressFollowsTheOthers_afterTenSeconds() {
+  void lastPodOnTheOwnersNodeIsRemoved_addressFollowsTheOtherPods_afterTenSeconds() {
     assertThat(ownerAfter(0, "a")).isEqualTo("a");
     assertThat(ownerAfter(5, "b")).isEqualTo("a");
     assertThat(ownerAfter(14, "b")).isEqualTo("a");
     assertThat(ownerAfter(15, "b")).isEqualTo("b");
   }
 
-  /** Of a Service that is no load balancer, and so has no address from here. */
+  /** The Service is not a load balancer, so Herald assigns it no address. */
   @Test
-  void externalIpOnRequest_isAnnounced_asLongAsItIsAskedFor() {
+  void externalIp_isAnnouncedAsLongAsThatIsRequested() {
     ServiceBuilder service = ServiceBuilder.service("s").noLoadBalancer();
     assertThat(ownerAfter(0, "a", service.externalIps(VIP).build())).isIn("a", "b");
     assertThat(ownerAfter(1, "a", service.externalIps().build())).isEqualTo("nobody");
   }
 
-  /** Who has the address after a pass at that second, with the Service's pod on {@code pod}. */
+  /**
+   * Returns the owner of the address after a pass at that second, with the Service's pod on {@code
+   * pod}.
+   */
   private String ownerAfter(int second, String pod) {
     return ownerAfter(
         second,

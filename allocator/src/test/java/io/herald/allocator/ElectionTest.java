@@ -12,23 +12,23 @@ import org.junit.jupiter.params.provider.CsvSource;
 class ElectionTest {
 
   /**
-   * Members by age, "-" before who is lost; who acts, with "?" if it lacks the Lease; for how many
-   * seconds nobody has; and who contends.
+   * The columns are: the members by age, with "-" before a lost one; the acting members, with "?"
+   * if one lacks the Lease; the seconds for which none has acted; and the expected contenders.
    */
   @ParameterizedTest(name = "{0}, {1} acts, nobody for {2} s: {3}")
   @CsvSource({
-    // The oldest alive.
+    // The oldest live member contends.
     "a b c,     '',  0,  a",
     "-a b c,    '',  0,  b",
     "-a -b c,   '',  0,  c",
     "-a b,      '',  0,  b",
-    // Whoever acts goes on, and is left alone.
+    // The acting member continues, and no other member contends.
     "a b c,     b,   0,  b",
     "a b c,     b,   99, b",
     "a -b c,    b,   0,  a",
-    // For a moment two may seem to act.
+    // Two members may briefly appear to act.
     "a b c,     a b, 0,  a b",
-    // The first does not get to act: the next have their turn as well.
+    // If the first member fails to act, the next ones contend as well.
     "a b c d,   '',  9,  a",
     "a b c d,   '',  10, a b",
     "a b c d,   '',  20, a b c",

@@ -40,8 +40,8 @@ import java.util.concurrent.Executors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The Kubernetes API in memory, for any number of allocators: resource versions that conflict, one
- * Lease whose terms grow, and a thread of its own that everything is told on.
+ * An in-memory Kubernetes API for any number of allocators. It has resource version conflicts, one
+ * Lease with increasing terms, and its own thread for all notifications.
  */
 final class FakeApiServer {
 
@@ -91,7 +91,7 @@ final class FakeApiServer {
                 BgpConfiguration.NONE));
   }
 
-  // ---- what users and the world do
+  // ---- actions of users and the environment
 
   synchronized void apply(ServiceBuilder service) {
     Service built = service.version(String.valueOf(++version)).build();
@@ -99,7 +99,7 @@ final class FakeApiServer {
     changed();
   }
 
-  /** Somebody changes the Service in a way that does not matter. */
+  /** Makes an irrelevant change to the Service. */
   synchronized void touch(String name) {
     apply(ServiceBuilder.from(service(name)));
   }
@@ -154,7 +154,7 @@ final class FakeApiServer {
     changed();
   }
 
-  /** Takes the Lease from its holder for good; others get it only after {@link #release}. */
+  /** Takes the Lease from its holder; others can acquire it only after {@link #release}. */
   synchronized void seizeLease() {
     seized = true;
     term++;
@@ -243,12 +243,12 @@ final class FakeApiServer {
     return new StatusResult.Written(service(current.key().name()).resourceVersion());
   }
 
-  /** Returns when everybody has been told what there was to tell. */
+  /** Returns when all pending notifications have been delivered. */
   void settle() {
     CompletableFuture.runAsync(() -> {}, thread).join();
   }
 
-  /** A new connection; {@code node} is who holds the Lease through it. */
+  /** Opens a connection; {@code node} is the identity that holds the Lease through it. */
   Connection connect(String node) {
     callers.add(Thread.currentThread().getName());
     Connection connection = new Connection(node);
@@ -268,10 +268,10 @@ final class FakeApiServer {
     /** The number of watches that were started. */
     volatile int watches;
 
-    /** What is wrong with it. */
+    /** The problem that this connection reports. */
     volatile String problem = "";
 
-    /** Whether reporting the configuration is an error of ours. */
+    /** Whether reporting the configuration fails with an internal error. */
     volatile boolean failsToReport;
 
     Connection(String node) {

@@ -15,7 +15,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Builds Services for tests: by default an IPv4 load balancer with port TCP/80 and no wishes. */
+/**
+ * Builds Services for tests: by default an IPv4 load balancer with port TCP/80 and no special
+ * requests.
+ */
 public final class ServiceBuilder {
 
   private final ServiceKey key;
@@ -53,7 +56,7 @@ public final class ServiceBuilder {
         name.contains("/") ? ServiceKey.parse(name) : new ServiceKey("default", name));
   }
 
-  /** A copy of {@code service} to change. */
+  /** Returns a builder for a modified copy of {@code service}. */
   public static ServiceBuilder from(Service service) {
     ServiceBuilder builder = new ServiceBuilder(service.key());
     builder.uid = service.uid();
@@ -92,7 +95,7 @@ public final class ServiceBuilder {
     return this;
   }
 
-  /** Seconds since the epoch: higher is younger. */
+  /** Sets the creation time in seconds since the epoch; higher is newer. */
   public ServiceBuilder created(long second) {
     created = Instant.ofEpochSecond(second);
     return this;
@@ -133,7 +136,7 @@ public final class ServiceBuilder {
     return this;
   }
 
-  /** With {@code trafficDistribution: PreferSameNode}. */
+  /** Sets {@code trafficDistribution: PreferSameNode}. */
   public ServiceBuilder preferringSameNode() {
     sameNode = true;
     return this;
@@ -186,12 +189,12 @@ public final class ServiceBuilder {
     return this;
   }
 
-  /** As the allocator left it: addresses and the annotation of their pool. */
+  /** Sets the addresses and their pool annotation, as the allocator does. */
   public ServiceBuilder assigned(String pool, String... texts) {
     return ingress(texts).annotation("metallb.io/ip-allocated-from-pool", pool);
   }
 
-  /** As the reader leaves them: only of a Service that wants them announced. */
+  /** Sets external IPs. The reader keeps them only for a Service that wants them announced. */
   public ServiceBuilder externalIps(String... texts) {
     externalIps = addresses(texts);
     return announcingForeign();

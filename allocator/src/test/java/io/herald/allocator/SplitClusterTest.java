@@ -18,7 +18,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Two clusters of one member each, as the sides of a split one: both elect an allocator. */
+/** Two clusters of one member each represent the sides of a partition. Both elect an allocator. */
 @Tag("actors")
 class SplitClusterTest {
 

@@ -35,7 +35,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
-/** A member of the cluster that reports its interfaces and hears the plan, and does no more. */
+/** A cluster member that only reports its interfaces and receives the plan. */
 public final class TestSpeaker {
 
   private static final Config CONFIG =
@@ -88,12 +88,14 @@ public final class TestSpeaker {
     kit.spawn(PlanParts.follow(plan::set));
   }
 
-  /** Starts a speaker in the cluster of {@code seed}, or in one of its own, and waits until Up. */
+  /**
+   * Starts a speaker in the cluster of {@code seed}, or in a new cluster, and waits until it is Up.
+   */
   public static TestSpeaker start(String node, @Nullable TestSpeaker seed) {
     return start(node, seed, ConfigFactory.empty());
   }
 
-  /** The same with other settings of Akka. */
+  /** Starts a speaker with other Akka settings. */
   public static TestSpeaker start(String node, @Nullable TestSpeaker seed, Config config) {
     TestSpeaker speaker = new TestSpeaker(node, config);
     Cluster cluster = speaker.cluster();
@@ -103,7 +105,7 @@ public final class TestSpeaker {
     return speaker;
   }
 
-  /** Starts this member's part in the election; returns its way to whichever allocator acts. */
+  /** Joins this member to the election, and returns its relay to the acting allocator. */
   ActorRef<AllocatorCommand> elect(AllocatorPorts ports) {
     kit.spawn(Elector.create(SETTINGS, ports, acting -> {}));
     return kit.spawn(AllocatorRelay.create());
@@ -113,22 +115,22 @@ public final class TestSpeaker {
     return Cluster.get(kit.system());
   }
 
-  /** Reports in the name of these nodes: one process stands for several speakers. All at once. */
+  /** Reports on behalf of all these nodes at once, so one process represents several speakers. */
   public void report(String... nodes) {
     report(LINKS, nodes);
   }
 
-  /** The same with these interfaces. */
+  /** Reports these interfaces on behalf of these nodes. */
   public void report(List<Link> links, String... nodes) {
     report(links, Lane.of(cluster().selfMember().uniqueAddress()), false, nodes);
   }
 
-  /** These nodes' speakers are members no more, and did not say that they would go. */
+  /** Simulates that these nodes' speakers left the cluster without notice. */
   public void lose(String... nodes) {
     report(LINKS, new Lane("192.0.2.99:7946#1"), false, nodes);
   }
 
-  /** These nodes' speakers say that they are about to stop. */
+  /** Reports that these nodes' speakers are about to stop. */
   public void leaving(String... nodes) {
     report(LINKS, Lane.of(cluster().selfMember().uniqueAddress()), true, nodes);
   }
@@ -143,7 +145,7 @@ public final class TestSpeaker {
     awaitWritten(nodes.length);
   }
 
-  /** Takes back what these nodes reported; every member knows when this returns. */
+  /** Withdraws the reports of these nodes, and returns when every member knows. */
   public void forget(String... nodes) {
     SelfUniqueAddress self = DistributedData.get(kit.system()).selfUniqueAddress();
     for (String name : nodes) {
@@ -158,7 +160,7 @@ public final class TestSpeaker {
     }
   }
 
-  /** Brings a plan from another cluster. */
+  /** Introduces a plan from another cluster. */
   public void bring(Plan other) {
     PlanParts.writeAll(kit.system(), other, Replicator.writeLocal());
   }
@@ -168,7 +170,10 @@ public final class TestSpeaker {
     return plan.get();
   }
 
-  /** Who announces {@code address} by the plan; "nobody" while there is no assignment or owner. */
+  /**
+   * Returns the planned owner of {@code address}, or "nobody" while there is no assignment or
+   * owner.
+   */
   public String owner(IpAddress address) {
     return plan()
         .assignment(address)

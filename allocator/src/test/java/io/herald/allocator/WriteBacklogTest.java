@@ -19,7 +19,7 @@ class WriteBacklogTest {
     "10000, 0, 4000, 4000",
     "10000, 9999, 0, 0"
   })
-  void passWaitsOnlyBehindManyWrites_andASecondAtMost(int begun, int ended, int rest, int waits) {
+  void pass_waitsOnlyForALargeBacklog_andAtMostASecond(int begun, int ended, int rest, int waits) {
     var backlog = new WriteBacklog();
     IntStream.range(0, begun).forEach(i -> backlog.beginWrite());
     IntStream.range(0, ended).forEach(i -> backlog.finishWrite());

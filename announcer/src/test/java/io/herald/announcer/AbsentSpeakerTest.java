@@ -17,7 +17,7 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A speaker is away, and the others know whether its node lives. */
+/** A speaker is absent, and the others know whether its node is alive. */
 @Tag("actors")
 class AbsentSpeakerTest extends ThreeSpeakers {
 
@@ -48,7 +48,9 @@ class AbsentSpeakerTest extends ThreeSpeakers {
     awaitAnswerers("b");
   }
 
-  /** The others have just started, and only its kubelet can tell that its node has not. */
+  /**
+   * The others have just started, and only the owner's kubelet can show that its node has been up.
+   */
   @Test
   void ownerAwayAndNeverHeard_itsNodeIsUp_othersStandIn() {
     ownerIsKilled();
@@ -62,7 +64,7 @@ class AbsentSpeakerTest extends ThreeSpeakers {
   }
 
   @Test
-  void ownerAwayAndNeverHeard_nobodyKnowsItsNode_firstStandbyTakesOver() {
+  void ownerAwayAndNeverHeard_itsNodeIsUnknown_firstStandbyTakesOver() {
     ownerIsKilled();
 
     recordEverywhere(nodes -> nodes.hello("a", HelloStatus.UNKNOWN, 0));
@@ -72,12 +74,12 @@ class AbsentSpeakerTest extends ThreeSpeakers {
   }
 
   @Test
-  void anotherHasTakenOver_nobodyStandsInAnyMore() {
+  void anotherNodeHasTakenOver_standInsStop() {
     ownerIsKilled();
     speakers.get("c").health().record(nodes -> nodes.hello("a", HelloStatus.NO_PROCESS, 0));
     awaitNews("c stands in for a: [192.0.2.10]");
 
-    // Of an older release, perhaps, or it has not watched the node.
+    // Node b may run an older release, or may not have watched the node.
     speakers.get("b").health().record(nodes -> nodes.hello("a", HelloStatus.SILENT, 0));
     awaitAnswerers("b");
 

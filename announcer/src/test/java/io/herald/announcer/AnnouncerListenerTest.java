@@ -21,7 +21,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What the listener hears of one announcer. */
+/** Tests the notifications that the listener gets from one announcer. */
 @Tag("actors")
 class AnnouncerListenerTest {
   private static final ActorTestKit KIT = ActorTestKit.create();
@@ -50,7 +50,7 @@ class AnnouncerListenerTest {
   }
 
   @Test
-  void listener_addressPlannedHere_hearsTheEndOnly() {
+  void listener_addressPlannedHere_isNotifiedOnlyOfTheEnd() {
     ActorRef<AnnouncerCommand> announcer = announcer();
     announcer.tell(new Announcer.Announce(assignment(4), 4, false, "planned"));
     announcer.tell(new Announcer.Announce(assignment(5), 5, false, "planned"));
@@ -61,7 +61,7 @@ class AnnouncerListenerTest {
   }
 
   @Test
-  void listener_ownerLost_hearsOneTakeover() {
+  void listener_ownerLost_isNotifiedOfOneTakeover() {
     ActorRef<AnnouncerCommand> announcer = announcer();
     announcer.tell(new Announcer.Announce(assignment(4), 5, true, "owner is gone"));
     announcer.tell(new Announcer.Announce(assignment(4), 5, true, "owner is gone"));
@@ -72,7 +72,7 @@ class AnnouncerListenerTest {
   }
 
   @Test
-  void listener_handedOver_isNoTakeover() {
+  void listener_handOver_isNotReportedAsATakeover() {
     ActorRef<AnnouncerCommand> announcer = announcer();
     announcer.tell(
         new Announcer.AcceptHandOver(

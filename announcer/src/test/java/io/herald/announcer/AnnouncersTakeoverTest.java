@@ -15,11 +15,11 @@ import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Who answers for an address when its owner is silent, and when it is back. */
+/** Tests which node answers for an address when its owner is silent, and when the owner returns. */
 @Tag("actors")
 class AnnouncersTakeoverTest extends ThreeSpeakers {
   @Test
-  void ownerSuspected_onlyFirstLivingStandbyTakesOver_withNextEpoch() {
+  void ownerSuspected_onlyFirstLiveStandbyTakesOver_withNextEpoch() {
     plan(4, "a", "b", "c");
     awaitAnswerers("a");
     speakers.get("a").kit().shutdownTestKit();
@@ -49,7 +49,7 @@ class AnnouncersTakeoverTest extends ThreeSpeakers {
   }
 
   @Test
-  void claimOfANodeThatTheClusterDoesNotReach_higherEpoch_yieldsAtOnce() {
+  void claimOfAnUnreachableNode_higherEpoch_ownerYieldsImmediately() {
     plan(4, "a", "b", "c");
     awaitAnswerers("a");
 
@@ -62,7 +62,7 @@ class AnnouncersTakeoverTest extends ThreeSpeakers {
   }
 
   @Test
-  void claimOfANodeHeldToBeDead_higherEpoch_isNotOutbidWithoutALookAtTheWire() {
+  void claimOfANodePresumedDead_higherEpoch_isNotOutbidWithoutAProbe() {
     plan(4, "a", "b", "c");
     awaitAnswerers("a");
     timeline.clear();
@@ -76,7 +76,8 @@ class AnnouncersTakeoverTest extends ThreeSpeakers {
 
     await()
         .untilAsserted(
-            // The announcer withdraws while the question is being asked: in either order.
+            // The announcer withdraws while the probe is sent, so the two can occur in either
+            // order.
             () ->
                 assertThat(timeline)
                     .contains("a withdraw 192.0.2.10")
@@ -84,7 +85,7 @@ class AnnouncersTakeoverTest extends ThreeSpeakers {
   }
 
   @Test
-  void peerIsBack_isToldEveryClaim() {
+  void peerReturns_isSentEveryClaim() {
     plan(4, "a", "b", "c");
     awaitAnswerers("a");
     speakers.get("a").health().record(nodes -> nodes.hello("b", HelloStatus.SILENT, 0));
@@ -96,7 +97,7 @@ class AnnouncersTakeoverTest extends ThreeSpeakers {
   }
 
   @Test
-  void ownerStoodStill_nobodyTookOver_probesAndAnswersAgain() {
+  void ownerStalled_noNodeTookOver_probesAndAnswersAgain() {
     plan(4, "a", "b", "c");
     awaitAnswerers("a");
     timeline.clear();

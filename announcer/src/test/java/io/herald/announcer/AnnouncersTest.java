@@ -21,7 +21,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Who answers for an address as plans come and speakers leave. */
+/** Tests which node answers for an address as plans arrive and speakers leave. */
 @Tag("actors")
 class AnnouncersTest extends ThreeSpeakers {
   @Test
@@ -59,9 +59,12 @@ class AnnouncersTest extends ThreeSpeakers {
         .isLessThan(moves.indexOf("a withdraw 192.0.2.10"));
   }
 
-  /** The owner goes on for those that know it; who asks anew finds the next one. */
+  /**
+   * The owner keeps answering clients that know it; clients that resolve the address again get the
+   * successor.
+   */
   @Test
-  void ownerRetires_thenItsTimeIsUp() {
+  void ownerRetires_thenTheRetirementPeriodEnds() {
     plan(1, "a", "b", "c");
     awaitAnswerers("a");
 
@@ -86,7 +89,7 @@ class AnnouncersTest extends ThreeSpeakers {
   }
 
   @Test
-  void ownerRetires_andDies_theNextOneAnswersEverybody() {
+  void ownerRetires_andDies_successorAnswersAllClients() {
     planRetiring(1, "a", "b", "c");
     await().until(() -> timeline.contains("b welcomes [" + VIP + "]"));
 
@@ -105,7 +108,7 @@ class AnnouncersTest extends ThreeSpeakers {
   }
 
   @Test
-  void plannedMove_newOwnerHasNoPlanYet_startsOnTheOldOnesWord() {
+  void plannedMove_newOwnerHasNoPlanYet_startsOnTheOldOwnersRequest() {
     plan(1, "a", "b", "c");
     awaitAnswerers("a");
 
@@ -129,7 +132,7 @@ class AnnouncersTest extends ThreeSpeakers {
   }
 
   @Test
-  void serviceGone_nobodyAnswers() {
+  void serviceDeleted_noNodeAnswers() {
     plan(1, "a", "b", "c");
     awaitAnswerers("a");
 
@@ -169,10 +172,10 @@ class AnnouncersTest extends ThreeSpeakers {
   }
 
   @Test
-  void drain_firstStandbyWithoutCarrier_isPassedOver() {
+  void drain_firstStandbyWithoutCarrier_isSkipped() {
     plan(1, "a", "b", "c");
     awaitAnswerers("a");
-    // The others do not know of it yet.
+    // The other speakers do not know about this yet.
     speakers.get("b").announcers().tell(new ControllerCommand.LinksChanged(List.of(link(false))));
     SpeakerReport before = reports.get("b");
     TestProbe<Done> drained = speakers.get("a").kit().createTestProbe(Done.class);

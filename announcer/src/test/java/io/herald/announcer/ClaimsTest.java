@@ -59,7 +59,7 @@ class ClaimsTest {
   }
 
   @Test
-  void ownerOutOfReach_isToldAllTheSame_thenGivenItsAddressBack() {
+  void ownerUnreachable_isStillSentTheClaim_thenGetsItsAddressBack() {
     Views.set(tracker, "a", NodeStatus.NODE_DOWN, 0);
 
     claims.onRivalSeen(VIP, OWNERS);
@@ -74,7 +74,7 @@ class ClaimsTest {
   }
 
   @Test
-  void ownerInReach_isToldOnly() {
+  void ownerReachable_isOnlySentTheClaim() {
     Views.set(tracker, "a", NodeStatus.UP, 0);
 
     for (int sight = 0; sight < 5; sight++) {

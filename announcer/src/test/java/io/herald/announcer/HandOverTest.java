@@ -24,7 +24,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Whom an announcer asks to take its address. */
+/** Tests which node an announcer asks to take its address. */
 @Tag("actors")
 class HandOverTest {
   private static final ActorTestKit KIT = ActorTestKit.create();
@@ -56,13 +56,13 @@ class HandOverTest {
   }
 
   @Test
-  void askedOneDoesNotAnswer_andAnotherIsFirstInLine_thatOneIsAsked() {
+  void askedNodeDoesNotAnswer_andAnotherIsFirstInLine_thatNodeIsAsked() {
     ActorRef<AnnouncerCommand> announcer = announcing();
 
     announcer.tell(handOver(ONE));
     assertThat(sent.receiveMessage().to()).isEqualTo(ONE);
 
-    // As the reconciliation does, again and again.
+    // Reconciliation repeats this in the same way.
     sent.awaitAssert(
         () -> {
           announcer.tell(handOver(OTHER));
@@ -73,7 +73,7 @@ class HandOverTest {
   }
 
   @Test
-  void askedOneConfirms_addressIsWithdrawn() {
+  void askedNodeConfirms_addressIsWithdrawn() {
     ActorRef<AnnouncerCommand> announcer = announcing();
     announcer.tell(handOver(ONE));
     HandOverRequest hand = (HandOverRequest) sent.receiveMessage().message();
@@ -84,9 +84,11 @@ class HandOverTest {
     assertThat(wire.answered()).isEmpty();
   }
 
-  /** As after a failure: what it was doing stands on the wire. */
+  /**
+   * The announcer restarts as it would after a failure, and finds its previous state on the wire.
+   */
   @Test
-  void announcerStartsAnew_whileItsAddressIsHandedOver_stopsWhenTheOtherConfirms() {
+  void announcerRestarts_duringAHandOver_stopsWhenTheOtherNodeConfirms() {
     wire.announce(new AnnouncedAddress(new Claim(VIP, "a", 4, false), assignment(4), 0));
     wire.stopAnnouncing(VIP);
     ActorRef<AnnouncerCommand> announcer = announcer();
@@ -96,9 +98,9 @@ class HandOverTest {
     assertThat(wire.answered()).isEmpty();
   }
 
-  /** Both were decided at the same time, by two nodes. */
+  /** Two nodes made these two decisions at the same time. */
   @Test
-  void addressIsHandedOverHere_andAnEarlierClaimIsToEnd_goesOnAnswering() {
+  void addressIsHandedOverHere_andAnEarlierClaimIsToEnd_keepsAnswering() {
     ActorRef<AnnouncerCommand> announcer = announcing();
     TestProbe<AnnouncerCommand> other = KIT.createTestProbe(AnnouncerCommand.class);
     announcer.tell(new Announcer.AcceptHandOver(new HandOverRequest(assignment(5), other.ref())));

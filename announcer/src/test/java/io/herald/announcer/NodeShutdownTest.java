@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Node "a" is to stop, and answers for an address. In virtual time. */
+/** Node "a" is about to stop, and answers for an address. The tests use virtual time. */
 class NodeShutdownTest {
   private static final IpAddress VIP = IpAddress.parse("192.0.2.10");
 
@@ -63,7 +63,7 @@ class NodeShutdownTest {
 
   @ParameterizedTest
   @EnumSource(names = {"NODE_DOWN", "RESTARTED", "UNKNOWN"})
-  void standbyOutOfSight_isWaitedForAMoment(NodeStatus status) {
+  void standbyUnreachable_isWaitedForBriefly(NodeStatus status) {
     Views.set(tracker, "b", status, now);
     Views.set(tracker, "c", NodeStatus.UP, now);
     begin("a", "b");
@@ -86,7 +86,7 @@ class NodeShutdownTest {
   }
 
   @Test
-  void standbyIsLeavingToo_anotherIsThere_standbyIsNotWaitedFor() {
+  void standbyIsLeavingToo_anotherIsAvailable_standbyIsNotWaitedFor() {
     Views.set(tracker, "b", NodeStatus.LEAVING, now);
     Views.set(tracker, "c", NodeStatus.UP, now);
     begin("a", "b");
@@ -94,7 +94,7 @@ class NodeShutdownTest {
   }
 
   @Test
-  void noStandby_nobodyIsWaitedFor() {
+  void noStandby_doesNotWait() {
     begin("a");
     assertThat(isDone()).isTrue();
   }

@@ -34,7 +34,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Node "a" finds an address on its wire that an earlier actor system left; the plan says "b". */
+/**
+ * Node "a" finds an address on its wire that an earlier actor system left; the plan assigns it to
+ * "b".
+ */
 @Tag("actors")
 class ReconciliationTest {
   private static final ActorTestKit KIT = ActorTestKit.create();
@@ -83,7 +86,7 @@ class ReconciliationTest {
   }
 
   @Test
-  void leftOnTheWire_nobodyElseAnswers_isHandedToTheOwner() {
+  void leftOnTheWire_noOtherNodeAnswers_isHandedToTheOwner() {
     reconciliation.reconcile(VIP);
 
     assertThat(sent)
@@ -150,7 +153,7 @@ class ReconciliationTest {
   }
 
   @Test
-  void addressInUse_otherHostAnswersProbe_listenerHearsWho() {
+  void addressInUse_otherHostAnswersProbe_listenerLearnsWhichHost() {
     MacAddress otherHost = MacAddress.parse("02:00:00:00:00:99");
 
     reconciliation.applyProbeResult(

@@ -18,10 +18,10 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/** A wire of one node that writes down, in one list shared by all nodes, what happened when. */
+/** A wire of one node that records the order of its actions in a list shared by all nodes. */
 final class RecordingWire implements AddressWire {
 
-  /** What happened, such as {@code "a announce 10.0.0.1"}; in order over all nodes. */
+  /** The actions of all nodes in order, such as {@code "a announce 10.0.0.1"}. */
   private final List<String> timeline;
 
   private final String node;

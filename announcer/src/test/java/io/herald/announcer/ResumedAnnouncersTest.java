@@ -31,8 +31,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * The announcers of a new actor system of node "a", whose wire has gone on answering for an
- * address. It is in no cluster yet when a test begins.
+ * Tests the announcers of a new actor system of node "a", whose wire has kept answering for an
+ * address. The system has not joined a cluster when a test begins.
  */
 @Tag("actors")
 class ResumedAnnouncersTest {
@@ -78,7 +78,7 @@ class ResumedAnnouncersTest {
   }
 
   @Test
-  void lowerClaimHeard_beforeThereIsACluster_announcesAgainAndTellsTheOther() {
+  void lowerClaimHeard_beforeThereIsACluster_announcesAgainAndNotifiesTheOtherNode() {
     announcers.tell(
         new ControllerCommand.ClaimsHeard(List.of(new Claim(VIP, "b", 4, false)), true));
 
@@ -89,7 +89,7 @@ class ResumedAnnouncersTest {
   }
 
   @Test
-  void clusterHasAnOlderPlanWithoutTheAddress_goesOnAnsweringWithItsEpoch() {
+  void clusterHasAnOlderPlanWithoutTheAddress_keepsAnsweringWithItsEpoch() {
     announcers.tell(
         new ControllerCommand.PlanChanged(Plan.of(new PlanVersion(5, 9), List.of(), List.of())));
     join();
@@ -99,7 +99,7 @@ class ResumedAnnouncersTest {
   }
 
   @Test
-  void planNamesAnother_whoHasNotReported_goesOnAnswering() {
+  void planNamesAnotherNode_thatHasNotReported_keepsAnswering() {
     announcers.tell(new ControllerCommand.PlanChanged(plan(7, 1, 6, "b")));
     join();
 

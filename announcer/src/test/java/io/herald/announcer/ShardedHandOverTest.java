@@ -54,7 +54,10 @@ class ShardedHandOverTest extends ThreeSpeakers {
     assertThat(answerers()).containsExactly("c");
   }
 
-  /** The end of b's announcer shows that b has handled the request, and left no entity behind. */
+  /**
+   * The termination of b's announcer shows that b has handled the request, and left no entity
+   * behind.
+   */
   private void assertRefused() throws Exception {
     CompletableFuture<ActorRef<AnnouncerCommand>> started = new CompletableFuture<>();
     tellAnnouncerOfB("b", new Announcer.StandBy(started::complete));

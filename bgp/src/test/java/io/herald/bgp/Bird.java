@@ -13,7 +13,7 @@ final class Bird {
 
   private final Path control;
 
-  /** Starts BIRD with these protocols besides the usual ones. */
+  /** Starts BIRD with these protocols in addition to the usual ones. */
   Bird(Namespace namespace, Path folder, String protocols) {
     control = folder.resolve("bird.ctl");
     Path configuration = folder.resolve("bird.conf");
@@ -36,12 +36,12 @@ final class Bird {
         folder.resolve("bird.log"), PROGRAM + " -f -c " + configuration + " -s " + control);
   }
 
-  /** Whether the program is there. */
+  /** Whether BIRD is installed. */
   static boolean isInstalled() {
     return Files.isExecutable(PROGRAM);
   }
 
-  /** What {@code birdc} says to a command. */
+  /** Returns the output of {@code birdc} for a command. */
   String ask(String command) {
     return Namespace.run(birdc(command));
   }
@@ -50,7 +50,10 @@ final class Bird {
     return List.of("birdc", "-s", control.toString(), command);
   }
 
-  /** All that the protocol {@code p_PEER} has heard of a prefix; empty when it has not. */
+  /**
+   * Returns what the protocol {@code p_PEER} has received for a prefix; empty if it has received
+   * nothing.
+   */
   String route(String prefix, String peer) {
     // birdc fails for a prefix that the router does not have at all.
     String answer =

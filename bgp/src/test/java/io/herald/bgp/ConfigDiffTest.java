@@ -29,7 +29,7 @@ class ConfigDiffTest {
         .parts();
   }
 
-  /** What is done, without the numbers that routes are known by. */
+  /** Returns the steps, without the numbers that identify routes. */
   private static List<String> steps(List<Part> present, List<Part> wanted) {
     return ConfigDiff.between(present, wanted).stream()
         .map(
@@ -63,7 +63,7 @@ class ConfigDiffTest {
   }
 
   @Test
-  void newAttributes_areThere_beforeTheOldOnesGo() {
+  void newAttributes_areAdded_beforeTheOldOnesAreRemoved() {
     assertThat(steps(parts(64512, OLD), parts(64512, NEW)))
         .containsExactly(
             "+ route-map herald-to-tor permit N",
@@ -74,13 +74,13 @@ class ConfigDiffTest {
   }
 
   @Test
-  void lastRoute_isWithdrawn_beforeWhatItNeeds() {
+  void lastRoute_isWithdrawn_beforeItsDependenciesAreRemoved() {
     assertThat(steps(parts(64512, OLD), parts(64512)).get(0))
         .isEqualTo("- router bgp 64512 network 192.0.2.1/32");
   }
 
   @Test
-  void otherAs_beginsWithTheOldInstance() {
+  void differentAs_removesTheOldInstanceFirst() {
     assertThat(steps(parts(64512, OLD), parts(64513, OLD)))
         .containsExactly(
             "- router bgp 64512",

@@ -28,7 +28,10 @@ class ExtraConfigurationTest {
       ip prefix-list mine seq 5 permit any
       """;
 
-  /** Each part with where it stands and how it is taken back, without what FRR remembers. */
+  /**
+   * Returns each part with its context and its undo command, without the description that FRR
+   * stores.
+   */
   private static List<String> read(String text) {
     return new ExtraConfiguration(text)
         .parts.stream()
@@ -38,7 +41,7 @@ class ExtraConfigurationTest {
   }
 
   @Test
-  void lines_areReadWithTheirPlace_andTheWayBack() {
+  void lines_areParsedWithTheirContext_andTheirUndoCommand() {
     assertThat(read(INDENTED))
         .containsExactly(
             "[router bgp 64512] [neighbor 10.0.0.1 password secret]"
@@ -51,7 +54,7 @@ class ExtraConfigurationTest {
   }
 
   @Test
-  void passwords_areNotInWhatFrrRemembers() {
+  void passwords_areNotInTheDescriptionsThatFrrStores() {
     List<String> remembered =
         new ExtraConfiguration(INDENTED)
             .parts.stream()
@@ -62,7 +65,7 @@ class ExtraConfigurationTest {
   }
 
   @Test
-  void whatFrrRemembers_isTheSameLineAgain() {
+  void storedDescription_restoresTheSamePart() {
     for (Part part : new ExtraConfiguration(INDENTED).parts) {
       for (String line : part.lines()) {
         if (line.startsWith("description ")) {
@@ -81,7 +84,7 @@ class ExtraConfigurationTest {
     assertThat(extra.problems).singleElement().asString().contains("neighbor ? x");
   }
 
-  /** What becomes of a line ends up in logs and events. */
+  /** Messages about a line end up in logs and events. */
   @ParameterizedTest
   @ValueSource(
       strings = {

@@ -19,9 +19,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Sessions beyond the next hop, from a node whose addresses are a /32 and a /128, as in networks
- * that are routed up to the host: a router's loopback address, from the node's own, and a route
- * reflector that tells a third router.
+ * Tests multihop sessions from a node whose addresses are a /32 and a /128, as in networks that
+ * route to the host. The peers are a router's loopback address, reached from the node's own, and a
+ * route reflector that advertises to a third router.
  */
 @NeedsRoot
 class FarRoutersIT {

@@ -35,7 +35,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @NeedsRoot
 class FrrRouterIT {
 
-  /** BIRD has one session with an address, so the node has an address for most of them. */
+  /** BIRD allows one session per address, so the node has a separate address for most sessions. */
   private static final String BIRD_PROTOCOLS =
       """
       template bgp node {
@@ -149,7 +149,7 @@ class FrrRouterIT {
     node.ip("addr add 10.7.0.17/24 dev e0");
     node.ip("addr add fd07::17/64 dev e0 nodad");
     lan.ip("addr add fd99::1/128 dev lo");
-    // Only a default route leads there, as to a router in another rack.
+    // Only a default route leads there, as it would to a router in another rack.
     node.ip("route add default via 10.7.0.2");
     node.ip("-6 route add default via fd07::2");
     bird = new Bird(lan, folder.resolve("bird"), BIRD_PROTOCOLS + flood());
@@ -172,7 +172,9 @@ class FrrRouterIT {
     }
   }
 
-  /** The routes of the test before go first: withdrawn later, they would look like a fault. */
+  /**
+   * Withdraws the previous test's routes first, because a later withdrawal would look like a fault.
+   */
   @BeforeEach
   void clean() {
     router.apply(routing(List.of()));
@@ -182,7 +184,7 @@ class FrrRouterIT {
         .until(() -> !bird.ask("show route where source = RTS_BGP").contains("/"));
   }
 
-  /** Routes that the router tells the peer {@code watched}. */
+  /** Routes that the router advertises to the peer {@code watched}. */
   private static String flood() {
     return IntStream.range(0, FLOOD)
         .mapToObj(i -> "route 20.%d.%d.%d/32 blackhole;".formatted(i >> 16, i >> 8 & 255, i & 255))
@@ -247,7 +249,10 @@ class FrrRouterIT {
     assertThat(heard.now().get("liar").established()).isFalse();
   }
 
-  /** FRR finds the neighbor on an interface by advertisements that every host there hears. */
+  /**
+   * FRR discovers the neighbor on an interface through router advertisements, which every host on
+   * the link receives.
+   */
   @Test
   void hostsOnAnUnnumberedNeighborsLink_getNoDefaultRouteThroughTheNode() {
     await()
@@ -257,7 +262,7 @@ class FrrRouterIT {
   }
 
   @Test
-  void neighbors_thatTalkGarbageOrAreNotThere_leaveTheOthersAlone() {
+  void neighbors_thatSendGarbageOrAreAbsent_doNotAffectTheOthers() {
     lan.ip("addr add 10.7.0.7/24 dev e0");
     Path script = Path.of("src/test/resources/garbage.pl").toAbsolutePath();
     lan.start(folder.resolve("garbage.log"), "perl " + script + " 10.7.0.7");
@@ -322,7 +327,7 @@ class FrrRouterIT {
   }
 
   @Test
-  void changes_arriveSoon_andNoSessionNotices() {
+  void changes_arriveQuickly_andResetNoSession() {
     String before = begun();
     int said = heard.sessions.size();
     for (int i = 0; i < 200; i++) {
@@ -352,7 +357,7 @@ class FrrRouterIT {
                 assertThat(sessions).filteredOn(Session::established).hasSameSizeAs(REACHABLE));
   }
 
-  /** How often each neighbor's session has begun. */
+  /** Returns how often each neighbor's session has been established. */
   private static String begun() {
     return frr.ask("bgpd", "show bgp neighbors json")
         .lines()
@@ -362,7 +367,7 @@ class FrrRouterIT {
 
   @ParameterizedTest
   @ValueSource(ints = {1000, 10_000})
-  void manyRoutes_areToldAtOnce(int count) {
+  void manyRoutes_areAdvertisedAtOnce(int count) {
     List<Route> routes =
         IntStream.range(0, count)
             .mapToObj(i -> route("10.80." + i / 250 + "." + i % 250 + "/32", 0, "", REACHABLE))
@@ -390,7 +395,7 @@ class FrrRouterIT {
   }
 
   @Test
-  void newSpeaker_takesOver_withoutASessionNoticing() throws Exception {
+  void newSpeaker_takesOver_withoutResettingASession() throws Exception {
     router.apply(routing(List.of(route("192.0.2.20/32", 50, "65000:70 65535:65281", REACHABLE))));
     awaitRoute("192.0.2.20/32", "external", true);
     router.close();
@@ -406,7 +411,7 @@ class FrrRouterIT {
 
   @ParameterizedTest(name = "asked to stop: {0}")
   @ValueSource(booleans = {false, true})
-  void bgpd_thatComesBack_getsItsConfiguration(boolean asked) {
+  void bgpd_restarts_getsItsConfiguration(boolean asked) {
     router.apply(routing(List.of(route("192.0.2.30/32", 0, "", REACHABLE))));
     awaitRoute("192.0.2.30/32", "external", true);
     awaitRoute("192.0.2.30/32", "internal", true);
@@ -437,7 +442,7 @@ class FrrRouterIT {
   }
 
   @Test
-  void prefixesOfTheRouter_areHeardAndNotKept() {
+  void prefixesOfTheRouter_areReceivedAndNotKept() {
     await()
         .atMost(Duration.ofSeconds(20))
         .until(() -> bird.ask("show protocols all p_watched").contains(FLOOD + " exported"));
@@ -450,7 +455,7 @@ class FrrRouterIT {
   }
 
   @Test
-  void bfdd_thatComesBack_getsItsProfiles() {
+  void bfdd_restarts_getsItsProfiles() {
     frr.crash("bfdd");
     router.apply(routing(List.of(route("192.0.2.60/32", 0, "", REACHABLE))));
     awaitRoute("192.0.2.60/32", "external", true);
@@ -462,15 +467,15 @@ class FrrRouterIT {
     await().atMost(Duration.ofSeconds(5)).until(() -> heard.problem().isEmpty());
   }
 
-  /** FRR shows route maps in the order in which they were made. */
+  /** FRR shows route maps in the order in which they were created. */
   private static void assertConfiguration(String expected) {
     assertThat(frr.configuration().lines())
         .containsExactlyInAnyOrderElementsOf(expected.lines().toList());
   }
 
-  /** As a reload of FRR does it, by a file of another day. */
+  /** This happens when FRR is reloaded from an outdated file. */
   @Test
-  void linesThatSomebodyTakesAwayOrBringsBack_areAsTheyWereWithinSeconds() {
+  void linesRemovedOrRestoredExternally_areCorrectedWithinSeconds() {
     List<Route> routes =
         List.of(
             route("192.0.2.80/32", 0, "65535:65281", Set.of("external")),
@@ -503,7 +508,7 @@ class FrrRouterIT {
 
   @ParameterizedTest(name = "on the node: {0}")
   @ValueSource(booleans = {true, false})
-  void sessionsThatSomebodyClears_haveTheirRoutesBackWithinSeconds(boolean onNode) {
+  void sessionsClearedExternally_getTheirRoutesBackWithinSeconds(boolean onNode) {
     router.apply(routing(List.of(route("192.0.2.90/32", 0, "", REACHABLE))));
     awaitRoute("192.0.2.90/32", "external", true);
     awaitRoute("192.0.2.90/32", "far", true);
@@ -523,7 +528,7 @@ class FrrRouterIT {
   }
 
   @Test
-  void refusedLine_isReported_andTheRestIsDone() {
+  void refusedLine_isReported_andTheRestIsApplied() {
     String before = begun();
     router.apply(
         new NodeRouting(
@@ -545,7 +550,7 @@ class FrrRouterIT {
     assertThat(heard.problem()).isEmpty();
     assertThat(frr.configuration()).contains("neighbor 10.7.0.2 maximum-prefix-out 5000");
     assertThat(begun()).isEqualTo(before);
-    // It is tried again, and is still refused.
+    // The line is retried, and is still refused.
     await()
         .during(Duration.ofSeconds(6))
         .atMost(Duration.ofSeconds(7))

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Without an FRR that answers. */
+/** These tests run without a responding FRR. */
 @Tag("io")
 class FrrRouterTest {
 
@@ -58,7 +58,7 @@ class FrrRouterTest {
   }
 
   @Test
-  void silentFrr_blocksNobody() throws IOException {
+  void silentFrr_blocksNoCaller() throws IOException {
     Recorder heard = new Recorder();
     try (ServerSocketChannel daemon = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
       daemon.bind(UnixDomainSocketAddress.of(folder.resolve("bgpd.vty")));
@@ -77,9 +77,12 @@ class FrrRouterTest {
     }
   }
 
-  /** FRR's own vtysh waits for each answer, and FRR may drop what comes before it. */
+  /**
+   * FRR's own vtysh waits for each answer, and FRR may drop commands that arrive before it has
+   * answered.
+   */
   @Test
-  void frrThatDropsWhatItHasNotAnswered_isToldOneByOne() throws IOException {
+  void frrThatDropsPipelinedCommands_getsCommandsOneByOne() throws IOException {
     List<String> commands = new CopyOnWriteArrayList<>();
     Recorder heard = new Recorder();
     try (ServerSocketChannel daemon = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
@@ -110,7 +113,7 @@ class FrrRouterTest {
   }
 
   @Test
-  void listenerThatFails_endsNothing() {
+  void listenerThatFails_doesNotStopTheRouter() {
     Recorder heard = new Recorder();
     RouterListener failing =
         new RouterListener() {

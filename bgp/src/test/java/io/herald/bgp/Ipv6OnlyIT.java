@@ -16,7 +16,7 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A node without any IPv4 address, and a BGPPeer that says no more than it has to. */
+/** Tests a node without any IPv4 address, and a BGPPeer with only the required fields. */
 @NeedsRoot
 class Ipv6OnlyIT {
 
@@ -26,7 +26,7 @@ class Ipv6OnlyIT {
   @TempDir Path folder;
 
   @Test
-  void node_hasASession_andIsLeftAfterTheHoldTimeWhenItFallsSilent() {
+  void node_hasASession_andIsDroppedAfterTheHoldTimeWhenItFallsSilent() {
     assumeTrue(RealFrr.isInstalled(), "install Debian's frr");
     assumeTrue(Bird.isInstalled(), "install Debian's bird2");
     try (Namespace node = new Namespace("node6");
@@ -87,7 +87,7 @@ class Ipv6OnlyIT {
                     assertThat(bird.route(PREFIX, "six"))
                         .as(() -> bird.ask("show protocols all p_six"))
                         .isEmpty());
-        // From the last keepalive on, which may be a second old.
+        // The hold time counts from the last keepalive, which may be a second old.
         assertThat(Duration.ofNanos(System.nanoTime() - since))
             .isGreaterThan(HOLD.multipliedBy(2).dividedBy(3).minusMillis(200));
       }

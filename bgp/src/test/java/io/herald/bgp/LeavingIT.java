@@ -19,7 +19,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A neighbor that keeps the routes of a node that may come back. */
+/** Tests a neighbor that keeps the routes of a node that may come back. */
 @NeedsRoot
 class LeavingIT {
 
@@ -67,7 +67,7 @@ class LeavingIT {
   }
 
   @Test
-  void node_thatIsTakenFromItsPeer_isLeftAtOnce_thoughItHasGracefulRestart() {
+  void node_removedFromItsPeer_isDroppedImmediately_despiteGracefulRestart() {
     try (Router herald = FrrRouter.start(FrrSettings.of(frr.sockets, "node", true), heard)) {
       for (List<BgpPeer> left : List.of(List.of(OTHER), List.<BgpPeer>of())) {
         herald.apply(routing(List.of(TOR, OTHER)));
@@ -99,7 +99,7 @@ class LeavingIT {
     try (Router herald = FrrRouter.start(FrrSettings.of(frr.sockets, "node", true), next)) {
       herald.apply(routing(List.of(TOR, OTHER)));
       await().atMost(Duration.ofSeconds(30)).until(() -> next.isEstablished("tor"));
-      // The neighbor lets go of what it has not heard again.
+      // The neighbor drops the routes that were not advertised again.
       await()
           .atMost(Duration.ofSeconds(20))
           .until(() -> !router.ask("bgpd", "show bgp ipv4 unicast").contains("S>"));
@@ -110,7 +110,7 @@ class LeavingIT {
 
   private void awaitSession() {
     awaitRoute(true, Duration.ofSeconds(20));
-    // The neighbor's restart capability counts a moment after the first routes.
+    // The neighbor's restart capability takes effect shortly after the first routes.
     await().during(Duration.ofSeconds(1)).until(() -> heard.isEstablished("tor"));
   }
 

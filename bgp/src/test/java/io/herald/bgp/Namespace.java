@@ -8,13 +8,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** A network namespace of a test's own; closing it ends what it started there. */
+/** A network namespace for one test. Closing it stops the processes that it started. */
 final class Namespace implements AutoCloseable {
 
   final String name;
   private final List<Process> started = new ArrayList<>();
 
-  /** Makes {@code bgp-PID-suffix} with loopback up and IPv6 enabled. */
+  /** Creates {@code bgp-PID-suffix} with loopback up and IPv6 enabled. */
   Namespace(String suffix) {
     name = "bgp-" + ProcessHandle.current().pid() + "-" + suffix;
     run(List.of("ip", "netns", "add", name));
@@ -27,7 +27,7 @@ final class Namespace implements AutoCloseable {
     return run(words("ip -n " + name + " " + arguments));
   }
 
-  /** Starts a program that is to run until it is ended, with its output in {@code log}. */
+  /** Starts a program that runs until it is stopped, with its output in {@code log}. */
   Process start(Path log, String command) {
     try {
       Process process =
@@ -42,7 +42,10 @@ final class Namespace implements AutoCloseable {
     }
   }
 
-  /** What a program says here, however it ends; {@code last} are arguments that may have spaces. */
+  /**
+   * Runs a program here and returns its output, regardless of its exit status; the arguments in
+   * {@code last} may contain spaces.
+   */
   String ask(String command, String... last) {
     List<String> all = new ArrayList<>(inside(command));
     all.addAll(List.of(last));
@@ -57,7 +60,7 @@ final class Namespace implements AutoCloseable {
     return List.of(command.split(" "));
   }
 
-  /** What a command says, which has to succeed. */
+  /** Runs a command that must succeed, and returns its output. */
   static String run(List<String> command) {
     Output output = output(command);
     if (output.status != 0) {
@@ -66,7 +69,7 @@ final class Namespace implements AutoCloseable {
     return output.text;
   }
 
-  /** What a command says, and how it ends. */
+  /** The exit status and output of a command. */
   record Output(int status, String text) {}
 
   static Output output(List<String> command) {
@@ -83,7 +86,7 @@ final class Namespace implements AutoCloseable {
     }
   }
 
-  /** Ends a program at once, and waits until it is gone. */
+  /** Kills a process, and waits until it has exited. */
   static void kill(Process process) {
     process.destroyForcibly().onExit().orTimeout(10, TimeUnit.SECONDS).join();
   }

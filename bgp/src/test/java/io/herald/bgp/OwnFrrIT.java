@@ -23,8 +23,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A node with an FRR of its own, as Debian's package starts, supervises and reloads it. It has a
- * neighbor, a prefix and a route, which are there whatever Herald does.
+ * Tests a node with its own FRR, started, supervised and reloaded as Debian's package does it. That
+ * FRR has a neighbor, a prefix and a route, which must remain whatever Herald does.
  */
 @NeedsRoot
 class OwnFrrIT {
@@ -89,7 +89,7 @@ class OwnFrrIT {
     node = new Namespace("own");
     lan = new Namespace("beside");
     node.ip("link add e0 type veth peer name e0 netns " + lan.name);
-    // As on every node of Kubernetes; FRR has a line for one that does not forward.
+    // Every Kubernetes node forwards packets. FRR shows an extra line on a host that does not.
     Namespace.run(
         List.of(
             "ip",
@@ -113,7 +113,7 @@ class OwnFrrIT {
         "router bgp 65001",
         "no bgp ebgp-requires-policy",
         "bgp graceful-restart",
-        // It stands for two routers, and each knows one of the node's addresses.
+        // This router represents two routers, each of which knows one of the node's addresses.
         "neighbor 10.7.0.1 remote-as 64512",
         "neighbor 10.7.0.1 update-source 10.7.0.2",
         "neighbor 10.7.0.1 timers connect 1",
@@ -125,7 +125,7 @@ class OwnFrrIT {
     Files.writeString(files.resolve("daemons"), DAEMONS);
     Files.writeString(files.resolve("frr.conf"), CONFIGURATION);
     Files.createFile(files.resolve("vtysh.conf"));
-    // So it sees its own files, as if it were a machine.
+    // This FRR sees its own files, as if it ran on a separate machine.
     inItsPlace =
         RealFrr.inItsPlace(
             folder.resolve("in-its-place"), Map.of("/etc/frr", files, "/run/frr", sockets));
@@ -141,7 +141,7 @@ class OwnFrrIT {
     }
   }
 
-  /** What systemd's {@code start}, {@code reload} and {@code stop} do. */
+  /** Does what systemd's {@code start}, {@code reload} and {@code stop} do. */
   private void init(String command) throws Exception {
     run(command + ".log", RealFrr.PROGRAMS + "/frrinit.sh " + command);
   }
@@ -182,7 +182,7 @@ class OwnFrrIT {
   }
 
   @Test
-  void frrOfTheNode_keepsAllThatIsItsOwn_throughUseReloadAndRemoval() throws Exception {
+  void frrOfTheNode_keepsItsOwnConfiguration_throughUseReloadAndRemoval() throws Exception {
     init("start");
     awaitRoutes(THEIRS);
     List<String> before = configuration();
@@ -211,7 +211,8 @@ class OwnFrrIT {
       run("vtysh.log", "vtysh -b");
       assertThat(configuration()).containsAll(before);
 
-      // As when Herald is uninstalled; the neighbor with graceful restart keeps nothing either.
+      // This simulates uninstalling Herald. The neighbor with graceful restart keeps nothing
+      // either.
       herald.leave();
       awaitRoutes(THEIRS);
       herald.apply(ROUTING);
@@ -224,9 +225,9 @@ class OwnFrrIT {
     kernel.destroy();
   }
 
-  /** Somebody writes FRR's configuration to its file, with Herald's lines in it. */
+  /** A user saves FRR's configuration to its file, including Herald's lines. */
   @Test
-  void savedConfiguration_bringsNothingOfHeraldsBack_whileASpeakerRuns() throws Exception {
+  void savedConfiguration_restoresNoneOfHeraldsLines_whileASpeakerRuns() throws Exception {
     init("start");
     awaitRoutes(THEIRS);
     String before = ofBgpd();
@@ -245,7 +246,7 @@ class OwnFrrIT {
           .atMost(Duration.ofSeconds(30))
           .untilAsserted(() -> assertThat(ofBgpd()).isEqualTo(before));
       run("write.log", "vtysh -c write");
-      // The other daemons were told the route maps as well, which do nothing there.
+      // The other daemons received the route maps as well, where they have no effect.
       assertThat(saved()).doesNotContain(HERALDS).doesNotContain("neighbor 10.7.0.3");
     }
   }
@@ -258,9 +259,12 @@ class OwnFrrIT {
     return Files.readString(files.resolve("frr.conf"));
   }
 
-  /** On a slow node, or with a very long file. Whoever is first decides on the AS. */
+  /**
+   * This happens on a slow node, or with a very long file. The first configuration to be applied
+   * determines the AS.
+   */
   @Test
-  void frrThatIsToldItsFilesLate_hasWhatStandsInThem() throws Exception {
+  void frrThatLoadsItsFilesLate_getsTheirConfiguration() throws Exception {
     Files.writeString(files.resolve("daemons"), DAEMONS + "VTYSH=\"sleep 9 && /usr/bin/vtysh\"\n");
     Files.writeString(files.resolve("frr.conf"), CONFIGURATION.replace("64512", "64999"));
     Recorder heard = new Recorder();
@@ -279,7 +283,7 @@ class OwnFrrIT {
     }
   }
 
-  /** How often the session with its own neighbor has begun. */
+  /** Returns how often the session with FRR's own neighbor has been established. */
   private String begun() {
     return vtysh("show bgp neighbors 10.7.0.2")
         .lines()

@@ -82,7 +82,7 @@ class PeerSelectionTest {
 
   @ParameterizedTest(name = "{0}")
   @MethodSource("refused")
-  void peer_thatFrrCannotHave_isNamed_andTheOtherStays(String message, BgpPeer bad) {
+  void peer_thatFrrCannotConfigure_isNamed_andTheOtherStays(String message, BgpPeer bad) {
     PeerSelection selection = select(Map.of(), bad, GOOD);
     assertThat(selection.chosen).containsExactly(GOOD);
     assertThat(selection.refusals)
@@ -107,7 +107,7 @@ class PeerSelectionTest {
   }
 
   @Test
-  void sameNeighbor_inAnotherVrf_isAnotherOne() {
+  void sameNeighbor_inAnotherVrf_isADifferentPeer() {
     BgpPeer red =
         Peers.at("red", "10.0.0.1")
             .with(peer -> peer.vrf = "red")
@@ -117,7 +117,7 @@ class PeerSelectionTest {
   }
 
   @Test
-  void frrOfSomebodyElse_decidesTheAs() {
+  void externalFrr_determinesTheAs() {
     Map<String, ForeignInstance> others =
         Map.of("", new ForeignInstance("router bgp 64999", 64999, "", Set.of(), false));
     PeerSelection selection = select(others, GOOD);
@@ -126,7 +126,7 @@ class PeerSelectionTest {
   }
 
   @Test
-  void frrOfSomebodyElse_thatCannotBeRead_isNamed() {
+  void externalFrr_thatCannotBeRead_isNamed() {
     ForeignInstance strange =
         new ForeignInstance("router bgp 64512 in-a-new-way", 0, "", Set.of(), true);
     PeerSelection selection = select(Map.of("", strange), GOOD);

@@ -9,7 +9,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/** Makes peers for tests: what a test does not speak of is as a user leaves it. */
+/** Builds peers for tests; fields that a test does not set have their defaults. */
 final class Peers {
 
   String name;
@@ -45,7 +45,7 @@ final class Peers {
     return new Peers(name, new Neighbor.Through(link));
   }
 
-  /** With these settings. */
+  /** Applies these settings. */
   Peers with(java.util.function.Consumer<Peers> settings) {
     settings.accept(this);
     return this;

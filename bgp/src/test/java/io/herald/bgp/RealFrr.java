@@ -14,8 +14,8 @@ import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 
 /**
- * An FRR in a namespace: this machine's, or that of another Debian, whose root folder {@code
- * -Dherald.frr} names.
+ * An FRR in a namespace: the one installed on this machine, or that of another Debian system whose
+ * root folder {@code -Dherald.frr} names.
  */
 final class RealFrr {
 
@@ -23,7 +23,7 @@ final class RealFrr {
 
   private static final Path DEBIAN = Path.of(System.getProperty("herald.frr", "/"));
 
-  /** From version 10 on it has some of zebra's configuration. */
+  /** From FRR 10 on, mgmtd holds part of zebra's configuration. */
   private static final boolean HAS_MANAGER = has("mgmtd");
 
   final Path sockets;
@@ -37,7 +37,7 @@ final class RealFrr {
     this.sockets = folder;
     try {
       Files.createDirectories(folder);
-      // The daemons give up root's rights.
+      // The daemons drop root privileges.
       for (Path path = folder; path.startsWith("/tmp/"); path = path.getParent()) {
         Files.setPosixFilePermissions(path, PosixFilePermissions.fromString("rwxr-xr-x"));
         if (path.getParent().equals(Path.of("/tmp"))) {
@@ -48,7 +48,8 @@ final class RealFrr {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
-    // The sockets by which mgmtd and the others find each other have one place on a machine.
+    // The sockets through which mgmtd and the other daemons connect have a fixed path on each
+    // machine.
     alone = inItsPlace(folder.resolve("alone"), Map.of("/run/frr", folder));
     Namespace.run(List.of("chown", "-R", "frr:frr", folder.toString()));
     if (HAS_MANAGER) {
@@ -59,21 +60,21 @@ final class RealFrr {
     start("bgpd");
   }
 
-  /** Whether the programs are there. */
+  /** Whether FRR's programs are installed. */
   static boolean isInstalled() {
     return has("bgpd");
   }
 
-  /** Whether this program or script of FRR's is there. */
+  /** Whether this FRR program or script is installed. */
   static boolean has(String program) {
     return Files.isExecutable(Path.of(DEBIAN + PROGRAMS, program));
   }
 
   /**
-   * Makes a script for programs of FRR, which they are to follow.
+   * Creates a wrapper script for FRR's programs.
    *
-   * @param folders what such a program finds in the place of the machine's own folders
-   * @return how a command with it begins
+   * @param folders the folders that such a program sees in place of the machine's own
+   * @return the prefix for a command that uses the script
    */
   static String inItsPlace(Path script, Map<String, Path> folders) {
     StringBuilder text = new StringBuilder();
@@ -92,7 +93,7 @@ final class RealFrr {
   }
 
   void start(String daemon) {
-    // Newer ones have no such option, and a folder of their own for that socket.
+    // Newer versions lack this option, and use their own folder for that socket.
     boolean hasControl =
         daemon.equals("bfdd")
             && namespace.ask(alone + PROGRAMS + "/bfdd --help").contains("--bfdctl");
@@ -119,7 +120,7 @@ final class RealFrr {
     }
   }
 
-  /** Has a daemon do these commands; the answer to the last one. */
+  /** Runs these commands on a daemon, and returns the answer to the last one. */
   String ask(String daemon, String... commands) {
     try (VtyClient client =
         VtyClient.connect(sockets.resolve(daemon + ".vty"), Duration.ofSeconds(10))) {
@@ -146,17 +147,17 @@ final class RealFrr {
     return ask("bgpd", "show running-config");
   }
 
-  /** Has a daemon say nothing any more, as on a node without power. */
+  /** Makes a daemon stop responding, as on a node without power. */
   void silence(String daemon) {
     Namespace.run(List.of("kill", "-STOP", String.valueOf(daemons.get(daemon).pid())));
   }
 
-  /** Ends a daemon as a crash would. */
+  /** Kills a daemon as a crash would. */
   void crash(String daemon) {
     Namespace.kill(daemons.get(daemon));
   }
 
-  /** Asks a daemon to end, as Kubernetes does, and waits until it has. */
+  /** Asks a daemon to terminate, as Kubernetes does, and waits until it has. */
   void stop(String daemon) {
     Process process = daemons.get(daemon);
     process.destroy();

@@ -25,11 +25,13 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What is rendered, told to FRR itself: it takes every line, and shows what it was told. */
+/**
+ * Applies the rendered configuration to a real FRR, which must accept every line and show it again.
+ */
 @NeedsRoot
 class RealFrrIT {
 
-  /** Of these, FRR does not show enough to know that nothing has to be told again. */
+  /** FRR does not show enough of these parts to confirm them, so they are sent again. */
   private static final Set<Part.Kind> TOLD_AGAIN =
       EnumSet.of(Part.Kind.INSTANCE, Part.Kind.BFD_PROFILE);
 
@@ -69,7 +71,7 @@ class RealFrrIT {
     return Frr.connect(real.sockets, Duration.ofSeconds(10));
   }
 
-  /** Without what has nothing in it. */
+  /** Returns the configuration without its empty sections. */
   private static String configuration() {
     return (real.configuration() + "\n" + real.ask("bfdd", "show running-config"))
         .replaceAll("(?m)^!?\n", "")
@@ -82,7 +84,7 @@ class RealFrrIT {
 
   @ParameterizedTest
   @MethodSource("cases")
-  void rendering_isTaken_andKnownAgain(String name) throws IOException {
+  void rendering_isAccepted_andRecognizedInTheRunningConfiguration(String name) throws IOException {
     Rendering rendering = Rendering.of(RoutingCases.ALL.get(name), Map.of(), Optional.empty());
     List<Part> parts = rendering.parts();
     try (Frr frr = connect()) {
@@ -103,7 +105,7 @@ class RealFrrIT {
   }
 
   @Test
-  void everyCase_afterEveryOther_leavesNothingOfIt() throws IOException {
+  void everyCase_afterEveryOther_leavesNothingOfThePreviousCase() throws IOException {
     try (Frr frr = connect()) {
       for (NodeRouting routing : RoutingCases.ALL.values()) {
         List<Part> parts = Rendering.of(routing, frr.others(), Optional.empty()).parts();
@@ -114,7 +116,7 @@ class RealFrrIT {
   }
 
   @Test
-  void otherAs_takesThePlaceOfTheOldOne() throws IOException {
+  void differentAs_replacesTheOldOne() throws IOException {
     try (Frr frr = connect()) {
       for (long asn : new long[] {64512, 4200000000L, 64512}) {
         NodeRouting routing =
@@ -135,7 +137,7 @@ class RealFrrIT {
   }
 
   @Test
-  void neighbor_ofASpeakerThatDiedMeanwhile_isFinished() throws IOException {
+  void neighbor_halfConfiguredByASpeakerThatDied_isCompleted() throws IOException {
     List<Part> parts =
         Rendering.of(RoutingCases.ALL.get("plain"), Map.of(), Optional.empty()).parts();
     Part neighbor = parts.get(parts.size() - 1);
@@ -152,7 +154,7 @@ class RealFrrIT {
   }
 
   @Test
-  void refusedNeighbor_leavesTheOthers() throws IOException {
+  void refusedNeighbor_doesNotAffectTheOthers() throws IOException {
     NodeRouting routing =
         new NodeRouting(
             List.of(Peers.at("node", "10.3.0.1").peer(), Peers.at("tor", "10.0.0.1").peer()),
@@ -171,9 +173,9 @@ class RealFrrIT {
     }
   }
 
-  /** As when vtysh tells a bgpd that has just begun what stands in frr.conf. */
+  /** This happens when vtysh loads frr.conf into a bgpd that has just started. */
   @Test
-  void frrThatBegins_isGivenTimeToReadItsOwnFiles() throws Exception {
+  void startingFrr_isGivenTimeToReadItsOwnFiles() throws Exception {
     Recorder heard = new Recorder();
     try (Router router = FrrRouter.start(FrrSettings.of(real.sockets, "node", false), heard)) {
       router.apply(RoutingCases.ALL.get("plain"));
@@ -190,7 +192,7 @@ class RealFrrIT {
     }
   }
 
-  /** FRR has more notations than the first since version 9. */
+  /** Since version 9, FRR supports other AS notations besides the first one. */
   @ParameterizedTest
   @ValueSource(
       strings = {
@@ -198,7 +200,7 @@ class RealFrrIT {
         "router bgp 64512 as-notation dot",
         "router bgp 64512 as-notation dot+"
       })
-  void somebodyElsesConfiguration_staysAsItIs(String instance) throws IOException {
+  void foreignConfiguration_isUnchanged(String instance) throws IOException {
     real.ask("bgpd", "configure terminal", instance);
     assumeTrue(configuration().contains("router bgp "), "this FRR has no such notation");
     real.ask(
@@ -251,7 +253,7 @@ class RealFrrIT {
   }
 
   @Test
-  void lineThatSomebodyHasAddedToHeraldsInstance_staysWhenHeraldGoes() throws IOException {
+  void foreignLineInHeraldsInstance_staysWhenHeraldIsRemoved() throws IOException {
     try (Frr frr = connect()) {
       NodeRouting routing = RoutingCases.ALL.get("plain");
       frr.apply(Rendering.of(routing, frr.others(), Optional.empty()).parts());

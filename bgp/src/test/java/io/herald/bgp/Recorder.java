@@ -6,7 +6,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/** Remembers what a router said. */
+/** Records what a router reported. */
 final class Recorder implements RouterListener {
 
   final List<String> problems = new CopyOnWriteArrayList<>();
@@ -28,12 +28,12 @@ final class Recorder implements RouterListener {
     extras = refusals;
   }
 
-  /** What holds now; empty when all is well. */
+  /** Returns the current problem; empty if there is none. */
   String problem() {
     return problems.isEmpty() ? "" : problems.get(problems.size() - 1);
   }
 
-  /** The sessions as they are now, by peer. */
+  /** Returns the current sessions, by peer. */
   Map<String, Session> now() {
     return sessions.isEmpty()
         ? Map.of()

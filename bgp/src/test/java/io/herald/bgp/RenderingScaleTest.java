@@ -37,7 +37,9 @@ class RenderingScaleTest {
         "");
   }
 
-  /** The processor's time in milliseconds from the order to the lines that FRR has to be told. */
+  /**
+   * Returns the CPU time in milliseconds to turn the desired routing into the lines to send to FRR.
+   */
   private static long render(int count, boolean alike) {
     NodeRouting more = routing(count, alike);
     List<Part> present =
@@ -60,7 +62,7 @@ class RenderingScaleTest {
     System.out.printf(
         "same attributes %s: %d routes %d ms, %d routes %d ms%n",
         alike, ROUTES / 4, some, ROUTES, all);
-    // Where it grew with their square it would be 16 times as much.
+    // With quadratic growth it would take 16 times as long.
     assertThat(all).isLessThan(8 * some + 100);
     assertThat(all).isLessThan(2000);
   }

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Run with {@code -Dherald.golden=write} to write the golden files anew, and read the change. */
+/** Run with {@code -Dherald.golden=write} to regenerate the golden files, and review the diff. */
 class RenderingTest {
 
   private static final Path GOLDEN = Path.of("src/test/resources/rendering");
@@ -54,9 +54,9 @@ class RenderingTest {
     }
   }
 
-  /** Somebody may add neighbors to it, which have FRR's defaults then. */
+  /** A user may add neighbors to the instance, and those get FRR's defaults. */
   @Test
-  void instance_inAnFrrOfTheNodes_changesNothingForOtherNeighbors() {
+  void instance_inTheNodesOwnFrr_changesNothingForOtherNeighbors() {
     NodeRouting plain = RoutingCases.ALL.get("plain");
     assertThat(text(Rendering.of(plain, Map.of(), Optional.empty(), false).parts()))
         .contains("router bgp 64512", Rendering.NO_IMPORT_CHECK)
@@ -68,7 +68,7 @@ class RenderingTest {
     assertThat(Rendering.of(NodeRouting.NONE, Map.of(), Optional.empty()).parts()).isEmpty();
   }
 
-  /** Indented as FRR does it, for who reads the files. */
+  /** Indents the text as FRR does, to make the files readable. */
   private static String text(List<Part> parts) {
     StringBuilder text = new StringBuilder();
     List<String> path = List.of();
@@ -91,7 +91,7 @@ class RenderingTest {
     text.append(" ".repeat(depth)).append(line).append('\n');
   }
 
-  /** Without its mark the neighbor would be somebody else's, and be made anew again and again. */
+  /** Without its marker, the neighbor would look foreign and be recreated repeatedly. */
   @Test
   void extraDescription_ofHeraldsNeighbor_isLeftOut_andNamed() {
     NodeRouting routing =

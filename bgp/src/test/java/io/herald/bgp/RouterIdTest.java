@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 class RouterIdTest {
 
   @Test
-  void of_manyNodes_areAllDifferent_andAddressesOfHosts() {
+  void of_manyNodes_areDistinctValidHostAddresses() {
     var ids =
         IntStream.range(0, 1000)
             .mapToObj(i -> RouterId.of("node-" + i).toString())

@@ -18,7 +18,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** What a node may be told, by the name of the golden file that has it in FRR's words. */
+/**
+ * Routing configurations for a node, keyed by the name of the golden file that has them in FRR
+ * syntax.
+ */
 final class RoutingCases {
 
   static final Map<String, NodeRouting> ALL = new LinkedHashMap<>();

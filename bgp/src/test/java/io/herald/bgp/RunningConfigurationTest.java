@@ -55,7 +55,7 @@ class RunningConfigurationTest {
       """;
 
   @Test
-  void partsOfHeralds_areKnown_andOthersAreNot() {
+  void heraldsParts_areRecognized_andOthersAreNot() {
     RunningConfiguration running = new RunningConfiguration(TEXT);
     assertThat(running.parts)
         .extracting(Part::key)
@@ -73,7 +73,7 @@ class RunningConfigurationTest {
   }
 
   @Test
-  void instanceOfHeralds_withSomebodyElsesNeighbor_isNotHeraldsToRemove() {
+  void heraldsInstance_withAForeignNeighbor_mustNotBeRemoved() {
     String shared =
         TEXT.replace(" neighbor eth1 p", " neighbor 10.0.0.8 remote-as 1\n neighbor eth1 p");
     RunningConfiguration running = new RunningConfiguration(shared);
@@ -81,9 +81,9 @@ class RunningConfigurationTest {
     assertThat(running.parts).extracting(Part::key).doesNotContain("router bgp 64512");
   }
 
-  /** As a reload of FRR leaves it that takes lines away while Herald brings them back. */
+  /** This state results when an FRR reload removes lines while Herald restores them. */
   @Test
-  void neighborThatHeraldHasMade_isKnownWithoutItsMark() {
+  void neighborCreatedByHerald_isRecognizedWithoutItsMarker() {
     String text = "router bgp 64512\n neighbor 10.0.0.1 remote-as 65001\n!\n";
     String key = "router bgp 64512 neighbor 10.0.0.1";
     assertThat(new RunningConfiguration(text).parts).isEmpty();
@@ -104,7 +104,7 @@ class RunningConfigurationTest {
     "router bgp 64512 in-a-new-way, '', 0",
     "router bgp 64512 vrf red in-a-new-way, red, 0",
   })
-  void instanceOfSomebodyElse_isSeenInEveryNotation(String header, String vrf, long asn) {
+  void foreignInstance_isRecognizedInEveryNotation(String header, String vrf, long asn) {
     RunningConfiguration running =
         new RunningConfiguration(header + "\n neighbor 10.0.0.7 remote-as 65007\n!\nexit\n");
     assertThat(running.parts).isEmpty();
@@ -115,7 +115,7 @@ class RunningConfigurationTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"64512 as-notation dot", "0.64512 as-notation dot+"})
-  void partsOfHeralds_haveTheSameKeys_inEveryNotation(String number) {
+  void heraldsParts_haveTheSameKeys_inEveryNotation(String number) {
     RunningConfiguration running =
         new RunningConfiguration(TEXT.replace("router bgp 64512", "router bgp " + number));
     assertThat(running.parts)
@@ -134,7 +134,7 @@ class RunningConfigurationTest {
         "address-family ipv4 unicast\n  network 198.51.100.0/24",
         "address-family l2vpn evpn\n  advertise-all-vni"
       })
-  void instanceOfHeralds_withALineOfSomebodyElses_isNotHeraldsToRemove(String line) {
+  void heraldsInstance_withAForeignLine_mustNotBeRemoved(String line) {
     String shared = TEXT.replace(" neighbor herald p", " " + line + "\n neighbor herald p");
     RunningConfiguration running = new RunningConfiguration(shared);
     assertThat(running.others).containsOnlyKeys("", "red");

@@ -17,7 +17,10 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The zebra beside a speaker, as its manifest starts it, on a node whose routes come from FRR. */
+/**
+ * Tests the zebra that runs next to a speaker, started as in its manifest, on a node whose routes
+ * come from FRR.
+ */
 @NeedsRoot
 class SecondZebraIT {
 
@@ -44,7 +47,8 @@ class SecondZebraIT {
   }
 
   /**
-   * Zebra takes all BGP routes of the node for those of its bgpd, and deletes them when that goes.
+   * Zebra assumes that all BGP routes of the node come from its bgpd, and deletes them when that
+   * bgpd exits.
    */
   @Test
   void routesOfTheNodesOwnFrr_stayWhenThePodStops() throws Exception {
@@ -57,7 +61,7 @@ class SecondZebraIT {
           .ignoreExceptions()
           .until(() -> ask("show zebra client summary").contains("bgp"));
 
-      // Containers with the same delay stop in any order, so the worse one is played.
+      // Containers with the same delay stop in any order, so the test uses the worse order.
       for (Process process :
           stopDelay("zebra") < stopDelay("bgpd") ? List.of(zebra, bgpd) : List.of(bgpd, zebra)) {
         process.destroy();
@@ -108,7 +112,7 @@ class SecondZebraIT {
   }
 
   private String command(String daemon) throws IOException {
-    // In the image root may open the daemons' sockets; here that is FRR's own user.
+    // In the image, root may open the daemons' sockets; here FRR's own user takes that role.
     return find("command: \\[(/usr/lib/frr/" + daemon + ".*)]")
             .replace("\"", "")
             .replace(", ", " ")

@@ -28,7 +28,7 @@ class SessionsTest {
   }
 
   @Test
-  void reason_isInFrrsWords() {
+  void reason_usesFrrsWording() {
     String json =
         """
         {"red":{"eth0":{"bgpState":"Active","lastResetDueTo":"BGP Notification send",

@@ -42,7 +42,7 @@ class VtyClientTest {
     daemon.close();
   }
 
-  /** The command after the first is answered in these pieces; hangs up at the end if it is to. */
+  /** Answers the second command in these pieces, and then closes the connection if requested. */
   private void answer(boolean hangUp, String... pieces) {
     Thread thread =
         new Thread(
@@ -70,12 +70,12 @@ class VtyClientTest {
   private static void awaitCommand(SocketChannel client) throws IOException {
     ByteBuffer read = ByteBuffer.allocate(1000);
     while (client.read(read) >= 0 && read.get(read.position() - 1) != 0) {
-      // It goes on.
+      // Keep reading until the command is complete.
     }
   }
 
   @Test
-  void answer_inPieces_isPutTogether() throws IOException {
+  void answer_inPieces_isReassembled() throws IOException {
     answer(false, "% Unknown", " command\n\0", "\0", "\0\2");
     try (VtyClient client = VtyClient.connect(socket, Duration.ofSeconds(5))) {
       assertThat(client.ask("bogus")).isEqualTo(new VtyClient.Answer(2, "% Unknown command"));
@@ -83,7 +83,7 @@ class VtyClientTest {
   }
 
   @Test
-  void silence_hasAnEnd() throws IOException {
+  void noAnswer_timesOut() throws IOException {
     for (String begun : List.of("", "half an answer\0\0")) {
       answer(false, begun);
       try (VtyClient client = VtyClient.connect(socket, Duration.ofMillis(100))) {
@@ -95,7 +95,7 @@ class VtyClientTest {
     }
   }
 
-  /** It is tried again every few seconds, for as long as the daemon is busy. */
+  /** The connection is retried every few seconds, for as long as the daemon is busy. */
   @Test
   void connect_noAnswer_leavesNothingOpen() throws IOException {
     assertThatThrownBy(() -> VtyClient.connect(socket, Duration.ofMillis(1)))
@@ -126,7 +126,7 @@ class VtyClientTest {
   }
 
   @Test
-  void daemonThatGoes_isNoticed() throws IOException {
+  void daemonThatExits_isDetected() throws IOException {
     answer(true, "half an answer");
     try (VtyClient client = VtyClient.connect(socket, Duration.ofSeconds(5))) {
       assertThatThrownBy(() -> client.ask("show version")).isInstanceOf(IOException.class);

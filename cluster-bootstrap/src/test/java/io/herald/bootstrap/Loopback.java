@@ -13,8 +13,8 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * A handful of nodes on this machine's loopback network: node 1 is 127.0.0.1 and so on, all with
- * the same two ports, as in a real cluster. Waiting times are shorter than in production.
+ * A few nodes on this machine's loopback network: node 1 is 127.0.0.1 and so on, all with the same
+ * two ports, as in a real cluster. Timeouts are shorter than in production.
  */
 public final class Loopback {
   private static final String QUICK =
@@ -47,7 +47,7 @@ public final class Loopback {
     return "127.0.0." + number;
   }
 
-  /** Port between speakers on every node. */
+  /** The port that speakers use to reach each other, on every node. */
   public int meshPort() {
     return meshPort;
   }
@@ -62,12 +62,12 @@ public final class Loopback {
     return settings(Map.of(), number, listed);
   }
 
-  /** The same with more variables. */
+  /** Returns the node's settings with additional variables. */
   public Settings settings(Map<String, String> more, int number, int... listed) {
     return settings(more, "", number, listed);
   }
 
-  /** The same with more lines in the file. */
+  /** Returns the node's settings with additional lines in the configuration file. */
   public Settings settings(String hocon, int number, int... listed) {
     return settings(Map.of(), hocon, number, listed);
   }

@@ -7,7 +7,7 @@ import akka.cluster.MemberStatus;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** What an actor system holds to be its cluster. */
+/** An actor system's view of its cluster. */
 public final class Members {
   private Members() {}
 

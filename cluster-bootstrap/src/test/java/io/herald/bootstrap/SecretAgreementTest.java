@@ -14,14 +14,17 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Where the speakers have no keys, whoever can connect can write the secret of their hello. */
+/** When the speakers have no keys, any client that can connect can write their hello secret. */
 @Tag("actors")
 class SecretAgreementTest {
 
-  /** Such a value ended every actor system, and the next one read the same from its file. */
+  /**
+   * Such a value must not terminate the actor system, because the next one would read it again from
+   * its file.
+   */
   @ParameterizedTest
   @ValueSource(strings = {"no hexadecimal", "", "0102"})
-  void secretThatIsNone_isReplaced_andNobodyEnds(String text) {
+  void invalidSecret_isReplaced_andNoActorSystemTerminates(String text) {
     Loopback network = new Loopback();
     try (var speaker = new SpeakerThread(network.settings(1, 1))) {
       await().until(() -> speaker.up().size() == 1);
@@ -44,7 +47,7 @@ class SecretAgreementTest {
     }
   }
 
-  /** Empty while there is none. */
+  /** Returns the secret; empty while there is none. */
   private static String secret(ActorSystem<?> system) {
     return AskPattern.<Replicator.Command, Replicator.GetResponse<LWWRegister<String>>>ask(
             DistributedData.get(system).replicator(),

@@ -65,7 +65,7 @@ class SpeakerProcessTest {
   }
 
   @Test
-  void stop_anActorIsStuck_endsAllTheSame() throws Exception {
+  void stop_anActorIsStuck_stillTerminates() throws Exception {
     var never = new CountDownLatch(1);
     try (var speaker = new SpeakerThread(network.settings(1, 1))) {
       await().until(() -> speaker.system().isPresent());
@@ -75,7 +75,7 @@ class SpeakerProcessTest {
     }
   }
 
-  /** On an overloaded node the end of an actor system takes longer than Akka waits for it. */
+  /** On an overloaded node, an actor system takes longer to terminate than Akka waits. */
   @Test
   void rejoin_actorSystemEndsLate_theNextOneStarts() throws Exception {
     var late = new CountDownLatch(1);

@@ -33,17 +33,17 @@ public final class SpeakerThread implements AutoCloseable {
     return system().map(Members::up).orElse(Set.of());
   }
 
-  /** The present actor system. */
+  /** The current actor system. */
   public Optional<ActorSystem<SpeakerGuardian.Command>> system() {
     return process.system();
   }
 
-  /** What ended the speaker, if it failed. */
+  /** The error that terminated the speaker, if it failed. */
   public @Nullable Throwable failure() {
     return failure;
   }
 
-  /** Leaves the cluster and waits for the end; one that does not end says where it is. */
+  /** Leaves the cluster and waits for termination; if the speaker hangs, reports where. */
   @Override
   public void close() {
     process.stop("end of test");

@@ -64,7 +64,7 @@ class StandbyReadinessTest {
   }
 
   @Test
-  void plan_thereIsNone_isKnownByThat() {
+  void plan_knownNotToExist_countsAsKnown() {
     var state = new StateRegistry();
     var readiness = new StandbyReadiness(new ClusterState(), "node-1", () -> LANE);
     readiness.register(state);
@@ -89,7 +89,7 @@ class StandbyReadinessTest {
     }
   }
 
-  /** Without that it would not notice the owner's death. */
+  /** Without the reports, the standby would not notice the owner's death. */
   @Test
   void joined_withoutAnyGossip_hasTheReportsOfThePlansNodes() {
     var noGossip = "akka.cluster.distributed-data.gossip-interval = 1h";
@@ -107,7 +107,7 @@ class StandbyReadinessTest {
       try (var two = new SpeakerThread(network.settings(noGossip, 2, 1, 2))) {
         await().until(() -> get(2, "ready").startsWith("200"));
 
-        // Less than the minute after which node 1 repeats its report.
+        // The timeout is less than the minute after which node 1 repeats its report.
         await().atMost(Duration.ofSeconds(45)).until(() -> reported(2).contains("node-1"));
       }
     }
@@ -132,7 +132,7 @@ class StandbyReadinessTest {
     PlanParts.writeAll(system, plan(version), Replicator.writeLocal());
   }
 
-  /** Status and body. */
+  /** Returns the status and the body. */
   private String get(int number, String path) {
     var uri = "http://" + Loopback.host(number) + ":" + network.managementPort() + "/" + path;
     try {

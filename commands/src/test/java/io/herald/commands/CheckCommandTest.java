@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** {@code check} over manifests as their authors write them. */
+/** Runs {@code check} on manifests as users write them. */
 class CheckCommandTest {
 
   private static final Path SAMPLE = Path.of("../manifests/samples/article");
@@ -45,7 +45,7 @@ class CheckCommandTest {
   }
 
   @Test
-  void examples_ofThePageOnPools_haveNoProblem() throws Exception {
+  void examples_onThePoolsPage_haveNoProblem() throws Exception {
     String page = Files.readString(Path.of("../docs/pools.md"));
     List<String> examples =
         Pattern.compile("```yaml\n(.*?)```", Pattern.DOTALL)
@@ -68,7 +68,7 @@ class CheckCommandTest {
     assertThat(commands.out().lines()).allMatch(line -> line.startsWith("No problems found"));
   }
 
-  // ---- words that mean something else than they look like
+  // ---- misleading words
 
   private static final String IN_ORDER =
       POOL.formatted("a", "10.0.0.0/24") + "---\n" + ADVERTISEMENT.formatted("{}");
@@ -90,7 +90,7 @@ class CheckCommandTest {
           {apiVersion: metallb.io/v1beta1, kind: L2Advertisement, metadata: {name: b, namespace: metallb-system}, spec: {nodeSelectors: [{matchLabels: {rack: 7}}]}} | error | 7 is not a string | put it in quotes
           {apiVersion: metallb.io/v1beta1, kind: L2Advertisement, metadata: {name: b, namespace: metallb-system}, spec: {nodeSelectors: [{matchLabels: {gpu: true}}]}} | error | true is not a string | put it in quotes
           """)
-  void check_wordThatMisleads_isNamedWithWhatWasMeant(
+  void check_misleadingWord_isReportedWithTheIntendedOne(
       String object, String severity, String reason, String fix) throws Exception {
     assertThat(check(IN_ORDER, object + "\n")).isEqualTo(severity.equals("error") ? 1 : 0);
     assertThat(commands.out().lines().skip(1))
@@ -101,7 +101,7 @@ class CheckCommandTest {
   }
 
   @Test
-  void check_annotationsThatMeanSomething_areNoProblem() throws Exception {
+  void check_meaningfulAnnotations_areAccepted() throws Exception {
     String service =
         """
         apiVersion: v1
@@ -123,7 +123,7 @@ class CheckCommandTest {
 
   /** The pools may be in another file. */
   @Test
-  void check_bgpWithoutPools_namesEveryMistakeAtOnce() throws Exception {
+  void check_bgpWithoutPools_reportsEveryMistakeAtOnce() throws Exception {
     String objects =
         """
         apiVersion: metallb.io/v1beta2
@@ -189,7 +189,7 @@ class CheckCommandTest {
         "metallb.io/loadBalancerIPs: 10.0.1.1   | is not allowed in config           | add it to",
         "metallb.universe.tf/address-pool: lost | unknown pool                       | correct"
       })
-  void annotationThatCannotBeMet_isNamedWithReasonAndFix(
+  void unsatisfiableAnnotation_isReportedWithReasonAndFix(
       String annotation, String reason, String fix) throws Exception {
     String service =
         SERVICE.formatted("").replace("name: web", "name: web, annotations: {" + annotation + "}");
@@ -205,7 +205,7 @@ class CheckCommandTest {
         "ipFamilies: [IPv6]       | spec.type           | no available IPs         | add addresses",
         "clusterIP: None          | spec.clusterIP      | has no cluster IP        | leave the field"
       })
-  void fieldThatCannotBeMet_isNamedWithReasonAndFix(
+  void unsatisfiableField_isReportedWithReasonAndFix(
       String given, String field, String reason, String fix) throws Exception {
     assertHasNoAddress(SERVICE.formatted(", " + given), field, reason, fix);
   }
@@ -225,7 +225,7 @@ class CheckCommandTest {
   // ---- groups, versions, keys
 
   @Test
-  void sameKindOfAnotherGroup_isNotOurs() throws Exception {
+  void sameKindOfAnotherGroup_isNotAHeraldResource() throws Exception {
     String calico =
         """
         apiVersion: projectcalico.org/v3
@@ -240,7 +240,7 @@ class CheckCommandTest {
   }
 
   @Test
-  void sameNameInAnotherGroup_isNotBlamedForOurs() throws Exception {
+  void sameNameInAnotherGroup_isNotBlamedForTheError() throws Exception {
     String other =
         """
         apiVersion: example.org/v1
@@ -253,7 +253,7 @@ class CheckCommandTest {
   }
 
   @Test
-  void versionThatNobodyServes_isNamedWithThoseThatAre() throws Exception {
+  void unservedVersion_isReportedWithTheServedVersions() throws Exception {
     String pool = POOL.formatted("p", "10.0.0.0/24").replace("v1beta1", "v9");
 
     assertThat(check(pool)).isEqualTo(1);
@@ -262,7 +262,7 @@ class CheckCommandTest {
   }
 
   @Test
-  void withoutApiVersion_isNamedWithOneToGive() throws Exception {
+  void missingApiVersion_isReportedWithASuggestion() throws Exception {
     String pool = POOL.formatted("p", "10.0.0.0/24");
 
     assertThat(check(pool.substring(pool.indexOf('\n') + 1))).isEqualTo(1);
@@ -270,7 +270,7 @@ class CheckCommandTest {
   }
 
   @Test
-  void misspeltKeyBesideSpec_isNamedAsKubectlWould() throws Exception {
+  void misspeltKeyBesideSpec_isReportedAsByKubectl() throws Exception {
     String advertisement = ADVERTISEMENT.formatted("{}").replace("spec:", "sepc:");
 
     assertThat(check(POOL.formatted("p", "10.0.0.0/24"), advertisement)).isEqualTo(1);
@@ -278,7 +278,7 @@ class CheckCommandTest {
   }
 
   @Test
-  void faultInHerald_isStatus70() {
+  void internalError_exitsWith70() {
     PrintWriter broken =
         new PrintWriter(
             new Writer() {
@@ -304,14 +304,14 @@ class CheckCommandTest {
   }
 
   @Test
-  void oneObject_isNotCalledObjects() throws Exception {
+  void oneObject_isReportedInTheSingular() throws Exception {
     assertThat(check(CONFIG_MAP.formatted("layer2"))).isZero();
     assertThat(commands.out()).contains("No problems found in 1 object.");
   }
 
-  /** Herald announces it as it does its own, so it can fail to as well. */
+  /** Herald announces such an address like its own, so announcing it can fail in the same ways. */
   @Test
-  void addressOfAnotherController_thatNobodyWouldAnnounce_isAWarning() throws Exception {
+  void addressOfAnotherController_thatNoNodeWouldAnnounce_isAWarning() throws Exception {
     String service =
         """
         apiVersion: v1
@@ -355,7 +355,7 @@ class CheckCommandTest {
   }
 
   @Test
-  void servicesOfOneName_eachGetTheirOwnWarnings() throws Exception {
+  void servicesWithTheSameName_eachGetTheirOwnWarnings() throws Exception {
     String service = SERVICE.formatted("").replace("name: web", "name: web, namespace: %s");
     String wrong = service.formatted("a, annotations: {herald.io/addresses: three}");
 

@@ -6,7 +6,7 @@ import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** Runs commands over files of one folder. */
+/** Runs commands on the files in one folder. */
 final class Commands {
 
   static final String POOL =
@@ -71,12 +71,12 @@ final class Commands {
     this.folder = folder;
   }
 
-  /** A file of several documents. */
+  /** Writes a file with several documents. */
   String file(String name, String... documents) throws IOException {
     return Files.writeString(folder.resolve(name), String.join("---\n", documents)).toString();
   }
 
-  /** Runs a command line and answers its exit status. */
+  /** Runs a command line and returns its exit status. */
   int herald(String... arguments) {
     return HeraldCommand.commandLine()
         .setOut(new PrintWriter(out))

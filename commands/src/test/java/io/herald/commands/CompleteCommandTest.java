@@ -6,7 +6,10 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What kubectl is told when somebody presses the tab key after {@code kubectl herald}. */
+/**
+ * Tests the completions that kubectl gets when a user presses the tab key after {@code kubectl
+ * herald}.
+ */
 class CompleteCommandTest {
 
   @TempDir private Path folder;
@@ -21,7 +24,7 @@ class CompleteCommandTest {
   }
 
   @Test
-  void beginnings_areCompleted_andNothingElseIsOffered() {
+  void prefixes_areCompleted_andNothingElseIsOffered() {
     assertThat(complete("sta")).isEqualTo("status\n:4");
     assertThat(complete("drain", "--u")).isEqualTo("--undo\n:4");
     assertThat(complete("explain", "-o", "j")).isEqualTo("json\n:4");
@@ -29,7 +32,7 @@ class CompleteCommandTest {
   }
 
   @Test
-  void unknownWord_leavesItToTheShell() {
+  void unknownWord_leavesCompletionToTheShell() {
     assertThat(complete("check", "-f", "manif")).isEqualTo(":0");
   }
 }

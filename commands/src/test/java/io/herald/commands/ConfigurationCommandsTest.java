@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** {@code convert} and {@code check} over files. */
+/** Runs {@code convert} and {@code check} on files. */
 class ConfigurationCommandsTest {
 
   private Commands commands;
@@ -53,7 +53,7 @@ class ConfigurationCommandsTest {
   }
 
   @Test
-  void convert_theBareText_isTakenToo() throws Exception {
+  void convert_theBareText_isAlsoAccepted() throws Exception {
     String bare =
         file(
             "config.txt",
@@ -73,9 +73,9 @@ class ConfigurationCommandsTest {
         .contains("config.yaml:8: ConfigMap metallb-system/config: address-pools[0].protocol:");
   }
 
-  /** As the speakers do, who keep the rest in force. */
+  /** The speakers do the same, and apply the rest of the configuration. */
   @Test
-  void convert_anAddressThatNobodyCanHave_isNamedAndLeftOut() throws Exception {
+  void convert_anUnusableAddress_isReportedAndOmitted() throws Exception {
     String file =
         file(
             "config.txt",
@@ -94,7 +94,7 @@ class ConfigurationCommandsTest {
   }
 
   @Test
-  void convert_nothingButAddressesThatNobodyCanHave_fails() throws Exception {
+  void convert_onlyUnusableAddresses_fails() throws Exception {
     String file =
         file("a", "address-pools: [{name: a, protocol: layer2, addresses: [127.0.0.1/32]}]");
 
@@ -102,9 +102,9 @@ class ConfigurationCommandsTest {
     assertThat(commands.out()).isEmpty();
   }
 
-  /** Some clouds give every node the same router, and their programs write a peer for each node. */
+  /** Some clouds give every node the same router, and their tools write a peer for each node. */
   @Test
-  void convert_aPeerForEachNode_isFine() throws Exception {
+  void convert_aPeerForEachNode_isAccepted() throws Exception {
     String peer =
         "- {my-asn: 1, peer-asn: 2, peer-address: 169.254.255.1, hold-time: '', node-selectors:"
             + " [{match-labels: {kubernetes.io/hostname: %s}}]}\n";
@@ -122,7 +122,7 @@ class ConfigurationCommandsTest {
   }
 
   @Test
-  void convert_asATable_isRefusedAsAnUnknownFormatIs() throws Exception {
+  void convert_asATable_isRefusedLikeAnUnknownFormat() throws Exception {
     String configMap = file("config.yaml", CONFIG_MAP.formatted("layer2"));
 
     assertThat(herald("convert", "-f", configMap, "-o", "table")).isEqualTo(2);
@@ -132,7 +132,7 @@ class ConfigurationCommandsTest {
   }
 
   @Test
-  void converted_isFineForCheck_andChangesNothing() throws Exception {
+  void converted_passesCheck_andChangesNothing() throws Exception {
     herald("convert", "-f", file("config.yaml", CONFIG_MAP.formatted("layer2")));
     String converted = file("converted.yaml", commands.out());
 
@@ -177,7 +177,7 @@ class ConfigurationCommandsTest {
   }
 
   @Test
-  void check_objectsThatHeraldWouldNotRead_areNamed() throws Exception {
+  void check_objectsThatHeraldWouldNotRead_areReported() throws Exception {
     String file =
         file(
             "a.yaml",
@@ -191,7 +191,7 @@ class ConfigurationCommandsTest {
   }
 
   @Test
-  void check_aPoolThatNobodyAnnounces_isAWarningOnly() throws Exception {
+  void check_anUnannouncedPool_isOnlyAWarning() throws Exception {
     assertThat(check("-f", file("a.yaml", POOL.formatted("a", "10.0.0.0/24")))).isZero();
     assertThat(commands.out()).contains("warning", "no advertisement covers this pool");
   }
@@ -223,7 +223,7 @@ class ConfigurationCommandsTest {
   }
 
   @Test
-  void check_aMisspeltField_isNamedAsKubectlWould() throws Exception {
+  void check_aMisspeltField_isReportedAsByKubectl() throws Exception {
     String pool = POOL.formatted("a", "10.0.0.0/24") + "  autoAsign: false\n";
 
     assertThat(check("-f", file("a.yaml", pool, ADVERTISEMENT.formatted("{}")))).isEqualTo(1);
@@ -231,7 +231,7 @@ class ConfigurationCommandsTest {
   }
 
   @Test
-  void check_bothSources_warnsWhichCounts() throws Exception {
+  void check_bothSources_warnsWhichOneApplies() throws Exception {
     String file =
         file(
             "a.yaml",
@@ -262,7 +262,7 @@ class ConfigurationCommandsTest {
   }
 
   @Test
-  void unreadableInput_isStatusTwo() throws Exception {
+  void unreadableInput_exitsWith2() throws Exception {
     assertThat(check("-f", folder.resolve("absent.yaml").toString())).isEqualTo(2);
     assertThat(commands.err()).contains("absent.yaml: there is no such file");
     assertThat(check("-f", file("broken.yaml", "a: [\n"))).isEqualTo(2);
@@ -272,7 +272,7 @@ class ConfigurationCommandsTest {
   }
 
   @Test
-  void check_everyNodeExcluded_isWorthAWordOnlyWhenTheLabelIsHonouredStrictly() throws Exception {
+  void check_everyNodeExcluded_isReportedOnlyWhenTheLabelIsHonouredStrictly() throws Exception {
     String label = "node.kubernetes.io/exclude-from-external-load-balancers";
     String file =
         file(

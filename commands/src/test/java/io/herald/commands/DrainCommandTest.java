@@ -35,7 +35,7 @@ class DrainCommandTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"soon", "-5m", "10 minutes", "5d", ""})
-  void wait_forSomethingElse_isRefusedWithAnExample(String text) {
+  void wait_invalidValue_isRefusedWithAnExample(String text) {
     var line = HeraldCommand.commandLine();
     assertThatThrownBy(() -> line.parseArgs("drain", "k8s-node", "--wait=" + text))
         .isInstanceOf(ParameterException.class)
@@ -43,7 +43,7 @@ class DrainCommandTest {
   }
 
   @Test
-  void connectionsHaveEnded_whenThereWereSome() {
+  void connectionDrain_isComplete_onlyAfterConnectionsWereSeen() {
     var ending = new ConnectionDrain();
     assertThat(ending.isComplete(OptionalLong.of(0))).as("perhaps they are not counted").isFalse();
     assertThat(ending.isComplete(OptionalLong.of(3))).isFalse();
@@ -52,7 +52,7 @@ class DrainCommandTest {
   }
 
   @Test
-  void spans_areWrittenAsTheyAreRead() {
+  void durations_areFormattedAsTheyAreParsed() {
     assertThat(DurationConverter.text(Duration.ofMillis(5_430_900))).isEqualTo("1h30m30s");
     assertThat(DurationConverter.text(Duration.ZERO)).isEqualTo("0s");
   }

@@ -121,7 +121,7 @@ class DrainLabelledNodesTest {
   }
 
   @Test
-  void preferredNodeOfAUser_isNotOverwritten() throws IOException {
+  void preferredNodeSetByAUser_isNotOverwritten() throws IOException {
     service(Annotations.PREFERRED_NODE + ": n1");
 
     assertThat(drain("n1")).isEqualTo(1);
@@ -164,13 +164,13 @@ class DrainLabelledNodesTest {
   }
 
   @Test
-  void unknownNode_isNamed() throws IOException {
+  void unknownNode_isReported() throws IOException {
     assertThat(drain("n9")).isEqualTo(2);
     assertThat(commands.err()).contains("there is no node \"n9\"");
   }
 
   @Test
-  void speakerInTrouble_theNodeKeepsWhatThePlanGivesIt_andWaitDoesNotEndEarly() throws IOException {
+  void speakerFails_theNodeKeepsItsPlannedAddresses_andWaitDoesNotEndEarly() throws IOException {
     cluster.put(
         "pods/n1",
         """

@@ -22,7 +22,7 @@ import java.util.function.BiFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** An API server on loopback, with a proxy to speakers whose answers the test gives. */
+/** An API server on loopback, with a proxy to speakers whose responses the test supplies. */
 final class FakeCluster implements AutoCloseable {
 
   /** A response. */
@@ -39,7 +39,8 @@ final class FakeCluster implements AutoCloseable {
   /**
    * Starts without objects.
    *
-   * @param speakers answers for a pod's name and the token, which is empty if none was sent
+   * @param speakers returns the response for a pod's name and the token, which is empty if none was
+   *     sent
    */
   FakeCluster(BiFunction<String, String, Answer> speakers) throws IOException {
     this.speakers = speakers;
@@ -63,7 +64,7 @@ final class FakeCluster implements AutoCloseable {
     return "--kubeconfig=" + Files.writeString(folder.resolve("kubeconfig"), text);
   }
 
-  /** Stores an object under a name such as {@code nodes/n1}; namespaces are not told apart. */
+  /** Stores an object under a name such as {@code nodes/n1}. Namespaces are not distinguished. */
   synchronized void put(String name, String yaml) throws IOException {
     objects.put(name, DocumentReader.read(name, yaml).get(0).content());
   }
@@ -72,7 +73,7 @@ final class FakeCluster implements AutoCloseable {
     return Objects.requireNonNull(objects.get(name), name).deepCopy();
   }
 
-  /** Adds a running speaker's pod, named as its node. */
+  /** Adds the pod of a running speaker, named after its node. */
   void speaker(String node, String container, String spec) throws IOException {
     put(
         "pods/" + node,

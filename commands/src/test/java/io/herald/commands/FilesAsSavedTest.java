@@ -23,7 +23,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Manifests in the forms in which editors, shells and Windows save them; and what comes out. */
+/**
+ * Tests manifests in the forms in which editors, shells and Windows save them, and the output of
+ * the commands.
+ */
 @Tag("io")
 class FilesAsSavedTest {
 
@@ -49,7 +52,8 @@ class FilesAsSavedTest {
     "UTF-16BE, true",
     "UTF-16BE, false"
   })
-  void everyCommand_readsUnicodeWithWindowsLines(String charset, boolean mark) throws Exception {
+  void everyCommand_readsUnicodeWithWindowsLineEndings(String charset, boolean mark)
+      throws Exception {
     String text = (mark ? "\uFEFF" : "") + CONFIG.replace("\n", "\r\n");
     String file = saved("config.yaml", text, charset);
 
@@ -62,7 +66,7 @@ class FilesAsSavedTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"check", "convert", "plan"})
-  void everyCommand_refusesALegacyCodePageWithCauseAndPlace(String command) throws Exception {
+  void everyCommand_refusesALegacyCodePageWithCauseAndPosition(String command) throws Exception {
     String file = saved("old.yaml", "# one\n# Büro\n" + CONFIG, "windows-1252");
 
     assertThat(commands.herald(command, "-f", file)).isEqualTo(2);
@@ -78,7 +82,7 @@ class FilesAsSavedTest {
   }
 
   @Test
-  void configMap_withAMarkBehindItsDocument_isRead() throws Exception {
+  void configMap_withATrailingDocumentSeparator_isRead() throws Exception {
     String marked = commands.file("marked.yaml", CONFIG + "    ---\n");
     assertThat(commands.herald("check", "-f", marked)).as(commands.out()).isZero();
     assertThat(commands.out()).contains("No problems found");
@@ -98,7 +102,7 @@ class FilesAsSavedTest {
     assertThat(commands.err()).contains("the second document is ignored");
   }
 
-  /** What stands under the ConfigMap's key, as older guides show it. */
+  /** The bare text is the value of the ConfigMap's key, as older guides show it. */
   @Test
   void bareText_meansTheSameToEveryCommand() throws Exception {
     String good =
@@ -114,9 +118,9 @@ class FilesAsSavedTest {
     assertThat(commands.out()).contains("unknown protocol \"layer3\"");
   }
 
-  /** MetalLB's Helm charts before 0.13 made the ConfigMap of this. */
+  /** MetalLB's Helm charts before 0.13 generated the ConfigMap from these values. */
   @Test
-  void helmValues_haveTheConfigurationToo() throws Exception {
+  void helmValues_areAlsoReadAsConfiguration() throws Exception {
     String values =
         """
         controller: {enabled: true}
@@ -134,7 +138,7 @@ class FilesAsSavedTest {
   }
 
   @Test
-  void everyCommand_namesMarkdownsFence() throws Exception {
+  void everyCommand_reportsAMarkdownCodeFence() throws Exception {
     String file = commands.file("fence.yaml", "```yaml\n" + CONFIG + "```\n");
     for (String command : List.of("check", "convert", "plan")) {
       assertThat(commands.herald(command, "-f", file)).isEqualTo(2);
@@ -143,14 +147,14 @@ class FilesAsSavedTest {
   }
 
   @Test
-  void convert_ofAnEmptyFile_saysThatItIsEmpty() throws Exception {
+  void convert_ofAnEmptyFile_reportsThatItIsEmpty() throws Exception {
     assertThat(commands.herald("convert", "-f", commands.file("empty.yaml", "# later\n")))
         .isEqualTo(2);
     assertThat(commands.err()).contains("empty.yaml: there are no objects in it");
   }
 
   @Test
-  void check_addressesThatNoHostCanHave_areErrorsWithTheirFields() throws Exception {
+  void check_unusableAddresses_areErrorsWithTheirFields() throws Exception {
     String pool =
         POOL.formatted("odd", "0.0.0.0/32")
             + "  - 127.0.0.1/32\n  - 224.0.0.5/32\n  - 255.255.255.255/32\n";
@@ -168,11 +172,14 @@ class FilesAsSavedTest {
             "spec.addresses[0]", "spec.addresses[1]", "spec.addresses[2]", "spec.addresses[3]");
   }
 
-  // ---- what comes out
+  // ---- output
 
-  /** A tenant's text must not retitle an operator's window, nor look like another line. */
+  /**
+   * A tenant's text must not change the title of an operator's terminal or look like a separate
+   * line.
+   */
   @Test
-  void textOfAService_reachesATerminalVisiblyAndInItsLine() throws Exception {
+  void textOfAService_inATerminal_isVisibleAndStaysOnItsLine() throws Exception {
     String service =
         """
         apiVersion: v1
@@ -209,7 +216,7 @@ class FilesAsSavedTest {
   }
 
   @Test
-  void withoutALocale_lettersComeOutAsTheyAre() throws Exception {
+  void withoutALocale_nonAsciiLettersArePrintedUnchanged() throws Exception {
     String file =
         commands.file(
             "config.yaml",

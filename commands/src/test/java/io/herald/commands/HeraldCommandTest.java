@@ -25,7 +25,7 @@ class HeraldCommandTest {
   }
 
   @Test
-  void help_ofEveryCommand_endsWell() {
+  void help_ofEveryCommand_succeeds() {
     for (var command : List.of("speaker", "settings")) {
       assertThat(execute(command, "--help")).as(command).isZero();
     }
@@ -33,7 +33,7 @@ class HeraldCommandTest {
   }
 
   @Test
-  void unknownFlag_isNamedWithTheNearest() {
+  void unknownFlag_isReportedWithTheClosestMatch() {
     assertThat(execute("speaker", "--nodename", "x")).isEqualTo(2);
     assertThat(err.toString()).contains("'--nodename'");
   }
@@ -45,7 +45,7 @@ class HeraldCommandTest {
   }
 
   @Test
-  void ignored_metalLbFlagsAndVariables_areNamedAsGiven() {
+  void ignored_metalLbFlagsAndVariables_areReportedAsGiven() {
     var line = HeraldCommand.commandLine();
     var parsed =
         line.parseArgs(
@@ -74,7 +74,7 @@ class HeraldCommandTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"native", "frr", "frr-k8s"})
-  void bgpType_anyOfMetalLbs_isNamedAndIgnored(String type) {
+  void bgpType_anyMetalLbValue_isReportedAndIgnored(String type) {
     var parsed = HeraldCommand.commandLine().parseArgs("speaker", "--node-name=n1").subcommand();
     var environment = Map.of("METALLB_BGP_TYPE", type, "METALLB_NODE_NAME", "n1");
     assertThat(new SettingsLoader(environment, Map.of(), Optional.empty()).load().node().name())
@@ -83,7 +83,7 @@ class HeraldCommandTest {
   }
 
   @Test
-  void mlBindaddr_isTheNodesAddressAsItsVariableIs() {
+  void mlBindaddr_setsTheNodeAddressLikeItsVariable() {
     var parsed =
         HeraldCommand.commandLine()
             .parseArgs("speaker", "--node-name=n1", "--ml-bindaddr=10.0.0.9")
@@ -98,7 +98,7 @@ class HeraldCommandTest {
     assertThat(mixin(parsed).ignored(parsed, variable)).isEmpty();
   }
 
-  /** There is no controller that they could be given to. */
+  /** Herald has no controller that these flags could be passed to. */
   @ParameterizedTest
   @ValueSource(
       strings = {
@@ -109,7 +109,7 @@ class HeraldCommandTest {
         "--cert-service-name=webhook-service",
         "--disable-cert-rotation=true"
       })
-  void controllersFlags_areUnknownToTheSpeaker(String flag) {
+  void controllerFlags_areUnknownToTheSpeaker(String flag) {
     assertThat(execute("speaker", flag)).isEqualTo(2);
     assertThat(err.toString()).contains("Unknown option: '" + flag + "'");
   }

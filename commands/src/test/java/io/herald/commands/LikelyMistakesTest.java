@@ -14,7 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** {@code check} over files that do not do what their authors meant. */
+/** Runs {@code check} on files that do not do what their authors meant. */
 class LikelyMistakesTest {
 
   private static final String NONE = "No problems found";
@@ -108,8 +108,8 @@ class LikelyMistakesTest {
 
   @ParameterizedTest
   @CsvSource({"v1alpha1, layer2, an L2Advertisement", "v1beta1, bgp, a BGPAdvertisement"})
-  void formerKindOfPool_isToldItsAdvertisement(String version, String protocol, String needed)
-      throws IOException {
+  void legacyAddressPool_errorNamesTheRequiredAdvertisement(
+      String version, String protocol, String needed) throws IOException {
     String pool =
         """
         apiVersion: metallb.io/%s

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What the commands say when speakers cannot be reached, and when a node is down. */
+/** Tests the output of the commands when speakers cannot be reached, and when a node is down. */
 @Tag("io")
 class MissingSpeakersTest {
 
@@ -93,7 +93,7 @@ class MissingSpeakersTest {
             .formatted(name, spec, status));
   }
 
-  /** The speaker of n2 gives this answer to every request. */
+  /** Makes the speaker of n2 return this response to every request. */
   private void n2Says(String... sections) {
     String state =
         """
@@ -149,7 +149,8 @@ class MissingSpeakersTest {
 
   /** Only the speakers know which class they serve. */
   @Test
-  void noSpeakerIsReached_serviceWithAClass_isNotSaidToBeAnothers() throws IOException {
+  void noSpeakerIsReached_serviceWithAClass_isNotAttributedToAnotherController()
+      throws IOException {
     service("web", "loadBalancerClass: herald", "{}");
     assertThat(herald("explain default/web")).as(out).isEqualTo(2);
     assertThat(out).doesNotContain("another load balancer");
@@ -175,7 +176,7 @@ class MissingSpeakersTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"status", "explain default/web", "explain default/new", "doctor"})
-  void onlyTheAllocatorAndOwnerIsNotReached_isNoOutage(String command) throws IOException {
+  void onlyTheAllocatorAndOwnerIsNotReached_isNotAnOutage(String command) throws IOException {
     service("new", "", "{}");
     n2Says(PLAN.formatted("n1", "n2"), HEARS_N1);
 
@@ -193,14 +194,14 @@ class MissingSpeakersTest {
 
   @ParameterizedTest
   @MethodSource("signsOfADeadNode")
-  void deadNode_isCalledDown_once(String sign) throws IOException {
+  void deadNode_isReportedAsDown_once(String sign) throws IOException {
     n2Says(ALLOCATES, ANNOUNCES, PLAN.formatted("n2", "n1"), MISSES_N1, sign);
     assertN1IsDown();
   }
 
   /** The speakers forget a node after ten minutes. */
   @Test
-  void nodeThatOnlyKubernetesMisses_isCalledDown() throws IOException {
+  void nodeThatOnlyKubernetesReportsMissing_isReportedAsDown() throws IOException {
     cluster.put(
         "nodes/n1", "metadata: {name: n1}\nstatus: {conditions: [{type: Ready, status: Unknown}]}");
     n2Says(ALLOCATES, ANNOUNCES, PLAN.formatted("n2", "n1"));
@@ -232,7 +233,7 @@ class MissingSpeakersTest {
   }
 
   @Test
-  void deadNodeThatWasDeleted_isNoProblem() throws IOException {
+  void deadNodeThatWasDeleted_isNotAProblem() throws IOException {
     answers.put("n1", new Answer(200, "{\"speaker\": {\"version\": \"0.1.0\"}}"));
     n2Says(ALLOCATES, WITHDRAWN.replace("n1", "n3"));
     assertThat(herald("status")).as(out).isZero();

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Each mistake is named with its cause, all at once, and by each command alike. */
+/** Every command reports all mistakes at once, each with its cause, and in the same way. */
 class MistakesInFilesTest {
 
   private static final String POOLS =
@@ -85,7 +85,7 @@ class MistakesInFilesTest {
   }
 
   @Test
-  void annotationsOfOthers_areTheirBusiness() throws Exception {
+  void annotationsOfOtherTools_areNotChecked() throws Exception {
     String service =
         """
         apiVersion: v1
@@ -141,16 +141,16 @@ class MistakesInFilesTest {
         "serviceAllocation: {priority: \"5\"}            | without quotes",
         "serviceAllocation: {namespaces: [7]}             | 7 is not a string"
       })
-  void resource_withTheWrongQuotes_isToldSo(String field, String words) throws Exception {
+  void resource_withTheWrongQuotes_isReported(String field, String words) throws Exception {
     String pool = POOL.formatted("a", "10.0.0.0/24") + "  " + field + "\n";
     assertThat(commands.herald("check", "-f", commands.file("a.yaml", pool))).isEqualTo(1);
     assertThat(commands.out()).contains(words);
   }
 
-  /** The position in the file, not the one in the ConfigMap's text. */
+  /** The reported position is the one in the file, not the one in the ConfigMap's text. */
   @ParameterizedTest
   @CsvSource({"check, 1", "convert, 1", "plan, 2"})
-  void everyCommand_namesAllMistakesOfAConfigMap(String command, int status) throws Exception {
+  void everyCommand_reportsAllMistakesOfAConfigMap(String command, int status) throws Exception {
     assertThat(run(command, WRONG_CONFIG_MAP)).isEqualTo(status);
     assertThat(commands.out() + commands.err())
         .contains("\"x\" is not a whole number", "wrong.yaml:7")
@@ -162,7 +162,7 @@ class MistakesInFilesTest {
 
   @ParameterizedTest
   @CsvSource({"check, 1", "plan, 2"})
-  void everyCommand_namesAllMistakesOfResources(String command, int status) throws Exception {
+  void everyCommand_reportsAllMistakesOfResources(String command, int status) throws Exception {
     assertThat(run(command, WRONG_RESOURCES)).isEqualTo(status);
     assertThat(commands.out())
         .contains("unknown key \"adresses\"", "write addresses")
@@ -180,7 +180,7 @@ class MistakesInFilesTest {
           kind: ＣｏｎｆｉｇＭａｐ      | name: config  | config      | is not a kind of v1                    | write ConfigMap
           kind: ConfigMap              | name: config  | config.yaml | has no key "config"                 | data.config
           """)
-  void everyCommand_saysWhyItSeesNoConfiguration(
+  void everyCommand_explainsWhyItFindsNoConfiguration(
       String kind, String name, String key, String reason, String fix) throws Exception {
     String text =
         """
@@ -199,7 +199,7 @@ class MistakesInFilesTest {
     assertThat(commands.out()).doesNotContain("there is no configuration");
   }
 
-  /** The parser speaks of tokens and blocks; people do not. */
+  /** The parser's messages refer to tokens and blocks, which mean little to users. */
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',
@@ -216,7 +216,7 @@ class MistakesInFilesTest {
         "a: \"\\d\"               | 1 | single quotes",
         "a:\u00A0b~c: 1           | 1 | U+00A0"
       })
-  void whatIsNoYaml_isSaidInPlainWords(String text, int line, String words) throws Exception {
+  void invalidYaml_isReportedInPlainWords(String text, int line, String words) throws Exception {
     String file = commands.file("odd.yaml", text.replace('~', '\n') + "\n");
     assertThat(commands.herald("check", "-f", file)).isEqualTo(2);
     assertThat(commands.err())
@@ -268,7 +268,8 @@ class MistakesInFilesTest {
           localASN: 2             | the neighbor's own AS     | give another one
           vrf: default            | there will be no session   | remove it
           """)
-  void peerField_isNamedOnceWithItsFix(String field, String reason, String fix) throws Exception {
+  void peerField_isReportedOnceWithItsFix(String field, String reason, String fix)
+      throws Exception {
     assertThat(run("check", POOLS + "---\n" + PEER.formatted(field))).isEqualTo(1);
     assertThat(commands.out().lines().skip(1))
         .singleElement()
@@ -302,7 +303,7 @@ class MistakesInFilesTest {
   }
 
   @Test
-  void peerWithSecret_isFineWithoutTheSecret() throws Exception {
+  void peerWithSecret_isAcceptedWithoutTheSecret() throws Exception {
     assertThat(run("check", POOLS + "---\n" + PEER.formatted("passwordSecret: {name: s}")))
         .isZero();
   }
@@ -317,7 +318,7 @@ class MistakesInFilesTest {
           10.99.0.7      | 1 | is neither a CIDR                        | write 10.99.0.7/32
           fd00::7        | 1 | is neither a CIDR                        | write fd00::7/128
           """)
-  void address_thatIsNotWhatItSeems_isNamedInEitherSource(
+  void misleadingAddress_isReportedInEitherSource(
       String address, int status, String reason, String fix) throws Exception {
     String quoted = "\"" + address + "\"";
     assertThat(run("check", POOLS.replace("10.0.0.0/24", quoted))).isEqualTo(status);
@@ -333,7 +334,7 @@ class MistakesInFilesTest {
   }
 
   @Test
-  void forgottenSeparator_isNamed() throws Exception {
+  void missingSeparator_isReported() throws Exception {
     assertThat(run("check", POOLS.replace("---\n", ""))).isEqualTo(2);
     assertThat(commands.err()).contains("wrong.yaml:7", "add a line with ---");
   }
@@ -359,7 +360,7 @@ class MistakesInFilesTest {
     "Node, 1000, 0, No problems found",
     "Node, 1001, 0, has more than 1000 labels"
   })
-  void tooManyLabels_areNamedAsTheCause(String kind, int count, int status, String words)
+  void tooManyLabels_areReportedAsTheCause(String kind, int count, int status, String words)
       throws Exception {
     String labels =
         IntStream.range(0, count).mapToObj(i -> "l" + i + ": x").collect(Collectors.joining(", "));

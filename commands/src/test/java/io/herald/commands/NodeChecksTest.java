@@ -19,7 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What the commands say about n1 when it fails a check or its speaker is away. */
+/** Tests what the commands report about n1 when it fails a check or its speaker is away. */
 @Tag("io")
 class NodeChecksTest {
 
@@ -112,7 +112,7 @@ class NodeChecksTest {
   }
 
   @Test
-  void forwardingCheckIsUnknown_statusAndDoctorSaySo_withoutAnAlarm() throws IOException {
+  void forwardingCheckIsUnknown_statusAndDoctorReportIt_withoutAnAlarm() throws IOException {
     checked("n1", "unknown", "down", PLAN.formatted("n2"));
     checked("n2", "works", "down", ALLOCATES, ANNOUNCES, PLAN.formatted("n2"));
 
@@ -155,7 +155,7 @@ class NodeChecksTest {
   }
 
   @Test
-  void kubeProxyIsDownOnOneNode_statusAndDoctorNameIt() throws IOException {
+  void kubeProxyIsDownOnOneNode_statusAndDoctorReportIt() throws IOException {
     checked("n1", "works", "down", PLAN.formatted("n2"));
     checked("n2", "works", "healthy", ALLOCATES, ANNOUNCES, PLAN.formatted("n2"));
 
@@ -215,7 +215,7 @@ class NodeChecksTest {
   }
 
   @Test
-  void failedNodeWhoseSpeakerIsSilent_isNamedByEveryCommand() throws IOException {
+  void failedNodeWhoseSpeakerIsSilent_isReportedByEveryCommand() throws IOException {
     says("n2", ALLOCATES, ANNOUNCES, PLAN.formatted("n2"), N1_FAILS);
 
     assertThat(herald("status")).as(out).isEqualTo(1);

@@ -126,7 +126,7 @@ class PermissionsTest {
   }
 
   @Test
-  void secretForbidden_speakersWithoutAKeyAreStillAsked() throws IOException {
+  void secretForbidden_speakersWithoutAKeyAreStillQueried() throws IOException {
     required = "";
     cluster.forbid("secrets");
     assertThat(herald("status")).as(commands.out() + commands.err()).isZero();
@@ -218,7 +218,7 @@ class PermissionsTest {
   }
 
   @Test
-  void secretMissingOrWithAnotherKey_isNamed() throws IOException {
+  void secretMissingOrWithAnotherKey_isReported() throws IOException {
     assertThat(herald("status")).isEqualTo(2);
     assertThat(commands.err()).contains("Secret herald-system/herald-speakers does not exist");
 

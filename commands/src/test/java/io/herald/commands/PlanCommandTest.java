@@ -16,7 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.yaml.snakeyaml.Yaml;
 
-/** {@code plan} over files. */
+/** Runs {@code plan} on files. */
 class PlanCommandTest {
 
   private Commands commands;
@@ -62,7 +62,7 @@ class PlanCommandTest {
   }
 
   @Test
-  void plan_thatLeavesNobodyToAnnounce_saysSo() throws Exception {
+  void plan_thatLeavesNoNodeToAnnounce_reportsIt() throws Exception {
     String wanted =
         commands.file("new.yaml", POOL.formatted("default", "192.168.1.210-192.168.1.220"));
     String cluster = commands.file("cluster.yaml", CLUSTER, CONFIG_MAP.formatted("layer2"));
@@ -73,9 +73,9 @@ class PlanCommandTest {
         .contains("no L2Advertisement covers pool default for default/web");
   }
 
-  /** The speakers keep the rest in force as well. */
+  /** The speakers also apply the rest of the configuration. */
   @Test
-  void plan_withAnAddressThatNobodyCanHave_showsWhatTheRestChanges() throws Exception {
+  void plan_withAnUnusableAddress_showsWhatTheRestChanges() throws Exception {
     String wanted =
         commands.file(
             "new.yaml",
@@ -90,7 +90,7 @@ class PlanCommandTest {
   }
 
   @Test
-  void plan_ofAnInvalidConfiguration_namesTheProblemsAndIsStatusTwo() throws Exception {
+  void plan_ofAnInvalidConfiguration_reportsTheProblemsAndExitsWith2() throws Exception {
     String wanted = commands.file("new.yaml", POOL.formatted("default", "192.168.1.0/33"));
     String cluster = commands.file("cluster.yaml", CLUSTER, CONFIG_MAP.formatted("layer2"));
 
@@ -140,7 +140,7 @@ class PlanCommandTest {
   }
 
   @Test
-  void plan_ofAMisspeltField_isInvalidAsKubectlWouldSay() throws Exception {
+  void plan_ofAMisspeltField_isRejectedAsByKubectl() throws Exception {
     String pool = POOL.formatted("default", "192.168.1.210-192.168.1.220");
     String cluster = commands.file("cluster.yaml", CLUSTER, CONFIG_MAP.formatted("layer2"));
 
@@ -160,7 +160,7 @@ class PlanCommandTest {
   }
 
   @Test
-  void plan_ofAClusterWithNewerFields_takesThemAsAServerDoes() throws Exception {
+  void plan_ofAClusterWithNewerFields_acceptsThemLikeTheApiServer() throws Exception {
     String pool = POOL.formatted("default", "192.168.1.210-192.168.1.220");
     String cluster =
         commands.file(
@@ -170,9 +170,9 @@ class PlanCommandTest {
         .isZero();
   }
 
-  /** A directory of a whole application: its Services are not the cluster. */
+  /** The directory holds a whole application, whose Services do not represent the cluster. */
   @Test
-  void plan_ofFilesWithServices_comparesWithTheClusterAndSaysWhatIsLeftOut() throws Exception {
+  void plan_ofFilesWithServices_comparesWithTheClusterAndReportsWhatIsOmitted() throws Exception {
     String wanted =
         commands.file(
             "new.yaml",

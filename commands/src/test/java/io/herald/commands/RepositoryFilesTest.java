@@ -13,7 +13,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * {@code check} over files from a repository: parts of a configuration, and files of other tools.
+ * Runs {@code check} on files from a repository: parts of a configuration, and files of other
+ * tools.
  */
 class RepositoryFilesTest {
 
@@ -77,7 +78,7 @@ class RepositoryFilesTest {
         "namespace: metallb | runs in namespace metallb, as the files say",
         "labels: {}         | runs in namespace herald-system, and that configuration without a"
       })
-  void assumedNamespace_isNamed(String metadata, String note) throws Exception {
+  void assumedNamespace_isReported(String metadata, String note) throws Exception {
     assertThat(check(WHOLE.replace("namespace: metallb-system", metadata))).isZero();
     assertThat(commands.err()).contains(note, "--namespace");
   }
@@ -92,7 +93,7 @@ class RepositoryFilesTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"prometheus: {scrapeAnnotations: true}", "configInline: {}"})
-  void filesOfHelm_inADirectory_areSkippedAndNamed(String values) throws Exception {
+  void helmFiles_inADirectory_areSkippedAndReported(String values) throws Exception {
     commands.file("config.yaml", WHOLE);
     commands.file("Chart.yaml", "{apiVersion: v2, name: balancer, version: 1.0.0}");
     commands.file("kustomization.yaml", "resources: [config.yaml]");

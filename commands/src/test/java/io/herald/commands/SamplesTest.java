@@ -16,7 +16,7 @@ class SamplesTest {
 
   private static final Path SAMPLES = Path.of("../manifests/samples");
 
-  /** Samples without a pool are meant for the first one of the manual. */
+  /** Samples without a pool are meant to use the pool of the introductory sample. */
   private static final Path POOL = SAMPLES.resolve("article/custom-resources");
 
   static List<Path> directories() throws IOException {

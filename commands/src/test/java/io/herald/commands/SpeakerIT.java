@@ -83,7 +83,7 @@ class SpeakerIT {
   }
 
   private Process start(int number, Map<String, String> more) throws IOException {
-    // Not from the repository's folder: the launcher works from anywhere.
+    // The working directory is not the repository, because the launcher must work from anywhere.
     var builder = new ProcessBuilder(new File("../bin/herald").getAbsolutePath(), "speaker");
     builder.directory(folder.toFile()).redirectErrorStream(true);
     builder.redirectOutput(folder.resolve(number + ".log").toFile());

@@ -33,7 +33,7 @@ class NftTest {
   }
 
   @Test
-  void programThatHangs_isEnded_andTheMessageSaysSo() {
+  void programThatHangs_isTerminated_andTheMessageReportsIt() {
     Nft nft = new Nft(List.of("sh", "-c", "exec sleep 60", "sh"), Duration.ofSeconds(1));
 
     assertThatThrownBy(nft::tables).hasMessageContaining("did not finish within 1 s");

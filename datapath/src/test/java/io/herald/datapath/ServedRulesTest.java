@@ -56,7 +56,7 @@ class ServedRulesTest {
 
   /**
    * nft refuses every rule, so that nothing reaches this machine's kernel and each part reports
-   * that it was tried.
+   * that it was attempted.
    */
   @ParameterizedTest
   @CsvSource(

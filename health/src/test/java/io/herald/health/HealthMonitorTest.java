@@ -41,7 +41,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A member that is alone, with the reports of others that are not there. */
+/** Tests a single cluster member that has reports from other speakers that are not running. */
 @Tag("actors")
 class HealthMonitorTest {
   private static final String CONFIG =
@@ -118,7 +118,7 @@ class HealthMonitorTest {
   }
 
   @Test
-  void memberWhoseReportIsForgotten_isGreeted_soThatItIsHeardWhenACutHeals() {
+  void memberWhoseReportIsForgotten_getsHellos_soThatItIsHeardWhenAPartitionHeals() {
     ActorTestKit other =
         ActorTestKit.create(
             kit.system().name(),

@@ -32,15 +32,15 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
 
 /**
- * Just enough of an API server for these tests: lists in pages, watches, creates, puts, merge
- * patches, optimistic locks; and every way to misbehave that the tests ask for.
+ * A minimal API server for these tests. It supports paginated lists, watches, creates, puts, merge
+ * patches and optimistic locking, and every failure mode that the tests need.
  */
 public final class FakeApiServer implements AutoCloseable {
 
-  /** One request as it came in. */
+  /** One request as it was received. */
   public record Request(String method, String path, Map<String, String> query, String body) {}
 
-  /** An answer that a test puts in place of the real one. */
+  /** A response that a test substitutes for the real one. */
   public record Answer(int status, String body, Map<String, String> headers) {
     /** A 429 that asks for a pause. */
     public static Answer throttled(int seconds) {
@@ -54,7 +54,7 @@ public final class FakeApiServer implements AutoCloseable {
   }
 
   static {
-    // Else each answer waits 40 ms for the client's delayed acknowledgement.
+    // Otherwise each response waits 40 ms for the client's delayed acknowledgement.
     System.setProperty("sun.net.httpserver.nodelay", "true");
   }
 
@@ -74,17 +74,17 @@ public final class FakeApiServer implements AutoCloseable {
   /** Authorization headers seen, and the subjects of client certificates. */
   public final List<String> callers = new CopyOnWriteArrayList<>();
 
-  /** Answers in place of the server while it returns something. */
+  /** Overrides the server's response whenever it returns a non-null value. */
   public volatile Function<Request, Answer> interceptor = request -> null;
 
-  /** While set, requests are read and never answered; watches fall silent. */
+  /** While set, requests are read but never answered, and watches send no events. */
   private volatile boolean frozen;
 
   public FakeApiServer() throws IOException {
     this(0, null);
   }
 
-  /** On a port of its own choice if 0; over HTTPS if {@code tls} is given. */
+  /** Listens on a free port if the port is 0, and uses HTTPS if {@code tls} is given. */
   public FakeApiServer(int port, SSLContext tls) throws IOException {
     InetSocketAddress address = new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
     if (tls == null) {
@@ -133,14 +133,14 @@ public final class FakeApiServer implements AutoCloseable {
             .formatted(url()));
   }
 
-  // ---- What the tests do to it ----
+  // ---- Test controls ----
 
   /** Creates or replaces the object at {@code path}. */
   public synchronized JsonObject put(String path, String json) {
     return store(path, JsonParser.parseString(json).getAsJsonObject());
   }
 
-  /** The same; {@code object} is the server's from now on. */
+  /** Creates or replaces an object. The server takes ownership of {@code object}. */
   public synchronized void put(String path, JsonObject object) {
     store(path, object);
   }
@@ -161,21 +161,21 @@ public final class FakeApiServer implements AutoCloseable {
     return List.copyOf(objects.subMap(prefix, prefix + "\uffff").values());
   }
 
-  /** Ends every watch in the middle. */
+  /** Aborts every open watch. */
   public void breakWatches() {
-    // A client may be back before the last one is closed, and its new watch counts.
+    // A client may reconnect before the last watch is closed, and its new watch must be kept.
     List<HttpExchange> open = List.copyOf(watches);
     watches.removeAll(open);
     open.forEach(HttpExchange::close);
   }
 
-  /** Watches from before now are answered 410. */
+  /** Makes watches that start from an earlier resource version fail with 410. */
   public synchronized void forgetHistory() {
     forgottenBefore = ++version;
     history.clear();
   }
 
-  /** For an interceptor that plays a slow server. */
+  /** Lets an interceptor simulate a slow server. */
   public static void delay(Duration time) {
     try {
       Thread.sleep(time.toMillis());
@@ -247,7 +247,7 @@ public final class FakeApiServer implements AutoCloseable {
         send(exchange, answer.status(), answer.body());
       }
     } catch (IOException | UncheckedIOException | InterruptedException e) {
-      // The client went away, or the server is being closed.
+      // The client disconnected, or the server is being closed.
     }
   }
 
@@ -344,7 +344,7 @@ public final class FakeApiServer implements AutoCloseable {
         && !expected.equals(objects.get(path).getAsJsonObject("metadata").get("resourceVersion"));
   }
 
-  /** RFC 7396. */
+  /** Applies a JSON merge patch (RFC 7396). */
   private static JsonObject merge(JsonObject target, JsonObject patch) {
     for (String key : patch.keySet()) {
       JsonElement value = patch.get(key);

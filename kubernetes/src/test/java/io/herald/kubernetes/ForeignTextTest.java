@@ -16,8 +16,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * What other tools write into objects costs the allocator no memory: read by a process with the
- * image's options, whose heap is 128 MB and which ends when that is full.
+ * Text that other tools write into objects costs the allocator no memory. The objects are read by a
+ * process with the image's JVM options, which has a 128 MB heap and exits when the heap is full.
  */
 @Tag("io")
 class ForeignTextTest {
@@ -27,7 +27,7 @@ class ForeignTextTest {
   /** An object may have annotations of 256 KiB. */
   private static final String NOTES = "x".repeat(240 << 10);
 
-  /** Prints how many of each kind it has seen when all are there. */
+  /** Prints the number of objects of each kind once it has seen them all. */
   static final class Reader {
     private Reader() {}
 
@@ -65,7 +65,7 @@ class ForeignTextTest {
   }
 
   @Test
-  void largeAnnotationsOfOthers_onEveryObject_doNotEndTheAllocator(@TempDir Path directory)
+  void largeAnnotationsOfOtherTools_onEveryObject_doNotCrashTheAllocator(@TempDir Path directory)
       throws Exception {
     try (FakeApiServer server = new FakeApiServer()) {
       for (int i = 0; i < 450; i++) {
@@ -79,9 +79,11 @@ class ForeignTextTest {
     }
   }
 
-  /** What Services and slices say themselves, as much as a server lets them have. */
+  /**
+   * The fields of the Services and EndpointSlices themselves are as large as the API server allows.
+   */
   @Test
-  void largeServices_ofATenant_doNotEndTheAllocator(@TempDir Path directory) throws Exception {
+  void largeServices_ofATenant_doNotCrashTheAllocator(@TempDir Path directory) throws Exception {
     JsonObject labels = new JsonObject();
     for (int i = 0; i < 12_000; i++) {
       labels.addProperty("example.com/" + "n".repeat(50) + i, "v" + i);
@@ -93,7 +95,7 @@ class ForeignTextTest {
       slice.getAsJsonArray("endpoints").add(endpoint);
     }
     try (FakeApiServer server = new FakeApiServer()) {
-      // The labels alone would take more than the heap has.
+      // The labels alone would exceed the heap.
       for (int i = 0; i < 100; i++) {
         JsonObject service = JsonParser.parseString(Objects.service("s" + i)).getAsJsonObject();
         service.getAsJsonObject("metadata").add("labels", labels);
@@ -111,7 +113,7 @@ class ForeignTextTest {
     }
   }
 
-  /** What a reader with the image's options prints. */
+  /** Returns the output of a reader that runs with the image's JVM options. */
   private static String seen(FakeApiServer server, Path directory) throws Exception {
     Process reader =
         new ProcessBuilder(

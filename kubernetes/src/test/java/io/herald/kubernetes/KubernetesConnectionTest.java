@@ -62,7 +62,7 @@ class KubernetesConnectionTest {
   }
 
   @Test
-  void wholeStory_configMapAndService_addressIsWrittenAndSeenAgain() throws Exception {
+  void endToEnd_configMapAndService_addressIsWrittenAndSeenAgain() throws Exception {
     server.put(Objects.CONFIG_MAPS + "config", Objects.configMap(Objects.SAMPLE));
     server.put(Objects.NODES + "node-a", Objects.node("node-a"));
     server.put(Objects.SERVICES + "nginx", Objects.service("nginx"));
@@ -99,9 +99,9 @@ class KubernetesConnectionTest {
     assertThat(listener.overlaps).hasValue(0);
   }
 
-  /** As what an allocator that cannot work has to say. */
+  /** An allocator that cannot work reports its failure this way. */
   @Test
-  void publish_byItself_isThereWhenItReturns(@TempDir Path directory) throws Exception {
+  void publish_standalone_eventExistsWhenItReturns(@TempDir Path directory) throws Exception {
     KubernetesSettings settings =
         KubernetesSettings.of(Objects.NAMESPACE, "node-a")
             .withKubeconfig(server.kubeconfig(directory));
@@ -126,7 +126,7 @@ class KubernetesConnectionTest {
     assertThat(connection.lease().isHeld()).isTrue();
   }
 
-  /** Returns when the Lease is held: the terms gained, and -1 for each loss. */
+  /** Waits until the Lease is held, and returns the terms gained, with -1 for each loss. */
   private static List<Long> contend(KubernetesConnection contender) {
     List<Long> terms = new CopyOnWriteArrayList<>();
     contender
@@ -149,7 +149,7 @@ class KubernetesConnectionTest {
 
   /** A write is sent after the previous request arrived, however slow this machine is. */
   @Test
-  void writesNearTheEndOfALeaseThatIsNotRenewed_areGivenUpBeforeAnotherCanTakeIt(
+  void writesNearTheEndOfAnUnrenewedLease_areAbandonedBeforeAnotherCanTakeIt(
       @TempDir Path directory) throws Exception {
     Duration leaseDuration = Duration.ofSeconds(5);
     StatusUpdate update = updateOfNginx();
@@ -216,7 +216,10 @@ class KubernetesConnectionTest {
         Duration.ofMillis(500));
   }
 
-  /** The configuration that the next allocator finds, with what happens before it begins. */
+  /**
+   * Returns the configuration that the next allocator finds, if the given action runs before it
+   * starts.
+   */
   private Optional<Configuration> foundByTheNext(Path directory, Runnable meanwhile)
       throws Exception {
     try (KubernetesConnection first = open(directory, "node-a", quickLease("node-a"))) {
@@ -288,7 +291,7 @@ class KubernetesConnectionTest {
   }
 
   @Test
-  void close_whileAWriteGetsNoAnswer_leavesTheLeaseToItsEnd() throws Exception {
+  void close_whileAWriteGetsNoResponse_letsTheLeaseExpire() throws Exception {
     StatusUpdate update = updateOfNginx();
     contend(connection);
     CountDownLatch over = new CountDownLatch(1);

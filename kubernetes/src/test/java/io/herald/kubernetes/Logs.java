@@ -7,7 +7,7 @@ import ch.qos.logback.core.read.ListAppender;
 import java.util.List;
 import org.slf4j.LoggerFactory;
 
-/** What is logged at WARN and above while it is open. */
+/** Captures what is logged at WARN and above until it is closed. */
 public final class Logs implements AutoCloseable {
 
   private final Logger root = (Logger) LoggerFactory.getLogger("io");
@@ -21,7 +21,7 @@ public final class Logs implements AutoCloseable {
     root.addAppender(appender);
   }
 
-  /** Complaints so far. */
+  /** Returns the warnings and errors logged so far. */
   public List<ILoggingEvent> complaints() {
     synchronized (appender) {
       return List.copyOf(appender.list).stream()

@@ -1,6 +1,6 @@
 package io.herald.kubernetes;
 
-/** Objects for the tests, as JSON; each bears fields that no client knows. */
+/** Objects for the tests, as JSON. Each has fields that no client knows. */
 public final class Objects {
 
   public static final String NAMESPACE = "herald-system";
@@ -74,7 +74,7 @@ public final class Objects {
     return object.toString();
   }
 
-  /** The pool of the introductory article. */
+  /** The pool of the introductory sample. */
   public static final String SAMPLE =
       """
       address-pools:

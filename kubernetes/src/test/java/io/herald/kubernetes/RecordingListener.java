@@ -9,7 +9,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 import org.awaitility.Awaitility;
 
-/** Remembers what it hears, and whether two calls ever overlapped. */
+/** Records the calls that it receives, and whether two calls ever overlapped. */
 public final class RecordingListener implements ClusterListener {
 
   public final List<ClusterSnapshot> snapshots = new CopyOnWriteArrayList<>();

@@ -1,3 +1,3 @@
-/** A small API server, and what the whole connection does against it. */
+/** A small API server, and tests of the whole connection against it. */
 @org.jspecify.annotations.NullUnmarked
 package io.herald.kubernetes;

@@ -10,7 +10,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Which nodes answer for the load balancer's addresses, as the client sees it. Thread-safe. */
+/**
+ * Finds the nodes that answer for the load balancer's addresses, as seen by the client.
+ * Thread-safe.
+ */
 public final class Answerers {
   private static final Duration QUESTION = Duration.ofMillis(60);
 
@@ -18,8 +21,8 @@ public final class Answerers {
   private final List<Node> nodes;
 
   /**
-   * @param client who asks
-   * @param nodes whose answers count
+   * @param client the client that sends the requests
+   * @param nodes the nodes whose answers count
    */
   public Answerers(Client client, List<Node> nodes) {
     this.client = client;
@@ -29,13 +32,13 @@ public final class Answerers {
   /**
    * Waits until exactly one node answers for an address.
    *
-   * @throws LabException when it does not come to that in time
+   * @throws LabException on timeout
    */
   public Node await(String address, Duration limit) {
     return Lab.poll("one node that answers for " + address, limit, () -> of(address));
   }
 
-  /** The same for several addresses. */
+  /** Waits until exactly one node answers for each of several addresses. */
   public Map<String, Node> await(Collection<String> addresses, Duration limit) {
     return Lab.poll(
         "one node that answers for each of " + addresses,
@@ -48,7 +51,7 @@ public final class Answerers {
     return Optional.ofNullable(of(List.of(address)).get(address));
   }
 
-  /** Those of the addresses for which exactly one node answers now, with that node. */
+  /** Returns the addresses for which exactly one node answers now, each with that node. */
   public Map<String, Node> of(Collection<String> addresses) {
     var answering = new LinkedHashMap<String, Node>();
     client

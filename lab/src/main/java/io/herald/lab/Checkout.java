@@ -5,13 +5,13 @@ import java.net.URISyntaxException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** Where this repository stands on the machine; the lab is never run from anywhere else. */
+/** The location of this repository on the machine. The lab always runs from a checkout. */
 public final class Checkout {
   private static final Path ROOT = find();
 
   private Checkout() {}
 
-  /** A file or folder of the repository, as {@code manifests/base}. */
+  /** Returns a file or folder of the repository, such as {@code manifests/base}. */
   public static Path file(String path) {
     return ROOT.resolve(path);
   }
@@ -25,7 +25,7 @@ public final class Checkout {
         }
       }
     } catch (URISyntaxException e) {
-      // Said below.
+      // The exception below reports the failure.
     }
     throw new LabException("the lab must run from a checkout of the repository");
   }

@@ -24,16 +24,16 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The API of any Kubernetes cluster, as JSON trees. Paths are those of the API, as {@code
- * /api/v1/namespaces/default/services/web}. Thread-safe.
+ * A client for the API of any Kubernetes cluster, using JSON trees. Paths are API paths, such as
+ * {@code /api/v1/namespaces/default/services/web}. Thread-safe.
  */
 public final class ClusterApi implements AutoCloseable {
   private static final Duration LIMIT = Duration.ofSeconds(30);
 
-  /** Between two attempts to watch. */
+  /** The pause between two attempts to watch. */
   private static final Duration PAUSE = Duration.ofMillis(100);
 
-  /** The server ends each watch before that. */
+  /** The inactivity timeout of a watch. The server ends each watch earlier. */
   private static final Duration SILENCE = Duration.ofMinutes(30);
 
   private final ApiConnection connection;
@@ -55,7 +55,7 @@ public final class ClusterApi implements AutoCloseable {
     }
   }
 
-  /** An object, if it is there. */
+  /** Returns an object, if it exists. */
   public Optional<ObjectNode> get(String path) {
     try {
       return Optional.of(tree(connection.get(path, Map.of(), LIMIT)));
@@ -106,7 +106,7 @@ public final class ClusterApi implements AutoCloseable {
     return write("PATCH", path, patch, ApiConnection.MERGE_PATCH);
   }
 
-  /** Deletes an object, or every object of a collection; nothing happens when it is not there. */
+  /** Deletes an object, or every object of a collection. Does nothing if it does not exist. */
   public void delete(String path) {
     try {
       connection.send("DELETE", path, Map.of(), null, ApiConnection.OBJECT, Selection.ALL, LIMIT);
@@ -118,12 +118,12 @@ public final class ClusterApi implements AutoCloseable {
   }
 
   /**
-   * Tells of every object of a collection, as it is now and at each change, until it is closed.
-   * When the server ends the watch, another one begins.
+   * Reports the current state and every change of each object in a collection, until the watch is
+   * closed. When the server ends the watch, a new one starts.
    *
-   * @param selection what is read of each object
-   * @param listener gets the kind of change, {@code ADDED}, {@code MODIFIED} or {@code DELETED},
-   *     and the object, on a thread of its own
+   * @param selection the parts of each object to read
+   * @param listener receives the type of change, {@code ADDED}, {@code MODIFIED} or {@code
+   *     DELETED}, and the object, on a dedicated thread
    */
   public AutoCloseable watch(
       String path, Selection selection, BiConsumer<String, ObjectNode> listener) {
@@ -153,8 +153,8 @@ public final class ClusterApi implements AutoCloseable {
         try {
           follow(list(path, item -> listener.accept("ADDED", item)));
         } catch (ApiException | IOException | RuntimeException e) {
-          // Ended by the server, or by close(). While the server is away, others need the
-          // processor.
+          // The server or close() ended the watch. The pause avoids a busy loop while the server is
+          // down.
           LockSupport.parkNanos(PAUSE.toNanos());
         }
       }

@@ -43,9 +43,9 @@ public final class ControlPlane implements AutoCloseable {
   }
 
   /**
-   * Starts the server; nothing on the LAN reaches it before {@link #connect}.
+   * Starts the server. It is not reachable from the LAN until {@link #connect} is called.
    *
-   * @param addresses the addresses on the LAN that it is to have
+   * @param addresses the server's addresses on the LAN
    */
   static ControlPlane start(Path folder, List<String> addresses) {
     try {
@@ -66,7 +66,7 @@ public final class ControlPlane implements AutoCloseable {
     return names;
   }
 
-  /** Lets the LAN reach it on a host. */
+  /** Makes the server reachable from the LAN on the given host. */
   synchronized void connect(Host where) {
     host = where;
     api.reachPodsThrough(task -> where.namespace().call(task));
@@ -74,7 +74,7 @@ public final class ControlPlane implements AutoCloseable {
     listen();
   }
 
-  /** The host's network is new, after a power-on. */
+  /** Connects the server again after a power-on, which recreates the host's network. */
   synchronized void reconnect() {
     if (!down) {
       hangUp();
@@ -83,7 +83,7 @@ public final class ControlPlane implements AutoCloseable {
     }
   }
 
-  /** Whether a host reaches it over the LAN. */
+  /** Whether a host can reach the server over the LAN. */
   boolean isReachedFrom(Host from) {
     var where = Objects.requireNonNull(host);
     var address = new InetSocketAddress(where.clusterAddresses().ipv4(), PORT);
@@ -119,20 +119,23 @@ public final class ControlPlane implements AutoCloseable {
     return folder;
   }
 
-  /** The variables by which a pod finds the server. */
+  /** The environment variables that a pod uses to find the server. */
   Map<String, String> podEnvironment() {
     return Map.of(
         "KUBERNETES_SERVICE_HOST", Objects.requireNonNull(host).clusterAddresses().ipv4(),
         "KUBERNETES_SERVICE_PORT", Integer.toString(PORT));
   }
 
-  /** Stops the server: every connection ends, new ones are refused, objects stay. */
+  /**
+   * Stops the server. All connections are closed and new ones are refused, but the objects are
+   * kept.
+   */
   public synchronized void stop() {
     down = true;
     silence();
   }
 
-  /** Starts it again, if it was stopped. */
+  /** Restarts the server, if it was stopped. */
   public synchronized void start() {
     if (down) {
       down = false;
@@ -140,7 +143,7 @@ public final class ControlPlane implements AutoCloseable {
     }
   }
 
-  /** The host it stands on lost its power. */
+  /** Simulates a power loss of the server's host. */
   synchronized void silence() {
     api.faults().down();
     hangUp();

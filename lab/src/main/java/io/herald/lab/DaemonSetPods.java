@@ -15,8 +15,8 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * What Kubernetes makes of the DaemonSet in {@code manifests/base}: a Pod for the speaker of each
- * node, and the variables of its container.
+ * Simulates what Kubernetes creates from the DaemonSet in {@code manifests/base}: a speaker Pod on
+ * each node, and the environment variables of its container.
  */
 public final class DaemonSetPods {
   private final JsonNode template;
@@ -44,7 +44,7 @@ public final class DaemonSetPods {
     }
   }
 
-  /** All variables of the container on a host. */
+  /** All environment variables of the container on a host. */
   public Map<String, String> environment(Host host) {
     var environment = new HashMap<>(fields(host));
     for (var variable : variables()) {
@@ -55,7 +55,7 @@ public final class DaemonSetPods {
     return environment;
   }
 
-  /** Those that say which Pod it is, and where. */
+  /** The environment variables that identify the Pod and its location. */
   Map<String, String> fields(Host host) {
     var values =
         Map.of(

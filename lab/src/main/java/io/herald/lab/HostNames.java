@@ -5,7 +5,7 @@ import io.herald.lab.network.HostAddresses;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** What the hosts on a lab's LAN are called. */
+/** The names of the hosts on a lab's LAN. */
 public final class HostNames {
   /** The host that the stopwatch runs on. */
   public static final String CLIENT = "client";
@@ -15,7 +15,10 @@ public final class HostNames {
 
   private HostNames() {}
 
-  /** The article's names: k8s-master, k8s-node, and then k8s-node-2 onwards. */
+  /**
+   * Returns a node name as in the introductory sample: k8s-master, k8s-node, and then k8s-node-2
+   * onwards.
+   */
   public static String node(int number) {
     return switch (number) {
       case 1 -> "k8s-master";

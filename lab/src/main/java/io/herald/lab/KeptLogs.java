@@ -15,13 +15,13 @@ public final class KeptLogs {
    * Copies a lab's logs.
    *
    * @param labFolder {@link Lab#folder()}
-   * @param target the folder to copy them to; made when it does not exist
+   * @param target the destination folder, which is created if it does not exist
    */
   public static void copy(Path labFolder, Path target) throws IOException {
     copyFolder(labFolder.resolve("logs"), target);
   }
 
-  /** Copies a folder of logs, without those that a kubelet removes meanwhile. */
+  /** Copies a folder of logs, skipping files that a kubelet removes during the copy. */
   public static void copyFolder(Path logs, Path target) throws IOException {
     try (var entries = Files.list(logs)) {
       Files.createDirectories(target);
@@ -39,7 +39,7 @@ public final class KeptLogs {
         Files.copy(entry, copy, StandardCopyOption.REPLACE_EXISTING);
       }
     } catch (NoSuchFileException gone) {
-      // Its pod has just ended.
+      // The log's pod has just terminated.
     }
   }
 }

@@ -11,18 +11,18 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Runs kubectl in the machine's own network, from which a cluster is reached by the loopback
- * interface only. Thread-safe.
+ * Runs kubectl in the machine's own network namespace, from which a cluster is reachable only over
+ * the loopback interface. Thread-safe.
  *
- * @param program the program
- * @param kubeconfig what it is told of the cluster
+ * @param program the kubectl executable
+ * @param kubeconfig the kubeconfig of the cluster
  */
 public record Kubectl(String program, Path kubeconfig) {
-  /** It may be told to wait for something itself. */
+  /** The timeout is long because a kubectl command may itself wait for a condition. */
   private static final Duration TIME_LIMIT = Duration.ofMinutes(10);
 
   /**
-   * Runs it to its end, in the checkout's folder.
+   * Runs kubectl to completion in the checkout's folder.
    *
    * @param input text for its standard input
    */
@@ -39,7 +39,7 @@ public record Kubectl(String program, Path kubeconfig) {
       try (var stdin = process.outputWriter(StandardCharsets.UTF_8)) {
         stdin.write(input);
       } catch (IOException e) {
-        // It ended without reading all of it: its exit status says why.
+        // kubectl exited without reading all input. Its exit status gives the reason.
       }
       var output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
       int exit = Patience.waitFor(process, "kubectl");

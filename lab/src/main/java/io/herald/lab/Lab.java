@@ -127,9 +127,9 @@ public final class Lab implements Rig, AutoCloseable {
   }
 
   /**
-   * Brings a lab up. What dead labs left is removed first.
+   * Starts a lab, after removing the leftovers of dead labs.
    *
-   * @throws LabException when it cannot, with everything torn down again
+   * @throws LabException if the start fails, after everything is torn down
    */
   public static Lab start(LabOptions options) {
     if (!"root".equals(System.getProperty("user.name"))) {
@@ -191,12 +191,12 @@ public final class Lab implements Rig, AutoCloseable {
     return directory.path();
   }
 
-  /** Who has which address. */
+  /** The address assignments of the lab. */
   public AddressPlan addresses() {
     return plan;
   }
 
-  /** The LAN, to plug in more hosts or to pull cables of those that are no nodes. */
+  /** The LAN, for plugging in more hosts or disconnecting hosts that are not nodes. */
   @Override
   public Lan lan() {
     return lan;
@@ -237,17 +237,17 @@ public final class Lab implements Rig, AutoCloseable {
   }
 
   /**
-   * The command line of one more speaker, which knows neither peers nor the API server, for what a
-   * speaker says when it is started in the wrong way.
+   * Returns the command line of an additional speaker that has no peers and no API server. Tests
+   * use it to check what a misconfigured speaker prints.
    *
-   * @param host where it is to run
-   * @param environment added to its environment
+   * @param host the host to run it on
+   * @param environment additional environment variables
    */
   public List<String> loneSpeaker(Host host, Map<String, String> environment) {
     return Speakers.alone(host, environment);
   }
 
-  /** The client's place on the LAN. */
+  /** The client's host on the LAN. */
   public Host clientHost() {
     return lan.host(HostNames.CLIENT);
   }
@@ -270,7 +270,7 @@ public final class Lab implements Rig, AutoCloseable {
     return controlPlane.api();
   }
 
-  /** kube-proxy, to wait until it is done. */
+  /** The kube-proxy, for waiting until it has applied all changes. */
   public KubeProxy proxy() {
     return proxy;
   }
@@ -302,7 +302,7 @@ public final class Lab implements Rig, AutoCloseable {
     }
   }
 
-  /** Runs the machine's kubectl against the lab's API server, by the loopback interface. */
+  /** Runs the machine's kubectl against the lab's API server over the loopback interface. */
   public ProgramResult kubectl(String... arguments) {
     return new Kubectl("kubectl", controlPlane.kubeconfig()).run("", arguments);
   }
@@ -317,7 +317,7 @@ public final class Lab implements Rig, AutoCloseable {
     return awaitAddresses(namespace, service, 1, limit).get(0);
   }
 
-  /** As {@link #awaitAddress}, for a Service that is to have several. */
+  /** Like {@link #awaitAddress}, for a Service with several addresses. */
   public List<String> awaitAddresses(String namespace, String service, int number, Duration limit) {
     return poll(
         "an address for Service " + namespace + "/" + service,
@@ -339,31 +339,31 @@ public final class Lab implements Rig, AutoCloseable {
     return new Answerers(client(), nodes);
   }
 
-  /** As {@link Answerers#await(String, Duration)}. */
+  /** See {@link Answerers#await(String, Duration)}. */
   public Node awaitAnnouncer(String address, Duration limit) {
     return answerers().await(address, limit);
   }
 
-  /** As {@link Answerers#await(Collection, Duration)}. */
+  /** See {@link Answerers#await(Collection, Duration)}. */
   public Map<String, Node> awaitAnnouncers(Collection<String> addresses, Duration limit) {
     return answerers().await(addresses, limit);
   }
 
-  /** As {@link Answerers#of(String)}. */
+  /** See {@link Answerers#of(String)}. */
   public Optional<Node> announcer(String address) {
     return answerers().of(address);
   }
 
-  /** As {@link Answerers#of(Collection)}. */
+  /** See {@link Answerers#of(Collection)}. */
   public Map<String, Node> announcers(Collection<String> addresses) {
     return answerers().of(addresses);
   }
 
   /**
-   * Waits for something, asking every few milliseconds.
+   * Polls every few milliseconds until a value is available.
    *
-   * @param what what is waited for, for the error's message
-   * @throws LabException when it does not come in time, or the thread is interrupted
+   * @param what a description of the value, for the error message
+   * @throws LabException on timeout, or if the thread is interrupted
    */
   public static <T> T poll(String what, Duration limit, Supplier<Optional<T>> question) {
     long deadline = System.nanoTime() + limit.toNanos();
@@ -379,7 +379,7 @@ public final class Lab implements Rig, AutoCloseable {
       if (System.nanoTime() > deadline) {
         throw new LabException("waited " + limit.toSeconds() + " s in vain for " + what);
       }
-      // Who waits must not take the processor from what is waited for.
+      // Polling must not take CPU time away from the awaited operation.
       long cost = System.nanoTime() - asked;
       LockSupport.parkNanos(Math.max(SHORTEST_PAUSE, Math.min(4 * cost, LONGEST_PAUSE)));
     }
@@ -402,7 +402,7 @@ public final class Lab implements Rig, AutoCloseable {
     return router;
   }
 
-  /** A host that is not a node, as {@code client}. */
+  /** Returns a host that is not a node, such as {@code client}. */
   public Host host(String name) {
     return lan.host(name);
   }

@@ -7,21 +7,21 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What a lab is made of.
+ * The configuration of a lab.
  *
- * @param nodes how many nodes, 1 to 189
+ * @param nodes the number of nodes, 1 to 189
  * @param subnet4 the LAN's IPv4 network, at most a /24
  * @param subnet6 the LAN's IPv6 network, at most a /112
  * @param multicast how the switch treats multicast
- * @param controlPlaneOnMaster whether the API server shares the first node's fate, else it has a
- *     host of its own
- * @param nodeGrace how long after a node's power-off the cluster notices
+ * @param controlPlaneOnMaster whether the API server runs on the first node and fails with it;
+ *     otherwise it has its own host
+ * @param nodeGrace how long the cluster takes to detect a node's power-off
  * @param speakers whether a speaker is started on each node
- * @param speakerEnvironment added to every speaker's environment, as {@code
+ * @param speakerEnvironment variables added to every speaker's environment, such as {@code
  *     HERALD_LIVENESS_HELLO_DEADLINE}
  * @param client whether the client's stopwatch is started
  * @param manifests files or folders with Kubernetes objects, applied before the speakers start
- * @param frr whether each node has an FRR, which its speaker drives
+ * @param frr whether each node has an FRR, which its speaker controls
  * @param clusterNetwork whether node IPs, pod routes, the API server and the speakers are on a
  *     second interface and switch
  */
@@ -44,7 +44,7 @@ public record LabOptions(
     manifests = List.copyOf(manifests);
   }
 
-  /** The introductory article's two nodes, with everything. */
+  /** The two nodes of the introductory sample, with speakers and a client. */
   public static LabOptions defaults() {
     return new LabOptions(
         2,
@@ -61,7 +61,7 @@ public record LabOptions(
         false);
   }
 
-  /** The same with another number of nodes. */
+  /** Returns a copy with another number of nodes. */
   public LabOptions withNodes(int number) {
     return new LabOptions(
         number,
@@ -78,7 +78,7 @@ public record LabOptions(
         clusterNetwork);
   }
 
-  /** The same on another LAN. */
+  /** Returns a copy with other LAN subnets. */
   public LabOptions withSubnets(String ipv4, String ipv6) {
     return new LabOptions(
         nodes,
@@ -95,7 +95,7 @@ public record LabOptions(
         clusterNetwork);
   }
 
-  /** The same with another switch. */
+  /** Returns a copy with another multicast behavior of the switch. */
   public LabOptions withMulticast(Multicast how) {
     return new LabOptions(
         nodes,
@@ -112,7 +112,7 @@ public record LabOptions(
         clusterNetwork);
   }
 
-  /** The same with the API server on the first node, or on a host of its own. */
+  /** Returns a copy with the API server on the first node, or on its own host. */
   public LabOptions withControlPlaneOnMaster(boolean onMaster) {
     return new LabOptions(
         nodes,
@@ -129,7 +129,7 @@ public record LabOptions(
         clusterNetwork);
   }
 
-  /** The same with another time until a node's death is noticed. */
+  /** Returns a copy with another delay until a node failure is detected. */
   public LabOptions withNodeGrace(Duration grace) {
     return new LabOptions(
         nodes,
@@ -146,7 +146,7 @@ public record LabOptions(
         clusterNetwork);
   }
 
-  /** The same without speakers, for what needs only the network and the API server. */
+  /** Returns a copy without speakers, for tests that need only the network and the API server. */
   public LabOptions withoutSpeakers() {
     return new LabOptions(
         nodes,
@@ -163,7 +163,7 @@ public record LabOptions(
         clusterNetwork);
   }
 
-  /** The same with settings for every speaker. */
+  /** Returns a copy with environment variables for every speaker. */
   public LabOptions withSpeakerEnvironment(Map<String, String> environment) {
     return new LabOptions(
         nodes,
@@ -180,7 +180,7 @@ public record LabOptions(
         clusterNetwork);
   }
 
-  /** The same without the client's stopwatch. */
+  /** Returns a copy without the client's stopwatch. */
   public LabOptions withoutClient() {
     return new LabOptions(
         nodes,
@@ -197,7 +197,7 @@ public record LabOptions(
         clusterNetwork);
   }
 
-  /** The same with objects to begin with. */
+  /** Returns a copy with initial objects. */
   public LabOptions withManifests(List<Path> files) {
     return new LabOptions(
         nodes,
@@ -214,7 +214,7 @@ public record LabOptions(
         clusterNetwork);
   }
 
-  /** The same with an FRR on each node. */
+  /** Returns a copy with an FRR on each node. */
   public LabOptions withFrr() {
     return new LabOptions(
         nodes,
@@ -231,7 +231,7 @@ public record LabOptions(
         clusterNetwork);
   }
 
-  /** The same with a separate cluster network, or with everything on the LAN. */
+  /** Returns a copy with a separate cluster network, or with everything on the LAN. */
   public LabOptions withClusterNetwork(boolean separate) {
     return new LabOptions(
         nodes,

@@ -10,8 +10,9 @@ import io.herald.lab.node.PerlScripts;
 import java.util.Map;
 
 /**
- * Kubernetes on a lab node. The lab's own process does the work of kubelet and kube-proxy. Their
- * ports are processes of the node, so that they freeze and die with it. Thread-safe.
+ * Kubernetes on a lab node. The lab's own process does the work of kubelet and kube-proxy.
+ * Processes on the node hold their ports, so that the ports freeze and close with the node.
+ * Thread-safe.
  */
 final class LabSoftware implements NodeSoftware {
   private final Node node;

@@ -14,7 +14,7 @@ import org.yaml.snakeyaml.constructor.SafeConstructor;
 
 /** Applies Kubernetes objects from files. */
 final class Manifests {
-  /** What Herald's own objects need to exist; the DaemonSet is the lab itself. */
+  /** The prerequisites of Herald's own objects. The lab itself takes the place of the DaemonSet. */
   private static final List<String> BASE =
       List.of(
           "manifests/base/namespace.yaml",
@@ -48,7 +48,7 @@ final class Manifests {
       }
     }
     try {
-      // SnakeYAML and not Jackson, which would hand on aliases as plain text.
+      // This uses SnakeYAML because Jackson would pass aliases through as plain text.
       var yaml = new Yaml(new SafeConstructor(new LoaderOptions()));
       for (var document : yaml.loadAll(Files.readString(file))) {
         if (document != null) {

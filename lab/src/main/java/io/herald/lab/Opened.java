@@ -7,7 +7,7 @@ import java.util.Deque;
 import java.util.List;
 
 /**
- * What a lab has opened so far. It is closed in reverse order and completely, even if something
+ * The resources that a lab has opened so far. All of them are closed in reverse order, even if one
  * fails or the thread is interrupted. Not thread-safe.
  */
 public final class Opened implements AutoCloseable {
@@ -33,9 +33,11 @@ public final class Opened implements AutoCloseable {
     }
   }
 
-  /** The same after a failure, to which further failures are added. */
+  /**
+   * Closes everything after a failure, and adds further failures to it as suppressed exceptions.
+   */
   public void closeAfter(Exception cause) {
-    // What never came up fails with the same exception when it is closed.
+    // A resource that failed to start throws the same exception when it is closed.
     closeEach().stream().filter(failure -> failure != cause).forEach(cause::addSuppressed);
   }
 

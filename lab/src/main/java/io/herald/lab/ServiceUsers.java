@@ -6,7 +6,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
 
-/** What one client notices of a Service. */
+/** Observes a Service from the point of view of one client. */
 public final class ServiceUsers {
   private static final Duration WHILE = Duration.ofSeconds(1);
   private static final double INTERVAL_MILLIS = 20;
@@ -14,10 +14,10 @@ public final class ServiceUsers {
   private ServiceUsers() {}
 
   /**
-   * Waits until every request of a second is answered. As long as a dead node's pod is an endpoint,
-   * it loses its share of them.
+   * Waits until every request is answered for one second. While a dead node's pod is still an
+   * endpoint, its share of the requests is lost.
    *
-   * @param address the Service's
+   * @param address the Service's address
    */
   public static void awaitNoLoss(Client client, String address, int port, Duration limit) {
     Lab.poll(

@@ -26,8 +26,8 @@ public class SpeakerExpectations {
   private final Duration waitTimeout;
 
   /**
-   * @param nodes whose speakers are asked
-   * @param client the host that asks
+   * @param nodes the nodes whose speakers are queried
+   * @param client the host that sends the requests
    * @param waitTimeout how long each method waits
    */
   public SpeakerExpectations(List<Node> nodes, Host client, Duration waitTimeout) {
@@ -41,12 +41,12 @@ public class SpeakerExpectations {
     return waitTimeout;
   }
 
-  /** Waits until this many speakers are members and in reach, as seen from each node. */
+  /** Waits until this many speakers are reachable members, as seen from each node. */
   public void awaitMembers(int number) {
     nodes.forEach(node -> awaitMembersSeenFrom(node, number));
   }
 
-  /** The same, as seen from one node. */
+  /** Waits until this many speakers are reachable members, as seen from one node. */
   public void awaitMembersSeenFrom(Node node, int number) {
     Lab.poll(
         number + " members, seen from " + node,
@@ -55,18 +55,18 @@ public class SpeakerExpectations {
   }
 
   /**
-   * A speaker's answer to a request from its own node, which may read every route. Empty when there
-   * is no answer.
+   * Returns a speaker's response to a request from its own node, which may read every route. The
+   * result is empty if there is no response.
    *
-   * @param path with its slash
+   * @param path the path, including the leading slash
    */
   public static String ask(Node node, String path) {
     try {
       var answer = ask(node, "127.0.0.1", path);
-      // Version 0.0.2 listens there only, and lets its own node in.
+      // Version 0.0.2 listens only on the cluster address, and accepts requests from its own node.
       return answer.isEmpty() ? ask(node, node.host().clusterAddresses().ipv4(), path) : answer;
     } catch (LabException e) {
-      // It has no power.
+      // The node is powered off.
       return "";
     }
   }
@@ -97,7 +97,7 @@ public class SpeakerExpectations {
     return members;
   }
 
-  /** Waits until every speaker says that it is ready, as the DaemonSet's rolling update does. */
+  /** Waits until every speaker reports ready, as the DaemonSet's rolling update does. */
   public void awaitReady() {
     for (var node : nodes) {
       Lab.poll(
@@ -108,14 +108,14 @@ public class SpeakerExpectations {
   }
 
   /**
-   * Waits until every speaker has a plan with all nodes for {@code address}, and hears and watches
-   * all others. From then on any node may fail.
+   * Waits until every speaker has a plan with all nodes for {@code address}, and receives hellos
+   * from and watches all other speakers. From then on any node may fail.
    */
   public void awaitStandbys(String address) {
     awaitStandbys(List.of(address));
   }
 
-  /** As {@link #awaitStandbys(String)}, for several addresses. */
+  /** Like {@link #awaitStandbys(String)}, for several addresses. */
   public void awaitStandbys(Collection<String> addresses) {
     for (var node : nodes) {
       Lab.poll(
@@ -144,14 +144,15 @@ public class SpeakerExpectations {
   private static long alivePeers(JsonNode state) {
     long alive = 0;
     for (var peer : state.path("peers")) {
-      // A speaker that has just joined hears its peers before it would miss them.
+      // A speaker that has just joined receives hellos from its peers before it starts to watch
+      // them.
       boolean watched = peer.path("watched").asBoolean();
       alive += watched && peer.path("status").asText().equalsIgnoreCase("alive") ? 1 : 0;
     }
     return alive;
   }
 
-  /** Waits until the allocator gives addresses from these pools and no others. */
+  /** Waits until the allocator assigns addresses from exactly these pools. */
   public void awaitPools(Set<String> names) {
     Lab.poll(
         "the pools " + names + " in force",
@@ -186,14 +187,17 @@ public class SpeakerExpectations {
                 .findAny());
   }
 
-  /** What the client gets from a speaker. It has no route to a separate cluster network. */
+  /**
+   * Returns a speaker's response to the client. The client has no route to a separate cluster
+   * network.
+   */
   private String get(Node node, String path) {
     return node.host().hasClusterNetwork()
         ? ask(node, path)
         : get("http://" + node.host().addresses().ipv4() + ":8558" + path);
   }
 
-  /** What the client gets from there, empty when nothing. */
+  /** Returns the response that the client gets from a URL, or an empty string if there is none. */
   private String get(String url) {
     return Pages.get(client.namespace(), url, GET_LIMIT);
   }

@@ -21,7 +21,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** How a speaker is started on a node: the built program, as the DaemonSet's container runs it. */
+/** Starts the built speaker on a node in the same way as the DaemonSet's container. */
 final class Speakers {
   /** The namespace of Herald's objects in {@code manifests/base}. */
   static final String NAMESPACE = "herald-system";
@@ -29,7 +29,10 @@ final class Speakers {
   private static final int MANAGEMENT_PORT = 8558;
   private static final String POD_SELECTOR = "HERALD_DISCOVERY_POD_LABEL_SELECTOR";
 
-  /** Runs in the mount namespace that {@code ip netns exec} creates, so only there is /run new. */
+  /**
+   * This runs in the mount namespace that {@code ip netns exec} creates, so /run is replaced only
+   * there.
+   */
   private static final String WITH_SERVICE_ACCOUNT =
       """
       account=$1; shift
@@ -90,10 +93,10 @@ final class Speakers {
   }
 
   /**
-   * The command line of one more speaker, which knows neither peers nor an API server.
+   * The command line of an additional speaker that has no peers and no API server.
    *
-   * @param host where it is to run
-   * @param extra added to its environment
+   * @param host the host to run it on
+   * @param extra additional environment variables
    */
   static List<String> alone(Host host, Map<String, String> extra) {
     var environment = environment(host, host.clusterAddresses().ipv4() + ":" + MANAGEMENT_PORT);
@@ -106,7 +109,7 @@ final class Speakers {
     return line;
   }
 
-  /** Makes a key for the speakers in a folder, as whoever runs them without a Secret does. */
+  /** Creates a key for the speakers in a folder, as a user who runs them without a Secret would. */
   static Path makeKeys(Path folder) {
     try {
       Files.createDirectories(folder);
@@ -148,7 +151,7 @@ final class Speakers {
     if (Files.exists(Checkout.file("commands/target/herald.jar"))) {
       command.add(Checkout.file("bin/herald").toString());
     } else {
-      // Not packaged, as in a test from an editor.
+      // The program is not packaged, for example when a test runs from an IDE.
       command.addAll(
           List.of(
               System.getProperty("java.home") + "/bin/java",

@@ -25,8 +25,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * However the lab's process ends, nothing of it stays. Reading what a process prints cannot be
- * interrupted: each test has a thread of its own, which is left behind when the time is over.
+ * A lab leaves nothing behind, however its process ends. Reading the output of a process cannot be
+ * interrupted, so each test runs on its own thread, which is abandoned after the timeout.
  */
 @NeedsRoot
 @Timeout(value = 5, unit = TimeUnit.MINUTES, threadMode = ThreadMode.SEPARATE_THREAD)
@@ -49,7 +49,7 @@ class LabDeathIT {
     awaitNothingLeft(id);
   }
 
-  /** In the second step the story waits for its cluster, which takes seconds. */
+  /** In its second step, the demo waits several seconds for the cluster. */
   @Test
   void interrupt_inTheMiddleOfTheDemo_stopsAtThatStepAndLeavesNothingBehind() throws Exception {
     var process = start(DemoCommand.class);
@@ -69,7 +69,7 @@ class LabDeathIT {
   }
 
   @Test
-  void demo_withoutAProgramThatItNeeds_saysAtWhichStep(@TempDir Path programs) throws Exception {
+  void demo_requiredProgramMissing_reportsTheFailedStep(@TempDir Path programs) throws Exception {
     for (var present : List.of("setsid", "sh", "cat", "rm")) {
       Files.copy(Path.of("/usr/bin", present), programs.resolve(present));
     }
@@ -90,13 +90,14 @@ class LabDeathIT {
   }
 
   /**
-   * As from a terminal. A shell has its jobs in the background ignore SIGINT, which their children
-   * inherit: without {@code env}, a lab that these tests start there would never hear of Ctrl-C.
+   * Starts the process as a terminal would. A shell makes its background jobs ignore SIGINT, and
+   * their children inherit that. Without {@code env}, a lab that these tests start from such a job
+   * would never receive Ctrl-C.
    */
   private static ProcessBuilder builder(Class<?> command, String... arguments) {
     var line = new ArrayList<>(List.of("/usr/bin/env", "--default-signal=INT"));
     line.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    // As the scripts in bin/ start it.
+    // The scripts in bin/ use the same options.
     line.addAll(List.of("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"));
     line.add("-Dlogback.configurationFile=io/herald/lab/logback.xml");
     line.addAll(List.of("-cp", System.getProperty("java.class.path"), command.getName()));
@@ -115,7 +116,10 @@ class LabDeathIT {
     await().until(() -> !Files.exists(Path.of("/run/herald-lab", id)));
   }
 
-  /** The demo does not say its lab's name; the watchdog that it started bears it. */
+  /**
+   * The demo does not print the name of its lab, so the name is taken from the watchdog that the
+   * demo started.
+   */
   private static String labOf(Process process) {
     var prefix = Pattern.compile("herald-(\\w{4})-");
     return process

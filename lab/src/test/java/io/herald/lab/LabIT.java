@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 class LabIT {
   private static final LabOptions QUIET = LabOptions.defaults().withoutSpeakers().withoutClient();
 
-  /** It is 10 s, on a machine that has nothing else to do. */
+  /** The kubelet takes 10 s on an idle machine. */
   private static final Duration KUBELET_TAKES = Duration.ofSeconds(30);
 
   @Test
@@ -46,10 +46,11 @@ class LabIT {
   }
 
   /**
-   * A node's kubelet takes back within 10 s what others wrote, if it lives and reaches the server.
+   * A kubelet that is running and can reach the API server reverts status changes by other clients
+   * within 10 s.
    */
   @Test
-  void podMarkedNotReady_isNoEndpoint_untilItsKubeletSaysOtherwise() {
+  void podMarkedNotReady_isNotAnEndpoint_untilItsKubeletReportsItReady() {
     try (var lab = Lab.start(QUIET.withNodeGrace(Duration.ofSeconds(1)))) {
       lab.kubectl("apply", "-f", "manifests/samples/article/nginx-deployment.yaml")
           .orThrow("apply");
@@ -59,7 +60,7 @@ class LabIT {
       lab.node("k8s-node").host().isolate();
       mark(lab, "nginx-1");
       mark(lab, "nginx-2");
-      // All kubelets compare in one go, so the second has tried as well.
+      // All kubelets check their Pods in the same round, so the second kubelet has tried as well.
       await()
           .atMost(KUBELET_TAKES)
           .untilAsserted(() -> assertThat(ready(lab)).containsExactly("nginx-1"));
@@ -99,7 +100,7 @@ class LabIT {
   }
 
   @Test
-  void twoLabsAtOnce_doNotMeet_andNothingIsLeft() {
+  void twoConcurrentLabs_areIsolated_andLeaveNothingBehind() {
     var folders = new ArrayList<Path>();
     try (var first = Lab.start(QUIET);
         var second = Lab.start(QUIET.withControlPlaneOnMaster(true))) {
@@ -109,17 +110,17 @@ class LabIT {
       folders.addAll(List.of(first.folder(), second.folder()));
       assertThat(LabDirectory.running()).containsAll(folders);
     }
-    // Another test's lab may be up beside them.
+    // The lab of another test may be running at the same time.
     assertThat(LabDirectory.running()).doesNotContainAnyElementsOf(folders);
   }
 
   @Test
-  void powerOffOfTheMaster_takesTheApiServerAlong_andNodeIsNotReadyAfterTheGrace() {
+  void masterPoweredOff_stopsTheApiServer_andNodeIsNotReadyAfterTheGracePeriod() {
     try (var lab =
         Lab.start(QUIET.withControlPlaneOnMaster(true).withNodeGrace(Duration.ofMillis(300)))) {
       var master = lab.node("k8s-master");
       lab.powerOff(master);
-      // Discovery would try for many times as long.
+      // A raw request avoids API discovery, which would keep retrying for much longer.
       assertThat(lab.kubectl("get", "--raw", "/readyz", "--request-timeout=1s").succeeded())
           .isFalse();
       lab.powerOn(master);

@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 
 class OpenedTest {
   @Test
-  void closeAfter_resourceFailsWithTheCauseAgain_closesTheOthersAndKeepsTheCause() {
+  void closeAfter_resourceRethrowsTheCause_closesTheOthersAndKeepsTheCause() {
     var cause = new LabException("the client does not start");
     var other = new LabException("a namespace is left");
     var opened = new Opened();

@@ -12,8 +12,8 @@ import java.util.concurrent.locks.LockSupport;
 
 /**
  * One address in front of several API servers, for kubectl and for nodes without a control plane.
- * Like k3s' balancer, it uses one server until that fails a health check, then closes its
- * connections and uses another. Thread-safe.
+ * Like the k3s load balancer, it uses one server until that server fails a health check, then
+ * closes its connections and uses another. Thread-safe.
  */
 final class ApiBalancer implements AutoCloseable {
   private static final Duration CHECK_INTERVAL = Duration.ofMillis(500);
@@ -34,10 +34,10 @@ final class ApiBalancer implements AutoCloseable {
     relay = Relay.start(address, server, new Gate());
   }
 
-  /** Listens at this address of the namespace until it is closed. */
+  /** Listens on this address in the namespace until the balancer is closed. */
   static ApiBalancer start(
       Namespace namespace, InetSocketAddress address, List<InetSocketAddress> servers) {
-    // A thread is in the namespace of the thread that starts it.
+    // A thread inherits the namespace of the thread that starts it.
     return namespace.call(
         () -> {
           var balancer = new ApiBalancer(address, servers);

@@ -22,7 +22,7 @@ public final class BenchOptions {
       description = "how often each failure of a node is measured (default: ${DEFAULT-VALUE})")
   private int rounds;
 
-  /** Refuses wrong values before a cluster is started. */
+  /** Rejects invalid values before a cluster is started. */
   public void validate() {
     if (rounds < 1) {
       throw new LabException("--rounds: at least 1");

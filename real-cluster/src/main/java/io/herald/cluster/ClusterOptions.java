@@ -5,15 +5,15 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * What a cluster is made of.
+ * The options of a cluster.
  *
- * @param nodes how many nodes, up to 189; without one there is an API server to ask
- * @param proxy how kube-proxy forwards
- * @param images archives of images that every node gets before anything is scheduled to it
- * @param kubernetes a version such as 1.29.4, or empty for the one that is built
+ * @param nodes the number of nodes, up to 189; with 0, only the control plane runs
+ * @param proxy the kube-proxy mode
+ * @param images image archives that every node loads before anything is scheduled to it
+ * @param kubernetes a version such as 1.29.4, or empty for the version that is built
  * @param clusterNetwork whether node IPs, pod routes, the API server and the speakers are on a
  *     second interface and switch
- * @param controlPlaneNodes how many nodes run the control plane; with 0, it has a host of its own
+ * @param controlPlaneNodes how many nodes run the control plane; with 0, it runs on a separate host
  */
 public record ClusterOptions(
     int nodes,
@@ -37,29 +37,29 @@ public record ClusterOptions(
     this(nodes, proxy, images, kubernetes, false, 0);
   }
 
-  /** Three nodes that forward by iptables, as most clusters do. */
+  /** Returns options for three nodes in iptables mode, which most clusters use. */
   public static ClusterOptions usual() {
     return new ClusterOptions(3, ProxyMode.iptables, List.of(), "");
   }
 
-  /** The same with these images. */
+  /** Returns a copy with these images. */
   public ClusterOptions withImages(List<Path> archives) {
     return new ClusterOptions(
         nodes, proxy, archives, kubernetes, clusterNetwork, controlPlaneNodes);
   }
 
-  /** The same with a separate cluster network, or with everything on the LAN. */
+  /** Returns a copy with a separate cluster network, or with everything on the LAN. */
   public ClusterOptions withClusterNetwork(boolean separate) {
     return new ClusterOptions(nodes, proxy, images, kubernetes, separate, controlPlaneNodes);
   }
 
-  /** The same with the control plane on the first three nodes. */
+  /** Returns a copy with the control plane on the first three nodes. */
   public ClusterOptions withControlPlaneOnNodes() {
     return new ClusterOptions(
         nodes, proxy, images, kubernetes, clusterNetwork, CONTROL_PLANE_NODES);
   }
 
-  /** A control plane of this version alone. */
+  /** Returns options for a control plane of this version, without nodes. */
   public static ClusterOptions withoutNodes(String kubernetes) {
     return new ClusterOptions(0, ProxyMode.iptables, List.of(), kubernetes);
   }

@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 
-/** What {@code bin/cluster}'s subcommands can ask of a cluster. */
+/** Runs the subcommands of {@code bin/cluster} on a cluster. */
 record ClusterOrders(RealCluster cluster) implements Orders {
 
   @Override

@@ -27,17 +27,20 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * etcd, API server, controllers and scheduler, either on a host of their own, or on several nodes
- * with an {@link ApiBalancer} on that host. From the machine's own network the API server is
- * reached by a port of the loopback interface. Thread-safe.
+ * Runs etcd, the API server, the controllers and the scheduler, either on a separate host, or on
+ * several nodes with an {@link ApiBalancer} on that host. The machine's own network reaches the API
+ * server through a loopback port. Thread-safe.
  */
 public final class ControlPlane implements AutoCloseable {
-  /** kube-controller-manager's lease, and half the time between two looks at it. */
+  /**
+   * The lease duration of kube-controller-manager, plus half the interval between two checks of the
+   * lease.
+   */
   private static final int LEADERLESS_SECONDS = 16;
 
   private static final String ADMIN = "CN=admin,O=system:masters";
 
-  /** The programs on one host, and what starts and kills one of them by its name. */
+  /** The programs on one host, and the functions that start and kill a program by name. */
   private record Member(
       ControlPlaneConfig config, Path auditLog, Consumer<String> start, Consumer<String> kill) {}
 
@@ -59,11 +62,11 @@ public final class ControlPlane implements AutoCloseable {
   }
 
   /**
-   * Starts everything on one host; it takes some seconds until the API server answers.
+   * Starts everything on one host. The API server takes a few seconds to become available.
    *
    * @param folder for keys and configuration
    * @param data for etcd's data
-   * @param logs for what the programs print, and the API server's audit log
+   * @param logs for the programs' output and the API server's audit log
    */
   static ControlPlane onHost(
       Host host, Path folder, Path data, Path logs, Path programs, Credentials credentials) {
@@ -95,8 +98,8 @@ public final class ControlPlane implements AutoCloseable {
   }
 
   /**
-   * Installs everything on machines that have not started yet. It then starts and dies with them,
-   * as on k3s and Talos.
+   * Installs the control plane on machines that have not started yet. It then starts and stops with
+   * them, as on k3s and Talos.
    *
    * @param host where the balancer runs
    * @param folder for kubeconfigs
@@ -126,17 +129,17 @@ public final class ControlPlane implements AutoCloseable {
     return new Member(config, machine.disk().resolve(auditLog), machine::start, machine::stop);
   }
 
-  /** A kubeconfig with every right that works from the machine's own network. */
+  /** Returns an admin kubeconfig that works from the machine's own network. */
   public Path kubeconfig() {
     return folder.resolve("kubeconfig");
   }
 
-  /** The same for the hosts on the LAN. */
+  /** Returns an admin kubeconfig for the hosts on the LAN. */
   public Path kubeconfigOnTheLan() {
     return folder.resolve("kubeconfig-lan");
   }
 
-  /** The API server as the kubelet and kube-proxy of a node reach it. */
+  /** Returns the URL at which a node's kubelet and kube-proxy reach the API server. */
   String urlFor(Host node) {
     return members.stream().anyMatch(member -> member.config.host() == node)
         ? ControlPlaneConfig.LOCAL_URL
@@ -147,7 +150,10 @@ public final class ControlPlane implements AutoCloseable {
     return "https://" + host.clusterAddresses().ipv4() + ":" + PORT;
   }
 
-  /** Every request of a service account to the first API server, a JSON object a line. */
+  /**
+   * Returns the log of all service account requests to the first API server, with one JSON object
+   * per line.
+   */
   public Path auditLog() {
     return members.get(0).auditLog;
   }
@@ -167,8 +173,8 @@ public final class ControlPlane implements AutoCloseable {
   }
 
   /**
-   * Kills the controllers as if their machine had died while others wait to lead in their place:
-   * these begin when the lease of 15 s has ended.
+   * Kills the controllers as if their machine had died while other replicas wait for leadership.
+   * The replacements start when the 15 s lease has expired.
    */
   void replaceControllers() {
     if (members.size() > 1) {
@@ -179,7 +185,7 @@ public final class ControlPlane implements AutoCloseable {
         .execute(() -> start(CONTROLLERS));
   }
 
-  /** Has every token of a service account refused once the API server has started again. */
+  /** Makes the API server reject all existing service account tokens after its next restart. */
   public void expireTokens() {
     writeAccountKeys();
     kill(CONTROLLERS);
@@ -187,8 +193,8 @@ public final class ControlPlane implements AutoCloseable {
   }
 
   /**
-   * Starts again what does not run. The controllers give up when the API server needs long to
-   * begin, as on a busy machine.
+   * Restarts the programs that are not running. The controllers exit if the API server is slow to
+   * start, as on a busy machine.
    */
   public void start() {
     List.of(API_SERVER, CONTROLLERS, SCHEDULER).forEach(this::start);
@@ -211,7 +217,10 @@ public final class ControlPlane implements AutoCloseable {
     return new InetSocketAddress(host.clusterAddresses().ipv4(), PORT);
   }
 
-  /** Loopback, a socket file that crosses the border of the namespace, the API server. */
+  /**
+   * Relays a loopback port to the API server through a Unix socket, which crosses the namespace
+   * boundary.
+   */
   private void listenOnLoopback() {
     try {
       var border = UnixDomainSocketAddress.of(folder.resolve("api.sock"));

@@ -9,8 +9,8 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 /**
- * The keys and the arguments of etcd, API server, controller manager and scheduler on one host.
- * Each API server uses the etcd beside it, and is used by the programs beside it.
+ * The keys and the arguments of etcd, the API server, the controller manager and the scheduler on
+ * one host. Each API server uses the etcd on its host, and serves the other programs on that host.
  *
  * @param hosts all hosts of the control plane
  * @param folder where keys and configuration are written
@@ -44,7 +44,7 @@ record ControlPlaneConfig(
             address(host));
     write("ca.crt", credentials.authorityPem());
     identity("apiserver", credentials.issue("CN=kube-apiserver", names));
-    // By this one the API server asks kubelets, for logs and for exec.
+    // The API server uses this identity to call kubelets for logs and exec.
     identity("kubelet-client", credentials.issue("CN=kube-apiserver,O=system:masters", List.of()));
     for (var user : List.of(CONTROLLERS, SCHEDULER)) {
       write(user + ".conf", credentials.kubeconfig("CN=system:" + user, LOCAL_URL));
@@ -80,7 +80,7 @@ record ControlPlaneConfig(
             + hosts.stream()
                 .map(each -> each.name() + "=" + peerUrl(each))
                 .collect(Collectors.joining(",")),
-        // The cluster does not outlive a crash of the machine.
+        // The cluster does not need to survive a crash of the machine.
         "--unsafe-no-fsync",
         "--log-level=warn");
   }
@@ -96,7 +96,7 @@ record ControlPlaneConfig(
         "--kubelet-certificate-authority=" + file("ca.crt"),
         "--kubelet-client-certificate=" + file("kubelet-client.crt"),
         "--kubelet-client-key=" + file("kubelet-client.key"),
-        // Nobody resolves the nodes' names.
+        // The node names cannot be resolved.
         "--kubelet-preferred-address-types=InternalIP",
         "--service-account-issuer=https://kubernetes.default.svc",
         "--service-account-key-file=" + file("accounts.pub"),

@@ -8,7 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.List;
 
-/** Who is who in a cluster: its certificate authority, and a kubeconfig for each user. */
+/** The credentials of a cluster: its certificate authority, and a kubeconfig for each user. */
 final class Credentials {
   private final Authority authority = Authority.create("kubernetes-ca");
 
@@ -22,10 +22,10 @@ final class Credentials {
   }
 
   /**
-   * A kubeconfig.
+   * Returns a kubeconfig.
    *
-   * @param subject the user, as {@code CN=admin,O=system:masters}
-   * @param url how this user reaches the API server
+   * @param subject the user, such as {@code CN=admin,O=system:masters}
+   * @param url the URL at which this user reaches the API server
    */
   String kubeconfig(String subject, String url) {
     var user = authority.issue(subject, List.of());

@@ -21,7 +21,7 @@ import java.util.concurrent.Executors;
 
 /** An admission webhook that allows every request after a delay. Thread-safe. */
 final class DelayingWebhook implements AutoCloseable {
-  /** The answer to a dry run has this warning, which shows that the webhook is in force. */
+  /** The response to a dry run has this warning, which shows that the webhook is active. */
   static final String DRY_RUN_WARNING = "the delaying webhook was asked";
 
   private static final int BACKLOG = 512;
@@ -35,7 +35,8 @@ final class DelayingWebhook implements AutoCloseable {
 
   private DelayingWebhook(String address) throws IOException {
     certificates = Certificates.create(List.of(address));
-    // The JDK's server looks up each client's name, which needs no DNS only for loopback.
+    // The JDK's server does a reverse lookup of each client, which works without DNS only for
+    // loopback.
     var loopback = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
     server = HttpsServer.create(loopback, BACKLOG);
     server.setHttpsConfigurator(new HttpsConfigurator(certificates.serverContext()));

@@ -3,11 +3,11 @@ package io.herald.cluster;
 import io.herald.lab.apiserver.json.Json;
 import java.nio.file.Path;
 
-/** Reads image archives as {@code bin/image} and {@code real-cluster/earlier-image} make them. */
+/** Reads the image archives that {@code bin/image} and {@code real-cluster/earlier-image} build. */
 public final class ImageArchive {
   private ImageArchive() {}
 
-  /** The name by which the pods of a cluster that has loaded an archive can use its image. */
+  /** Returns the name by which pods refer to an archive's image after the cluster has loaded it. */
   public static String name(RealCluster cluster, Path archive) {
     var manifest =
         cluster

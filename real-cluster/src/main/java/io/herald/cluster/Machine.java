@@ -21,8 +21,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 
 /**
- * What makes a node one of Kubernetes: its disk, and containerd, kubelet and kube-proxy. They run
- * below one process in name spaces of its own, so that nothing survives a power failure. See the
+ * The Kubernetes parts of a node: its disk, containerd, the kubelet and kube-proxy. The programs
+ * run under one process with its own namespaces, so that nothing survives a power failure. See the
  * resource {@code machine}. Thread-safe.
  */
 public final class Machine implements NodeSoftware {
@@ -47,7 +47,7 @@ public final class Machine implements NodeSoftware {
     this.proxy = proxy;
     var command =
         List.of(
-            // "ip netns exec" has left the machine's control groups behind.
+            // The machine's control groups are not mounted inside "ip netns exec".
             "nsenter",
             "--mount=/proc/" + ProcessHandle.current().pid() + "/ns/mnt",
             "unshare",
@@ -66,7 +66,7 @@ public final class Machine implements NodeSoftware {
     node.onBoot(() -> ControlGroups.remove(disk));
   }
 
-  /** Has kube-proxy forward in another way. */
+  /** Switches kube-proxy to another mode. */
   public synchronized void useProxy(ProxyMode mode) {
     proxy = mode;
     writeProxyConfiguration();
@@ -75,7 +75,7 @@ public final class Machine implements NodeSoftware {
 
   @Override
   public void stopAll() {
-    // The end of the first process ends its PID namespace, and so every container.
+    // Killing the first process ends its PID namespace, and therefore every container.
     machine.kill();
     removeProxyRules();
   }
@@ -126,7 +126,7 @@ public final class Machine implements NodeSoftware {
     processesOf(program).forEach(ProcessHandle::destroyForcibly);
   }
 
-  /** While it exists, the resource {@code machine} does not start the program again. */
+  /** While this file exists, the resource {@code machine} does not restart the program. */
   private Path stopFile(String program) {
     return disk.resolve("stopped").resolve(program);
   }
@@ -135,7 +135,10 @@ public final class Machine implements NodeSoftware {
     node.namespace().run("sh", "-ec", proxy.removeRules()).orThrow("removing the rules of " + node);
   }
 
-  /** All processes of the node. Those of pods are in other network namespaces. */
+  /**
+   * Returns all processes of the node, including pod processes, which are in other network
+   * namespaces.
+   */
   private Stream<ProcessHandle> processes() {
     return machine.alive()
         ? ProcessHandle.of(machine.pid()).stream().flatMap(ProcessHandle::descendants)
@@ -152,7 +155,7 @@ public final class Machine implements NodeSoftware {
 
   private void signal(String name, Stream<ProcessHandle> processes) {
     var pids = processes.map(process -> Long.toString(process.pid()));
-    // It fails for a process that has ended meanwhile, and still signals the others.
+    // The command fails for a process that has already exited, but still signals the others.
     node.namespace().run(Stream.concat(Stream.of("kill", "-" + name), pids).toArray(String[]::new));
   }
 
@@ -188,7 +191,7 @@ public final class Machine implements NodeSoftware {
         lib.resolve("kube-proxy.conf"), credentials.kubeconfig("CN=system:kube-proxy", apiServer));
   }
 
-  /** Adds a program that runs from the machine's next start on. */
+  /** Adds a program that runs after the machine's next start. */
   void addProgram(String program, List<String> arguments) {
     Templates.write(disk.resolve("lib/programs").resolve(program), String.join("\n", arguments));
     installed.add(program);
@@ -198,7 +201,7 @@ public final class Machine implements NodeSoftware {
     return node.host();
   }
 
-  /** Empties the disk of a node without power, but for its configuration. */
+  /** Erases the disk of a powered-off node, except for its configuration. */
   void forget() {
     LabDirectory.deleteTree(disk.resolve("lib/kubelet"));
     LabDirectory.deleteTree(disk.resolve("lib/containerd"));
@@ -213,7 +216,7 @@ public final class Machine implements NodeSoftware {
     machine.start();
   }
 
-  /** Puts an image archive on the disk; {@link #awaitImages} tells when pods can use it. */
+  /** Puts an image archive on the disk. {@link #awaitImages} waits until pods can use it. */
   void load(Path archive) {
     try {
       var images = Files.createDirectories(disk.resolve("images"));
@@ -243,7 +246,7 @@ public final class Machine implements NodeSoftware {
   /**
    * Kills Herald's speaker, as the kernel does when memory runs out.
    *
-   * @return when, {@link System#nanoTime()}
+   * @return the time of the kill, as {@link System#nanoTime()}
    */
   public long killSpeaker() {
     speaker().destroyForcibly();
@@ -267,7 +270,7 @@ public final class Machine implements NodeSoftware {
         .findFirst();
   }
 
-  /** The command line that runs a program on the node, in all of its name spaces. */
+  /** Returns the command line that runs a program on the node, in all of its namespaces. */
   public List<String> inside(List<String> command) {
     var first =
         ProcessHandle.of(machine.pid()).stream()

@@ -11,12 +11,12 @@ import java.util.Optional;
 public final class Programs {
   private Programs() {}
 
-  /** The folder that holds them, if they were built. */
+  /** Returns the folder that holds the programs, if they were built. */
   public static Optional<Path> installed() {
     return installedBy("real-cluster/programs/install");
   }
 
-  /** The folder that holds what an install script builds, if it was built. */
+  /** Returns the folder that holds the output of an install script, if it was built. */
   public static Optional<Path> installedBy(String script) {
     return folderBy(script, "--where");
   }
@@ -46,7 +46,9 @@ public final class Programs {
                     "the programs of Kubernetes are missing: run real-cluster/programs/install"));
   }
 
-  /** The same with another version of Kubernetes, installed now if need be. */
+  /**
+   * Returns the folder for another version of Kubernetes, and installs that version if necessary.
+   */
   static Path folder(String kubernetes) {
     return kubernetes.isEmpty()
         ? folder()

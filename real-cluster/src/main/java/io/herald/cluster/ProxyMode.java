@@ -2,13 +2,16 @@ package io.herald.cluster;
 
 import io.herald.lab.network.Namespace;
 
-/** How kube-proxy forwards, spelled as in its configuration. */
+/** The kube-proxy mode, spelled as in its configuration. */
 public enum ProxyMode {
   iptables,
   nftables,
   ipvs;
 
-  /** Whether this machine's kernel can do it; {@code somewhere} is any namespace to try it in. */
+  /**
+   * Whether this machine's kernel supports the mode; {@code somewhere} is any namespace to test it
+   * in.
+   */
   public boolean isPossible(Namespace somewhere) {
     return switch (this) {
       case iptables -> somewhere.run("iptables", "-t", "nat", "-nL").succeeded();
@@ -17,7 +20,9 @@ public enum ProxyMode {
     };
   }
 
-  /** A shell command that removes what kube-proxy forwards by. Tracked connections stay. */
+  /**
+   * Returns a shell command that removes kube-proxy's forwarding rules. Tracked connections remain.
+   */
   String removeRules() {
     var flushNat = "iptables -w -t nat -F; ip6tables -w -t nat -F";
     return switch (this) {

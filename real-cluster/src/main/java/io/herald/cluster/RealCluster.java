@@ -113,9 +113,10 @@ public final class RealCluster implements Rig, AutoCloseable {
   }
 
   /**
-   * Brings a cluster up, until every node is ready. What dead ones left is removed first.
+   * Starts a cluster, and waits until every node is ready. Leftovers of dead clusters are removed
+   * first.
    *
-   * @throws LabException when it cannot, with everything torn down again
+   * @throws LabException if the start fails, after everything has been torn down
    */
   public static RealCluster start(ClusterOptions options) {
     if (!"root".equals(System.getProperty("user.name"))) {
@@ -137,7 +138,7 @@ public final class RealCluster implements Rig, AutoCloseable {
       all.add(new Node(lan.host(HostNames.node(i)), i, logs));
     }
     all.parallelStream().forEach(node -> node.boot(all));
-    // For pods that ask the API server, and for what it asks of them.
+    // These routes carry traffic between pods and the API server, in both directions.
     all.forEach(node -> routePods(lan.host(HostNames.API), node));
     return List.copyOf(all);
   }
@@ -172,7 +173,7 @@ public final class RealCluster implements Rig, AutoCloseable {
         START_LIMIT,
         () -> Optional.of(kubectl("get", "--raw", "/readyz")).filter(ProgramResult::succeeded));
     controlPlane.start();
-    // kube-proxy has a user of its own; clusters made by kubeadm bind it to this role as well.
+    // kube-proxy has its own user, which kubeadm also binds to this role.
     kubectl(
             "create",
             "clusterrolebinding",
@@ -186,7 +187,7 @@ public final class RealCluster implements Rig, AutoCloseable {
         () ->
             Optional.of(kubectl("get", "nodes", "-o", "name"))
                 .filter(names -> names.output().lines().count() == nodes.size()));
-    // Its address is in the environment of every pod that begins later.
+    // The address of this Service is in the environment of every pod that starts later.
     Lab.poll(
         "the API server's Service",
         START_LIMIT,
@@ -199,12 +200,12 @@ public final class RealCluster implements Rig, AutoCloseable {
     machines.forEach(Machine::awaitImages);
   }
 
-  /** Its short name, which {@code bin/cluster --lab} takes. */
+  /** Returns the cluster's short name, which {@code bin/cluster --lab} takes. */
   public String id() {
     return directory.id();
   }
 
-  /** The folder with its logs and control socket. */
+  /** Returns the folder with the cluster's logs and control socket. */
   public Path folder() {
     return directory.path();
   }
@@ -214,12 +215,12 @@ public final class RealCluster implements Rig, AutoCloseable {
     return directory.disk();
   }
 
-  /** Who has which address. */
+  /** Returns the addresses of all hosts. */
   public AddressPlan addresses() {
     return plan;
   }
 
-  /** The LAN, to plug in more hosts or to cut it up. */
+  /** Returns the LAN, for adding hosts or creating partitions. */
   @Override
   public Lan lan() {
     return lan;
@@ -232,9 +233,9 @@ public final class RealCluster implements Rig, AutoCloseable {
   }
 
   /**
-   * A node by its name.
+   * Returns the node with this name.
    *
-   * @throws LabException when there is none
+   * @throws LabException if there is none
    */
   @Override
   public Node node(String name) {
@@ -244,7 +245,7 @@ public final class RealCluster implements Rig, AutoCloseable {
         .orElseThrow(() -> new LabException("no node " + name + "; there are " + nodes));
   }
 
-  /** What runs on a node. */
+  /** Returns the software that runs on a node. */
   public Machine machine(Node node) {
     return machines.get(node.number() - 1);
   }
@@ -259,7 +260,7 @@ public final class RealCluster implements Rig, AutoCloseable {
     return machine(node).findSpeaker();
   }
 
-  /** Makes the API server's writes slow, or has it refuse them. */
+  /** Returns the faults that make the API server delay or reject writes. */
   public WriteFaults writes() {
     return writes;
   }
@@ -269,7 +270,7 @@ public final class RealCluster implements Rig, AutoCloseable {
     return client;
   }
 
-  /** The client's place on the LAN. */
+  /** Returns the client's host on the LAN. */
   public Host clientHost() {
     return lan.host(HostNames.CLIENT);
   }
@@ -279,41 +280,41 @@ public final class RealCluster implements Rig, AutoCloseable {
     return new Answerers(client, nodes);
   }
 
-  /** The API server and what belongs to it. */
+  /** Returns the control plane. */
   public ControlPlane controlPlane() {
     return controlPlane;
   }
 
-  /** Brings an image to every node, as {@code kind load image-archive} does. */
+  /** Loads an image on every node, as {@code kind load image-archive} does. */
   public void load(Path archive) {
     images.add(archive);
     nodes.forEach(node -> machine(node).load(archive));
     nodes.forEach(node -> machine(node).awaitImages());
   }
 
-  /** Applies Herald's manifests, with the right to declare the pods of dead nodes not ready. */
+  /** Applies Herald's manifests, with permission to mark the pods of dead nodes not ready. */
   public void installHerald() {
     installHerald("base");
   }
 
-  /** The same from another folder of {@code manifests}, such as an overlay. */
+  /** Installs Herald from another folder of {@code manifests}, such as an overlay. */
   public void installHerald(String folder) {
     for (var part : List.of(folder, "dead-endpoints/policy", "dead-endpoints/right")) {
       kubectl("apply", "-k", "manifests/" + part).orThrow("installing " + part);
     }
   }
 
-  /** Runs kubectl with every right, in the checkout's folder. */
+  /** Runs kubectl as an administrator, in the checkout's folder. */
   public ProgramResult kubectl(String... arguments) {
     return kubectl.run("", arguments);
   }
 
-  /** The same with text on its standard input. */
+  /** Runs kubectl as an administrator, with text on its standard input. */
   public ProgramResult kubectlWithInput(String input, String... arguments) {
     return kubectl.run(input, arguments);
   }
 
-  /** Saves what the programs and Herald's pods said. */
+  /** Saves the logs of the programs and of Herald's pods. */
   public void keepLogs(Path target) throws IOException {
     KeptLogs.copy(folder(), target);
     for (var node : nodes()) {

@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.Objects;
 
-/** Files of this package's resources, with their <code>${NAME}</code> filled in. */
+/** This package's resource files, with their <code>${NAME}</code> placeholders filled in. */
 public final class Templates {
   private Templates() {}
 

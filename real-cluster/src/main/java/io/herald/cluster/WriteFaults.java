@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Slow and refused writes to the API server, caused by admission webhooks. Reads and watches are
- * not affected. Each method returns when its change is in force. Thread-safe.
+ * not affected. Each method returns when its change has taken effect. Thread-safe.
  */
 public final class WriteFaults implements AutoCloseable {
   /** The name of the webhook, which the API server's refusals contain. */
@@ -26,7 +26,7 @@ public final class WriteFaults implements AutoCloseable {
   /** The API server waits at most 30 s for a webhook. */
   private static final Duration LONGEST_DELAY = Duration.ofSeconds(29);
 
-  /** The API server may just be starting. */
+  /** The API server may still be starting. */
   private static final Duration WAIT_TIMEOUT = Duration.ofMinutes(3);
 
   private final Host host;

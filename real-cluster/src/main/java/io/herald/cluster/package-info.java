@@ -1,6 +1,7 @@
 /**
- * A real Kubernetes on one machine: etcd, API server, controllers and scheduler on a host of their
- * own, and nodes with containerd, kubelet and kube-proxy, on the lab's LAN.
+ * A real Kubernetes cluster on one machine, on the lab's LAN. The control plane (etcd, API server,
+ * controllers and scheduler) runs on a separate host, and the nodes run containerd, the kubelet and
+ * kube-proxy.
  */
 @NullMarked
 package io.herald.cluster;

@@ -19,13 +19,16 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What Herald does while writes to the API server are slow or refused, and how few it needs. */
+/**
+ * Tests Herald while writes to the API server are slow or refused, and checks how few writes it
+ * needs.
+ */
 @OnCluster(nodes = 2)
 class ApiWritesIT {
   private static final List<Duration> DELAYS =
       List.of(Duration.ofMillis(1200), Duration.ofSeconds(3), Duration.ofSeconds(4));
 
-  /** Long enough for a few renewals of the Lease to meet the delay. */
+  /** Long enough for the delay to affect a few renewals of the Lease. */
   private static final Duration SETTLING = Duration.ofSeconds(6);
 
   /** The target is 15 s. */
@@ -36,7 +39,9 @@ class ApiWritesIT {
 
   private static final int REQUESTS_PER_SECOND = 40;
 
-  /** A deleted pod serves for about half of this time, which hides an address that stays behind. */
+  /**
+   * A deleted pod serves for about half of this time, which hides an address that fails to move.
+   */
   private static final Duration AFTER_DELETION = Duration.ofSeconds(16);
 
   private static final Duration REST = Duration.ofSeconds(30);
@@ -76,7 +81,7 @@ class ApiWritesIT {
       var name = "new-" + delay.toMillis();
       var what = "writes take " + Figures.seconds(delay) + ", a new Service answers";
       herald.service(name, "web");
-      // Creating the Service takes slow writes too, on which no load balancer has any influence.
+      // Creating the Service also involves slow writes, which no load balancer can influence.
       long begun = System.nanoTime();
       softly
           .assertThat(Figures.timeUntil(what, begun, NEW_SERVICE_LIMIT, () -> herald.answers(name)))
@@ -103,7 +108,7 @@ class ApiWritesIT {
     var slow = movePod(address, nodes.get(1), nodes.get(0));
     Figures.print("writes take 3.0 s, a Local Service's pod moves", losses(slow));
 
-    // An address that stays behind loses every request from the old pod's end on.
+    // An address that fails to move loses every request after the old pod has terminated.
     assertThat(slow.lost()).as("%s", slow).isLessThan(usual.lost() + 4 * REQUESTS_PER_SECOND);
     assertThat(herald.awaitAnnouncer(address)).isEqualTo(nodes.get(0));
   }
@@ -119,7 +124,10 @@ class ApiWritesIT {
     }
   }
 
-  /** The pod has its node's name. It serves on after its deletion until the endpoints know. */
+  /**
+   * The pod is named after its node. After its deletion it keeps serving until the endpoints are
+   * updated.
+   */
   private void startPod(Node node) {
     herald.apply(
         """
@@ -184,7 +192,8 @@ class ApiWritesIT {
     long boot = cluster.reset(cluster.nodes());
     var nodePort = Integer.parseInt(herald.kubectl("get service web -o jsonpath={..nodePort}"));
     var node = cluster.nodes().get(0).host().addresses().ipv4();
-    // No load balancer can be quicker, and without this a failure would not be Herald's.
+    // No load balancer can be faster than the node port. If the node port fails, Herald is not the
+    // cause.
     assertThat(
             Figures.timeUntil(
                 condition + ", all nodes reboot, the node port answers",
@@ -203,7 +212,7 @@ class ApiWritesIT {
   @Test
   void atRest_speakersWriteLittle() {
     serveFromEveryNode();
-    // Conditions and events follow the first page.
+    // Conditions and events are written after the first HTTP response.
     Sleep.during(Duration.ofSeconds(3));
     var from = Instant.now();
     Sleep.during(REST);
@@ -227,8 +236,8 @@ class ApiWritesIT {
   }
 
   /**
-   * The pods use their nodes' addresses. Others would have new ones after a reboot, which no
-   * EndpointSlice could record while writes are refused.
+   * The pods use their nodes' addresses. Other pods would get new addresses after a reboot, which
+   * no EndpointSlice could record while writes are refused.
    */
   private void serveFromEveryNode() {
     herald.apply(

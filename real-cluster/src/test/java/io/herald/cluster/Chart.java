@@ -12,7 +12,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 
-/** Helm, and what the scripts make for it. */
+/** Runs Helm, and the scripts that build the chart. */
 final class Chart {
   static final String MISSING = "run real-cluster/helm/install first";
 
@@ -24,14 +24,14 @@ final class Chart {
         .map(folder -> new Kubectl(folder.resolve("helm").toString(), kubeconfig));
   }
 
-  /** Runs a script of {@code bin/} to its end. */
+  /** Runs a script in {@code bin/} to completion. */
   static ProgramResult script(String name, String... arguments) {
     var command = new ArrayList<>(List.of(Checkout.file("bin/" + name).toString()));
     command.addAll(Arrays.asList(arguments));
     return run(command.toArray(String[]::new));
   }
 
-  /** Runs a program to its end. */
+  /** Runs a program to completion. */
   static ProgramResult run(String... command) {
     try {
       var process = new ProcessBuilder(command).redirectErrorStream(true).start();

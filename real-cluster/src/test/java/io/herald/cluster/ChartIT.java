@@ -15,8 +15,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Herald from the folder of a release alone, by Helm and without. Among the last, as speakers that
- * are removed lose their rights before they end.
+ * Installs Herald from the release folder only, with and without Helm. This class runs late,
+ * because uninstalled speakers lose their permissions before they terminate.
  */
 @OnCluster(nodes = 2)
 class ChartIT {
@@ -48,7 +48,7 @@ class ChartIT {
     var address = herald.awaitAddress("web");
 
     var chart = folder.resolve("herald-9.8.7.tgz").toString();
-    // What kustomize has installed becomes Helm's.
+    // Helm adopts the objects that kustomize has installed.
     var notes =
         helm(
             helm.get(),
@@ -57,7 +57,7 @@ class ChartIT {
     assertThat(speaker("{.spec.template.spec.containers[0].image}")).isEqualTo(image);
     assertThat(herald.awaitPage(address)).startsWith("web-");
 
-    // Every speaker begins anew, one after the other, while a client goes on.
+    // The speakers restart one after the other, while a client keeps sending requests.
     var probe = herald.cluster().client().start(ProbeSpec.tcp(address, 80).every(20).timeout(3000));
     helm(helm.get(), "upgrade herald " + chart + " --set speaker.logLevel=debug");
     var result = probe.stop();
@@ -77,7 +77,7 @@ class ChartIT {
     assertThat(herald.kubectl("-n herald-system get daemonsets,ipaddresspools -o name").lines())
         .containsExactly("ipaddresspool.metallb.io/lan");
 
-    // The same release without Helm.
+    // The same release is now installed without Helm.
     herald.kubectl("apply -f " + RELEASE.resolve("herald.yaml"));
     herald.awaitSpeakers();
     assertThat(speaker("{.spec.template.spec.containers[0].image}")).isEqualTo(image);

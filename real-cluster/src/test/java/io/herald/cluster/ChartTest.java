@@ -24,7 +24,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.aggregator.ArgumentsAccessor;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What Helm makes of the chart; no cluster is asked. */
+/** Tests how Helm renders the chart, without a cluster. */
 @Tag("io")
 @Tag("tools")
 final class ChartTest {
@@ -69,7 +69,7 @@ final class ChartTest {
   }
 
   @Test
-  void chart_byHelmsOwnRules_isInOrder() {
+  void chart_passesStrictHelmLint() {
     helm.run("", "lint", "--strict", FILE).orThrow("helm lint");
   }
 
@@ -82,7 +82,7 @@ final class ChartTest {
     "--set speaker.spread.enabled=true --set speaker.frr.enabled=true, overlays/bgp-spread",
     "--set speaker.spread.enabled=true --set speaker.frr.enabled=true --set speaker.frr.onNode=true, overlays/bgp-frr-on-node-spread"
   })
-  void objects_withoutValues_areThoseOfTheKustomization(String options, String overlay) {
+  void objects_withDefaultValues_matchTheKustomization(String options, String overlay) {
     var expected = kustomize(Checkout.file("manifests/" + overlay).toString());
     expected.removeIf(object -> Json.text(object, "kind").equals("Namespace"));
     for (var object : expected) {
@@ -124,8 +124,8 @@ final class ChartTest {
   }
 
   /**
-   * A tool that applies the output in order creates the binding last. One that prunes deletes the
-   * role, which is no hook, and keeps the policy. ChartIT covers Helm's own life cycle.
+   * A tool that applies the output in order creates the binding last. A tool that prunes deletes
+   * the role, which is not a hook, and keeps the policy. ChartIT covers Helm's own life cycle.
    */
   @Test
   void deadEndpoints_rendered_neverLeaveThePermissionWithoutThePolicy() {
@@ -174,7 +174,7 @@ final class ChartTest {
 
   @ParameterizedTest
   @CsvSource({"--kube-version 1.29.4", "--set withdrawDeadEndpoints=false"})
-  void deadEndpoints_switchedOffOrImpossible_areLeftOutWithTheSetting(String options) {
+  void deadEndpoints_disabledOrUnsupported_areOmittedWithTheSetting(String options) {
     var objects = objects(options);
     assertThat(objects).noneMatch(ChartTest::isAboutDeadEndpoints);
     assertThat(find(objects, "ConfigMap").at("/data").toString())
@@ -224,7 +224,8 @@ final class ChartTest {
       prometheus.serviceMonitor.enabled=true | ServiceMonitor | /spec/endpoints | [{"path":"/metrics","port":"management"}]
       prometheus.prometheusRule.enabled=true | PrometheusRule | /spec/groups/0/name | "herald"
       """)
-  void value_given_isInItsPlace(String value, String kind, String place, String expected) {
+  void value_whenSet_isRenderedInTheRightField(
+      String value, String kind, String place, String expected) {
     var pointer = place.startsWith("/") ? place : "/spec/template/spec/" + place;
     var found = find(objects("--set crds.enabled=false," + value), kind).at(pointer);
     assertThat(found).isEqualTo(Json.read("{v: " + expected + "}").get("v"));
@@ -243,9 +244,9 @@ final class ChartTest {
     assertThat(binding.at("/subjects/0").toString()).contains("\"mine\"", "\"other\"");
   }
 
-  /** FRR's image is not built anew with each version. */
+  /** The FRR image is not rebuilt for each version. */
   @Test
-  void chartOfABuild_hasItsImage() throws IOException {
+  void builtChart_referencesTheBuiltImage() throws IOException {
     var base = Checkout.file(TestCluster.BASE).resolve("daemonset.yaml");
     assumeTrue(Files.exists(base), "run bin/image first");
     var file = Chart.script("chart", "--built", "--to", FOLDER).orThrow("bin/chart").strip();
@@ -262,9 +263,9 @@ final class ChartTest {
     assertThat(file).endsWith("/" + built.replace(':', '-') + ".tgz");
   }
 
-  /** A setting that names an object is of no use without the right to it. */
+  /** A setting that names an object is useless without permission to access that object. */
   @Test
-  void names_thatSettingsChange_changeInTheRole() {
+  void objectNames_changedBySettings_areUpdatedInTheRole() {
     var role =
         find(
             objects(
@@ -277,15 +278,15 @@ final class ChartTest {
   }
 
   @Test
-  void namespace_given_isEverywhere() {
-    // A word that YAML reads as a number; the last one of two options counts.
+  void namespace_whenSet_isUsedEverywhere() {
+    // YAML would read this name as a number. If an option is given twice, the last one applies.
     assertThat(template("-n 123").orThrow("helm template"))
         .contains("namespace: \"123\"")
         .doesNotContain("namespace: herald-system", "namespace: 123");
   }
 
   @Test
-  void settings_changed_startTheSpeakersAnew() {
+  void settings_changed_restartTheSpeakers() {
     var pod = "/spec/template/metadata/annotations/checksum~1settings";
     var first = find(objects("--set speaker.logLevel=debug"), "DaemonSet").at(pod);
     var second = find(objects("--set speaker.logLevel=warn"), "DaemonSet").at(pod);
@@ -299,7 +300,7 @@ final class ChartTest {
     "rbac.create=false, ClusterRoleBinding",
     "speaker.serviceAccount.create=false, ServiceAccount"
   })
-  void kind_switchedOff_isLeftOut(String value, String kind) {
+  void kind_disabled_isOmitted(String value, String kind) {
     assertThat(objects("--set " + value))
         .isNotEmpty()
         .noneMatch(object -> Json.text(object, "kind").equals(kind));
@@ -325,14 +326,14 @@ final class ChartTest {
     "speaker.frr.onNode=true, speaker.frr.onNode has no effect without speaker.frr.enabled",
     "prometheus.serviceAccount=prometheus, prometheus.namespace is missing"
   })
-  void value_misspeltOrWithoutEffect_isRefusedByName(String value, String message) {
+  void value_misspelledOrWithoutEffect_isRejectedByName(String value, String message) {
     var refused = template("--set " + value);
     assertThat(refused.succeeded()).isFalse();
     assertThat(refused.output()).contains(message);
   }
 
   @Test
-  void probe_disabled_isLeftOut() {
+  void probe_disabled_isOmitted() {
     var pod = find(objects("--set speaker.livenessProbe.enabled=false"), "DaemonSet");
     assertThat(pod.at("/spec/template/spec/containers/0").fieldNames())
         .toIterable()
@@ -349,7 +350,7 @@ final class ChartTest {
         .toList();
   }
 
-  /** Files with the keys that people have written for MetalLB's chart. */
+  /** The files have the keys that users have written for MetalLB's chart. */
   @ParameterizedTest(name = "{0}")
   @CsvSource(
       delimiter = '|',
@@ -377,7 +378,7 @@ final class ChartTest {
   }
 
   @Test
-  void ignoredValues_areAllAcceptedAndNamed_andChangeNothing() throws IOException {
+  void ignoredValues_areAllAcceptedAndReported_andChangeNothing() throws IOException {
     var paths = new ArrayList<String>();
     Json.YAML
         .readTree(Checkout.file("manifests/chart/ignored-values.yaml").toFile())
@@ -397,7 +398,7 @@ final class ChartTest {
     "cpu=1, 0",
     "cpu=0.3, 1"
   })
-  void limit_inAnyUnit_isNamedOnlyIfTooSmall(String limit, int warnings) {
+  void limit_inAnyUnit_causesAWarningOnlyIfTooSmall(String limit, int warnings) {
     assertThat(notes("--set crds.enabled=false,speaker.resources.limits." + limit))
         .hasSize(warnings);
   }

@@ -9,17 +9,17 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The README's first commands in a container as most people start it: root, with few rights. */
+/** Runs the README's first commands in a typical container: as root, with few capabilities. */
 @NeedsRoot
 @Tag("io")
 final class ContainerTest {
-  /** No more name spaces in here, of users or others. */
+  /** The container cannot create further namespaces, whether user namespaces or others. */
   private static final String CONTAINER =
       "echo 0 >/proc/sys/user/max_user_namespaces; exec setpriv --bounding-set=-sys_admin ";
 
   @ParameterizedTest
   @ValueSource(strings = {"demo", "test", "lab", "cluster"})
-  void command_inAPlainContainer_saysTheFlagAndInstallsNothing(String command) {
+  void command_inAPlainContainer_namesTheRequiredFlagAndInstallsNothing(String command) {
     assumeTrue(
         Chart.run("unshare", "--user", "--map-root-user", "true").succeeded(),
         "users may have no name spaces here");

@@ -14,8 +14,8 @@ import java.util.Optional;
  * A line of {@code refused.yaml} or {@code accepted.yaml}.
  *
  * @param object the custom resource
- * @param before what it replaces, for rules about a change
- * @param byRule whether a CEL rule refuses it, not the schema
+ * @param before the object that it replaces, for transition rules
+ * @param byRule whether a CEL rule rejects it, rather than the schema
  * @param field the path that the error names
  * @param message a part of the error's text
  */
@@ -68,7 +68,7 @@ record CustomResourceCase(
     return object;
   }
 
-  /** Its object under a name, in a namespace where no speaker looks for it. */
+  /** Returns the object with this name, in a namespace that no speaker watches. */
   ObjectNode named(String name) {
     return named(object, name);
   }

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The definitions as files; what the API server makes of them, {@link ManifestsIT} shows. */
+/** Tests the CRD files. {@link ManifestsIT} tests how the API server handles them. */
 final class CustomResourceDefinitionsTest {
   private static final String SPEC =
       "/spec/versions/0/schema/openAPIV3Schema/properties/spec/properties/";
@@ -38,7 +38,7 @@ final class CustomResourceDefinitionsTest {
   }
 
   @Test
-  void definitions_together_areTheGroupsNineKinds() throws IOException {
+  void definitions_coverTheNineKindsOfTheGroup() throws IOException {
     assertThat(definitions())
         .extracting(definition -> definition.at("/spec/names/kind").asText())
         .containsExactlyInAnyOrder(
@@ -67,21 +67,21 @@ final class CustomResourceDefinitionsTest {
         definitions().stream()
             .flatMap(definition -> definition.findValues("maxItems").stream())
             .map(JsonNode::asInt);
-    // MetalLB too allows no more than 63 communities.
+    // MetalLB also allows at most 63 communities.
     assertThat(limits.distinct()).containsExactlyInAnyOrder(32, 63, 512, 1024);
     assertThat(definition("IPAddressPool").at(SPEC + "addresses/maxItems").asInt()).isEqualTo(512);
     assertThat(definition("Community").at(SPEC + "communities/maxItems").asInt()).isEqualTo(512);
   }
 
   @Test
-  void bgpPeer_everyVersion_hasOneSchema() throws IOException {
+  void bgpPeer_everyVersion_hasTheSameSchema() throws IOException {
     var versions = definition("BGPPeer").at("/spec/versions");
     assertThat(versions).hasSize(2);
     assertThat(schema(versions.get(1))).isEqualTo(schema(versions.get(0)));
   }
 
   @Test
-  void labelSelector_whereverItStands_hasOneSchema() throws IOException {
+  void labelSelector_everyOccurrence_hasTheSameSchema() throws IOException {
     var selectors =
         definitions().stream()
             .flatMap(definition -> definition.findParents("matchLabels").stream())
@@ -91,7 +91,7 @@ final class CustomResourceDefinitionsTest {
 
   @ParameterizedTest
   @MethodSource("definitions")
-  void rule_everyOne_hasACaseThatItRefuses(JsonNode definition) {
+  void everyRule_hasACaseThatItRejects(JsonNode definition) {
     assumeTrue(isWrittenByUsers(definition), "written by Herald");
     var refusing = new ArrayList<String>();
     CustomResourceCase.refused().stream()
@@ -104,10 +104,13 @@ final class CustomResourceDefinitionsTest {
     assertThat(messages).allSatisfy(message -> assertThat(refusing).anyMatch(message::contains));
   }
 
-  /** So a field that a definition loses is refused, and the test on the real cluster fails. */
+  /**
+   * This ensures that a field that is removed from a CRD is rejected, which fails the test on the
+   * real cluster.
+   */
   @ParameterizedTest
   @MethodSource("definitions")
-  void field_everyOne_standsInAnAcceptedCase(JsonNode definition) {
+  void everyField_appearsInAnAcceptedCase(JsonNode definition) {
     assumeTrue(isWrittenByUsers(definition), "written by Herald");
     var kind = Json.text(definition, "spec", "names", "kind");
     var used = new TreeSet<String>();

@@ -10,9 +10,9 @@ import java.util.Locale;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** What an API server says to custom resources, good and bad. */
+/** Checks how an API server responds to valid and invalid custom resources. */
 record CustomResourceTrial(RealCluster cluster) {
-  /** All that {@code accepted.yaml} has. */
+  /** Asserts that every object in {@code accepted.yaml} is accepted. */
   void areAccepted() {
     var cases = CustomResourceCase.accepted();
     var objects = new ArrayList<ObjectNode>();
@@ -23,8 +23,8 @@ record CustomResourceTrial(RealCluster cluster) {
   }
 
   /**
-   * All that {@code refused.yaml} has, each with its field and message. One run for all: kubectl
-   * goes on after an error and prints one for each object.
+   * Asserts that every object in {@code refused.yaml} is rejected with its field and message. One
+   * run is enough, because kubectl continues after an error and prints one for each object.
    */
   void areRefused() {
     var cases = CustomResourceCase.refused();
@@ -66,8 +66,8 @@ record CustomResourceTrial(RealCluster cluster) {
   }
 
   /**
-   * As documents of their own, in JSON, which is YAML as well. For a List kubectl checks the
-   * schemas itself and stops at the first fault.
+   * Applies the objects as separate documents in JSON, which is also valid YAML. For a List,
+   * kubectl checks the schemas itself and stops at the first error.
    */
   ProgramResult tryToApply(List<ObjectNode> objects) {
     var text = new StringBuilder();

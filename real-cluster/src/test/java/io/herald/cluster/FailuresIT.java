@@ -18,17 +18,18 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/** What happens to nodes, speakers and the API server while a client uses an address. */
+/** Tests failures of nodes, speakers and the API server while a client uses an address. */
 @OnCluster
 class FailuresIT {
   private static final String ADDRESS = "192.168.1.210";
 
   /**
-   * The machine is shared by three nodes: far above what a failover takes, far below a gossip's.
+   * Three nodes share the machine, so the limit is far above the time of a failover, but far below
+   * that of gossip-based detection.
    */
   private static final double OUTAGE_MILLIS = 2500;
 
-  /** The target is 2 s. Kubernetes itself gives up a dead node's pods after 50 s. */
+  /** The target is 2 s. Kubernetes itself marks a dead node's pods not ready after 50 s. */
   private static final Duration USERS_BOUND = Duration.ofSeconds(25);
 
   private final TestCluster herald;
@@ -46,7 +47,10 @@ class FailuresIT {
     return herald.awaitAnnouncer(ADDRESS);
   }
 
-  /** Who answers "who has the address", which does not depend on kube-proxy's view of the pods. */
+  /**
+   * Measures the answers to "who has" requests for the address, which do not depend on kube-proxy's
+   * view of the pods.
+   */
   private ProbeResult answersWhile(Runnable event) {
     var probe = herald.cluster().client().start(ProbeSpec.neighbor(ADDRESS).every(10));
     event.run();
@@ -54,8 +58,8 @@ class FailuresIT {
   }
 
   /**
-   * The last speaker answers in the others' names until the first is back. After a leak their key
-   * is deleted too: with a key of its own, no new speaker could join the last one.
+   * The last speaker answers on behalf of the others until the first is back. After a leak their
+   * key is deleted too, and a new speaker with a different key could not join the last one.
    */
   @Test
   void allSpeakersDeletedAtOnce_addressIsAnsweredThroughout_andNoConnectionIsCut()
@@ -83,7 +87,7 @@ class FailuresIT {
   }
 
   @Test
-  void nodeCutOff_anotherAnswersAndNothingMovesWhenItIsBack() {
+  void nodePartitioned_anotherAnswersAndNothingMovesWhenItIsBack() {
     var owner = serve();
     var result =
         answersWhile(
@@ -99,7 +103,10 @@ class FailuresIT {
     assertThat(herald.awaitAnnouncer(ADDRESS)).isEqualTo(next);
   }
 
-  /** A drain leaves a DaemonSet's pods alone: the address stays, and so do the requests. */
+  /**
+   * A drain does not evict DaemonSet pods, so the address stays on the node and requests are still
+   * served.
+   */
   @Test
   void nodeDrained_keepsAnsweringAndLosesNothing() {
     var owner = serve();
@@ -112,9 +119,9 @@ class FailuresIT {
     herald.awaitPage(ADDRESS);
   }
 
-  /** A taint keeps the speaker off the node, and its pod stays. */
+  /** A taint keeps the speaker off the node, but the workload's pod stays. */
   @Test
-  void nodeWithoutSpeaker_itsPodsAreWithdrawnWhenItIsSilent_andTakenBackAfterACut() {
+  void nodeWithoutSpeaker_podsAreWithdrawnWhenItIsSilent_andRestoredAfterAPartition() {
     var owner = serve();
     var node = herald.cluster().nodes().stream().filter(n -> n != owner).findFirst().orElseThrow();
     var since = Instant.now();
@@ -178,7 +185,9 @@ class FailuresIT {
     return Duration.ofNanos(System.nanoTime() - since);
   }
 
-  /** Without power, and deleted; its successor has its name and another address. */
+  /**
+   * The node is powered off and deleted. Its successor has the same name and a different address.
+   */
   @Test
   void nodePowersOffAndIsDeleted_anotherAnswers_andItsSuccessorIsAStandbyAgain() {
     var owner = serve();
@@ -204,11 +213,11 @@ class FailuresIT {
   }
 
   /**
-   * While the API server is away a speaker is killed, and finds the others again by what it knew.
-   * The new server accepts no token of before, as if every one had expired.
+   * A speaker is killed while the API server is down, and finds the other speakers again from its
+   * saved state. The new server rejects all earlier tokens, as if they had expired.
    */
   @Test
-  void speakerKilledWithoutTheApiServer_othersAnswerInItsName_andAllocationGoesOnWhenItIsBack() {
+  void speakerKilledWithoutTheApiServer_othersAnswerForIt_andAllocationResumesLater() {
     var owner = serve();
     var cluster = herald.cluster();
     ProbeResult result;
@@ -229,7 +238,7 @@ class FailuresIT {
                             .filter(ProgramResult::succeeded));
               });
     } finally {
-      // The kubelet gives a running container its new token when it starts itself.
+      // The kubelet refreshes the token of a running container when the kubelet starts.
       cluster.nodes().forEach(node -> cluster.machine(node).restart("kubelet"));
     }
     assertThat(result.longestGapMillis()).as("%s", result).isLessThan(OUTAGE_MILLIS);

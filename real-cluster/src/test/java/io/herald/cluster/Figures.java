@@ -6,8 +6,9 @@ import java.util.Locale;
 import java.util.function.BooleanSupplier;
 
 /**
- * Prints what a test has measured, on lines that begin with {@code figure:}. A figure is for the
- * reader: the limits that tests assert are far above the targets, because the machine may be busy.
+ * Prints a test's measurements, on lines that begin with {@code figure:}. The figures are
+ * informational: the limits that tests assert are far above the targets, because the machine may be
+ * busy.
  */
 final class Figures {
   private static final Duration BETWEEN_CHECKS = Duration.ofMillis(100);
@@ -21,7 +22,7 @@ final class Figures {
   /**
    * Waits for a condition, and prints how long that took.
    *
-   * @param since the start of the figure and of the limit, {@link System#nanoTime()}
+   * @param since the start of the measurement and of the limit, as {@link System#nanoTime()}
    * @return whether the condition was met within the limit
    */
   static boolean timeUntil(String what, long since, Duration limit, BooleanSupplier condition) {

@@ -20,8 +20,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * {@code bin/load} and {@code bin/install} on an API server without nodes. The programs that would
- * reach a registry or a node only print what they were given.
+ * Tests {@code bin/load} and {@code bin/install} on an API server without nodes. The programs that
+ * would contact a registry or a node are replaced by stubs that print what they receive.
  */
 @NeedsRoot
 @TestMethodOrder(OrderAnnotation.class)
@@ -147,7 +147,7 @@ class InstallIT {
 
   @Test
   @Order(1)
-  void load_inEachWay_givesTheImageANameWithAHost() {
+  void load_withEachMethod_givesTheImageANameWithAHost() {
     assertThat(succeed("bin/load --built --ssh k3s,root@two"))
         .containsSubsequence("ssh k3s", "k3s ctr -n k8s.io images import -", "ssh root@two")
         .contains("[\"localhost/herald:1.2.3\",\"herald:0.3.0\"]");
@@ -193,7 +193,7 @@ class InstallIT {
 
   @Test
   @Order(2)
-  void install_withObstacles_namesThemAllAndChangesNothing() {
+  void install_withFailedPreconditions_reportsAllAndChangesNothing() {
     kubectl("create -f-", OBSTACLES);
     try {
       assertThat(fail(1, "bin/install --bgp"))

@@ -3,7 +3,9 @@ package io.herald.cluster;
 import org.junit.platform.suite.api.SelectClasses;
 import org.junit.platform.suite.api.Suite;
 
-/** Installing, using and removing Herald: these classes, in this order, on two nodes. */
+/**
+ * The tests of installing, using and removing Herald. The classes run in this order, on two nodes.
+ */
 @Suite
 @SelectClasses({
   SecurityIT.class,

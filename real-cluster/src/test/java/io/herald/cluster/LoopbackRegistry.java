@@ -15,7 +15,7 @@ final class LoopbackRegistry implements AutoCloseable {
   private final int port = FreePorts.next();
   private final Process process;
 
-  /** Starts it with its data in an empty folder. */
+  /** Starts the registry with its data in an empty folder. */
   LoopbackRegistry(Path folder) throws IOException {
     var configuration =
         """

@@ -10,7 +10,9 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
-/** What the API server says to everything in {@code manifests/}, and to custom resources. */
+/**
+ * Tests how the API server responds to everything in {@code manifests/}, and to custom resources.
+ */
 @OnCluster(nodes = 2)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ManifestsIT {
@@ -18,7 +20,10 @@ class ManifestsIT {
       "ipaddresspools,l2advertisements,bgppeers,bgpadvertisements,bfdprofiles,communities,"
           + "servicel2statuses,servicebgpstatuses,configurationstates";
 
-  /** MetalLB's columns, then Herald's own; with -o wide, as some are of low priority. */
+  /**
+   * MetalLB's columns, then Herald's own. The test uses -o wide, because some columns have a low
+   * priority.
+   */
   private static final Map<String, String> COLUMNS =
       Map.of(
           "IPAddressPool",
@@ -61,13 +66,13 @@ class ManifestsIT {
     String before = herald.kubectl(version);
     assertThat(herald.kubectl("apply -k " + TestCluster.BASE).lines())
         .hasSize(19)
-        // kubectl sends the null in its conversion each time, which changes nothing.
+        // kubectl sends the null in the BGPPeer CRD's conversion each time, which changes nothing.
         .allMatch(line -> line.endsWith(" unchanged") || line.contains("/bgppeers.metallb.io "));
     assertThat(herald.kubectl(version)).isEqualTo(before);
   }
 
   @Test
-  void overlay_whileMetalLbsDaemonSetIsThere_isRefusedForItAndMetalLbGoesOn() {
+  void overlay_whileMetalLbDaemonSetExists_daemonSetIsRejectedAndMetalLbKeepsRunning() {
     var overlay = "manifests/overlays/metallb-system";
     herald.kubectl("create namespace metallb-system");
     try {
@@ -84,7 +89,7 @@ class ManifestsIT {
                 terminationGracePeriodSeconds: 1
                 containers: [{name: speaker, image: "localhost/box:1", command: [sleep, "9999"]}]
           """);
-      // Tried only: carried out, it would take the rights away from the speakers that run.
+      // This is a dry run, because a real one would remove the permissions of the running speakers.
       var refused = herald.cluster().kubectl("apply", "--dry-run=server", "-k", overlay);
       assertThat(refused.succeeded()).isFalse();
       assertThat(refused.output())
@@ -96,7 +101,7 @@ class ManifestsIT {
   }
 
   @Test
-  void samplesOfTheArticle_areAccepted() {
+  void introductorySample_isAccepted() {
     for (var variant :
         List.of("", "custom-resources", "without-node-ports", "ipv6", "dual-stack")) {
       herald.kubectl("apply --dry-run=server -f manifests/samples/article/" + variant);
@@ -125,7 +130,7 @@ class ManifestsIT {
   }
 
   @Test
-  void pool_printed_showsWhatItSays() {
+  void pool_printed_showsItsSpec() {
     herald.kubectl("apply -f manifests/samples/article/custom-resources");
     assertThat(herald.kubectl("get ipp -n herald-system"))
         .contains("192.168.1.210-192.168.1.220")
@@ -149,7 +154,7 @@ class ManifestsIT {
   }
 
   @Test
-  void misspeltField_ofACustomResource_isNamed() {
+  void misspelledField_ofACustomResource_isReported() {
     var pool = CustomResourceCase.accepted().get(0).named("misspelt");
     Json.child(pool, "spec").putArray("adresses").add("10.0.0.0/24");
     var refused = resources.tryToApply(List.of(pool));
@@ -158,12 +163,12 @@ class ManifestsIT {
   }
 
   @Test
-  void customResources_good_areAccepted() {
+  void customResources_valid_areAccepted() {
     resources.areAccepted();
   }
 
   @Test
-  void customResources_bad_areRefusedWithFieldAndMessage() {
+  void customResources_invalid_areRejectedWithFieldAndMessage() {
     resources.areRefused();
   }
 }

@@ -13,24 +13,24 @@ import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** The commands that a page of the manual has its readers type, and the objects that they apply. */
+/** The commands on a page of the manual, and the objects that they apply. */
 final class Manual {
   static final String README = "README.md";
 
   static final Path MIGRATION = Path.of("manifests", "overlays", "metallb-system", "MIGRATION.md");
 
-  /** What stands indented and begins otherwise is a configuration, a picture or an answer. */
+  /** Indented text that begins differently is a configuration, a diagram or command output. */
   private static final Pattern COMMAND =
       Pattern.compile(" {4,}(\\$ )?((?:kubectl|helm|kind|curl|ip|ln|export|bin/\\w+)\\b.*)");
 
   private static final Pattern VARIABLE = Pattern.compile(" {4,}([A-Z]+=\\S+)");
 
   /**
-   * One of them.
+   * A command on the page.
    *
-   * @param section the heading that it stands under, or the numbered step
-   * @param text as a shell takes it
-   * @param answer the first line of what it says in the manual's example, otherwise empty
+   * @param section its heading, or its numbered step
+   * @param text the command as a shell takes it
+   * @param answer the first line of its output in the manual's example, or empty
    */
   record Command(String section, String text, String answer) {}
 
@@ -38,7 +38,7 @@ final class Manual {
   private final List<Command> commands = new ArrayList<>();
 
   /**
-   * @param page as {@code README.md}
+   * @param page the page's path, such as {@code README.md}
    */
   Manual(String page) {
     this.page = page;
@@ -49,7 +49,7 @@ final class Manual {
     }
   }
 
-  /** Every page: the README, those in its table in that order, and then the rest. */
+  /** Returns every page: the README, the pages in its table in that order, and then the rest. */
   static List<Manual> pages() {
     try (var root = Files.list(Checkout.file("."));
         var docs = Files.list(Checkout.file("docs"))) {
@@ -114,15 +114,15 @@ final class Manual {
     }
   }
 
-  /** All of the page. */
+  /** Returns all commands of the page. */
   List<Command> commands() {
     return List.copyOf(commands);
   }
 
   /**
-   * Those of a section, in order.
+   * Returns the commands of a section, in order.
    *
-   * @param begin a piece of its heading, or of the line that a numbered step begins with
+   * @param begin a part of its heading, or of the first line of a numbered step
    */
   List<Command> commands(String begin) {
     var found = commands.stream().filter(each -> each.section().contains(begin)).toList();
@@ -134,7 +134,7 @@ final class Manual {
   List<String> kubectl(String begin) {
     return commands(begin).stream()
         .map(Command::text)
-        // Two of them in a line belong together.
+        // Two commands on one line belong together.
         .flatMap(text -> Stream.of(text.split(" && ")))
         .filter(text -> text.startsWith("kubectl "))
         .map(text -> text.substring("kubectl ".length()))

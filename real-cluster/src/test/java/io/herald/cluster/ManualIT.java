@@ -17,8 +17,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Installs Herald as the README says, and then types the manual's commands in the README's order,
- * except those that run elsewhere. No example may change the reader's pool or undo the
+ * Installs Herald as the README describes, and then runs the manual's commands in the README's
+ * order, except those that run elsewhere. No example may change the reader's pool or undo the
  * installation.
  */
 @OnCluster(installed = false, nodes = 2)
@@ -26,7 +26,7 @@ class ManualIT {
   private static final String README_RANGE = "192.168.1.210-192.168.1.220";
   private static final String README_REGISTRY = "--registry registry.example/team";
 
-  /** The reader's range, which no sample has. */
+  /** The reader's address range, which no sample uses. */
   private static final String RANGE = "192.168.7.10-192.168.7.20";
 
   private static final Path FRR = Checkout.file("cluster-bootstrap/target/herald-frr-image.tar");
@@ -40,7 +40,7 @@ class ManualIT {
           "docs/upgrade.md ### Keeping the pools", "UninstallIT and MigrationIT",
           "docs/upgrade.md ### Deleting the pools too", "UninstallIT");
 
-  /** By what a command begins with: the test that runs it, or why none does. */
+  /** Maps a command prefix to the test that runs the command, or to the reason why none does. */
   private static final Map<String, String> ELSEWHERE =
       Map.ofEntries(
           entry("bin/demo", "LabDeathIT"),
@@ -58,11 +58,11 @@ class ManualIT {
           entry("kubectl -n herald-system create rolebinding", "OperatorIT"),
           entry("kubectl create clusterrolebinding", "OperatorIT"));
 
-  /** What has to follow before the next command, by what the one before begins with. */
+  /** Maps a command prefix to the command that must run before the manual's next one. */
   private static final Map<String, String> AFTERWARDS =
       Map.of(
           "kubectl -n herald-system delete secret",
-          // A speaker that begins anew has the others look for the Secret before their turn.
+          // A restarted speaker makes the others check for the Secret earlier than scheduled.
           "kubectl -n herald-system delete pods -l app.kubernetes.io/name=herald"
               + " --field-selector=spec.nodeName=k8s-node --wait=false;"
               + " timeout 90 sh -c 'until kubectl -n herald-system get secret herald-speakers;"
@@ -72,7 +72,7 @@ class ManualIT {
 
   private Terminal terminal;
 
-  /** What the reader has exported in this shell. */
+  /** The variables that the reader has exported in this shell. */
   private String exports = "";
 
   ManualIT(TestCluster herald) {
@@ -117,7 +117,7 @@ class ManualIT {
     terminal.run("bin/install --check").orThrow("the check before the next upgrade");
   }
 
-  /** What the examples must leave alone. */
+  /** The parts of the installation that the examples must not change. */
   private record Installation(String image, String pool, List<String> firstService) {}
 
   private Installation installation() {
@@ -182,7 +182,7 @@ class ManualIT {
             : written;
     var result = command.startsWith("curl ") ? onNode(command) : terminal.run(exports + command);
     if (command.startsWith("kubectl herald status")) {
-      // It exits with 1 while a speaker has a passing problem.
+      // The command exits with 1 while a speaker has a transient problem.
       assertThat(result.output()).contains("speakers in namespace herald-system");
     } else {
       result.orThrow(page + ": " + command);

@@ -23,16 +23,19 @@ import org.junit.jupiter.api.TestReporter;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The page MIGRATION.md, word for word, in a cluster that MetalLB leaves: its definitions,
- * resources, statuses, roles, webhook and DaemonSet, whose pods do nothing here. The last of all:
- * to remove thousands of Services takes longer than the migration.
+ * Follows MIGRATION.md word for word, in a cluster with MetalLB's CRDs, resources, statuses, roles,
+ * webhook and DaemonSet, whose pods do nothing here. This class runs last, because removing
+ * thousands of Services takes longer than the migration.
  */
 @OnCluster(installed = false, nodes = 2)
 class MigrationIT {
   private static final String PAGE = "manifests/overlays/metallb-system/MIGRATION.md";
   private static final String SERVICES = "/api/v1/namespaces/default/services";
 
-  /** Beside the eight that tell the kinds apart; 5,000 take minutes to make. */
+  /**
+   * The number of Services in addition to the eight that cover the different kinds. Creating 5,000
+   * takes minutes.
+   */
   private static final int MANY = Integer.getInteger("herald.migration.services", 200);
 
   private static final Duration WAIT_TIMEOUT = Duration.ofMinutes(5);
@@ -49,13 +52,16 @@ class MigrationIT {
     return Files.readString(Checkout.file("lab/src/test/resources/metallb").resolve(file));
   }
 
-  /** MetalLB as it is after years; its webhook comes last, as nothing answers for it here. */
+  /**
+   * Creates the state of a MetalLB that has run for years. Its webhook comes last, because no
+   * server backs it here.
+   */
   private void leaveMetalLb() throws IOException {
     removeMetalLb();
     herald.kubectl("delete --ignore-not-found -k manifests/keep-pools");
     herald.kubectl("delete --ignore-not-found -k manifests/base");
     herald.kubectl("create namespace metallb-system");
-    // Helm creates them as well; what "apply" did not write, it leaves in place.
+    // Helm also uses "create" for the CRDs. A later "apply" keeps the fields that it did not write.
     var definitions = left("definitions.yaml").replaceAll("(?m)^ *caBundle:.*\\n", "");
     herald.cluster().kubectlWithInput(definitions, "create", "-f", "-").orThrow("definitions");
     herald.kubectl("wait customresourcedefinitions --all --for=condition=Established");
@@ -102,7 +108,7 @@ class MigrationIT {
         });
   }
 
-  /** Its pods run something else: no registry is asked for an image. */
+  /** MetalLB's pods run another program here, so that no image is pulled from a registry. */
   private void startMetalLb() throws IOException {
     herald.apply(left("program.yaml").replaceAll("quay\\.io/[^\"]+", "localhost/box:1"));
   }
@@ -139,7 +145,7 @@ class MigrationIT {
     assertThat(herald.awaitPage("192.168.1.215", 8080)).startsWith("nginx-");
     assertThat(addresses()).isEqualTo(before);
     assertStatusObjects(before.keySet());
-    // An old MetalLB knew this annotation by another name.
+    // An older MetalLB used another name for this annotation.
     annotations.put("older", Map.of("metallb.io/ip-allocated-from-pool", "lan"));
     assertThat(annotations()).as("nothing else is written").isEqualTo(annotations);
 
@@ -160,7 +166,10 @@ class MigrationIT {
     assertThat(addresses()).isEqualTo(before);
   }
 
-  /** What a first attempt has left. Nothing comes after this class, so it need not clean up. */
+  /**
+   * Removes what an earlier attempt has left. No class runs after this one, so it need not clean
+   * up.
+   */
   private void removeMetalLb() throws IOException {
     herald
         .cluster()
@@ -169,9 +178,12 @@ class MigrationIT {
     herald.kubectl("delete namespace metallb-system many --ignore-not-found --timeout=600s");
   }
 
-  /** Of each Service, and none of what is gone or was announced over BGP. */
+  /**
+   * Asserts that each Service has a status object, and that none remains for deleted Services or
+   * BGP announcements.
+   */
   private void assertStatusObjects(Set<String> services) {
-    // They are written the more slowly the busier the API server is.
+    // The busier the API server is, the more slowly the objects are written.
     Lab.poll(
         "ServiceL2Statuses of every Service, and of no other",
         WAIT_TIMEOUT,
@@ -183,7 +195,8 @@ class MigrationIT {
                                 Json.text(status, "status", "serviceNamespace")
                                     + "/"
                                     + Json.text(status, "status", "serviceName"))
-                        // One for each node, and two addresses may be on two.
+                        // There is one object for each node, and a Service's two addresses may be
+                        // on two nodes.
                         .distinct()
                         .sorted()
                         .toList())
@@ -198,7 +211,10 @@ class MigrationIT {
     return herald.api().list("/apis/metallb.io/v1beta1/" + kind).stream();
   }
 
-  /** Of the Services that tell the kinds apart, without what kubectl remembers. */
+  /**
+   * Returns the annotations of the Services that cover the different kinds, without kubectl's last
+   * applied configuration.
+   */
   private Map<String, Map<String, String>> annotations() {
     var all = new TreeMap<String, Map<String, String>>();
     for (var service : herald.api().list(SERVICES)) {
@@ -207,7 +223,8 @@ class MigrationIT {
           .forEach(entry -> annotations.put(entry.getKey(), entry.getValue().asText()));
       annotations.remove("kubectl.kubernetes.io/last-applied-configuration");
       if (Json.text(service, "metadata", "name").equals("upgraded")) {
-        // Herald removes this when it adds the conditions, which a slow machine gives it time for.
+        // Herald removes this annotation when it adds the conditions, which may already have
+        // happened on a slow machine.
         annotations.remove("metallb.universe.tf/ip-allocated-from-pool");
       }
       all.put(Json.text(service, "metadata", "name"), annotations);

@@ -8,9 +8,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 
-/** The FRR that a node runs by itself, with a neighbor and a prefix of its own. */
+/** An FRR that a node runs independently of Herald, with its own neighbor and prefix. */
 final class NodesFrr implements AutoCloseable {
-  /** What it announces, whatever Herald does. */
+  /** The prefix that this FRR announces, regardless of Herald. */
   static final String PREFIX = "198.51.100.0/24";
 
   private static final String CONFIGURATION =
@@ -29,7 +29,7 @@ final class NodesFrr implements AutoCloseable {
   private final Path folder;
   private final List<Daemon> daemons;
 
-  /** Starts it, with its sockets where Debian's packages have them. */
+  /** Starts FRR, with its sockets at the paths that Debian's packages use. */
   NodesFrr(RealCluster cluster, Node node, String neighbor) {
     this.cluster = cluster;
     this.node = node;
@@ -47,7 +47,7 @@ final class NodesFrr implements AutoCloseable {
     node.namespace().run(command.toArray(String[]::new)).orThrow(script);
   }
 
-  /** What bgpd has in its configuration. */
+  /** Returns the configuration of bgpd. */
   List<String> configuration() {
     return Frr.ask(node.host(), folder, "show running-config")
         .lines()

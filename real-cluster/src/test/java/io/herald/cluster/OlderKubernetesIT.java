@@ -15,8 +15,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * The manifests and the chart on the API server of the least Kubernetes that the README names, over
- * what MetalLB left. No node runs there.
+ * Installs the manifests and the chart over MetalLB's leftovers, on an API server of the oldest
+ * Kubernetes version that the README names. The cluster has no nodes.
  */
 @NeedsRoot
 class OlderKubernetesIT {
@@ -31,14 +31,14 @@ class OlderKubernetesIT {
 
   @ParameterizedTest
   @MethodSource("versions")
-  void readme_overWhatMetalLbLeft_byKubectlAndHelmAndBack(String version, @TempDir Path folder)
-      throws IOException {
+  void readme_overMetalLbLeftovers_worksWithKubectlAndHelmAndBack(
+      String version, @TempDir Path folder) throws IOException {
     assumeTrue(Programs.installed().isPresent(), "run real-cluster/programs/install first");
     assumeTrue(Chart.run("sh", "-c", "command -v micromamba").succeeded(), "needs micromamba");
     assumeTrue(Files.exists(Checkout.file(TestCluster.BASE)), "run bin/image first");
     try (var cluster = RealCluster.start(ClusterOptions.withoutNodes(version))) {
       var definitions = Files.readString(Checkout.file(LEFT + "definitions.yaml"));
-      // As Helm does; what "apply" did not write, it leaves in place.
+      // Helm also uses "create". A later "apply" keeps the fields that it did not write.
       cluster
           .kubectlWithInput(definitions.replaceAll("(?m)^ *caBundle:.*\\n", ""), "create", "-f-")
           .orThrow("definitions");
@@ -89,7 +89,7 @@ class OlderKubernetesIT {
     }
   }
 
-  /** The manual applies some of the folders from 1.30 on. */
+  /** The manual applies some of the folders only on 1.30 and later. */
   private static boolean isKnown(String command, String version) {
     return !version.startsWith("1.29.") || command.contains(TestCluster.BASE);
   }

@@ -7,19 +7,19 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
- * A test class whose constructor or methods take the shared {@link TestCluster}. Skipped, with the
- * reason, where no cluster can be had.
+ * A test class whose constructor or methods take the shared {@link TestCluster}. It is skipped,
+ * with the reason, if no cluster can be started.
  */
 @Inherited
 @Tag("cluster")
 @Retention(RetentionPolicy.RUNTIME)
 @ExtendWith(SharedCluster.class)
 public @interface OnCluster {
-  /** Whether each test finds Herald installed; the others install what they need themselves. */
+  /** Whether Herald is installed before each test. Otherwise the tests install what they need. */
   boolean installed() default true;
 
   /**
-   * On how many nodes, at least. The cluster has as many as the first class of its suite asks for.
+   * The minimum number of nodes. The cluster has as many as the first class of its suite requests.
    */
   int nodes() default 3;
 }

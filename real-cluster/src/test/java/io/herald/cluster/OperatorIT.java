@@ -29,7 +29,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What the operator has in hand, {@code kubectl herald}, on a cluster that runs. */
+/** Tests the operator's tool, {@code kubectl herald}, on a running cluster. */
 @OnCluster(nodes = 2)
 class OperatorIT {
   private static final String EXCLUDED = "node.kubernetes.io/exclude-from-external-load-balancers";
@@ -49,7 +49,7 @@ class OperatorIT {
 
   private static final String WEB = "192.168.1.210";
 
-  /** One address for everybody, one for who asks, and one for another namespace. */
+  /** Two pools of one address each: one for any Service, and one for another namespace. */
   private static final String POOLS =
       """
       apiVersion: metallb.io/v1beta1
@@ -81,7 +81,7 @@ class OperatorIT {
     herald.cluster().nodes().forEach(node -> operator("drain " + node.name() + " --undo"));
   }
 
-  /** What the plugin says; that kubectl finds and starts it, the examples show. */
+  /** Runs the plugin directly. The examples test that kubectl finds and starts it. */
   private ProgramResult operator(String command) {
     return operator(command, herald.cluster().controlPlane().kubeconfig());
   }
@@ -94,9 +94,9 @@ class OperatorIT {
     return new ProgramResult(line.execute(arguments), said.toString());
   }
 
-  /** The examples of the manual's page, and whether what they say is true. */
+  /** Runs the examples of the manual's page, and checks that their output is accurate. */
   @Test
-  void examplesOfThePage_doWhatTheySay(@TempDir Path folder) throws IOException {
+  void examplesInTheManual_behaveAsDocumented(@TempDir Path folder) throws IOException {
     var terminal = new Terminal(herald.cluster(), folder);
     Files.writeString(folder.resolve("pool.yaml"), LAN);
     prepareExamples();
@@ -131,7 +131,7 @@ class OperatorIT {
 
   /** The roles are bound with the commands of docs/security.md. */
   @Test
-  void viewerRole_isEnoughToLook_andGivesNoAccessToTheKey(@TempDir Path folder) throws Exception {
+  void viewerRole_allowsReading_andGivesNoAccessToTheKey(@TempDir Path folder) throws Exception {
     herald.apply(LAN);
     herald.web("web", 2);
     herald.awaitPage(herald.awaitAddress("web"));
@@ -167,9 +167,12 @@ class OperatorIT {
     }
   }
 
-  /** The node keeps its clients while they are connected; who asks anew finds another node. */
+  /**
+   * The node keeps its clients while they are connected. Clients that resolve the address again get
+   * another node.
+   */
   @Test
-  void drain_thatWaits_cutsNoConnection_andEndsWithTheLast() throws Exception {
+  void drain_withWait_breaksNoConnection_andEndsWithTheLastConnection() throws Exception {
     herald.apply(LAN);
     herald.web("web", 2);
     herald.awaitPage(herald.awaitAddress("web"));
@@ -193,7 +196,7 @@ class OperatorIT {
     assertThat(herald.kubectl("get nodes --show-labels")).doesNotContain("herald.io/retiring");
   }
 
-  /** The Services that the examples speak of. */
+  /** Creates the Services that the examples mention. */
   private void prepareExamples() {
     herald.apply(LAN);
     herald.web("web", 2);
@@ -211,20 +214,20 @@ class OperatorIT {
     for (var command : new Manual("docs/cli.md").commands(section)) {
       var text = command.text().replace("/usr/local/bin/", terminal.programs().toString());
       var result = terminal.run(text);
-      // 1: something of the cluster is wrong, as in the examples.
+      // Exit status 1 means that the cluster has a problem, as in the examples.
       assertThat(result.exit()).as("%s%n%s", text, result.output()).isLessThan(2);
       assertThat(anyCluster(result.output())).as(text).contains(anyCluster(command.answer()));
     }
   }
 
-  /** Without names of nodes and numbers. */
+  /** Replaces node names and numbers with placeholders. */
   private static String anyCluster(String text) {
     return text.replaceAll("k8s-[a-z0-9-]+", "NODE").replaceAll("\\d+", "0");
   }
 
-  /** One command for each, from {@code <pending>} to the reason. */
+  /** One command for each Service leads from {@code <pending>} to the reason. */
   @Test
-  void pendingServices_eachForAnotherReason_areExplainedInTheFirstLine() {
+  void pendingServices_withDifferentReasons_areExplainedInTheFirstLine() {
     herald.service("early", "none");
     assertExplained("early", "there is no configuration");
     Lab.poll(
@@ -269,7 +272,7 @@ class OperatorIT {
     return wish.isEmpty() ? "" : "metallb.io/" + wish;
   }
 
-  /** The allocator may not have looked at it yet. */
+  /** The allocator may not have processed the Service yet. */
   private void assertExplained(String service, String reason) {
     TestCluster.poll(
         "the reason \"" + reason + "\" for " + service,
@@ -288,9 +291,11 @@ class OperatorIT {
     assertExplained("first", "no endpoint of default/first serves");
   }
 
-  /** The page as a browser gets it; how it looks and works there, {@code PageTest} shows. */
+  /**
+   * Fetches the page as a browser does. {@code PageTest} tests how it looks and works in a browser.
+   */
   @Test
-  void page_comesThroughTheApiServer_withEverySpeakersWord() throws Exception {
+  void page_isServedThroughTheApiServer_withEverySpeakersState() throws Exception {
     assertLivePageWorks(herald.cluster().controlPlane().kubeconfig());
   }
 

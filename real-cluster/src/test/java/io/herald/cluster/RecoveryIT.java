@@ -36,7 +36,8 @@ class RecoveryIT {
   private static final Duration HANG = Duration.ofSeconds(40);
 
   /**
-   * The survivors replace their connections 30 s after they miss a node, which can take a while.
+   * The survivors replace their connections 30 s after they detect that a node is missing, and the
+   * detection can take a while.
    */
   private static final Duration LONGEST_HANG = Duration.ofSeconds(70);
 
@@ -135,7 +136,7 @@ class RecoveryIT {
     }
   }
 
-  /** It runs last, because a speaker that does not rejoin would fail the other tests too. */
+  /** This test runs last, because a speaker that does not rejoin would fail the other tests too. */
   @Test
   @Order(Integer.MAX_VALUE)
   void hungNodeIsReset_itsSpeakerRejoins() {
@@ -162,7 +163,7 @@ class RecoveryIT {
     herald.awaitStandbys(ADDRESS);
   }
 
-  /** Such a connection has nothing in flight, so no packet draws a RST after the reset. */
+  /** Such a connection has nothing in flight, so no packet triggers an RST after the reset. */
   private static boolean awaitsHandshake(Node survivor, Node hung) {
     var peer = hung.host().clusterAddresses().ipv4() + ":" + Orders.SPEAKERS_PORT;
     return survivor

@@ -11,8 +11,8 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 /**
- * What the API server's audit log says of the speakers' account after what the classes before it
- * did, in each suite. That most rights are used, {@code RbacIT} shows in the lab.
+ * Checks the API server's audit log for the speakers' service account, after the earlier classes of
+ * each suite have run. {@code RbacIT} shows in the lab that most permissions are used.
  */
 @OnCluster(nodes = 2)
 class RightsIT {
@@ -25,12 +25,12 @@ class RightsIT {
   }
 
   @Test
-  void speakers_areRefusedNothing() {
+  void speakers_haveNoRequestDenied() {
     herald.pool("192.168.1.210-192.168.1.219");
     herald.service("web", "none");
     herald.awaitAddress("web");
 
-    // Speakers of an earlier installation lost their rights before they ended.
+    // Speakers of an earlier installation lost their permissions before they terminated.
     var speakers =
         herald.api().list("/api/v1/namespaces/herald-system/pods").stream()
             .map(pod -> Json.text(pod, "metadata", "name"))
@@ -57,9 +57,9 @@ class RightsIT {
         .isEmpty();
   }
 
-  /** The lab finds its speakers in a list, and none of its nodes is ever removed. */
+  /** In the lab, speakers are discovered from a list, and no node is ever removed. */
   @Test
-  void rightsThatTheLabDoesNotUse_areUsed() {
+  void permissionsUnusedInTheLab_areUsed() {
     Set<String> used =
         herald.speakersRequests().stream().map(RightsIT::describe).collect(Collectors.toSet());
     assertThat(used).contains("list pods");
@@ -67,7 +67,7 @@ class RightsIT {
 
   /** The pod is bound to no real node, so that no kubelet writes its status. */
   @Test
-  void policy_letsASpeakerTakeBackItsMark_onlyWhileThePodIsOtherwiseReady() {
+  void policy_letsASpeakerRemoveItsMark_onlyWhileThePodIsOtherwiseReady() {
     herald.apply(
         """
         apiVersion: v1
@@ -94,7 +94,7 @@ class RightsIT {
     }
   }
 
-  /** Gives the pod these conditions, and has a speaker of another node declare it ready. */
+  /** Gives the pod these conditions, and then marks it ready as the speaker of another node. */
   private ProgramResult takeBack(String reason, String containers, String gate) {
     var patch = "patch pod gated --subresource=status -p {\"status\":{\"conditions\":[%s]}}";
     var condition = "{\"type\":\"%s\",\"status\":\"%s\",\"reason\":\"%s\"}";

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
-/** Herald with FRR, as docs/bgp.md has it in both ways, and routers next to the nodes. */
+/** Tests Herald with FRR in both setups of docs/bgp.md, with routers next to the nodes. */
 @OnCluster(installed = false, nodes = 2)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class RoutedServicesIT {
@@ -31,7 +31,7 @@ class RoutedServicesIT {
 
   private final TestCluster herald;
 
-  /** Herald's neighbor, by which the client goes. */
+  /** Herald's BGP neighbor, through which the client's traffic is routed. */
   private BgpRouter router;
 
   RoutedServicesIT(TestCluster herald) {
@@ -68,7 +68,7 @@ class RoutedServicesIT {
   }
 
   @Test
-  void example_isReachedThroughTheRouter_byEveryNode() throws IOException {
+  void example_isReachedThroughTheRouter_viaEveryNode() throws IOException {
     Assumptions.assumeTrue(Files.exists(FRR), "run bin/image frr first");
     herald.cluster().load(FRR);
     install("target/manifests/overlays/bgp");
@@ -94,7 +94,7 @@ class RoutedServicesIT {
   }
 
   @Test
-  void frrOfTheNodes_takesHeraldsPart_andKeepsItsOwn() throws IOException {
+  void frrOfTheNodes_acceptsHeraldsConfiguration_andKeepsItsOwn() throws IOException {
     var theirs = router(2);
     var own = new ArrayList<NodesFrr>();
     try {
@@ -117,7 +117,7 @@ class RoutedServicesIT {
     }
   }
 
-  /** Applies the manual's example and reaches its Service by every node. */
+  /** Applies the manual's example and reaches its Service through every node. */
   private void assertRouted() throws IOException {
     herald.apply(
         Files.readString(EXAMPLE).replace("192.168.1.1", router.host().addresses().ipv4()));

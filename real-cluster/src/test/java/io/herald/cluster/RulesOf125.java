@@ -12,14 +12,14 @@ import dev.cel.parser.CelStandardMacro;
 import io.herald.lab.apiserver.json.Json;
 
 /**
- * Compiles the {@code x-kubernetes-validations} of a schema with what Kubernetes 1.25, the oldest
- * that knows them, offers: the standard library and the first version of the string extension. The
- * API server of the tests is younger and would take more.
+ * Compiles the {@code x-kubernetes-validations} of a schema with the libraries of Kubernetes 1.25,
+ * the oldest version that supports them: the standard library and the first version of the string
+ * extension. The API server of the tests is newer and would accept more.
  */
 final class RulesOf125 {
   private RulesOf125() {}
 
-  /** Fails with the rule's path if one does not compile. */
+  /** Fails with the rule's path if a rule does not compile. */
   static void compile(JsonNode schema, String path) {
     for (JsonNode rule : schema.path("x-kubernetes-validations")) {
       compile(schema, Json.text(rule, "rule"), path);

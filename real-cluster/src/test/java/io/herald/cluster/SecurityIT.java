@@ -23,7 +23,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a machine of the LAN that is no speaker gets from the speakers, and a stolen token. */
+/** Tests what the speakers expose to other machines on the LAN, and what a stolen token allows. */
 @OnCluster(nodes = 2)
 class SecurityIT {
   private static final Duration LIMIT = Duration.ofSeconds(5);
@@ -35,7 +35,7 @@ class SecurityIT {
   }
 
   @Test
-  void stranger_getsProbesAndMetrics_andNothingElse() {
+  void unauthenticatedClient_getsProbesAndMetrics_andNothingElse() {
     var address = herald.cluster().nodes().get(0).host().addresses().ipv4();
 
     assertThat(page(address, "/ready")).isNotBlank();
@@ -47,7 +47,10 @@ class SecurityIT {
         .isEqualToIgnoringNewLines("secret/herald-speakers");
   }
 
-  /** On each port of every speaker, from inside a pod; says how many came about on each. */
+  /**
+   * Opens idle connections from inside a pod to each port of every speaker, and prints how many
+   * were established on each.
+   */
   private static final String SILENCE =
       """
       ulimit -n 4096
@@ -63,7 +66,7 @@ class SecurityIT {
       """;
 
   @Test
-  void silentConnections_fromAPod_moveNoAddressAndEndNoSpeaker() throws Exception {
+  void idleConnections_fromAPod_moveNoAddressAndStopNoSpeaker() throws Exception {
     herald.pool("192.168.1.230-192.168.1.239");
     herald.web("web", 2);
     var address = herald.awaitAddress("web");
@@ -73,7 +76,7 @@ class SecurityIT {
     var nodes =
         herald.cluster().nodes().stream()
             .collect(Collectors.toMap(Node::name, Function.identity()));
-    // Pods of an earlier test may still be there, on no node or on one that is gone.
+    // Pods of an earlier test may still exist, either unscheduled or on a deleted node.
     var pod =
         herald.api().list("/api/v1/namespaces/default/pods").stream()
             .filter(each -> Json.text(each, "metadata", "name").startsWith("web"))
@@ -114,9 +117,9 @@ class SecurityIT {
             + " jsonpath={range.items[*]}{.metadata.uid}:{.status.containerStatuses[*].restartCount};{end}");
   }
 
-  /** As docs/security.md says. */
+  /** Follows docs/security.md. */
   @Test
-  void token_opensWhatAStrangerDoesNotSee(@TempDir Path folder) throws IOException {
+  void token_grantsAccessThatUnauthenticatedClientsLack(@TempDir Path folder) throws IOException {
     var address = herald.cluster().nodes().get(0).host().addresses().ipv4();
     var terminal = new Terminal(herald.cluster(), folder);
     Files.createSymbolicLink(
@@ -190,7 +193,7 @@ class SecurityIT {
     }
   }
 
-  /** What the API server says to a status written with the token of a node's speaker. */
+  /** Returns the API server's response to a status write with the token of a node's speaker. */
   private String steal(String node) {
     var pod =
         herald.api().list("/api/v1/namespaces/herald-system/pods").stream()

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** What users do with Services and pools. */
+/** Tests common user operations on Services and pools. */
 @OnCluster
 class ServicesIT {
   private final TestCluster herald;
@@ -34,7 +34,10 @@ class ServicesIT {
     }
   }
 
-  /** The pods come, one fails its probe, and they go: the address follows those that serve. */
+  /**
+   * The pods start, one fails its probe, and they are removed. The address follows the pods that
+   * serve.
+   */
   @Test
   void localTrafficPolicy_addressIsWhereAPodServes() {
     herald.pool("192.168.1.210-192.168.1.219");
@@ -61,7 +64,7 @@ class ServicesIT {
     assertThat(herald.addresses("local")).as("it stays the Service's").containsExactly(address);
   }
 
-  /** The pods go to other nodes, and the address with them, while a client uses it. */
+  /** The pods move to other nodes, and the address moves with them, while a client uses it. */
   @Test
   void localTrafficPolicy_rolloutToOtherNodes_losesNoRequest() {
     herald.pool("192.168.1.210-192.168.1.219");
@@ -86,7 +89,7 @@ class ServicesIT {
     assertThat(result.lostForNoMove()).as("%s", result).isZero();
   }
 
-  /** Two pods that go on serving for 8 s when they are to end, and keep off a node. */
+  /** Rolls out two pods that avoid a node, and keep serving for 8 s while they terminate. */
   private void rollOut(String notOn) {
     herald.apply(
         """
@@ -156,9 +159,9 @@ class ServicesIT {
         () -> Optional.of(herald.addresses(service)).filter(expected::equals));
   }
 
-  /** kube-proxy forwards in another way; Herald has nothing to do with it, and must not. */
+  /** The kube-proxy mode changes. Herald must not depend on it. */
   @Test
-  void everyProxyMode_thatTheKernelKnows_isServed() {
+  void everyProxyMode_supportedByTheKernel_isServed() {
     herald.pool("192.168.1.210-192.168.1.219");
     herald.web("modes", 3);
     var address = herald.awaitAddress("modes");
@@ -178,7 +181,7 @@ class ServicesIT {
   }
 
   @Test
-  void serviceThatNobodyCanServe_saysWhy() {
+  void serviceThatNoNodeCanServe_reportsTheReason() {
     herald.service("poor", "none");
     var event =
         Lab.poll(

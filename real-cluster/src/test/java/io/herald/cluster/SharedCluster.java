@@ -15,8 +15,8 @@ import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.ParameterResolver;
 
 /**
- * Hands every test class of a suite the same cluster, started for the first of them and taken down
- * after the last, and keeps the logs of what failed.
+ * Provides the same cluster to every test class of a suite. It starts the cluster for the first
+ * class, stops it after the last, and saves the logs of failed tests.
  */
 final class SharedCluster
     implements ExecutionCondition,

@@ -12,7 +12,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** Where somebody types what the manual says: in a checkout, with access to the cluster. */
+/** A shell in which the manual's commands are run: in a checkout, with access to the cluster. */
 final class Terminal {
   private static final int LIMIT_MINUTES = 10;
 
@@ -21,7 +21,7 @@ final class Terminal {
   private final Path programs;
 
   /**
-   * @param folder an empty one, which gets what the commands write
+   * @param folder an empty folder for the files that the commands write
    */
   Terminal(RealCluster cluster, Path folder) {
     this.cluster = cluster;
@@ -38,8 +38,8 @@ final class Terminal {
   }
 
   /**
-   * As the constructor, but with its own {@code bin} and {@code target}: {@code bin/load} writes
-   * into {@code target}, which other tests read at the same time.
+   * Like the constructor, but with its own {@code bin} and {@code target}, because {@code bin/load}
+   * writes into {@code target}, which other tests read at the same time.
    */
   static Terminal inCopy(RealCluster cluster, Path folder) {
     var terminal = new Terminal(cluster, folder);
@@ -54,12 +54,12 @@ final class Terminal {
     return terminal;
   }
 
-  /** A folder of the search path, for plugins of kubectl. */
+  /** Returns a folder on the search path, for kubectl plugins. */
   Path programs() {
     return programs;
   }
 
-  /** Runs a line of shell to its end. */
+  /** Runs a shell command to completion. */
   ProgramResult run(String line) {
     var shell = new ProcessBuilder("bash", "-c", line).directory(folder.toFile());
     shell.redirectErrorStream(true);

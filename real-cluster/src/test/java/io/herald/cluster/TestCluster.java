@@ -20,7 +20,10 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** A real cluster with Herald on it, installed as the manual says, and what tests do with it. */
+/**
+ * A real cluster with Herald installed as the manual describes, and the operations that tests
+ * perform on it.
+ */
 public final class TestCluster implements AutoCloseable {
   /** The system property that names another image archive to test. */
   private static final String OTHER_IMAGE = "herald.image";
@@ -29,13 +32,16 @@ public final class TestCluster implements AutoCloseable {
   public static final Path IMAGE =
       Checkout.file(System.getProperty(OTHER_IMAGE, "cluster-bootstrap/target/herald-image.tar"));
 
-  /** The manifests that install it. */
+  /** The manifests that install the image. */
   public static final String BASE = "target/manifests/base";
 
   static final Duration WAIT_TIMEOUT = Duration.ofSeconds(90);
   private static final String LIMIT = " --timeout=240s";
 
-  /** Before kube-proxy knows a Service there is no answer at all: the next try is what counts. */
+  /**
+   * Requests get no answer until kube-proxy knows the Service, so a short timeout lets the next
+   * attempt start soon.
+   */
   private static final Duration PAGE_LIMIT = Duration.ofMillis(700);
 
   private static final String SERVICES = "/api/v1/namespaces/default/services";
@@ -65,11 +71,11 @@ public final class TestCluster implements AutoCloseable {
     return api;
   }
 
-  /** Removes what an earlier test served, and the pools. */
+  /** Removes the Services, workloads and pools of an earlier test. */
   void clean() {
     api.list(SERVICES).stream()
         .map(service -> Json.text(service, "metadata", "name"))
-        // By which pods find the API server.
+        // Pods find the API server through this Service.
         .filter(name -> !name.equals("kubernetes"))
         .forEach(name -> api.delete(SERVICES + "/" + name));
     for (var kind : List.of("deployments", "daemonsets")) {
@@ -82,7 +88,7 @@ public final class TestCluster implements AutoCloseable {
     deletePods();
   }
 
-  /** Terminating pods would serve the next test's Service of the same name, and then end. */
+  /** Terminating pods would serve the next test's Service of the same name, and then exit. */
   private void deletePods() {
     poll(
         "the pods of the previous test to be gone",
@@ -95,32 +101,36 @@ public final class TestCluster implements AutoCloseable {
         });
   }
 
-  /** Sees to it that Herald runs as the manual installs it. */
+  /** Ensures that Herald runs as the manual installs it. */
   void installAnew() {
     if (installed.isEmpty() || !installed().equals(installed)) {
       applyManifests(BASE);
-      // What runs already is another test's; to replace it node by node would only take longer.
+      // Any running speakers belong to another test, and replacing them node by node would only
+      // take longer.
       deleteSpeakers();
       install();
     }
     awaitSpeakers();
   }
 
-  /** Tells whether anybody changed, removed or replaced an object of Herald's. */
+  /**
+   * Returns the versions of Herald's objects, which show whether any was changed, removed or
+   * replaced.
+   */
   private Map<String, String> installed() {
     var objects = kubectl("get -k " + BASE + " --ignore-not-found -o json");
     var versions = new TreeMap<String, String>();
-    // Of no object it prints nothing.
+    // kubectl prints nothing if there are no objects.
     for (var object : Json.read(objects.isBlank() ? "{}" : objects).path("items")) {
       var metadata = object.path("metadata");
-      // Where there is a generation the status changes the version as well.
+      // The generation is preferred, because status updates also change the resourceVersion.
       var version = metadata.has("generation") ? "generation" : "resourceVersion";
       versions.put(Json.text(metadata, "uid"), metadata.path(version).asText());
     }
     return versions;
   }
 
-  /** Does what docs/install.md says under "With kubectl"; whoever waits there has more patience. */
+  /** Follows "With kubectl" in docs/install.md, but with a longer timeout for the rollout. */
   void install() {
     new Manual("docs/install.md")
         .kubectl("With kubectl").stream()
@@ -178,7 +188,10 @@ public final class TestCluster implements AutoCloseable {
             .formatted(String.join(", ", ranges)));
   }
 
-  /** Web servers, whose page is the pod's name, and a Service of the same name before them. */
+  /**
+   * Creates web servers that respond with their pod's name, and a Service of the same name in front
+   * of them.
+   */
   void web(String name, int replicas, String... spec) {
     apply(
         """
@@ -217,7 +230,7 @@ public final class TestCluster implements AutoCloseable {
     apply(balanced(name, app, spec));
   }
 
-  /** What describes it. */
+  /** Returns the manifest of a Service of type LoadBalancer. */
   static String balanced(String name, String app, String... spec) {
     return """
         apiVersion: v1
@@ -232,7 +245,7 @@ public final class TestCluster implements AutoCloseable {
         + Stream.of(spec).map(line -> "  " + line + "\n").reduce("", String::concat);
   }
 
-  /** The addresses that stand in a Service's status. */
+  /** Returns the addresses in a Service's status. */
   public List<String> addresses(String service) {
     return api.get(SERVICES + "/" + service).map(TestCluster::addresses).orElse(List.of());
   }
@@ -252,7 +265,7 @@ public final class TestCluster implements AutoCloseable {
         () -> Optional.of(addresses(service)).filter(all -> all.size() == number));
   }
 
-  /** Waits until the client gets a page from an address; what it says. */
+  /** Waits until the client gets a page from an address, and returns its content. */
   String awaitPage(String address) {
     return awaitPage(address, 80);
   }
@@ -261,7 +274,7 @@ public final class TestCluster implements AutoCloseable {
     return poll("a page from " + address, () -> page(address, port));
   }
 
-  /** The page that the client gets, if it does. */
+  /** Returns the page that the client gets, if any. */
   Optional<String> page(String address, int port) {
     var url = "http://" + Addresses.inUrl(address) + ":" + port;
     return Optional.of(Pages.get(cluster.clientHost().namespace(), url, PAGE_LIMIT))
@@ -274,7 +287,7 @@ public final class TestCluster implements AutoCloseable {
     return cluster.answerers().await(address, WAIT_TIMEOUT);
   }
 
-  /** Waits until any node may die: every speaker can take over the address. */
+  /** Waits until every speaker can take over the address, so that any node may fail. */
   void awaitStandbys(String address) {
     new SpeakerExpectations(cluster.nodes(), cluster.clientHost(), WAIT_TIMEOUT)
         .awaitStandbys(address);
@@ -321,7 +334,7 @@ public final class TestCluster implements AutoCloseable {
     var speaker = "system:serviceaccount:herald-system:speaker";
     try (var lines = Files.lines(cluster.controlPlane().auditLog())) {
       return lines
-          // The last line may not be written to its end yet.
+          // The last line may still be incomplete.
           .filter(line -> line.endsWith("}") && line.contains(speaker))
           .map(Json::read)
           .filter(request -> Json.text(request, "user", "username").equals(speaker))
@@ -344,13 +357,13 @@ public final class TestCluster implements AutoCloseable {
     kubectl("-n herald-system rollout status daemonset/speaker --timeout=180s");
   }
 
-  /** Has every speaker begin anew at once, where nobody looks at how an update goes. */
+  /** Restarts all speakers at once, for tests that do not check the update itself. */
   void replaceSpeakers() {
     deleteSpeakers();
     awaitSpeakers();
   }
 
-  /** Waits until they are gone: before that the DaemonSet still counts them as ready. */
+  /** Waits until the pods are removed, because the DaemonSet counts them as ready until then. */
   private void deleteSpeakers() {
     kubectl(
         "-n herald-system delete pods -l app.kubernetes.io/name=herald"
@@ -358,7 +371,7 @@ public final class TestCluster implements AutoCloseable {
             + LIMIT);
   }
 
-  /** The events about an object, their reasons in order. */
+  /** Returns the reasons of the events about an object, in order. */
   List<String> events(String namespace, String object) {
     return api.list("/api/v1/namespaces/" + namespace + "/events").stream()
         .filter(event -> Json.text(event, "involvedObject", "name").equals(object))
@@ -366,7 +379,7 @@ public final class TestCluster implements AutoCloseable {
         .toList();
   }
 
-  /** Events are written after what they tell of. */
+  /** Events are written after the changes that they report. */
   void awaitEvents(String service, String... reasons) {
     poll(
         "the events " + List.of(reasons) + " of " + service,

@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
-/** {@code bin/cluster} and {@code bin/bench cluster}, as the manual has them. */
+/** Tests {@code bin/cluster} and {@code bin/bench cluster} as the manual describes them. */
 @OnCluster(nodes = 2)
 class ToolsIT {
   private static final Pattern UP = Pattern.compile("Cluster (\\w+) is up\\.");
@@ -22,11 +22,14 @@ class ToolsIT {
     this.herald = herald;
   }
 
-  /** As typed; a shell has its jobs in the background ignore Ctrl-C, which env undoes. */
+  /**
+   * Runs the command as if it were typed. A shell makes its background jobs ignore Ctrl-C, which
+   * env undoes.
+   */
   private static List<String> java(Class<?> command, String... arguments) {
     var line = new ArrayList<>(List.of("/usr/bin/env", "--default-signal=INT"));
     line.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    // As the scripts in bin/ start it.
+    // The scripts in bin/ use the same JVM options.
     line.addAll(List.of("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"));
     line.add("-Dlogback.configurationFile=io/herald/lab/logback.xml");
     line.addAll(List.of("-cp", System.getProperty("java.class.path"), command.getName()));
@@ -35,7 +38,7 @@ class ToolsIT {
   }
 
   @Test
-  void bench_onTheClient_measuresTheLoadBalancerThatIsThere() throws Exception {
+  void bench_onTheClient_measuresTheInstalledLoadBalancer() throws Exception {
     herald.pool("192.168.1.210-192.168.1.219");
     var kubeconfig = "--kubeconfig=" + herald.cluster().controlPlane().kubeconfigOnTheLan();
     var line =
@@ -59,7 +62,7 @@ class ToolsIT {
   }
 
   @Test
-  void cluster_obeysItsSubcommands_andLeavesNothingAfterCtrlC() throws Exception {
+  void cluster_runsItsSubcommands_andLeavesNothingAfterCtrlC() throws Exception {
     var process =
         new ProcessBuilder(java(ClusterCommand.class, "--nodes=1"))
             .redirectErrorStream(true)

@@ -4,7 +4,9 @@ import io.herald.cluster.trouble.TroubleIT;
 import org.junit.platform.suite.api.SelectClasses;
 import org.junit.platform.suite.api.Suite;
 
-/** What the clients of Services notice: these classes, in this order, on three nodes. */
+/**
+ * The tests of what the clients of Services observe. The classes run in this order, on three nodes.
+ */
 @Suite
 @SelectClasses({
   UpgradeIT.class,
@@ -15,7 +17,7 @@ import org.junit.platform.suite.api.Suite;
   RecoveryIT.class,
   OverlayIT.class,
   GatewayIT.class,
-  // It removes Herald.
+  // This class removes Herald.
   SpreadIT.class
 })
 class TrafficSuite {}

@@ -25,14 +25,15 @@ class UninstallIT {
   }
 
   /**
-   * Whatever takes over, another load balancer or Herald itself, finds who had which address. The
-   * second, as Herald is there again in the end.
+   * The next load balancer, whether Herald or another one, can see which Service had which address.
+   * This test runs second, because it leaves Herald installed.
    */
   @Test
   @Order(2)
   void removed_servicesKeepTheirAddressesAndPoolsStay(@TempDir Path folder) throws IOException {
     herald.pool("192.168.1.210-192.168.1.219");
-    // Not the first of the pool, which it would get in any case.
+    // This keeps the tested Service from getting the pool's first address, which it would get again
+    // in any case.
     herald.service("other", "none");
     herald.awaitAddress("other");
     herald.web("web", 2);
@@ -54,20 +55,23 @@ class UninstallIT {
             "-n herald-system get all,roles,rolebindings,serviceaccounts,ipaddresspools -o name");
     assertThat(left).contains("ipaddresspool.metallb.io/lan").doesNotContain("speaker", "herald-");
 
-    // What an earlier bin/load named is not on these nodes.
+    // The image that an earlier bin/load recorded is not on these nodes.
     Files.deleteIfExists(Checkout.file("target/manifests/loaded"));
     new Terminal(herald.cluster(), folder).run("bin/install").orThrow("bin/install");
     assertThat(herald.awaitPage(address)).startsWith("web-");
     assertThat(herald.addresses("web")).containsExactly(address);
   }
 
-  /** What was applied gets deleted, as by whoever knows no other way; then the rest on purpose. */
+  /**
+   * First deletes the applied manifests, as a user who knows no other way would, and then deletes
+   * the rest deliberately.
+   */
   @Test
   @Order(1)
-  void manifestsDeletedAsTheyWereApplied_poolsStayUntilTheyAreToGo() {
+  void appliedManifestsDeleted_poolsRemainUntilDeletedExplicitly() {
     herald.pool("192.168.1.210-192.168.1.219");
 
-    // The API server minds a new policy after a second or so.
+    // The API server enforces a new policy after about a second.
     TestCluster.poll(
         "the pools to be kept",
         () ->
@@ -86,7 +90,8 @@ class UninstallIT {
     assertThat(herald.kubectl("-n herald-system get ipaddresspools,l2advertisements -o name"))
         .contains("ipaddresspool.metallb.io/lan", "l2advertisement.metallb.io/lan");
 
-    // Kubernetes looks at a namespace that still had pods again after half their grace period.
+    // If a terminating namespace still has pods, Kubernetes checks it again only after half their
+    // grace period.
     awaitNoPods();
     new Manual("docs/upgrade.md").kubectl("Deleting the pools too").forEach(herald::kubectl);
 

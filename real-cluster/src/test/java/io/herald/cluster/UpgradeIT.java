@@ -66,7 +66,10 @@ class UpgradeIT {
     this.herald = herald;
   }
 
-  /** Whatever came of it, the next class begins with speakers of this version alone. */
+  /**
+   * Ensures that the next class starts with speakers of this version only, whatever the test's
+   * outcome.
+   */
   @AfterEach
   void removeSpeakers() {
     herald.cluster().writes().repair();
@@ -107,7 +110,7 @@ class UpgradeIT {
     workload.create(SPREAD);
     // Only this version knows the annotation, so the MAC address changes in each direction.
     herald.kubectl("annotate service local-spread herald.io/virtual-mac=true");
-    // The others must not take the addresses that it asks for.
+    // The other Services must not take the addresses that this one requests.
     var spreadAddress = herald.awaitAddresses("local-spread", 2).get(0);
     herald.apply(
         IntStream.range(0, SERVICES)
@@ -127,7 +130,7 @@ class UpgradeIT {
         var spreadProbe = client.start(ProbeSpec.tcp(spreadAddress, 80).every(50).timeout(3000));
         long begun = System.nanoTime();
         use(manifests, "overlays/spread");
-        // A Service that comes when all speakers are new ones.
+        // This Service is created after all speakers have been upgraded.
         herald.service("later", "server");
         herald.awaitAnnouncer(herald.awaitAddress("later"));
         workload.awaitHealthy(SPREAD);
@@ -176,7 +179,7 @@ class UpgradeIT {
     var before = addresses();
     rollOut("the rollback", release, address, softly);
 
-    // The release allocates only while writes are fast.
+    // The earlier release allocates only while writes are fast.
     herald.cluster().writes().endDelay();
     herald.service("rolled-back", "web");
     herald.awaitPage(herald.awaitAddress("rolled-back"));
@@ -198,7 +201,7 @@ class UpgradeIT {
       softly.assertThat(result.answered()).as("answers during %s", name).isPositive();
       softly.assertThat(result.lost()).as("lost during %s: %s", name, result).isZero();
     }
-    // The client's neighbor cache would hide that nobody announces the address any more.
+    // The client's neighbor cache would hide that no node announces the address any more.
     softly
         .assertThatCode(() -> herald.awaitAnnouncer(address))
         .as("an announcer after %s", name)

@@ -14,22 +14,22 @@ import java.util.function.BooleanSupplier;
 import java.util.regex.Pattern;
 
 /**
- * Where Herald must say that writes are slow or refused.
+ * The places where Herald must report that writes are slow or refused.
  *
  * @param since when the fault began
  */
 record WriteReports(TestCluster herald, Terminal terminal, Instant since) {
   private static final Duration LIMIT = Duration.ofSeconds(60);
 
-  /** Each command starts a JVM, which takes the processor from the speakers. */
+  /** Each command starts a JVM, which takes CPU time from the speakers. */
   private static final Duration BETWEEN_CHECKS = Duration.ofSeconds(5);
 
-  /** The places that do not say in time that writes are slow. */
+  /** Returns the places that do not report slow writes in time. */
   Set<String> silentAboutSlowWrites() {
     return silent("writes to the API server are slow", "", "herald_api_writes_slow");
   }
 
-  /** The places that do not say in time that writes are refused, and by which webhook. */
+  /** Returns the places that do not report refused writes, with the webhook's name, in time. */
   Set<String> silentAboutRefusedWrites() {
     return silent(
         "writes to the API server are refused",

@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class JsonTest {
 
   @Test
-  void object_everyKindOfValue_isWrittenAsWhatItIs_inOrder() {
+  void object_everyKindOfValue_isWrittenWithItsTypeAndInOrder() {
     JsonObject object =
         Json.object(
             Json.field("text", "a \"b\"\n"),
@@ -31,7 +31,7 @@ class JsonTest {
   }
 
   @Test
-  void read_otherFormThanExpected_isNothing() {
+  void read_unexpectedType_returnsNothing() {
     JsonObject object = Json.parse("{\"a\":[1,{\"b\":2}],\"n\":\"many\",\"c\":null}");
 
     assertThat(Json.text(object, "a")).isEmpty();
@@ -43,7 +43,7 @@ class JsonTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"", "[]", "{", "<html>"})
-  void parse_noObject_fails(String text) {
+  void parse_notAnObject_fails(String text) {
     assertThatThrownBy(() -> Json.parse(text)).isInstanceOf(JsonParseException.class);
   }
 }

@@ -47,7 +47,7 @@ class LabelSelectorTest {
   }
 
   @Test
-  void emptySelector_matchesEverything_emptyListNothing() {
+  void emptySelector_matchesEverything_emptyListMatchesNothing() {
     assertThat(LabelSelector.EVERYTHING.matches(Map.of())).isTrue();
     assertThat(LabelSelector.anyMatches(List.of(), LABELS)).isFalse();
     assertThat(

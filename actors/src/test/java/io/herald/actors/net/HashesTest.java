@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 class HashesTest {
 
   @Test
-  void numberedNames_inATableTwiceTheirNumber_areFoundSoon() {
+  void numberedNames_inAHalfFullTable_needFewProbes() {
     List<Object> keys = new ArrayList<>();
     for (String name : List.of("service-", "shop-", "after-restart-")) {
       IntStream.rangeClosed(1, 4000).forEach(i -> keys.add(new ServiceKey("default", name + i)));
@@ -21,9 +21,9 @@ class HashesTest {
     assertThat(probes(keys)).isLessThan(2);
   }
 
-  /** Their values are neighbors, and by their remainders the rows of the second pool overlap. */
+  /** The addresses are consecutive, so modulo the table size the second pool overlaps the first. */
   @Test
-  void addressesOfTwoPools_inATableTwiceTheirNumber_areFoundSoon() {
+  void addressesOfTwoPools_inAHalfFullTable_needFewProbes() {
     List<Object> keys = new ArrayList<>();
     for (int first : new int[] {0x0a000000, 0x0a000000 + 20_000}) {
       for (int i = 0; i < 5000; i++) {
@@ -34,7 +34,7 @@ class HashesTest {
     assertThat(probes(keys)).isLessThan(2);
   }
 
-  /** How many places are looked at to put a key in, on average, where the next one is tried. */
+  /** Returns the average number of slots that linear probing examines to insert a key. */
   private static double probes(List<?> keys) {
     int size = 2 * keys.size();
     BitSet taken = new BitSet(size);

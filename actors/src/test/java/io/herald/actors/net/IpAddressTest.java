@@ -97,7 +97,7 @@ class IpAddressTest {
         "::00000",
         "1:::2"
       })
-  void text_thatIsNoAddress_isRefused(String text) {
+  void text_notAnAddress_isRejected(String text) {
     assertThat(IpAddress.tryParse(text)).isEmpty();
     assertThatThrownBy(() -> IpAddress.parse(text))
         .isInstanceOf(IllegalArgumentException.class)
@@ -105,12 +105,12 @@ class IpAddressTest {
   }
 
   @Property(tries = 300)
-  void anything_typedIn_neverThrowsFromTryParse(@ForAll String text) {
+  void tryParse_anyInput_neverThrows(@ForAll String text) {
     assertThat(IpAddress.tryParse(text)).isNotNull();
   }
 
   @Property(tries = 2000)
-  void almostAddresses_neverThrowAndRoundTrip(@ForAll("almost") String text) {
+  void nearlyValidAddresses_neverThrowAndRoundTrip(@ForAll("almost") String text) {
     IpAddress.tryParse(text)
         .ifPresent(address -> assertThat(IpAddress.parse(address.toString())).isEqualTo(address));
   }
@@ -130,7 +130,7 @@ class IpAddressTest {
     Arbitrary<IpAddress> v6 =
         Combinators.combine(halves, halves)
             .as((high, low) -> new IpAddress(IpFamily.IPV6, high, low))
-            // Mapped addresses print as IPv4, which is what parsing makes of them.
+            // Mapped addresses are printed as IPv4, and are also parsed as IPv4.
             .filter(address -> !(address.high() == 0 && address.low() >>> 32 == 0xffff));
     Arbitrary<IpAddress> v4 =
         Arbitraries.longs()
@@ -140,7 +140,7 @@ class IpAddressTest {
   }
 
   @Property(tries = 1000)
-  void address_printedOrAsBytes_comesBack(@ForAll("addresses") IpAddress address) {
+  void address_asTextOrBytes_roundTrips(@ForAll("addresses") IpAddress address) {
     assertThat(IpAddress.parse(address.toString())).isEqualTo(address);
     assertThat(IpAddress.parse(address.toString().toUpperCase(Locale.ROOT))).isEqualTo(address);
     assertThat(IpAddress.of(address.toBytes())).isEqualTo(address);
@@ -148,12 +148,14 @@ class IpAddressTest {
   }
 
   @Property(tries = 1000)
-  void address_sameAsThePlatforms(@ForAll("addresses") IpAddress address) throws Exception {
+  void address_matchesThePlatformImplementation(@ForAll("addresses") IpAddress address)
+      throws Exception {
     assertThat(InetAddress.getByName(address.toString())).isEqualTo(address.toInetAddress());
   }
 
   @Property(tries = 500)
-  void next_anyAddressButTheLast_isTheLeastGreater(@ForAll("addresses") IpAddress address) {
+  void next_anyAddressButTheLast_isTheSmallestGreaterAddress(
+      @ForAll("addresses") IpAddress address) {
     if (!address.equals(IpAddress.last(address.family()))) {
       assertThat(address.next()).isGreaterThan(address);
       assertThat(new IpRange(address, address.next()).size()).isEqualTo(2);

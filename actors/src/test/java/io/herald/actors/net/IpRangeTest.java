@@ -14,7 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** {@link IpRange} and {@link Cidr}. */
+/** Tests {@link IpRange} and {@link Cidr}. */
 class IpRangeTest {
 
   @Provide
@@ -34,7 +34,7 @@ class IpRangeTest {
     "fd00::1/63, fd00::-fd00::1:ffff:ffff:ffff:ffff, 36893488147419103232",
     "::/0, ::-ffff:ffff:ffff:ffff:ffff:ffff:ffff:ffff, 340282366920938463463374607431768211456"
   })
-  void entryOfAPool_cidrOrRange_isRead(String text, String range, BigInteger size) {
+  void poolEntry_cidrOrRange_isParsed(String text, String range, BigInteger size) {
     assertThat(IpRange.parse(text)).hasToString(range);
     assertThat(IpRange.parse(text).size()).isEqualTo(size);
   }
@@ -63,7 +63,7 @@ class IpRangeTest {
         "10.0.0/24",
         "nonsense"
       })
-  void entryOfAPool_bad_isRefusedNamingIt(String text) {
+  void poolEntry_invalid_isRejectedAndNamed(String text) {
     assertThatThrownBy(() -> IpRange.parse(text))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageMatching("(?s).+");
@@ -96,7 +96,8 @@ class IpRangeTest {
       assertThat(cidr.contains(range.last().next())).isFalse();
     }
     assertThat(Cidr.parse(cidr.toString())).isEqualTo(cidr);
-    // What ends in ::ffff:0:0/96 has no text of its own: a mapped address is read as IPv4.
+    // A range with an end in ::ffff:0:0/96 does not round-trip, because a mapped address is parsed
+    // as IPv4.
     if (!isMapped(range.first()) && !isMapped(range.last())) {
       assertThat(IpRange.parse(range.toString())).isEqualTo(range);
     }
@@ -107,7 +108,7 @@ class IpRangeTest {
   }
 
   @Property(tries = 1300)
-  void overlaps_isSymmetricAndMeansACommonEnd(
+  void overlaps_isSymmetricAndMeansOneRangeContainsTheStartOfTheOther(
       @ForAll("addresses") IpAddress a,
       @ForAll("addresses") IpAddress b,
       @ForAll @IntRange(min = 1, max = 128) int length) {

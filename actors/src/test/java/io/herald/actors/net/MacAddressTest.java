@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class MacAddressTest {
 
   @Property(tries = 300)
-  void address_printedOrAsBytes_comesBack(
+  void address_asTextOrBytes_roundTrips(
       @ForAll @LongRange(min = 0, max = 0xffff_ffff_ffffL) long value) {
     MacAddress address = new MacAddress(value);
     assertThat(MacAddress.parse(address.toString())).isEqualTo(address);
@@ -44,7 +44,7 @@ class MacAddressTest {
         "1:2:3:4:5:6",
         "01:02:03:04:05:06 "
       })
-  void text_thatIsNoAddress_isRefusedNamingIt(String text) {
+  void text_notAnAddress_isRejectedAndNamed(String text) {
     assertThatThrownBy(() -> MacAddress.parse(text))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("\"" + text + "\"");

@@ -9,7 +9,7 @@ class CpuThrottleTest {
 
   private static final long MS = 1_000_000;
 
-  /** Far from zero, as nanoTime may be. */
+  /** The start time is far from zero, as nanoTime may be. */
   private static final long START = Long.MAX_VALUE - 10 * MS;
 
   private final CpuThrottle throttle = new CpuThrottle(START);
@@ -17,12 +17,12 @@ class CpuThrottleTest {
   private long now = START;
 
   @Test
-  void quiet_nextPassAtOnce() {
+  void idle_nextPassStartsImmediately() {
     assertThat(throttle.requiredPause(now)).isZero();
   }
 
   @Test
-  void passesThatAServiceCauses_followAtOnce() {
+  void passesCausedByOneService_runWithoutAPause() {
     for (int i = 0; i < 4; i++) {
       work(125);
       assertThat(throttle.requiredPause(now)).isZero();
@@ -30,7 +30,7 @@ class CpuThrottleTest {
   }
 
   @Test
-  void beyondTheCredit_restsFourTimesAsLong() {
+  void creditExceeded_pausesFourTimesAsLong() {
     work(700);
     assertThat(throttle.requiredPause(now)).isEqualTo(Duration.ofMillis(800));
     now += 400 * MS;
@@ -40,22 +40,22 @@ class CpuThrottleTest {
   }
 
   @Test
-  void longQuiet_saveUpNothing() {
+  void longIdlePeriod_earnsNoExtraCredit() {
     now += 3_600_000 * MS;
     work(520);
     assertThat(throttle.requiredPause(now)).isEqualTo(Duration.ofMillis(80));
   }
 
   @Test
-  void waitingForTheProcessor_isNoWork() {
+  void waitingForTheCpu_doesNotCountAsWork() {
     throttle.recordPass(now, 700 * MS, now + 5000 * MS);
     now += 5000 * MS;
     assertThat(throttle.requiredPause(now)).isEqualTo(Duration.ofMillis(800));
   }
 
-  /** Whatever a pass takes, a stream of changes gets a fifth of the time. */
+  /** A stream of changes gets a fifth of the time, regardless of how long a pass takes. */
   @Test
-  void changesWithoutEnd_takeAFifthOfTheTime() {
+  void continuousChanges_takeAFifthOfTheTime() {
     for (int pass : new int[] {1, 5, 40, 700}) {
       CpuThrottle busy = new CpuThrottle(0);
       long at = 0;

@@ -66,15 +66,15 @@ class FitnessTest {
 
   @ParameterizedTest(name = "{0}")
   @MethodSource("nodes")
-  void of_node_tellsWhatItLacks(String what, List<Link> links, Set<Fitness.Need> missing) {
+  void of_node_reportsWhatItLacks(String what, List<Link> links, Set<Fitness.Need> missing) {
     LinkSelection selection = LinkSelection.of(List.of("eth0", "eth1"));
     assertThat(Fitness.of(links, selection, ADDRESS_V4).missing()).as(what).isEqualTo(missing);
   }
 
-  /** Otherwise an address could go back and forth between the two. */
+  /** Otherwise an address could move back and forth between two nodes. */
   @ParameterizedTest
   @MethodSource("pairs")
-  void isBetterThan_anyTwo_oneAtMost(Fitness one, Fitness other) {
+  void isBetterThan_anyPair_holdsInAtMostOneDirection(Fitness one, Fitness other) {
     assertThat(one.isBetterThan(other) && other.isBetterThan(one)).isFalse();
     boolean less = other.missing().containsAll(one.missing()) && !one.equals(other);
     assertThat(one.isBetterThan(other)).isEqualTo(less);

@@ -10,7 +10,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Nobody counts that far, but a number may come from elsewhere: it must not be the end. */
+/**
+ * Counters never get this high, but such a number may come from elsewhere and must still have a
+ * successor.
+ */
 class GreatestNumbersTest {
 
   private static final IpAddress ADDRESS = IpAddress.parse("192.0.2.10");
@@ -27,7 +30,7 @@ class GreatestNumbersTest {
 
   @ParameterizedTest
   @ValueSource(longs = {0, 1, Long.MAX_VALUE / 2 - 1, Long.MAX_VALUE / 2, Long.MAX_VALUE})
-  void epoch_howeverGreat_hasAClaimAfterIt(long epoch) {
+  void epoch_howeverLarge_allowsALaterClaim(long epoch) {
     Claim next = new Claim(ADDRESS, "n1", Claim.epochAfter(epoch), true);
 
     assertThat(next.epoch()).isEqualTo(Math.min(epoch, Long.MAX_VALUE / 2 - 1) + 1);

@@ -20,14 +20,14 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class PartedPlanTest {
-  /** Akka's frame as speakers have it. */
+  /** The Akka frame size that speakers use. */
   private static final int FRAME = FrameSize.BYTES;
 
   private static final List<String> TEAMS = List.of("payments", "search", "web-shop", "logistics");
   private static final List<String> APPS =
       List.of("gateway", "inventory-api", "auth-proxy", "ledger", "recommendations", "mail-relay");
 
-  /** Names of ordinary length, which have less in common than numbered ones. */
+  /** Returns a name of typical length. Such names have less in common than numbered ones. */
   private static ServiceKey service(int number) {
     Random random = new Random(number);
     String id = Integer.toString(random.nextInt(1 << 20), 36);
@@ -77,7 +77,9 @@ class PartedPlanTest {
     assertThat(second.changed()).hasSize(1);
   }
 
-  /** One tenant's Services on one address would keep the plan from every speaker. */
+  /**
+   * Otherwise one tenant's Services on one address could keep the plan from reaching any speaker.
+   */
   @ParameterizedTest
   @CsvSource({"1, 10000", "200, 100"})
   void of_thousandsOfServicesThatShareAddresses_noMessageIsTooLarge(int addresses, int services) {
@@ -103,7 +105,7 @@ class PartedPlanTest {
         .allSatisfy(each -> assertThat(each.services()).isNotEmpty());
   }
 
-  /** As long as a name can be, and with nothing that could be packed. */
+  /** Returns an incompressible name of maximum length. */
   private static String name(Random random) {
     return random
         .ints(63, 0, 36)
@@ -120,15 +122,15 @@ class PartedPlanTest {
   }
 
   @Test
-  void of_nextTerm_writesEveryPartAnew() {
+  void of_nextTerm_rewritesEveryPart() {
     Plan plan = plan(1, 1000, 3, 1);
     Plan next = Plan.of(new PlanVersion(2, 1), plan.assignments().values(), plan.pools());
     assertThat(PartedPlan.of(next, Optional.empty()).changed()).hasSizeGreaterThan(1);
   }
 
-  /** In any order, and beside parts of the plan before, or of the one after. */
+  /** Parts arrive in any order, mixed with parts of the previous or the next plan. */
   @Test
-  void assembly_partsInAnyOrder_isTheSamePlan_andNothingBefore() throws Exception {
+  void assembly_partsInAnyOrder_givesTheSamePlanOnlyWhenComplete() throws Exception {
     PlanAssembly assembly = new PlanAssembly();
     Optional<PartedPlan> before = Optional.empty();
     int sequence = 0;
@@ -158,9 +160,12 @@ class PartedPlanTest {
     }
   }
 
-  /** The allocator died while it wrote: its successor begins with what is known of each address. */
+  /**
+   * The allocator died while writing, so its successor starts from what is known about each
+   * address.
+   */
   @Test
-  void assembly_partIsMissing_whatWasKnownBeforeRemains() {
+  void assembly_partIsMissing_keepsThePreviousData() {
     PartedPlan first = PartedPlan.of(plan(1, 1000, 3, 1), Optional.empty());
     PartedPlan second = PartedPlan.of(plan(2, 1000, 3, 7), Optional.of(first));
     PlanAssembly assembly = new PlanAssembly();
@@ -175,9 +180,9 @@ class PartedPlanTest {
     assertThat(remains.assignments()).isEqualTo(plan(1, 1000, 3, 1).assignments());
   }
 
-  /** Of thousands of addresses nobody can afford several copies. */
+  /** With thousands of addresses, several copies would use too much memory. */
   @Test
-  void take_laterPart_keepsTheObjectsThatSayTheSame() {
+  void take_laterPart_reusesUnchangedObjects() {
     PlanAssembly assembly = new PlanAssembly();
     take(assembly, plan(1, 3, 3, 1));
     Plan first = assembly.planAfter(PlanVersion.NONE).orElseThrow();

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** When a speaker writes its report, in a cluster of one member. */
+/** Tests when a speaker writes its report, in a cluster of one member. */
 @Tag("actors")
 class ReplicasTest {
 
@@ -65,7 +65,7 @@ class ReplicasTest {
   }
 
   @Test
-  void allSpeakersAreReached_sameReportIsNotWrittenAgain() throws Exception {
+  void allSpeakersReachable_sameReportIsNotWrittenAgain() throws Exception {
     long before = writes();
 
     reporter.tell(new Replicas.Report(own));
@@ -74,7 +74,7 @@ class ReplicasTest {
   }
 
   @Test
-  void anotherSpeakerIsNotReached_reportIsRepeated() throws Exception {
+  void anotherSpeakerUnreachable_reportIsRepeated() throws Exception {
     long before = writes();
 
     write(report("other", OTHER));

@@ -65,8 +65,8 @@ class CheckMappingTest {
   }
 
   @Test
-  void reportOfTheLastRelease_isRead_andItsSpeakerCountsAsNoProber() throws Exception {
-    // Node "a" with the finding that "b" fails on eth0, in field 7.
+  void reportOfTheLastRelease_isRead_andItsSpeakerIsNotAProber() throws Exception {
+    // This is the report of node "a", with the finding in field 7 that "b" fails on eth0.
     byte[] released =
         HexFormat.of()
             .parseHex("0a0161" + "1205613a312331" + "3a0d0a0162120465746830180120" + "01");
@@ -80,7 +80,7 @@ class CheckMappingTest {
   }
 
   @Test
-  void probeTargets_travelInThePlanHead() {
+  void probeTargets_areSentInThePlanHead() {
     Plan plan =
         Plan.of(new PlanVersion(1, 1), List.of(), List.of())
             .withProbeTargets(

@@ -9,14 +9,14 @@ import org.junit.jupiter.api.Test;
 class GzipTest {
 
   @Test
-  void unpack_whatWasPacked() throws IOException {
+  void unpack_packedData_roundTrips() throws IOException {
     byte[] bytes = {1, 2, 3};
     assertThat(Gzip.unpack(Gzip.pack(bytes))).isEqualTo(bytes);
   }
 
-  /** A few kilobytes that would take all of a speaker's memory. */
+  /** A few kilobytes could expand to fill all of a speaker's memory. */
   @Test
-  void unpack_moreThanAnyPlan_isRefused() {
+  void unpack_largerThanAnyPlan_isRejected() {
     byte[] small = Gzip.pack(new byte[40 << 20]);
 
     assertThat(small).hasSizeLessThan(64 << 10);

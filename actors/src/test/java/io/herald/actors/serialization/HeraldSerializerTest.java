@@ -111,7 +111,7 @@ class HeraldSerializerTest {
         new Claims(List.of(CLAIM, new Claim(V6, "k8s-master", 1, false))));
   }
 
-  /** What the first release did not have, or with fields that it did not have. */
+  /** Returns messages that the first release did not have, or that have fields it did not have. */
   static List<Object> laterFields() {
     return List.of(
         Plan.EMPTY.withProbeTargets(
@@ -145,7 +145,7 @@ class HeraldSerializerTest {
 
   @ParameterizedTest
   @MethodSource({"messages", "laterFields"})
-  void everyMessage_boundAndSame_afterTheJourney(Object message) throws Exception {
+  void everyMessage_isBoundAndRoundTrips(Object message) throws Exception {
     assertThat(SERIALIZATION.findSerializerFor(message)).isInstanceOf(HeraldSerializer.class);
 
     byte[] bytes = SERIALIZATION.serialize(message).get();
@@ -175,7 +175,7 @@ class HeraldSerializerTest {
 
   @ParameterizedTest(name = "{0}")
   @MethodSource("firstRelease")
-  void bytesOfTheFirstRelease_stillRead(String manifest, String hex, Object message)
+  void bytesOfTheFirstRelease_areStillReadable(String manifest, String hex, Object message)
       throws Exception {
     byte[] bytes = HexFormat.of().parseHex(hex);
 
@@ -190,16 +190,15 @@ class HeraldSerializerTest {
     }
   }
 
-  /** What the present release sends, the first one reads. */
+  /** The first release can read what the current release sends. */
   @ParameterizedTest(name = "{0}")
   @MethodSource("firstRelease")
-  void bytes_areThoseOfTheFirstRelease(String manifest, String hex, Object message)
-      throws Exception {
+  void bytes_matchTheFirstRelease(String manifest, String hex, Object message) throws Exception {
     byte[] now = serializer().toBinary(message);
 
     assertThat(serializer().manifest(message)).isEqualTo(manifest);
     if (message instanceof Plan) {
-      // How small gzip makes it differs from one Java to the next.
+      // The size of gzip output differs between Java versions.
       assertThat(unzipped(now)).isEqualTo(unzipped(HexFormat.of().parseHex(hex)));
     } else if (!(message instanceof HandOverRequest)) {
       assertThat(HexFormat.of().formatHex(now)).isEqualTo(hex);
@@ -221,14 +220,14 @@ class HeraldSerializerTest {
   }
 
   @Test
-  void unknownManifest_saysSo() {
+  void unknownManifest_isReported() {
     assertThatThrownBy(() -> serializer().fromBinary(new byte[0], "Z9"))
         .isInstanceOf(NotSerializableException.class)
         .hasMessageContaining("Z9");
   }
 
   @Test
-  void brokenBytes_saidToBeUnreadable() {
+  void corruptBytes_areReportedAsUnreadable() {
     assertThatThrownBy(() -> serializer().fromBinary(new byte[] {10, 2, 10, 9}, "A1"))
         .isInstanceOf(NotSerializableException.class)
         .hasMessageContaining("A1");

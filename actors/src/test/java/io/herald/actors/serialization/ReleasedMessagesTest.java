@@ -86,7 +86,7 @@ class ReleasedMessagesTest {
     return type.cast(read);
   }
 
-  /** The same for a replicated value. */
+  /** Reads a replicated value, and asserts that this version writes it as the release did. */
   private static <T> T value(String release, String name, Codec<T> codec) throws IOException {
     T read = codec.read(bytes(release, name));
     assertThat(unpacked(codec.write(read))).as(name).isEqualTo(unpacked(bytes(release, name)));
@@ -216,7 +216,7 @@ class ReleasedMessagesTest {
   @ParameterizedTest
   @ValueSource(strings = {"60071ebb", "97b6f8d2", "91a824d9"})
   void handOverAndClaims(String release) throws IOException {
-    // The address to reply to is of another actor system, so it is written differently here.
+    // The reply address belongs to another actor system, so it is written differently here.
     var hand = (AnnouncerCommand.HandOverRequest) SERIALIZER.fromBinary(bytes(release, "H1"), "H1");
     assertAssignment(release, hand.assignment());
 

@@ -28,7 +28,7 @@ class SpreadMappingTest {
   private static final IpAddress ADDRESS = IpAddress.parse("fd00::1");
 
   @Test
-  void table_isReadAsItWasWritten() throws IOException {
+  void table_roundTrips() throws IOException {
     List<Backend> backends =
         Stream.of(Backend.Share.values())
             .flatMap(
@@ -63,7 +63,7 @@ class SpreadMappingTest {
   }
 
   @Test
-  void report_tellsAStartingDataPathFromNone() throws IOException {
+  void report_distinguishesAStartingDataPathFromNone() throws IOException {
     var paths =
         Map.of(
             new DataPathStatus.Path("eth0", IpFamily.IPV4, new ServicePort("TCP", 80)),

@@ -12,14 +12,14 @@ import org.junit.jupiter.api.extension.ExtensionContext;
  * 10 seconds are too short on a busy machine, and unit tests are not rerun.
  */
 public final class DefaultTimeouts implements BeforeAllCallback {
-  /** How long a test waits for what must happen. Only a failing test waits this long. */
+  /** How long a test waits for an expected result. Only a failing test waits this long. */
   public static final Duration TIMEOUT = Duration.ofMinutes(3);
 
   static {
     for (var key : List.of("single-expect-default", "default-timeout", "system-shutdown-default")) {
       System.setProperty("akka.actor.testkit.typed." + key, TIMEOUT.toSeconds() + "s");
     }
-    // An actor system loads thousands of classes while these timeouts of its start are running.
+    // An actor system loads thousands of classes while these startup timeouts are running.
     for (var key :
         List.of(
             "logger-startup-timeout",

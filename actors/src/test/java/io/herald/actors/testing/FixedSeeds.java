@@ -8,16 +8,18 @@ import net.jqwik.api.lifecycle.PropertyExecutor;
 import net.jqwik.api.lifecycle.PropertyLifecycleContext;
 
 /**
- * Gives every property of every module the same seed in every run, so that a red build means a
- * change and not a throw of the dice. {@code bin/test -Dherald.seeds=random} throws the dice; what
- * fails then prints its seed, and {@code -Dherald.seeds=SEED} runs it again. A seed written at the
- * property itself is left alone.
+ * Gives every property of every module the same seed in every run, so that a failed build indicates
+ * a change and not chance. {@code bin/test -Dherald.seeds=random} uses random seeds; a failing
+ * property then prints its seed, and {@code -Dherald.seeds=SEED} reproduces it. A seed set on the
+ * property itself is not overridden.
  */
 public final class FixedSeeds implements AroundPropertyHook {
 
   private static final String SEEDS = System.getProperty("herald.seeds", "fixed");
 
-  /** The seed for a test that is no property; {@code fixed} unless another is asked for. */
+  /**
+   * Returns the seed for a test that is not a property: {@code fixed}, unless another is requested.
+   */
   public static long seedOr(long fixed) {
     return switch (SEEDS) {
       case "fixed" -> fixed;

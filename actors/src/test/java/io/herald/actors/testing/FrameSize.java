@@ -9,7 +9,10 @@ public final class FrameSize {
 
   private static final String KEY = "akka.remote.artery.advanced.maximum-frame-size";
 
-  /** That setting alone. It is read from the source, because its module is built later. */
+  /**
+   * A configuration with only that setting. It is read from the source tree, because its module is
+   * built later.
+   */
   public static final Config CONFIG =
       ConfigFactory.parseFile(new File("../cluster-bootstrap/src/main/resources/herald-akka.conf"))
           .withOnlyPath(KEY);

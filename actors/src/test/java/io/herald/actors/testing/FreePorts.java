@@ -23,7 +23,7 @@ public final class FreePorts {
   private static final AtomicInteger NEXT =
       new AtomicInteger((int) (ProcessHandle.current().pid() * APART % COUNT));
 
-  /** It stays open, because the locks have to last until the process ends. */
+  /** The channel stays open, because the locks have to last until the process ends. */
   private static final FileChannel RESERVATIONS = openReservations();
 
   private FreePorts() {}
@@ -40,7 +40,7 @@ public final class FreePorts {
     }
   }
 
-  /** A port of 127.0.0.1 that nobody listens on, and that is not named again soon. */
+  /** Returns an unused port of 127.0.0.1 that will not be returned again soon. */
   public static int next() {
     while (true) {
       int port = FIRST + Math.floorMod(NEXT.getAndIncrement(), COUNT);

@@ -9,13 +9,14 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
 /**
- * A test that makes network namespaces: skipped without root, with the reason, and counted as such.
+ * Marks a test that creates network namespaces. Without root it is reported as skipped, with the
+ * reason.
  */
 @Inherited
 @Retention(RetentionPolicy.RUNTIME)
 @ExtendWith(NeedsRoot.Condition.class)
 public @interface NeedsRoot {
-  /** Asks who runs the tests. */
+  /** Checks which user runs the tests. */
   final class Condition implements ExecutionCondition {
     @Override
     public ConditionEvaluationResult evaluateExecutionCondition(ExtensionContext context) {

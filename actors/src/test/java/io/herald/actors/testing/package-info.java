@@ -1,4 +1,4 @@
-/** What the tests of every module share. */
+/** Test utilities shared by all modules. */
 @NullMarked
 package io.herald.actors.testing;
 

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Passwords in every form in which somebody may have written one. */
+/** Tests passwords in every form in which a user may have written one. */
 class SecretTextTest {
 
   @ParameterizedTest
@@ -50,7 +50,7 @@ class SecretTextTest {
         "PGPASSWORD='a'\"hunter2\"",
         "export DB_PASS=hunter2",
         "API_KEY=hunter2",
-        // the web
+        // URLs and HTTP
         "https://admin:hunter2@example.org/x",
         "postgres://u:a@hunter2@db/x",
         "https://hunter2@git.example.org",
@@ -61,7 +61,7 @@ class SecretTextTest {
         "-----BEGIN RSA PRIVATE KEY-----\nhunter2\n-----END RSA PRIVATE KEY-----\n",
         "private_key: hunter2",
       })
-  void secret_inWhateverForm_isLeftOut(String text) {
+  void secret_inAnyForm_isRedacted(String text) {
     assertThat(SecretText.redact(text)).doesNotContain("hunter2").contains("(left out)");
     assertThat(SecretText.redact("before\n" + text + "\nafter: 1\n"))
         .startsWith("before\n")
@@ -89,12 +89,12 @@ class SecretTextTest {
         "io.herald.kubernetes.configuration.ActiveConfiguration",
         "a\n\n  b\nc",
       })
-  void whatHelps_stays(String text) {
+  void usefulText_isKept(String text) {
     assertThat(SecretText.redact(text)).isEqualTo(text);
   }
 
   @Test
-  void whatFollowsAValue_stays() {
+  void textAfterASecretValue_isKept() {
     assertThat(SecretText.redact("a: 1\npassword: |-\n  hunter2\n\nmy-asn: 1\n"))
         .isEqualTo("a: 1\npassword: (left out)\nmy-asn: 1\n");
     assertThat(SecretText.redact("{\"password\":\"hunter2\",\"peerPort\":179}"))

@@ -42,7 +42,7 @@ class LoopTest {
   }
 
   @Test
-  void round_throwsAnythingAtAll_theNextOneFollows() {
+  void round_throwsAnyThrowable_nextRoundRuns() {
     Throwable[] thrown = {
       new IllegalStateException("a"), new NoClassDefFoundError("b"), new StackOverflowError("c")
     };
@@ -63,7 +63,7 @@ class LoopTest {
   }
 
   @Test
-  void problem_everyRoundFails_saysWithWhat() {
+  void problem_everyRoundFails_namesTheCause() {
     start(
         progress -> {
           throw new IllegalStateException("no such thing");
@@ -79,7 +79,7 @@ class LoopTest {
   }
 
   @Test
-  void problem_roundThatHangs_isNamedAndOneThatWaitsIsNot() {
+  void problem_hangingRoundIsReported_waitingRoundIsNot() {
     start(progress -> new CountDownLatch(1).await());
     await()
         .untilAsserted(
@@ -92,7 +92,7 @@ class LoopTest {
   }
 
   @Test
-  void interrupt_fromSomebodyElse_doesNotEndIt() {
+  void interrupt_fromAnotherThread_doesNotStopTheLoop() {
     start(LoopTest::hang);
     await().until(() -> rounds.get() == 1);
     Thread.getAllStackTraces().keySet().stream()
@@ -102,7 +102,7 @@ class LoopTest {
   }
 
   @Test
-  void close_whileItWaits_endsIt() {
+  void close_whileWaiting_stopsTheLoop() {
     start(LoopTest::hang);
     loop.close();
     assertThat(loop.join(TIMEOUT)).isTrue();

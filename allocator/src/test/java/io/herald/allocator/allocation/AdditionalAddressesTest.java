@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Several addresses of one family, by {@code herald.io/addresses}. */
+/** Tests several addresses of one family, requested with {@code herald.io/addresses}. */
 class AdditionalAddressesTest {
 
   private final Apiserver api = Apiserver.with(pool("lan", "10.0.0.1-10.0.0.6", "fd00::1-fd00::6"));
@@ -78,7 +78,10 @@ class AdditionalAddressesTest {
     assertThat(api.adopted).hasSize(addresses.split(" ").length);
   }
 
-  /** What it has stays when it asks for more; the last ones go when it asks for fewer. */
+  /**
+   * A Service keeps its addresses when it requests more, and loses the last ones when it requests
+   * fewer.
+   */
   @ParameterizedTest
   @CsvSource({
     "3, 10.0.0.4 10.0.0.1 10.0.0.2",
@@ -104,7 +107,7 @@ class AdditionalAddressesTest {
   }
 
   @Test
-  void givenBack_othersGetThem() {
+  void releasedAddresses_areAssignedToOtherServices() {
     api.apply(wanting("s", 6), service("t").created(1)).reconcile();
     assertThat(api.status("t")).as("the only one comes before the sixth").hasSize(1);
     assertThat(api.status("s")).hasSize(5);
@@ -137,7 +140,7 @@ class AdditionalAddressesTest {
 
   @ParameterizedTest
   @MethodSource("messages")
-  void wishThatIsNotMet_isSaidOnceWithTheFix(
+  void unsatisfiedRequest_isReportedOnceWithTheFix(
       ServiceBuilder service, MultiAddressGate gate, String why) {
     settings(gate);
     api.apply(service).reconcile();
@@ -170,7 +173,7 @@ class AdditionalAddressesTest {
   }
 
   @Test
-  void anotherAddressAskedFor_comesBesideThoseThatItHas() {
+  void anotherAddressRequested_isAddedBeforeTheExistingOnes() {
     api.apply(wanting("s", 3)).reconcile();
     api.apply(api.edit("s").loadBalancerIp("10.0.0.3"));
     assertThat(api.reconcile()).as("it has that").isZero();
@@ -179,7 +182,7 @@ class AdditionalAddressesTest {
   }
 
   @Test
-  void anotherAddressAskedFor_theOldOneStaysBesideIt() {
+  void anotherAddressRequested_theOldOneIsKeptToo() {
     api.apply(wanting("s", 1).assigned("lan", "10.0.0.5")).reconcile();
     api.apply(api.edit("s").loadBalancerIp("10.0.0.6").annotation("herald.io/addresses", "2"));
     api.reconcile();
@@ -187,7 +190,7 @@ class AdditionalAddressesTest {
   }
 
   @Test
-  void sharedAddresses_areSharedAll() {
+  void sharedAddresses_areAllShared() {
     api.apply(wanting("a", 2).sharing("k").ports(80), wanting("b", 2).sharing("k").ports(443))
         .reconcile();
     api.apply(wanting("c", 2).sharing("k").ports(443)).reconcile();
@@ -196,9 +199,9 @@ class AdditionalAddressesTest {
     assertThat(api.status("c")).containsExactly("10.0.0.3", "10.0.0.4");
   }
 
-  /** As after a restore of Services: the one that has nothing else keeps it. */
+  /** This happens after Services are restored. The Service that has no other address keeps it. */
   @Test
-  void twoStatusesNameOneAddress_theOnlyOneCountsMore() {
+  void twoStatusesNameOneAddress_serviceWithNoOtherAddressKeepsIt() {
     api.apply(
             wanting("s", 2).assigned("lan", "10.0.0.1", "10.0.0.2"),
             service("t").created(9).assigned("lan", "10.0.0.2"))
@@ -217,7 +220,7 @@ class AdditionalAddressesTest {
     "1, 1, 10.0.0.1 10.0.0.2 10.0.0.3",
     "1, 0, 10.0.0.1"
   })
-  void speakersOfAnEarlierRelease_findNoMoreThanTheyKnow(
+  void speakersOfAnEarlierRelease_noFurtherAddressesAreAssigned(
       int speakers, int supporting, String addresses) {
     api.apply(wanting("s", 2)).reconcile();
     api.apply(api.edit("s").annotation("herald.io/addresses", "3"));
@@ -228,7 +231,7 @@ class AdditionalAddressesTest {
   }
 
   @Test
-  void namedAddresses_comeBeforeAnOlderServiceThatTakesAny() {
+  void namedAddresses_havePriorityOverAnOlderServiceThatAcceptsAny() {
     api.apply(service("any"), naming("s", 2, "10.0.0.2,10.0.0.1").created(9)).reconcile();
     assertThat(api.status("s")).containsExactly("10.0.0.2", "10.0.0.1");
     assertThat(api.status("any")).containsExactly("10.0.0.3");

@@ -27,7 +27,7 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.constraints.IntRange;
 
-/** What holds after every pass, whatever came before. */
+/** Tests the invariants that hold after every pass, regardless of history. */
 class AllocationPropertiesTest {
 
   private static final List<AddressPool> POOLS =
@@ -38,11 +38,12 @@ class AllocationPropertiesTest {
           Pools.reserved(pool("d", "10.0.4.0/30"), Pools.forNamespaces(1, "team")));
 
   /**
-   * A long life in which Services come, change and go, the configuration shrinks and grows, writes
-   * get lost or conflict, snapshots are stale, and the allocator restarts.
+   * Simulates a long history in which Services are created, changed and deleted, the configuration
+   * shrinks and grows, writes get lost or conflict, snapshots are stale, and the allocator
+   * restarts.
    */
   @Property(tries = 200)
-  void anyHistory_everyPass_keepsTheRules(@ForAll long seed) {
+  void anyHistory_everyPass_keepsTheInvariants(@ForAll long seed) {
     Random random = new Random(seed);
     Apiserver api = Apiserver.with(POOLS.toArray(AddressPool[]::new));
     ClusterSnapshot stale = api.snapshot();
@@ -73,7 +74,7 @@ class AllocationPropertiesTest {
     assertThat(api.held).isEqualTo(held);
   }
 
-  /** Also shows that passes come to an end: no decision undoes another for ever. */
+  /** Also shows that passes converge: decisions do not undo each other forever. */
   private static void settle(Apiserver api) {
     for (int i = 0; i < 6; i++) {
       api.reconcile();
@@ -154,7 +155,7 @@ class AllocationPropertiesTest {
     return builder;
   }
 
-  /** Who is ours has an address, or a reason why not. */
+  /** Asserts that every managed Service has an address, or a reason why it has none. */
   private static void assertEverybodyIsAccountedFor(Apiserver api) {
     for (Service service : api.services.values()) {
       boolean pending = service.loadBalancer() && service.ingress().isEmpty();
@@ -180,7 +181,10 @@ class AllocationPropertiesTest {
             });
   }
 
-  /** As users know it: one key, no port twice, and the same pods where traffic stays on nodes. */
+  /**
+   * The sharing rule as users know it: the same key, no port twice, and the same pods if traffic is
+   * node-local.
+   */
   private static boolean mayShare(Service one, Service other) {
     String key = one.annotations().getOrDefault("metallb.io/allow-shared-ip", "");
     boolean samePods =
@@ -208,7 +212,7 @@ class AllocationPropertiesTest {
               boolean inFlight = decision != null && decision.isInFlight(present);
               AddressPool pool = pools.get(holding.pool());
               if (pool == null) {
-                // The pool went while the write was under way; the next pass sees to it.
+                // The pool was removed while the write was in flight; the next pass handles it.
                 assertThat(inFlight).isTrue();
                 return;
               }

@@ -9,7 +9,7 @@ import io.herald.actors.testing.CpuLimit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Ten thousand Services. The timeouts are there to end a quadratic pass, not to measure. */
+/** Tests ten thousand Services. The timeouts catch a quadratic pass and are not benchmarks. */
 @Tag("scale")
 class AllocationScaleTest {
 

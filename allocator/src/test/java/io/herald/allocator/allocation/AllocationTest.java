@@ -21,7 +21,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Which address a Service gets, by contract.md 2.2 and 2.3, and what is said about it. */
+/**
+ * Tests which address a Service gets, according to contract.md 2.2 and 2.3, and what is reported
+ * about it.
+ */
 class AllocationTest {
 
   private static final String AUTOMATIC = "192.168.1.210-192.168.1.220";
@@ -52,7 +55,7 @@ class AllocationTest {
   }
 
   @Test
-  void addressInAStatus_isAdoptedOnce_andOneJustGivenIsNot() {
+  void addressInAStatus_isAdoptedOnce_andANewlyAssignedOneIsNot() {
     Apiserver api =
         Apiserver.with(pool("default", AUTOMATIC))
             .apply(service("old").assigned("default", "192.168.1.215"), service("new"));
@@ -110,7 +113,7 @@ class AllocationTest {
   }
 
   @Test
-  void failure_goneAndBack_isSaidAgain() {
+  void failure_recursAfterRecovery_isReportedAgain() {
     Apiserver api = Apiserver.with(pool("p", "10.0.0.1/32")).apply(service("a"), service("b"));
     api.reconcile();
     api.delete("a").reconcile();
@@ -138,7 +141,7 @@ class AllocationTest {
   }
 
   @Test
-  void manualPool_unasked_isNotUsed() {
+  void manualPool_notRequested_isNotUsed() {
     Apiserver api =
         Apiserver.with(manual(pool("p", "10.0.0.0/24")))
             .apply(
@@ -163,7 +166,7 @@ class AllocationTest {
   }
 
   @Test
-  void subnetAddresses_byDefault_areGivenOut() {
+  void subnetAddresses_byDefault_areAssigned() {
     Apiserver api =
         Apiserver.with(pool("p", "10.0.0.0/31", "1000::/64"))
             .apply(service("v4"), service("v6").ipv6());
@@ -173,7 +176,7 @@ class AllocationTest {
   }
 
   @Test
-  void avoidBuggyIps_ipv4EndingIn0Or255_areSkippedRefusedAndTaken() {
+  void avoidBuggyIps_ipv4EndingIn0Or255_areSkippedRefusedAndRevoked() {
     Apiserver api =
         Apiserver.with(avoidingBuggy(pool("p", "10.0.0.255-10.0.1.1", "1000::/120")))
             .apply(
@@ -193,7 +196,7 @@ class AllocationTest {
   }
 
   @Test
-  void refusal_namesTheFixAfterTheWordsThatAlertsKnow() {
+  void refusal_namesTheFixAfterTheTextThatAlertsMatch() {
     Apiserver api =
         Apiserver.with(pool("p", "10.0.0.1-10.0.0.1"))
             .apply(
@@ -226,7 +229,7 @@ class AllocationTest {
     "ff02::1, multicast",
     "fe80::1, link-local"
   })
-  void requestedAddress_thatNoHostCanHave_saysThatTheFieldShouldGo(String address, String why) {
+  void requestedAddress_invalidForAnyHost_advisesRemovingTheField(String address, String why) {
     Apiserver api =
         Apiserver.with(pool("p", "10.0.0.0/24"))
             .apply(
@@ -251,7 +254,7 @@ class AllocationTest {
   }
 
   @Test
-  void requestedAddress_fieldAndAnnotations_areHonoured() {
+  void requestedAddress_fieldAndAnnotations_areHonored() {
     Apiserver api =
         Apiserver.with(pool("p", "10.0.0.0/24"))
             .apply(
@@ -294,7 +297,7 @@ class AllocationTest {
   }
 
   @Test
-  void particularAddress_sameBatchAsOlderAny_isNotGivenToTheOther() {
+  void requestedAddress_sameBatchAsOlderServiceWithoutRequest_isNotGivenToThatService() {
     Apiserver api =
         Apiserver.with(pool("p", "10.0.0.0/24"))
             .apply(service("old").created(1), service("new").created(2).loadBalancerIp("10.0.0.0"));
@@ -304,7 +307,7 @@ class AllocationTest {
   }
 
   @Test
-  void requestedAddress_impossible_saysWhy() {
+  void requestedAddress_impossible_reportsWhy() {
     Apiserver api =
         Apiserver.with(
                 pool("p", "10.0.0.0/24"),
@@ -343,7 +346,7 @@ class AllocationTest {
   }
 
   @Test
-  void requestedPool_unknownExhaustedOrClosed_saysWhy() {
+  void requestedPool_unknownExhaustedOrClosed_reportsWhy() {
     Apiserver api =
         Apiserver.with(
                 pool("empty", "10.0.0.1/32"),
@@ -456,7 +459,7 @@ class AllocationTest {
   }
 
   @Test
-  void quarantinedAddress_isGivenToNobody_butTheHolderOfANodesAddressKeepsIt() {
+  void quarantinedAddress_isNotAssigned_butAServiceWithANodesAddressKeepsIt() {
     Apiserver api =
         Apiserver.with(pool("p", "10.0.0.0/30"))
             .apply(
@@ -482,9 +485,9 @@ class AllocationTest {
     assertThat(api.restart().reconcile()).isZero();
   }
 
-  /** As keepalived and its like do with an address that they find in a status. */
+  /** Programs such as keepalived do this with an address that they find in a status. */
   @Test
-  void addressThatAProgramPutOnANode_holderKeepsItAndNobodyElseGetsIt() {
+  void addressThatAProgramPutOnANode_holderKeepsItAndNoOtherServiceGetsIt() {
     Apiserver api =
         Apiserver.with(pool("p", "10.0.0.0/30"))
             .apply(
@@ -515,7 +518,7 @@ class AllocationTest {
   }
 
   @Test
-  void exhaustedPool_withAQuarantinedAddress_saysWhoHasIt() {
+  void exhaustedPool_withAQuarantinedAddress_namesItsHolder() {
     Apiserver api = Apiserver.with(pool("p", "10.0.0.1/32")).apply(service("web"));
     api.settings =
         new AllocationSettings(
@@ -536,7 +539,7 @@ class AllocationTest {
   }
 
   @Test
-  void deprecatedAnnotation_withTheFirstWrite_isSaidOnce() {
+  void deprecatedAnnotation_withTheFirstWrite_isReportedOnce() {
     Apiserver api =
         Apiserver.with(pool("p", "10.0.0.0/24"))
             .apply(
@@ -576,7 +579,7 @@ class AllocationTest {
   }
 
   @Test
-  void noPoolLeft_services_areClearedAndSaidSo() {
+  void noPoolLeft_services_areClearedAndThatIsReported() {
     Apiserver api = Apiserver.with(pool("p", "10.0.0.0/24")).apply(service("s"));
     api.reconcile();
     api.published();

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Which of the two prefixes counts. */
+/** Tests which of the two annotation prefixes takes precedence. */
 class AnnotationsTest {
 
   @Test
@@ -27,7 +27,8 @@ class AnnotationsTest {
 
   @ParameterizedTest
   @CsvSource({
-    // what the Service has, and how a message names address-pool and allow-shared-ip
+    // The columns are the Service's annotations, and the prefixes that a message uses for
+    // address-pool and allow-shared-ip.
     "'', metallb.io, metallb.io",
     "metallb.io/address-pool, metallb.io, metallb.io",
     "metallb.universe.tf/address-pool, metallb.universe.tf, metallb.universe.tf",
@@ -37,7 +38,7 @@ class AnnotationsTest {
     "metallb.universe.tf/address-pool metallb.io/ip-allocated-from-pool, metallb.universe.tf,"
         + " metallb.universe.tf"
   })
-  void message_hasThePrefixThatTheUserWrites(String present, String pool, String sharing) {
+  void message_usesTheSamePrefixAsTheUser(String present, String pool, String sharing) {
     ServiceBuilder service = service("a");
     for (String key : present.isEmpty() ? new String[0] : present.split(" ")) {
       service.annotation(key, "x");

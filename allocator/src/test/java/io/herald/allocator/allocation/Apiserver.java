@@ -62,7 +62,7 @@ final class Apiserver {
     return this;
   }
 
-  /** Changes a Service's specification, the status stays. */
+  /** Changes a Service's spec and keeps its status. */
   ServiceBuilder edit(String name) {
     return ServiceBuilder.from(get(name));
   }
@@ -85,7 +85,7 @@ final class Apiserver {
     return get(name).ingress().stream().map(IpAddress::toString).toList();
   }
 
-  /** The addresses that are to be announced for it, as text. */
+  /** The addresses to be announced for the Service, as text. */
   List<String> announced(String name) {
     return announced.getOrDefault(get(name).key(), List.of()).stream()
         .map(IpAddress::toString)
@@ -97,7 +97,7 @@ final class Apiserver {
         services, Map.of(), Map.of(), namespaces, configuration, problems, pending);
   }
 
-  /** One pass; its writes are under way. */
+  /** Runs one pass and leaves its writes in flight. */
   List<StatusUpdate> decide() {
     return decide(snapshot());
   }
@@ -115,7 +115,7 @@ final class Apiserver {
     return result.writes();
   }
 
-  /** Does what the API server does with a write; false for a conflict. */
+  /** Applies a write as the API server does; returns false on a conflict. */
   boolean write(StatusUpdate update) {
     Service present = services.get(update.service().key());
     if (present == null || !present.resourceVersion().equals(update.service().resourceVersion())) {
@@ -161,20 +161,22 @@ final class Apiserver {
         Exposure.NONE);
   }
 
-  /** One pass, and its writes done. Returns how many. */
+  /** Runs one pass, applies its writes, and returns their number. */
   int reconcile() {
     List<StatusUpdate> writes = decide();
     writes.forEach(this::write);
     return writes.size();
   }
 
-  /** A new allocator that remembers nothing. */
+  /** Replaces the allocator with a new one that has no state. */
   Apiserver restart() {
     ledger = Ledger.EMPTY;
     return this;
   }
 
-  /** Reason and message of the events since the last call, without what they say of the fix. */
+  /**
+   * Returns the reason and message of each event since the last call, without the suggested fix.
+   */
   List<String> published() {
     List<String> published =
         events.stream().map(event -> event.reason() + ": " + withoutFix(event.message())).toList();

@@ -11,7 +11,7 @@ import io.herald.actors.config.AddressPool;
 import io.herald.actors.net.IpFamily;
 import org.junit.jupiter.api.Test;
 
-/** IPv6 and both dual-stack policies, by contract.md 2.1 and 2.6. */
+/** Tests IPv6 and both dual-stack policies, according to contract.md 2.1 and 2.6. */
 class FamilyTest {
 
   private static final AddressPool BOTH = pool("both", "10.0.0.1-10.0.0.9", "fd01::1-fd01::9");
@@ -19,7 +19,7 @@ class FamilyTest {
   private static final AddressPool ONLY6 = pool("a6", "fd06::1-fd06::9");
 
   @Test
-  void singleClusterIp_decides_theFamily() {
+  void singleClusterIp_determinesTheFamily() {
     Apiserver api =
         Apiserver.with(BOTH)
             .apply(
@@ -109,7 +109,7 @@ class FamilyTest {
   }
 
   @Test
-  void preferDualStack_oneClusterIpAndDualPool_keepsOneAddressForEver() {
+  void preferDualStack_oneClusterIpAndDualPool_keepsOneAddressPermanently() {
     Apiserver api = Apiserver.with(BOTH).apply(service("s").policy(PREFER_DUAL_STACK));
     api.reconcile();
     assertThat(api.status("s")).containsExactly("10.0.0.1");
@@ -136,7 +136,7 @@ class FamilyTest {
   }
 
   @Test
-  void preferBecomesRequire_withOneAddress_isClearedUntilBothAreToBeHad() {
+  void preferBecomesRequire_withOneAddress_isClearedUntilBothAreAvailable() {
     Apiserver api = Apiserver.with(ONLY4).apply(service("s").dual(PREFER_DUAL_STACK));
     api.reconcile();
     api.apply(api.edit("s").policy(REQUIRE_DUAL_STACK)).reconcile();
@@ -179,7 +179,7 @@ class FamilyTest {
   }
 
   @Test
-  void clusterIpsOfOneFamilyTwice_isSaid() {
+  void twoClusterIpsOfOneFamily_isReported() {
     Apiserver api = Apiserver.with(BOTH).apply(service("s").clusterIps("10.96.0.1", "10.96.0.2"));
     api.reconcile();
     assertThat(api.published())

@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Addresses that a Service has from somebody else, and that it wants announced. */
+/** Tests addresses that a Service got from another source and wants announced. */
 class ForeignAddressesTest {
 
   private final Apiserver api = Apiserver.with(pool("lan", "10.0.0.1-10.0.0.4"));
@@ -48,13 +48,13 @@ class ForeignAddressesTest {
                 .annotation("herald.io/announce-foreign", "false"),
             List.of()),
         Arguments.of(clusterIp("s").announcingForeign(), List.of()),
-        // Envoy Gateway does so: one address from Herald, one from the Gateway.
+        // Envoy Gateway does this: one address comes from Herald and one from the Gateway.
         Arguments.of(service("s").externalIps("10.0.0.3"), List.of("10.0.0.1", "10.0.0.3")));
   }
 
   @ParameterizedTest
   @MethodSource("requests")
-  void onRequest_andOnlyThen_theyAreAnnounced(ServiceBuilder service, List<String> announced) {
+  void foreignAddresses_areAnnouncedOnlyOnRequest(ServiceBuilder service, List<String> announced) {
     List<String> before = service.build().ingress().stream().map(IpAddress::toString).toList();
     api.apply(service).reconcile();
     assertThat(api.announced("s")).isEqualTo(announced);
@@ -96,7 +96,7 @@ class ForeignAddressesTest {
 
   @ParameterizedTest
   @MethodSource("refusals")
-  void whatNobodyMayAnnounce_isRefusedWithTheFix(ServiceBuilder service, String message) {
+  void forbiddenAddress_isRefusedWithTheFix(ServiceBuilder service, String message) {
     api.pools(
         pool("lan", "10.0.0.1-10.0.0.4"),
         reserved(pool("other", "10.9.0.1/32"), forNamespaces(1, "elsewhere")));
@@ -117,10 +117,10 @@ class ForeignAddressesTest {
     assertThat(api.events).as("said once").isEmpty();
   }
 
-  /** The older one has it, whoever is listed first. */
+  /** The older Service gets the address, regardless of which is listed first. */
   @ParameterizedTest
   @CsvSource({"1, 2, a", "2, 1, b"})
-  void twoServicesWithOneAddress_oneHasIt(long a, long b, String winner) {
+  void twoServicesWithOneAddress_olderOneGetsIt(long a, long b, String winner) {
     api.apply(
             clusterIp("a").created(a).externalIps("10.0.0.1"),
             clusterIp("b").created(b).externalIps("10.0.0.1"))
@@ -138,7 +138,7 @@ class ForeignAddressesTest {
   }
 
   @Test
-  void announcedOrNot_addressOfAnotherClass_isGivenToNobody() {
+  void announcedOrNot_addressOfAnotherClass_isNeverAssigned() {
     api.apply(
             gateway("refused", "10.0.0.1", "10.9.0.1").announcingForeign(),
             gateway("silent", "10.0.0.2"),
@@ -148,9 +148,9 @@ class ForeignAddressesTest {
     assertThat(api.status("new")).containsExactly("10.0.0.4");
   }
 
-  /** How users of externalIPs get a load balancer without a gap. */
+  /** This is how users of externalIPs migrate to a load balancer without an outage. */
   @Test
-  void externalIpThatTheServiceThenAsksFor_staysAnnouncedAllTheTime() {
+  void externalIpThatTheServiceLaterRequests_staysAnnouncedThroughout() {
     api.apply(clusterIp("s").externalIps("10.0.0.3")).reconcile();
     api.apply(service("s").externalIps("10.0.0.3").loadBalancerIp("10.0.0.3"));
     var writes = api.decide();
@@ -185,7 +185,7 @@ class ForeignAddressesTest {
     assertThat(api.announced).containsOnlyKeys(api.get("new").key());
   }
 
-  /** Placement leaves it to that node. */
+  /** Placement keeps the address on that node. */
   @Test
   void mainAddressOfANode_isAnnounced() {
     api.settings =

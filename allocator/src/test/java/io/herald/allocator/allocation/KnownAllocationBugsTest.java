@@ -13,8 +13,8 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /**
- * Classes of bugs that users of this kind of software met again and again, each with the MetalLB
- * release or issue that names it.
+ * Tests recurring classes of bugs in this kind of software, each with the MetalLB release or issue
+ * that describes it.
  */
 class KnownAllocationBugsTest {
 
@@ -22,7 +22,7 @@ class KnownAllocationBugsTest {
     return Apiserver.with(pool("p", "10.0.0.1-10.0.0.3"));
   }
 
-  // Addresses stolen or changed after a restart.
+  // Addresses are stolen or changed after a restart.
 
   @Test
   void bug02_startupRace_pendingServiceSeenFirst_stealsNothing() {
@@ -34,7 +34,7 @@ class KnownAllocationBugsTest {
   }
 
   @Test
-  void bug1591_incompatibleSharingAfterRestart_oneKeepsAndTheOtherIsTold() {
+  void bug1591_incompatibleSharingAfterRestart_oneKeepsTheAddressAndTheOtherIsNotified() {
     Apiserver api =
         api()
             .apply(
@@ -119,7 +119,7 @@ class KnownAllocationBugsTest {
   }
 
   @Test
-  void bug1431_invalidRequest_isSaidAndTheAddressKept() {
+  void bug1431_invalidRequest_isReportedAndTheAddressKept() {
     Apiserver api = api().apply(service("s"));
     api.reconcile();
     api.published();
@@ -137,7 +137,7 @@ class KnownAllocationBugsTest {
   }
 
   @Test
-  void bug1920_addressAndPoolDisagree_isSaid_andHealsWhenCorrected() {
+  void bug1920_addressAndPoolDisagree_isReported_andRecoversWhenCorrected() {
     Apiserver api = Apiserver.with(pool("p", "10.0.0.0/24"), pool("q", "10.1.0.0/24"));
     api.apply(service("s").loadBalancerIp("10.1.0.5"));
     api.reconcile();
@@ -170,7 +170,7 @@ class KnownAllocationBugsTest {
   // Sharing.
 
   @Test
-  void bug073_sharedAddress_lastUserGoes_isFreeForAnybody() {
+  void bug073_sharedAddress_lastUserIsRemoved_isFreeForAnyService() {
     Apiserver api =
         Apiserver.with(pool("p", "10.0.0.1/32"))
             .apply(service("a").sharing("k").ports(1), service("b").sharing("k").ports(2));
@@ -218,7 +218,7 @@ class KnownAllocationBugsTest {
   }
 
   @Test
-  void labelChanged_poolNoLongerForTheService_isTakenAway() {
+  void labelChanged_poolNoLongerSelectsTheService_addressIsRevoked() {
     Apiserver api =
         Apiserver.with(
                 pool("any", "10.9.0.0/24"),

@@ -11,7 +11,10 @@ import io.herald.actors.snapshot.ServiceKey;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Decisions on their way to the API server: made once, never reverted by a stale snapshot. */
+/**
+ * Tests decisions not yet written to the API server: each is made once, and never reverted by a
+ * stale snapshot.
+ */
 class LedgerTest {
 
   private final Apiserver api =
@@ -32,7 +35,7 @@ class LedgerTest {
   }
 
   @Test
-  void undeliveredDecision_addressOfIt_isNotGivenToAnother() {
+  void undeliveredDecision_itsAddressIsNotGivenToAnotherService() {
     api.decide();
     api.apply(service("older").created(1));
     assertThat(api.decide())
@@ -57,7 +60,7 @@ class LedgerTest {
   }
 
   @Test
-  void named_addressIsThereOnceItsStatusIsWritten() {
+  void named_includesAnAddressOnceItsStatusIsWritten() {
     StatusUpdate update = api.decide().get(0);
     ServiceKey key = update.service().key();
     assertThat(api.ledger.held()).containsEntry(key, update.ingress());
@@ -98,7 +101,7 @@ class LedgerTest {
   }
 
   @Test
-  void statusChangedByAnother_winsOverTheUndeliveredDecision() {
+  void statusChangedExternally_winsOverTheUndeliveredDecision() {
     api.decide();
     api.apply(api.edit("a").ingress("10.0.0.7"));
     api.reconcile();
@@ -106,7 +109,7 @@ class LedgerTest {
   }
 
   @Test
-  void statusWipedByAnother_isRestored() {
+  void statusClearedExternally_isRestored() {
     api.apply(service("b").created(1));
     api.reconcile();
     api.apply(api.edit("a").ingress(), service("c").created(0));
@@ -117,7 +120,7 @@ class LedgerTest {
   }
 
   @Test
-  void deletedAndCreatedAnew_holdsNothing() {
+  void deletedAndRecreated_holdsNothing() {
     api.reconcile();
     api.apply(service("b"));
     api.delete("a").apply(service("a").uid("another").created(9));
@@ -127,7 +130,7 @@ class LedgerTest {
   }
 
   @Test
-  void configurationChanged_whileTheWriteIsUnderWay_waitsForIt() {
+  void configurationChanged_whileTheWriteIsInFlight_waitsForIt() {
     StatusUpdate first = api.decide().get(0);
     api.pools(pool("q", "10.1.0.1/32"));
     assertThat(api.decide()).isEmpty();
@@ -148,7 +151,7 @@ class LedgerTest {
   }
 
   @Test
-  void restart_everyAddress_isAdoptedBeforeAnyIsGivenOut() {
+  void restart_everyAddress_isAdoptedBeforeAnyIsAssigned() {
     Apiserver old =
         Apiserver.with(pool("p", "10.0.0.1-10.0.0.9"))
             .apply(

@@ -25,7 +25,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Who needs an address while another configuration than the one in force is known. */
+/**
+ * Tests Services that need an address while a configuration other than the active one is pending.
+ */
 class PendingConfigurationTest {
 
   private static PendingConfiguration soon(AddressPool... pools) {
@@ -35,7 +37,10 @@ class PendingConfigurationTest {
         List.of());
   }
 
-  /** In force is the pool {@code p} with 10.0.0.1 to 10.0.0.9; the Service gets the address. */
+  /**
+   * The active configuration has the pool {@code p} with 10.0.0.1 to 10.0.0.9; each case lists the
+   * address that the Service gets.
+   */
   static Stream<Arguments> changes() {
     ServiceBuilder any = service("new");
     return Stream.of(
@@ -97,7 +102,7 @@ class PendingConfigurationTest {
 
   @ParameterizedTest(name = "{0}")
   @MethodSource("changes")
-  void newService_getsAtOnceWhatBothAllow_orWaitsWithoutAWord(
+  void newService_getsAnAddressThatBothConfigurationsAllow_orWaitsSilently(
       String change, ServiceBuilder service, String address, AddressPool[] next) {
     Apiserver api = Apiserver.with(pool("p", "10.0.0.1-10.0.0.9")).apply(service);
     api.pending = soon(next);
@@ -116,7 +121,7 @@ class PendingConfigurationTest {
   }
 
   @Test
-  void serviceWithAnAddress_thatIsAboutToGo_keepsItUntilThen() {
+  void assignedAddress_aboutToLeaveThePool_isKeptUntilThen() {
     Apiserver api =
         Apiserver.with(pool("p", "10.0.0.0/24")).apply(service("old").assigned("p", "10.0.0.9"));
     api.pending = soon(pool("p", "10.1.0.0/24"));
@@ -126,7 +131,7 @@ class PendingConfigurationTest {
   }
 
   @Test
-  void bothFamilies_fromOnePoolOfEither_orNotAtOnce() {
+  void bothFamilies_areAssignedOnlyIfEachConfigurationHasThemInOnePool() {
     Apiserver api =
         Apiserver.with(pool("p", "10.0.0.0/24", "fd00::/120"))
             .apply(service("new").dual(IpFamilyPolicy.REQUIRE_DUAL_STACK));
@@ -139,7 +144,7 @@ class PendingConfigurationTest {
     assertThat(api.status("new")).containsExactly("10.0.0.4", "fd00::7");
   }
 
-  // ---- what was refused
+  // ---- refused configurations
 
   private static final ConfigurationProblem OVERLAP =
       new ConfigurationProblem(
@@ -192,7 +197,7 @@ class PendingConfigurationTest {
   }
 
   @Test
-  void nothingLeft_besideARefusedConfiguration_saysThatThereIsOne() {
+  void noAddressAvailable_withARefusedConfiguration_mentionsThatConfiguration() {
     Apiserver api = refusing(service("new").annotation("metallb.io/address-pool", "q"));
 
     assertThat(api.events)
@@ -203,7 +208,7 @@ class PendingConfigurationTest {
   }
 
   @Test
-  void configurationThatIsGone_newServiceWaitsAndIsTold_theOthersKeepTheirs() {
+  void configurationRemoved_newServiceWaitsAndIsNotified_othersKeepTheirAddresses() {
     Apiserver api =
         Apiserver.with(pool("p", "10.0.0.0/24"))
             .apply(service("old").assigned("p", "10.0.0.9"), service("new"));

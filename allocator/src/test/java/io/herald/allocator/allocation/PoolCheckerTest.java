@@ -23,7 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Which rule of which pool refuses a Service; what {@link Allocation} decides agrees. */
+/** Tests which rule of which pool refuses a Service, and that {@link Allocation} agrees. */
 class PoolCheckerTest {
 
   private static final Service HOLDER =

@@ -29,7 +29,7 @@ class PoolUsageTest {
     return PoolUsage.of(pool, Set.copyOf(ServiceBuilder.addresses(inUse)), Set.of());
   }
 
-  /** Where MetalLB subtracts one for the first entry, and overflows at the second. */
+  /** MetalLB subtracts one for the first entry, and overflows at the second. */
   @ParameterizedTest
   @CsvSource({
     "10.0.0.0/32 10.0.1.1-10.0.1.3, 3, 0",
@@ -37,7 +37,7 @@ class PoolUsageTest {
     "fd00::/64 fd01::/127, 0, 9223372036854775807",
     "fd01::/127 fd00::/64 fd02::/64, 0, 9223372036854775807"
   })
-  void freeAddresses_besideOddEntries_areCountedTruly(String ranges, long ipv4, long ipv6) {
+  void freeAddresses_withUnusualEntries_areCountedCorrectly(String ranges, long ipv4, long ipv6) {
     PoolUsage usage = usage(avoidingBuggy(pool("p", ranges.split(" "))));
 
     assertThat(usage).isEqualTo(new PoolUsage("p", 0, 0, ipv4, ipv6));
@@ -71,7 +71,7 @@ class PoolUsageTest {
     "10.0.0.200-10.0.2.5, 314",
     "0.0.0.0/0, 4261412864"
   })
-  void avoidBuggyIps_ranges_countWhatIsHandedOut(String range, long expected) {
+  void avoidBuggyIps_ranges_countOnlyAssignableAddresses(String range, long expected) {
     assertThat(usage(avoidingBuggy(pool("p", range))).total()).isEqualTo(expected);
   }
 
@@ -90,7 +90,7 @@ class PoolUsageTest {
   }
 
   @Test
-  void hugeIpv6_withMoreAfterIt_saturates() {
+  void hugeIpv6Range_followedByMoreRanges_saturates() {
     AddressPool pool = pool("p", "fd00::/64", "fd01::/120", "::/1", "10.0.0.0/31");
     PoolUsage usage = usage(pool, "fd00::5");
     assertThat(usage).isEqualTo(new PoolUsage("p", 0, 1, 2, Long.MAX_VALUE));

@@ -14,7 +14,7 @@ class SharedAddressesTest {
   private static final Set<ServicePort> PORTS = Set.of(new ServicePort("TCP", 80));
 
   @Test
-  void search_afterAnAddressCameBelowTheLastOne_findsIt() {
+  void search_afterALowerAddressIsAdded_findsIt() {
     SharedAddresses shared = new SharedAddresses();
     IpAddress high = IpAddress.parse("10.0.0.5");
     IpAddress low = IpAddress.parse("10.0.0.2");
@@ -25,7 +25,7 @@ class SharedAddressesTest {
   }
 
   @Test
-  void search_again_goesOnBehindWhatDidNotFit() {
+  void search_repeated_resumesAfterTheAddressesThatDidNotFit() {
     SharedAddresses shared = new SharedAddresses();
     shared.add(RANGE.first());
     assertThat(shared.first(RANGE, RANGE.last(), PORTS, address -> false)).isEmpty();

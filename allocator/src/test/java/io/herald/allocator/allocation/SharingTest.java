@@ -17,7 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Who may use one address together, by contract.md 2.5. */
+/** Tests which Services may share an address, according to contract.md 2.5. */
 class SharingTest {
 
   private static Apiserver api() {
@@ -54,7 +54,7 @@ class SharingTest {
   }
 
   @Test
-  void otherKeyOrNone_pinnedToOneAddress_saysWhoHoldsIt() {
+  void otherKeyOrNone_pinnedToOneAddress_namesTheHolder() {
     Apiserver api =
         api()
             .apply(
@@ -159,7 +159,10 @@ class SharingTest {
   private static final Map<String, String> WEB = Map.of("app", "web");
   private static final Map<String, String> FRONT = Map.of("app", "web", "tier", "front");
 
-  /** A holder, one who wants the same address, and which part of them differs. */
+  /**
+   * Each case has a holder, a Service that wants the same address, and the part in which they
+   * differ.
+   */
   static Stream<Arguments> differences() {
     return Stream.of(
         Arguments.of(
@@ -197,7 +200,7 @@ class SharingTest {
 
   @ParameterizedTest
   @MethodSource("differences")
-  void refusal_saysWhichPartDiffers(ServiceBuilder holder, ServiceBuilder wants, String part) {
+  void refusal_namesThePartThatDiffers(ServiceBuilder holder, ServiceBuilder wants, String part) {
     int port = part.startsWith("by") ? 80 : 81;
     Apiserver api =
         api()

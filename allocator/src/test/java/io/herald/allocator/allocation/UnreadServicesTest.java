@@ -17,7 +17,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Services of which more was written than is read: they keep what they have. */
+/** Tests Services that contain more data than Herald reads. They keep their addresses. */
 class UnreadServicesTest {
 
   private static final Map<String, String> LABELS =
@@ -27,7 +27,7 @@ class UnreadServicesTest {
               .collect(Collectors.toMap(String::valueOf, String::valueOf)));
 
   @Test
-  void labels_whoHasAnAddress_keepsIt_andIsTold() {
+  void unreadLabels_assignedService_keepsItsAddress_andIsNotified() {
     AddressPool chosen =
         reserved(pool("chosen", "10.0.0.1-10.0.0.9"), forServicesWith(1, "a", "b"));
     Apiserver api =
@@ -59,7 +59,7 @@ class UnreadServicesTest {
   }
 
   @Test
-  void ports_whoShares_goesOn_whoComes_getsAnotherAddress() {
+  void unreadPorts_existingSharersKeepTheAddress_newServiceGetsAnother() {
     Apiserver api =
         Apiserver.with(pool("p", "10.0.0.1-10.0.0.9"))
             .apply(

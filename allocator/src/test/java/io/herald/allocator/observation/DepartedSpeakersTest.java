@@ -18,7 +18,7 @@ class DepartedSpeakersTest {
   }
 
   @Test
-  void forgotten_whoCameBackInBetween_countsAnew() {
+  void forgotten_speakerReturnedInBetween_timerRestarts() {
     departed.forgotten(Set.of("b"), 0);
     departed.forgotten(Set.of(), LIMIT / 2);
 

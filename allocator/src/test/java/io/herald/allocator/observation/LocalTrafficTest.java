@@ -57,14 +57,14 @@ class LocalTrafficTest {
   }
 
   @Test
-  void atFirst_everythingServes() {
+  void initially_allNodesCountAsServing() {
     var now = cluster(List.of("a", "b"), List.of("a", "b"));
     assertThat(see(now)).isEmpty();
     assertThat(traffic.withoutUnverified(now)).isEqualTo(now);
   }
 
   @Test
-  void newPod_countsWhenItsKubeProxyHasSaidSo() {
+  void newPod_countsOnceItsKubeProxyConfirmsIt() {
     see(cluster(List.of("a"), List.of("a")));
     var rollout = cluster(List.of("a", "b"), List.of("b"));
 
@@ -84,7 +84,8 @@ class LocalTrafficTest {
 
   @ParameterizedTest
   @CsvSource({
-    // The Service's families, the Node's addresses, and where kube-proxy must know the pod.
+    // The columns are the Service's families, the Node's addresses, and the addresses at which
+    // kube-proxy must know the pod.
     "IPV4,      10.0.0.1 192.0.2.1 2001:db8::1, 192.0.2.1",
     "IPV6,      192.0.2.1 2001:db8::1,          2001:db8::1",
     "IPV4 IPV6, 192.0.2.1 2001:db8::1,          192.0.2.1 2001:db8::1",
@@ -126,7 +127,7 @@ class LocalTrafficTest {
   }
 
   @Test
-  void kubeProxyThatSaysNothing_isTrustedAfterAWhile() {
+  void unresponsiveKubeProxy_isTrustedAfterAWhile() {
     see(cluster(List.of("a"), List.of("a")));
     var rollout = cluster(List.of("a", "b"), List.of("a", "b"));
     var check = see(rollout).get(0);
@@ -134,9 +135,9 @@ class LocalTrafficTest {
     assertThat(withoutUnverified(rollout).servingNodes()).containsExactly("a", "b");
   }
 
-  /** Behind a firewall each node's last answer comes at another moment. */
+  /** Behind a firewall, each node's last result arrives at a different time. */
   @Test
-  void kubeProxiesThatSayNothing_areTrustedTogether() {
+  void unresponsiveKubeProxies_areTrustedTogether() {
     see(cluster(List.of(), List.of()));
     var first = cluster(List.of("a", "b"), List.of("a", "b"));
     var checks = see(first);
@@ -152,7 +153,7 @@ class LocalTrafficTest {
   }
 
   @Test
-  void nobodyElseServes_theNewNodeCountsAtOnce() {
+  void noOtherNodeServes_newNodeCountsImmediately() {
     see(cluster(List.of(), List.of()));
     var first = cluster(List.of("b"), List.of("b"));
     assertThat(see(first)).hasSize(1);
@@ -175,7 +176,7 @@ class LocalTrafficTest {
   }
 
   @Test
-  void podGoneMeanwhile_answerMeansNothing() {
+  void podRemovedMeanwhile_answerIsIgnored() {
     see(cluster(List.of("a"), List.of("a")));
     var check = see(cluster(List.of("a", "b"), List.of("a", "b"))).get(0);
     see(cluster(List.of("a"), List.of("a")));

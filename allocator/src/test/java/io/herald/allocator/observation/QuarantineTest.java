@@ -37,7 +37,7 @@ class QuarantineTest {
   }
 
   @Test
-  void address_staysForItsTermAndNoLonger() {
+  void address_staysQuarantinedForThePeriodAndNoLonger() {
     quarantine.add(ADDRESS, OTHER_HOST);
     pass(Duration.ofMinutes(10).minusMillis(1));
     assertThat(quarantine.addresses()).containsExactly(Map.entry(ADDRESS, OTHER_HOST));
@@ -47,7 +47,7 @@ class QuarantineTest {
   }
 
   @Test
-  void otherHostSeenAgain_termStartsOver() {
+  void otherHostSeenAgain_periodRestarts() {
     quarantine.add(ADDRESS, OTHER_HOST);
     pass(Duration.ofMinutes(9));
     quarantine.add(ADDRESS, OTHER_HOST);
@@ -59,7 +59,7 @@ class QuarantineTest {
   // ---- nodes' own addresses
 
   @Test
-  void nodesOwnAddress_inAPoolOfSeveralNodes_isKeptOutWithTheNodesName() {
+  void nodesOwnAddress_inAPoolOfSeveralNodes_isExcludedWithTheNodesName() {
     quarantine.update(
         cluster(node("n1"), node("n2")), List.of(speaker("n2", "192.0.2.10", "192.0.2.10")));
 
@@ -68,7 +68,7 @@ class QuarantineTest {
   }
 
   @Test
-  void anotherAddressOfANode_isKeptOutOnlyWhileItStandsThere() {
+  void secondaryAddressOfANode_isExcludedOnlyWhileTheNodeHasIt() {
     ClusterSnapshot cluster = cluster(node("n1"), node("n2"));
     quarantine.update(cluster, List.of(speaker("n2", "192.0.2.2", "192.0.2.10")));
     assertThat(quarantine.addresses())
@@ -81,9 +81,9 @@ class QuarantineTest {
     assertThat(quarantine.addresses()).isEmpty();
   }
 
-  /** A kubelet that starts just then takes the first address that it finds. */
+  /** A kubelet that starts at that moment takes the first address that it finds. */
   @Test
-  void anotherAddressOfANode_thatItsNodeNamesForItsOwn_isNoneThatItLivesBy() {
+  void secondaryAddressOfANode_listedInTheNodeObject_stillCountsAsSecondary() {
     Node misled = new Node("n2", Map.of(), false, false, Set.of(ADDRESS));
     quarantine.update(
         cluster(node("n1"), misled), List.of(speaker("n2", "192.0.2.2", "192.0.2.10")));
@@ -92,7 +92,7 @@ class QuarantineTest {
   }
 
   @Test
-  void addressesOfANode_whoseSpeakerRestarts_areKeptOutMeanwhileAndNotForEver() {
+  void addressesOfANode_whoseSpeakerRestarts_stayExcludedForALimitedTime() {
     ClusterSnapshot cluster = cluster(node("n1"), node("n2"));
     quarantine.update(cluster, List.of(speaker("n2", "192.0.2.2", "192.0.2.10")));
 
@@ -117,7 +117,7 @@ class QuarantineTest {
   }
 
   @Test
-  void nodesOwnAddress_ofANodeWithoutASpeaker_isKeptOutAsItsNodeNamesIt() {
+  void nodesOwnAddress_nodeWithoutASpeaker_isExcludedBasedOnTheNodeObject() {
     Node down = new Node("n2", Map.of(), false, false, Set.of(ADDRESS));
     quarantine.update(cluster(node("n1"), down), List.of());
 
@@ -126,7 +126,7 @@ class QuarantineTest {
   }
 
   @Test
-  void nodesOwnAddress_outsideThePools_isNoConcern() {
+  void nodesOwnAddress_outsideThePools_isIgnored() {
     quarantine.update(
         cluster(node("n1"), node("n2")), List.of(speaker("n2", "192.0.2.9", "192.0.2.9")));
 
@@ -134,14 +134,14 @@ class QuarantineTest {
   }
 
   @Test
-  void nodesOwnAddress_ofTheOnlyNode_mayBeGiven() {
+  void nodesOwnAddress_ofTheOnlyNode_mayBeAssigned() {
     quarantine.update(cluster(node("n1")), List.of(speaker("n1", "192.0.2.10", "192.0.2.10")));
 
     assertThat(quarantine.addresses()).isEmpty();
   }
 
   @Test
-  void nodesOwnAddress_ofTheOnlyMachineUnderTwoNames_mayBeGiven() {
+  void nodesOwnAddress_ofTheOnlyMachineUnderTwoNames_mayBeAssigned() {
     quarantine.update(
         cluster(
             new Node("old", Map.of(), false, false, Set.of(ADDRESS)),
@@ -167,7 +167,7 @@ class QuarantineTest {
     return new Node(name, Map.of(), false, false, Set.of());
   }
 
-  /** With a pool from 192.0.2.10 to 192.0.2.19. */
+  /** Returns a cluster with a pool from 192.0.2.10 to 192.0.2.19. */
   private static ClusterSnapshot cluster(Node... nodes) {
     return new ClusterSnapshot(
         Map.of(),

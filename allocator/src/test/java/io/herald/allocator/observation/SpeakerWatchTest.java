@@ -25,7 +25,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Of two members one dies without a word, and the cluster has not removed it yet. */
+/** One of two members dies without notice, and the cluster has not removed it yet. */
 @Tag("actors")
 class SpeakerWatchTest {
 
@@ -53,7 +53,7 @@ class SpeakerWatchTest {
   }
 
   @Test
-  void deadMember_isToldOfAsUnreachable() {
+  void deadMember_isReportedAsUnreachable() {
     survivor.report("n1");
     victim.report("n2");
     survivor.kit.spawn(SpeakerWatch.create(owner.ref()));
@@ -97,7 +97,7 @@ class SpeakerWatchTest {
   }
 
   @Test
-  void deadMember_nobodyWaitsForItsAnswer_onceTheHelloMissesIt() {
+  void deadMember_isNotWaitedFor_onceItsHellosStop() {
     Duration second = Duration.ofSeconds(1);
     LiveMembers liveMembers = LiveMembers.of(survivor.kit.system());
     assertThat(liveMembers.read(second)).isEqualTo(new Replicator.ReadAll(second));
@@ -125,7 +125,7 @@ class SpeakerWatchTest {
         .count();
   }
 
-  /** By node name. */
+  /** The expected map is keyed by node name. */
   private void awaitUnreachable(Map<String, Boolean> expected) {
     owner.fishForMessage(
         TIMEOUT,

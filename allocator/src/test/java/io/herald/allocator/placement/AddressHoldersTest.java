@@ -41,7 +41,7 @@ class AddressHoldersTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"a", "b", "c"})
-  void additionalAddress_isAnnouncedByItsNodeAlone_untilThatDies(String node) {
+  void additionalAddress_isAnnouncedOnlyByItsNode_untilThatNodeDies(String node) {
     Site site =
         Site.with("a", "b", "c")
             .service(service("s"), VIP)

@@ -18,14 +18,14 @@ import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** Which nodes may announce an address, and on which interfaces. */
+/** Tests which nodes may announce an address, and on which interfaces. */
 class EligibilityTest {
 
   private static final String VIP = "192.168.1.210";
   private static final String VIP6 = "fd01::210";
 
   @Test
-  void noServingEndpoint_anywhere_nobodyAnnounces() {
+  void noServingEndpoint_anywhere_noNodeAnnounces() {
     Site site = Site.with("a", "b").service(service("s"), VIP).servingOn("s").place();
     assertThat(site.owner(VIP)).isEqualTo("nobody");
     assertThat(site.explanation(VIP)).isEqualTo("nobody: no endpoint of default/s serves");
@@ -53,7 +53,7 @@ class EligibilityTest {
   }
 
   @Test
-  void advertisement_none_nobodyAnnounces() {
+  void advertisement_none_noNodeAnnounces() {
     Site site = Site.with("a").advertise().service(service("s"), VIP).place();
     assertThat(site.explanation(VIP))
         .isEqualTo("nobody: no L2Advertisement covers pool p for default/s");
@@ -86,7 +86,7 @@ class EligibilityTest {
   }
 
   @Test
-  void nodeSelectors_ofSeveralAdvertisements_areUnited() {
+  void nodeSelectors_ofSeveralAdvertisements_areCombined() {
     Site site =
         Site.with("a", "b", "c")
             .label("a", "edge")
@@ -146,7 +146,7 @@ class EligibilityTest {
   }
 
   @Test
-  void sharedAddress_noNodeServesAll_isAnnouncedForAsManyAsPossibleAndSaysSo() {
+  void sharedAddress_noNodeServesAll_isAnnouncedForAsManyAsPossibleAndReported() {
     Site site =
         Site.with("a", "b")
             .service(service("s").local().sharing("k"), VIP)
@@ -235,7 +235,7 @@ class EligibilityTest {
   }
 
   @Test
-  void sharedAddress_nobodyMayAnnounceIt_eachServiceHasItsOwnCause() {
+  void sharedAddress_noNodeMayAnnounceIt_eachServiceHasItsOwnCause() {
     Site site =
         Site.with("a")
             .networkUnavailable("a")
@@ -300,7 +300,7 @@ class EligibilityTest {
   }
 
   @Test
-  void addressInNobodysSubnet_everyInterfaceThatSpeaksTheFamily_announces() {
+  void addressInNoNodesSubnet_everyInterfaceOfItsFamily_announces() {
     Site site = Site.with("a").node("b", Map.of(), link("eth0", 2));
     site.pools = List.of(Pools.pool("p", "172.16.0.0/24", "fd99::/64"));
     site.service(service("s"), "172.16.0.1", "fd99::1").place();
@@ -321,7 +321,7 @@ class EligibilityTest {
   }
 
   @Test
-  void carrierLost_everywhere_addressDoesNotWanderToAnotherNetwork() {
+  void carrierLost_everywhere_addressDoesNotMoveToAnotherNetwork() {
     Site site = Site.with();
     site.node(
             "a", Map.of(), link("eth0", 2, false, "192.168.1.9/24"), link("eth1", 3, "10.0.0.9/24"))
@@ -398,7 +398,7 @@ class EligibilityTest {
   }
 
   @Test
-  void namedInterfaces_existingNowhere_areSaidOnTheService() {
+  void namedInterfaces_existingNowhere_areReportedOnTheService() {
     Site site = Site.with("a", "b").service(service("s"), VIP).place();
     String owner = site.owner(VIP);
     site.advertise(onInterfaces("eth7")).place();

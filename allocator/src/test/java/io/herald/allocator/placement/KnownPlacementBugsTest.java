@@ -9,14 +9,14 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /**
- * Classes of bugs that users of this kind of software met again and again, each with the MetalLB
- * release or issue that names it.
+ * Tests recurring classes of bugs in this kind of software, each with the MetalLB release or issue
+ * that describes it.
  */
 class KnownPlacementBugsTest {
 
   private static final String VIP = "192.168.1.210";
 
-  // Two Services on one address, announced by different nodes.
+  // Two Services on one address are announced by different nodes.
 
   @Test
   void bug968_558_315_sharedAddress_localAndCluster_haveOneOwnerForBoth() {
@@ -62,7 +62,7 @@ class KnownPlacementBugsTest {
     assertThat(site.load()).containsOnlyKeys("a");
   }
 
-  // Everybody reckons with the same rules.
+  // All nodes apply the same rules.
 
   @Test
   void bug3014_serviceSelectors_nodeOfAnotherServicesAdvertisement_doesNotWin() {
@@ -100,7 +100,7 @@ class KnownPlacementBugsTest {
   // Interfaces.
 
   @Test
-  void bug1511_interfacesWithoutAddress_announceWhenNobodyHasTheSubnet() {
+  void bug1511_interfacesWithoutAddress_announceWhenNoNodeHasTheSubnet() {
     Site site = Site.with();
     site.node("a", Map.of(), link("eth0", 2)).service(service("s"), VIP).place();
     assertThat(site.owner(VIP)).isEqualTo("a");
@@ -129,17 +129,17 @@ class KnownPlacementBugsTest {
     assertThat(site.links(VIP, "a")).isEqualTo("eth0");
   }
 
-  // Reprocessing without need.
+  // Needless reprocessing.
 
   @Test
-  void bug2452_nodeUpdatesThatDecideNothing_changeNothing() {
+  void bug2452_irrelevantNodeUpdates_changeNothing() {
     Site site = Site.with("a", "b").services(10).place();
     var before = site.plan;
     site.label("a", "heartbeat").label("b", "whatever").place();
     assertThat(site.plan.sameContent(before)).isTrue();
   }
 
-  // Connections cut for no reason.
+  // Connections are broken needlessly.
 
   @Test
   void bug561_704_1907_recoveredNode_takesNothingBack() {
@@ -156,7 +156,7 @@ class KnownPlacementBugsTest {
     assertThat(site.load().values()).allMatch(count -> count == 4 || count == 5);
   }
 
-  // Labels that leave nobody.
+  // Labels that leave no eligible node.
 
   @Test
   void bug2274_singleNodeWithTheExcludeLabel_announcesAndWarns() {
@@ -167,7 +167,7 @@ class KnownPlacementBugsTest {
   }
 
   @Test
-  void twoNodeClusterOfTheArticle_labelledControlPlane_standsBy() {
+  void introductorySample_labeledControlPlane_standsBy() {
     Site site = Site.with("k8s-master", "k8s-node").label("k8s-master", Node.EXCLUDE_LABEL);
     site.service(service("nginx"), VIP).place();
     assertThat(site.candidates(VIP)).containsExactly("k8s-node", "k8s-master");

@@ -27,7 +27,7 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.constraints.IntRange;
 
-/** What holds for every plan, whatever the cluster went through. */
+/** Tests the invariants that hold for every plan, regardless of the cluster's history. */
 class PlacementPropertiesTest {
 
   @Property(tries = 30)
@@ -53,11 +53,11 @@ class PlacementPropertiesTest {
   }
 
   /**
-   * A long life: nodes die, return, join, lose carrier, interfaces or network, are labelled;
-   * advertisements change; Services come and go.
+   * Simulates a long history: nodes die, return, join, lose carrier, interfaces or network, and are
+   * labeled; advertisements change; Services are created and deleted.
    */
   @Property(tries = 50)
-  void anyHistory_everyStep_keepsTheRules(@ForAll long seed) {
+  void anyHistory_everyStep_keepsTheInvariants(@ForAll long seed) {
     Random random = new Random(seed);
     Site site = ofNodes(2 + random.nextInt(5)).services(random.nextInt(20));
     site.place();
@@ -105,7 +105,7 @@ class PlacementPropertiesTest {
     return site;
   }
 
-  /** Changes one thing; true when it was only a node that joined. */
+  /** Makes one change; returns true if the change was only that a node joined. */
   private static boolean change(Site site, Random random) {
     String node = "n" + random.nextInt(7);
     switch (random.nextInt(14)) {
@@ -172,7 +172,7 @@ class PlacementPropertiesTest {
     return all.stream().filter(one -> random.nextInt(3) == 0).toArray(L2Advertisement[]::new);
   }
 
-  /** Up to three interfaces: with and without a carrier, ARP, and the addresses' subnet. */
+  /** Returns up to three interfaces, with or without a carrier, ARP, and the addresses' subnet. */
   private static Link[] links(Random random) {
     return IntStream.range(0, 3)
         .filter(i -> random.nextInt(3) > 0)
@@ -281,7 +281,9 @@ class PlacementPropertiesTest {
     }
   }
 
-  /** An owner changes only when the old one may not, is outranked, or somebody took over. */
+  /**
+   * An owner changes only when the old one is ineligible or outranked, or another node took over.
+   */
   private static void assertOnlyNeededMoves(Plan before, Site site, Referee referee) {
     for (Assignment now : site.plan.assignments().values()) {
       Assignment then = before.assignments().get(now.address());

@@ -9,7 +9,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Ten thousand addresses on fifty nodes. The timeout is there to end a quadratic pass. */
+/** Tests ten thousand addresses on fifty nodes. The timeout catches a quadratic pass. */
 @Tag("scale")
 class PlacementScaleTest {
 

@@ -20,7 +20,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** Who owns an address, and who moves when: stickiness, balance, standbys, epochs. */
+/** Tests which node owns an address and when it moves: stickiness, balance, standbys, epochs. */
 class PlacementTest {
 
   private static final String VIP = "192.168.1.210";
@@ -54,7 +54,7 @@ class PlacementTest {
   }
 
   @Test
-  void samePlan_madeAgain_isTheSame() {
+  void plan_recomputedFromTheSameInput_isTheSame() {
     Site site = Site.with("a", "b", "c", "d").services(50).place();
     var first = site.plan;
     assertThat(site.place().plan.sameContent(first)).isTrue();
@@ -106,7 +106,7 @@ class PlacementTest {
   }
 
   @Test
-  void preferredNode_getsTheAddress_andKeepsItWhenTheWishIsGone() {
+  void preferredNode_getsTheAddress_andKeepsItWhenThePreferenceIsRemoved() {
     Site site = Site.with("a", "b", "c").service(service("s"), VIP).place();
     String owner = site.owner(VIP);
     String other = owner.equals("a") ? "b" : "a";
@@ -122,7 +122,7 @@ class PlacementTest {
   }
 
   @Test
-  void preferredNode_thatIsUnfitOrOutOfReach_isLeftAlone() {
+  void preferredNode_unfitOrUnreachable_isNotChosen() {
     Site site = Site.with("a", "b").label("b", Node.EXCLUDE_LABEL);
     site.service(service("s").annotation("herald.io/preferred-node", "b"), VIP).place();
     assertThat(site.owner(VIP)).isEqualTo("a");
@@ -134,9 +134,9 @@ class PlacementTest {
     assertThat(site.owner(VIP)).isEqualTo("b");
   }
 
-  /** Who asks for a node by name means it more than who weighs nodes in an advertisement. */
+  /** Requesting a node by name is a stronger preference than node weights in an advertisement. */
   @Test
-  void preferredNode_goesBeforeTheAdvertisementsPreference() {
+  void preferredNode_overridesTheAdvertisementsPreference() {
     Site site = Site.with("a", "b").label("a", "fast");
     site.advertise(Site.preferring("all", 10, "fast"));
     site.service(service("s").annotation("herald.io/preferred-node", "b"), VIP).place();
@@ -144,7 +144,7 @@ class PlacementTest {
   }
 
   @Test
-  void standbyThatTakesOver_isExplainedByWhatIsAgainstTheOwner() {
+  void standbyTakesOver_explanationNamesTheOwnersProblem() {
     Site site = Site.with("a", "b").service(service("s"), VIP).place();
     String owner = site.owner(VIP);
     String other = owner.equals("a") ? "b" : "a";
@@ -155,7 +155,7 @@ class PlacementTest {
             other + " took over from " + owner + ", which has the label that excludes nodes");
   }
 
-  /** As its speaker reports it; without a router no node has a default route. */
+  /** The node's speaker reports the loss. Without a router, no node has a default route. */
   @Test
   void nodeLosesItsRoutes_itsAddressesMove_andNewOnesGoElsewhere_unlessAllHaveLostThem() {
     Site site = Site.with("a", "b").services(10).place();
@@ -198,7 +198,7 @@ class PlacementTest {
   }
 
   @Test
-  void unreachableNode_nobodyElse_getsNewAddressesAllTheSame() {
+  void unreachableNode_noAlternative_stillGetsNewAddresses() {
     Site site = Site.with("a").unreachableSpeaker("a").services(1).place();
     assertThat(site.load()).isEqualTo(Map.of("a", 1L));
   }
@@ -214,7 +214,7 @@ class PlacementTest {
   }
 
   @Test
-  void manyNodes_eachOwnerHasFewHeirs_thatShareItsAddresses() {
+  void manyNodes_eachOwnerHasFewStandbys_thatShareItsAddresses() {
     String[] nodes = IntStream.range(0, 16).mapToObj(i -> "n" + i).toArray(String[]::new);
     Site site = Site.with(nodes).services(192).place();
     for (String owner : nodes) {
@@ -254,7 +254,7 @@ class PlacementTest {
   }
 
   @Test
-  void provisionalClaim_whileOwnerLives_isWhatIsTrueOnTheWire() {
+  void provisionalClaim_whileOwnerIsAlive_planFollowsTheWire() {
     Site site = Site.with("a", "b").service(service("s"), VIP).place();
     String standby = site.candidates(VIP).get(1);
     site.claim(VIP, standby, 2).place();
@@ -325,7 +325,7 @@ class PlacementTest {
   }
 
   @Test
-  void leavingSpeaker_aloneOrLast_staysOwnerUntilAnotherComes() {
+  void leavingSpeaker_aloneOrLast_staysOwnerUntilAnotherJoins() {
     Site site = Site.with("a").service(service("s"), VIP).place();
     site.leavingSpeaker("a").place();
     assertThat(site.owner(VIP)).isEqualTo("a");
@@ -344,7 +344,7 @@ class PlacementTest {
   }
 
   @Test
-  void localPolicy_ownersPodsEnd_addressGoesWherePodsAreReady() {
+  void localPolicy_ownersPodsEnd_addressMovesToReadyPods() {
     Site site = Site.with("a", "b", "c").service(service("s").local(), VIP).place();
     List<String> before = site.candidates(VIP);
     String first = before.get(1);
@@ -354,7 +354,7 @@ class PlacementTest {
   }
 
   @Test
-  void localPolicy_ownersPodsAreTerminating_addressGoesWherePodsStay() {
+  void localPolicy_ownersPodsAreTerminating_addressMovesToRemainingPods() {
     Site site = Site.with("a", "b", "c").service(service("s").local(), VIP).place();
     String owner = site.owner(VIP);
     String standby = site.candidates(VIP).get(1);
@@ -456,7 +456,7 @@ class PlacementTest {
   }
 
   @Test
-  void excludedNodes_nobodyElse_announceWithAWarning() {
+  void excludedNodes_noAlternative_announceWithAWarning() {
     Site site = Site.with("a").label("a", Node.EXCLUDE_LABEL).service(service("s"), VIP).place();
     assertThat(site.owner(VIP)).isEqualTo("a");
     assertThat(site.warnings()).singleElement().asString().startsWith("excludedNodesOnly: ");
@@ -468,7 +468,7 @@ class PlacementTest {
   }
 
   @Test
-  void excludedNodes_strictly_neverAnnounce() {
+  void excludedNodes_strictMode_neverAnnounce() {
     Site site = Site.with("a").label("a", Node.EXCLUDE_LABEL).service(service("s"), VIP);
     site.settings = new PlacementSettings(false, true, 6, "n1");
     site.place();
@@ -492,7 +492,7 @@ class PlacementTest {
   }
 
   @Test
-  void nobody_thenSomebody_getsTheNextEpoch() {
+  void addressWithoutOwner_getsAnOwner_withTheNextEpoch() {
     Site site = Site.with("a").service(service("s"), VIP).place();
     site.dies("a").place();
     assertThat(site.owner(VIP)).isEqualTo("nobody");

@@ -20,7 +20,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Where an address is whose Service has {@code trafficDistribution: PreferSameNode}. */
+/**
+ * Tests the placement of an address whose Service has {@code trafficDistribution: PreferSameNode}.
+ */
 class PodLocalityTest {
 
   private static final String VIP = "192.168.1.210";
@@ -35,7 +37,7 @@ class PodLocalityTest {
         .toArray(String[]::new);
   }
 
-  /** On nodes a, b and c; the first pod is ready on a. */
+  /** The nodes are a, b and c; the first pod is ready on a. */
   @ParameterizedTest(name = "{4}: ready on [{0}], terminating on [{1}], steady on [{2}]: {3}")
   @CsvSource({
     "'a b c', '',  'b c', a, a pod is where the address is",
@@ -47,7 +49,7 @@ class PodLocalityTest {
     "'',      'b', 'b',   a, no pod is ready",
     "'x',     '',  '',    a, pods are where no speaker is",
   })
-  void podsComeAndGo_addressFollowsThoseThatStay(
+  void podsComeAndGo_addressFollowsStablePods(
       String ready, String terminating, String steady, String owner, String why) {
     Site site = Site.with("a", "b", "c").service(near("s"), VIP).servingOn("s", "a").place();
     assertThat(site.owner(VIP)).isEqualTo("a");
@@ -72,7 +74,7 @@ class PodLocalityTest {
     "local, advertisements prefer another, a",
     "plain, advertisements prefer another, b",
   })
-  void podsAreAWish_weakerThanWhatSpeaksAgainstANode(String kind, String against, String owner) {
+  void podLocality_isWeakerThanOtherPlacementCriteria(String kind, String against, String owner) {
     Site site = Site.with("a", "b").label("b", "fast");
     ServiceBuilder wish =
         switch (kind) {
@@ -91,7 +93,10 @@ class PodLocalityTest {
     assertThat(site.owner(VIP)).isEqualTo(owner);
   }
 
-  /** Each word is a second, the nodes with a ready pod from then on, and who has the address. */
+  /**
+   * Each entry has a time in seconds, the nodes with a ready pod from then on, and the owner of the
+   * address.
+   */
   @ParameterizedTest(name = "{0}: {1}")
   @CsvSource({
     "a pod restarts,              0:a:a 1:a+b:a 5:b:a 14:a+b:a 15:b:a 24:b:a 25:b:b",
@@ -100,7 +105,7 @@ class PodLocalityTest {
     "pods take turns,             0:a:a 5:b:a 14:c:a 23:b:a 32:c:a",
     "no pod is left for a moment, 0:a:a 5::nobody 6:b:b",
   })
-  void overTime_onlyWhatLastsTenSeconds_movesTheAddress(String what, String seconds) {
+  void overTime_onlyAChangeThatLastsTenSeconds_movesTheAddress(String what, String seconds) {
     Site site = Site.with("a", "b", "c").service(near("s"), VIP);
     Planner planner =
         new Planner(
@@ -153,7 +158,7 @@ class PodLocalityTest {
   }
 
   @Test
-  void move_saysWhy_andSoDoesTheWaitBeforeIt() {
+  void move_andTheWaitBeforeIt_areBothExplained() {
     Site site = Site.with("a", "b").service(near("s"), VIP).servingOn("s", "a").place();
     site.servingOn("s", "b").place();
     assertThat(site.explanation(VIP)).isEqualTo("stays on a while pods come and go");
@@ -166,9 +171,9 @@ class PodLocalityTest {
     assertThat(site.result.nodesWithLocalPods()).isEmpty();
   }
 
-  /** Kubernetes calls the pods of a dead node ready for 50 s. */
+  /** Kubernetes reports the pods of a dead node as ready for 50 s. */
   @Test
-  void nodeWithTheOnlyPodDies_whoTookOverKeepsTheAddress() {
+  void nodeWithTheOnlyPodDies_nodeThatTookOverKeepsTheAddress() {
     Site site = Site.with("a", "b", "c").service(near("s"), VIP).servingOn("s", "a").place();
     String standby = site.candidates(VIP).get(1);
 
@@ -185,14 +190,14 @@ class PodLocalityTest {
   }
 
   @Test
-  void ownerOutOfReach_keepsTheAddress() {
+  void ownerUnreachable_keepsTheAddress() {
     Site site = Site.with("a", "b").service(near("s"), VIP).servingOn("s", "a").place();
     site.unreachableSpeaker("a").servingOn("s", "b").steadyOn(VIP, "b").place();
     assertThat(site.owner(VIP)).isEqualTo("a");
   }
 
   @Test
-  void otherServices_planStaysAsItIs_whereverPodsGo() {
+  void otherServices_planIsUnchanged_whereverPodsMove() {
     Site site = Site.with("a", "b", "c", "d").services(60);
     for (int i = 0; i < 30; i += 2) {
       site.service(near("s%03d".formatted(i)), "192.168.1." + i);

@@ -18,15 +18,16 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The contract's rules about who may announce, said once more and without the code that they judge:
- * slowly, for one node and one IPv4 address at a time. Every pool is taken to hold every address.
+ * An independent, slow implementation of the contract's rules about which node may announce. It
+ * checks one node and one IPv4 address at a time, and assumes that every pool contains every
+ * address.
  */
 final class Referee {
 
   private final Site site;
   private final Map<IpAddress, Set<String>> electorates = new HashMap<>();
 
-  /** Judges {@code site} as it is now; another one is needed when it has changed. */
+  /** Evaluates {@code site} in its current state; create a new referee after the site changes. */
   Referee(Site site) {
     this.site = site;
   }
@@ -46,7 +47,7 @@ final class Referee {
         && (usable.stream().anyMatch(link -> link.isOnLink(address)) || !isOnLinkAnywhere(address));
   }
 
-  /** The nodes that may. */
+  /** Returns the nodes that may announce the address. */
   Set<String> liveNodes(IpAddress address) {
     return electorates.computeIfAbsent(
         address,
@@ -56,7 +57,7 @@ final class Referee {
                 .collect(Collectors.toSet()));
   }
 
-  /** Whether somebody who may announce it ranks higher than {@code node}. */
+  /** Whether an eligible node ranks higher than {@code node}. */
   boolean isOutranked(String node, IpAddress address) {
     int[] rank = rank(node, address);
     return liveNodes(address).stream()
@@ -64,14 +65,14 @@ final class Referee {
         .anyMatch(other -> Arrays.compare(other, rank) < 0);
   }
 
-  /** The lowest is the best. */
+  /** Returns the node's rank; lower is better. */
   private int[] rank(String node, IpAddress address) {
     return new int[] {
       badness(node), ending(node, address), lacking(node, address), -score(node, address)
     };
   }
 
-  /** Of how many Services that {@code node} serves all pods there are terminating. */
+  /** Counts the Services served by {@code node} whose pods on that node are all terminating. */
   private int ending(String node, IpAddress address) {
     return (int)
         served(node, address).stream()

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A node that has the label by which it keeps the clients that it has, and gets no others. */
+/** Tests a node with the retiring label, which keeps its existing clients and gets no new ones. */
 class RetiringNodeTest {
   private static final String VIP = "192.168.1.10";
 
@@ -24,14 +24,14 @@ class RetiringNodeTest {
     assertThat(site.owner(VIP)).isEqualTo("a");
   }
 
-  /** What it is called, and who answers new clients. */
+  /** Returns the names of the owner and of the successor, which answers new clients. */
   private String ownerAndSuccessor() {
     Assignment planned = site.assignment(VIP);
     return site.owner(VIP) + " " + planned.successor().map(Candidate::node).orElse("-");
   }
 
   @Test
-  void itKeepsTheAddress_theFirstStandbyGetsItsNewClients_andPlanningAgainIsTheSame() {
+  void retiringNode_keepsTheAddress_firstStandbyGetsNewClients_andThePlanIsStable() {
     String next = site.candidates(VIP).get(1);
     long epoch = site.assignment(VIP).epoch();
 
@@ -46,7 +46,7 @@ class RetiringNodeTest {
   }
 
   @Test
-  void theTimeIsUp_theSuccessorBecomesTheOwner() {
+  void retirementPeriodEnds_successorBecomesTheOwner() {
     String next = site.candidates(VIP).get(1);
     site.label("a", Node.RETIRING_LABEL).place();
 
@@ -56,26 +56,26 @@ class RetiringNodeTest {
   }
 
   @Test
-  void labelRemoved_itAnswersEverybodyAgain() {
+  void labelRemoved_nodeAnswersAllClientsAgain() {
     site.label("a", Node.RETIRING_LABEL).place();
     site.unlabel("a").place();
     assertThat(ownerAndSuccessor()).isEqualTo("a -");
   }
 
   @Test
-  void newAddresses_goElsewhere_evenIfItHasNone() {
+  void newAddresses_goElsewhere_evenIfTheRetiringNodeHasNone() {
     site.label("a", Node.RETIRING_LABEL).services(10).place();
     assertThat(site.owners().values()).filteredOn("a"::equals).hasSize(1);
   }
 
   @Test
-  void anotherTookOverBecauseItDied_keepsTheAddress() {
+  void retiringNodeDies_nodeThatTookOverKeepsTheAddress() {
     site.label("a", Node.RETIRING_LABEL).place();
     site.claim(VIP, "c", 9).place();
     assertThat(ownerAndSuccessor()).isEqualTo("c -");
   }
 
-  /** Who else could have the address, and what becomes of it. */
+  /** Each row describes the other possible owners, and the expected owner and successor. */
   @ParameterizedTest
   @CsvSource({
     "nobody, a -",
@@ -85,7 +85,7 @@ class RetiringNodeTest {
     "its own pods are ending, a b",
     "its own pods are gone, b -",
   })
-  void others(String others, String expected) {
+  void ownerAndSuccessor_dependOnTheOtherNodes(String others, String expected) {
     site.dies("c");
     site.service(service("s").local(), VIP);
     switch (others) {

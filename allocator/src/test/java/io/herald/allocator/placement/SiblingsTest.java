@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Several addresses of one Service are to be on several nodes. */
+/** Several addresses of one Service should be on different nodes. */
 class SiblingsTest {
 
   private static final String A = "192.168.1.101";
@@ -26,14 +26,14 @@ class SiblingsTest {
     return Arrays.stream(addresses).map(site::owner).toList();
   }
 
-  /** Node a has nothing else, and would get them all. */
+  /** Node a has no other addresses, so balancing alone would give it all of them. */
   private static Site unbalanced() {
     Site site = Site.with("b", "c").services(20).place();
     return site.node("a");
   }
 
   @Test
-  void asManyAsNodes_eachIsOnAnotherOne() {
+  void asManyAddressesAsNodes_eachIsOnADifferentNode() {
     Site site = unbalanced().service(service("s"), A, B, C).place();
     assertThat(owners(site, A, B, C)).containsExactlyInAnyOrder("a", "b", "c");
     var before = site.owners();
@@ -41,13 +41,13 @@ class SiblingsTest {
   }
 
   @Test
-  void oneMoreThanNodes_twoAreTogether() {
+  void oneMoreAddressThanNodes_twoShareANode() {
     Site site = unbalanced().service(service("s"), A, B, C, D).place();
     assertThat(owners(site, A, B, C, D)).contains("a", "b", "c");
   }
 
   @Test
-  void oneMoreLater_theOthersStay() {
+  void addressAddedLater_theOthersStay() {
     Site site = unbalanced().service(service("s"), A).place();
     assertThat(site.owner(A)).isEqualTo("a");
     site.service(service("s"), A, B).place();
@@ -55,9 +55,9 @@ class SiblingsTest {
     assertThat(site.owner(B)).isNotEqualTo("a");
   }
 
-  /** One of each family is as good as one address. */
+  /** One address of each family counts as a single address. */
   @Test
-  void familiesCountForThemselves() {
+  void families_areSpreadIndependently() {
     Site site = unbalanced().service(service("s"), A, "fd01::1", B, "fd01::2").place();
     assertThat(owners(site, A, B)).doesNotHaveDuplicates().contains("a");
     assertThat(owners(site, "fd01::1", "fd01::2")).doesNotHaveDuplicates().contains("a");
@@ -65,7 +65,7 @@ class SiblingsTest {
 
   @ParameterizedTest
   @CsvSource({"a", "b", "c"})
-  void preferredNode_getsTheFirstOne(String node) {
+  void preferredNode_getsTheFirstAddress(String node) {
     Site site =
         unbalanced()
             .service(service("s").annotation("herald.io/preferred-node", node), A, B, C)
@@ -75,13 +75,13 @@ class SiblingsTest {
   }
 
   @Test
-  void onlyOneNodeMay_itHasThemAll() {
+  void onlyOneEligibleNode_getsAllAddresses() {
     Site site = unbalanced().service(service("s").local(), A, B).servingOn("s", "c").place();
     assertThat(owners(site, A, B)).containsExactly("c", "c");
   }
 
   @Test
-  void twoOnOneNode_areReportedOnce_butNotWhileASpeakerIsOnlyOutOfSight() {
+  void twoOnOneNode_areReportedOnce_butNotWhileASpeakerIsOnlyUnreachable() {
     Site site =
         Site.with("a", "b")
             .service(service("s").annotation("herald.io/addresses", "2"), A, B)

@@ -38,8 +38,8 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * A cluster for placement tests, which remembers the last plan. Nodes have {@code eth0} in
- * 192.168.1.0/24 and fd01::/64 unless told otherwise; Services have an endpoint on every node.
+ * A cluster for placement tests, which remembers the last plan. By default, nodes have {@code eth0}
+ * in 192.168.1.0/24 and fd01::/64, and Services have an endpoint on every node.
  */
 final class Site {
 
@@ -121,7 +121,7 @@ final class Site {
     return this;
   }
 
-  /** The speaker is gone, the Node object is still there. */
+  /** Removes the speaker and keeps the Node object. */
   Site dies(String name) {
     speakers.remove(name);
     return this;
@@ -149,7 +149,7 @@ final class Site {
     return this;
   }
 
-  /** {@code count} Services s000…, with addresses 192.168.1.0 and up. */
+  /** Adds {@code count} Services s000…, with addresses 192.168.1.0 and up. */
   Site services(int count) {
     for (int i = 0; i < count; i++) {
       service(ServiceBuilder.service("s%03d".formatted(i)), "192.168.1." + i);
@@ -164,7 +164,7 @@ final class Site {
     return this;
   }
 
-  /** On these of the nodes that serve, all pods are terminating. */
+  /** Marks all pods on these serving nodes as terminating. */
   Site terminatingOn(String service, String... names) {
     endpoints.computeIfPresent(
         ServiceBuilder.service(service).build().key(),
@@ -176,7 +176,7 @@ final class Site {
     return this;
   }
 
-  /** The pods on these nodes are there to stay: the address may follow them. */
+  /** Marks the pods on these nodes as stable, so the address may follow them. */
   Site steadyOn(String address, String... names) {
     steady.put(IpAddress.parse(address), Set.of(names));
     return this;
@@ -274,7 +274,7 @@ final class Site {
     return assignment(address).services().stream().map(ServiceKey::name).toList();
   }
 
-  /** Why which Service is not announced, by its name. */
+  /** Returns the reason why each unannounced Service is not announced, by Service name. */
   Map<String, String> silence() {
     Map<String, String> silence = new TreeMap<>();
     result

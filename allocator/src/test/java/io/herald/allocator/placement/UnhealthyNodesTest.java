@@ -103,7 +103,7 @@ class UnhealthyNodesTest {
                   |         | leaving      |       | which is leaving
                   |         | leaving      | b     | which is leaving
           """)
-  void reasonForAMove_isItsCause(
+  void reasonForAMove_namesItsCause(
       String fails, String unknown, String speaker, String claim, String cause) {
     given("abc", fails, unknown, speaker, claim);
     place();
@@ -160,7 +160,10 @@ class UnhealthyNodesTest {
             (service, why) -> assertThat(why).startsWith("NoNodeInSubnet").endsWith("a, b"));
   }
 
-  /** "+" is a healthy kube-proxy, "-" one that is down, and "?" that of an older speaker. */
+  /**
+   * "+" is a healthy kube-proxy, "-" is one that is down, and "?" is one on a node with an older
+   * speaker.
+   */
   @ParameterizedTest
   @CsvSource({
     "-++, abc, b",

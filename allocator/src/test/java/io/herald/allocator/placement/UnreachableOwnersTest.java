@@ -28,7 +28,7 @@ class UnreachableOwnersTest {
 
   private static final String VIP = "192.168.1.210";
 
-  /** The Service has pods on the nodes that serve, and is announced from these only. */
+  /** The Service has pods on the serving nodes, and is announced only from those. */
   @ParameterizedTest(name = "{0}")
   @CsvSource(
       delimiter = '|',
@@ -48,7 +48,7 @@ class UnreachableOwnersTest {
           only a standby out of sight could        | a b    | b       | b            |       |       | 4
           """,
       useHeadersInDisplayName = true)
-  void addressWithAnEpochOfFour(
+  void addressWithEpochFour_getsTheExpectedCandidatesAndEpoch(
       String what,
       String before,
       String serving,
@@ -71,7 +71,7 @@ class UnreachableOwnersTest {
     assertThat(place(site, names(missingSpeakers)).plan.sameContent(once)).isTrue();
   }
 
-  /** The speaker of "a", which owns the address, is away, and others answer in its name. */
+  /** The speaker of "a", which owns the address, is absent, and others answer on its behalf. */
   @ParameterizedTest(name = "{0}")
   @CsvSource(
       delimiter = '|',
@@ -84,7 +84,8 @@ class UnreachableOwnersTest {
           there is no pod           |         | a     | 4     |
           """,
       useHeadersInDisplayName = true)
-  void ownerThatIsOnlyAway(String what, String serving, String after, long epoch, String reported) {
+  void ownersSpeakerIsOnlyAbsent_getsTheExpectedCandidatesAndEpoch(
+      String what, String serving, String after, long epoch, String reported) {
     Site site = Site.with("a", "b", "c");
     site.servingOn("s", names(serving)).service(service("s").local(), VIP);
     var away = site.input().speakers().stream().filter(one -> one.node().equals("a")).toList();
@@ -113,7 +114,7 @@ class UnreachableOwnersTest {
     }
   }
 
-  /** Node "a" retires, and its successor "b" is out of sight. */
+  /** Node "a" is retiring, and its successor "b" is unreachable. */
   @ParameterizedTest(name = "{0}")
   @CsvSource(
       delimiter = '|',
@@ -176,7 +177,7 @@ class UnreachableOwnersTest {
     return Plan.of(Plan.EMPTY.version().next(), List.of(assignment), List.of());
   }
 
-  /** Makes the next plan, without the speakers that are out of sight. */
+  /** Makes the next plan, without the unreachable speakers. */
   private static Site place(Site site, String... missingSpeakers) {
     Stream.of(missingSpeakers).forEach(site::dies);
     PlacementInput input = site.input();
@@ -187,14 +188,14 @@ class UnreachableOwnersTest {
   }
 
   @Test
-  void newAddress_isGivenToSomebodyInSight() {
+  void newAddress_isGivenToAReachableNode() {
     Site site = Site.with("a", "b", "c").services(3).place();
     place(site.service(service("new"), VIP), "a", "b");
     assertThat(site.owner(VIP)).isEqualTo("c");
   }
 
   @Test
-  void addressOfAnotherServiceByNow_isNew() {
+  void addressReassignedToAnotherService_isTreatedAsNew() {
     Site site = Site.with("a", "b").service(service("new"), VIP);
     site.plan = planned("old", "a", "b");
     assertThat(place(site, "a").candidates(VIP)).containsExactly("b", "a");
@@ -209,7 +210,7 @@ class UnreachableOwnersTest {
   }
 
   @Test
-  void nodeWithTheTaintOfOneThatIsShutDown_isDead() {
+  void nodeWithTheShutdownTaint_isDead() {
     Site site = Site.with("a", "b").service(service("s"), VIP);
     site.plan = planned("s", "a", "b");
     site.leavingNode("a");
@@ -217,7 +218,7 @@ class UnreachableOwnersTest {
   }
 
   @Test
-  void addressThatNobodyInSightMayAnnounce_isReportedSo() {
+  void addressThatNoReachableNodeMayAnnounce_isReported() {
     Site site = Site.with("a", "b").servingOn("s", "a").service(service("s").local(), VIP);
     site.plan = planned("s", "a");
     place(site, "a");
@@ -225,9 +226,9 @@ class UnreachableOwnersTest {
     assertThat(site.silence()).containsOnlyKeys("s");
   }
 
-  /** Whoever is out of sight: nothing moves, and there is always a standby in sight. */
+  /** Whichever nodes are unreachable, nothing moves, and there is always a reachable standby. */
   @Property(tries = 60)
-  void anyCut_movesNothing(@ForAll long seed) {
+  void anyPartition_movesNothing(@ForAll long seed) {
     Random random = new Random(seed);
     int nodes = 2 + random.nextInt(12);
     Site site = Site.with(IntStream.range(0, nodes).mapToObj(i -> "n" + i).toArray(String[]::new));

@@ -9,14 +9,14 @@ class PlacementStartTest {
   private final PlacementStart start = new PlacementStart();
 
   @Test
-  void everybodyHasReported_beginsAtOnceAndGoesOn() {
+  void allSpeakersHaveReported_startsImmediatelyAndContinues() {
     assertThat(start.tryStart(3, true)).isTrue();
     assertThat(start.tryStart(2, false)).as("who is lost later holds up nothing").isTrue();
     assertThat(start.hasStarted()).isTrue();
   }
 
   @Test
-  void somebodyIsMissing_waits() {
+  void aReportIsMissing_waits() {
     assertThat(start.tryStart(1, false)).isFalse();
     assertThat(start.hasStarted()).isFalse();
     start.endWait();
@@ -24,7 +24,7 @@ class PlacementStartTest {
   }
 
   @Test
-  void nobodyHasReported_thereIsNothingToPlanWith() {
+  void noSpeakerHasReported_doesNotStart() {
     start.endWait();
     assertThat(start.tryStart(0, true)).isFalse();
     assertThat(start.hasStarted()).isFalse();

@@ -26,7 +26,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Real clusters on the loopback interface, with the largest message that speakers have. */
+/** Uses real clusters on the loopback interface, with the maximum message size of speakers. */
 @Tag("actors")
 class PlanPublisherTest {
   private static final Config FRAME = FrameSize.CONFIG;
@@ -36,7 +36,9 @@ class PlanPublisherTest {
           .map(node -> new Candidate(node, LinkSelection.of(List.of("enp1s0f0"))))
           .toList();
 
-  /** Of Services whose names have nothing in common, the worst for compression. */
+  /**
+   * Returns a plan of Services whose names have nothing in common, the worst case for compression.
+   */
   private static Plan plan(long sequence, int addresses) {
     Random random = new Random(1);
     List<Assignment> assignments = new ArrayList<>();
@@ -59,7 +61,7 @@ class PlanPublisherTest {
   }
 
   @Test
-  void publish_hundredThousandAddresses_reachesTheOthers_alsoWhoJoinsLater_andTheNextAllocator() {
+  void publish_hundredThousandAddresses_reachesMembersLateJoinersAndTheNextAllocator() {
     TestSpeaker one = TestSpeaker.start("n1", null, FRAME);
     TestSpeaker two = TestSpeaker.start("n2", one, FRAME);
     TestSpeaker three = null;

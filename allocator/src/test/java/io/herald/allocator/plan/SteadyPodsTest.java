@@ -16,7 +16,10 @@ class SteadyPodsTest {
   private static final long SECOND = 1_000_000_000;
   private static final IpAddress VIP = IpAddress.parse("192.168.1.210");
 
-  /** Each step has a time in seconds, and the nodes that then have pods which the owner lacks. */
+  /**
+   * Each step has a time in seconds, and the nodes that have pods from then on while the owner has
+   * none.
+   */
   @ParameterizedTest(name = "{0}: after {1} s {2}")
   @CsvSource({
     "'0:b',              9, ''",
@@ -28,7 +31,7 @@ class SteadyPodsTest {
     "'0:b 5:',          20, ''",
     "'',                20, ''",
   })
-  void steady_areThoseThatHaveLasted(String seen, int after, String steady) {
+  void steady_returnsTheNodesWhosePodsHaveLasted(String seen, int after, String steady) {
     SteadyPods pods = new SteadyPods();
     for (String word : seen.isEmpty() ? new String[0] : seen.split(" ", -1)) {
       String[] parts = word.split(":", -1);

@@ -24,7 +24,10 @@ class UnservedAddressesTest {
 
   private static final IpAddress ADDRESS = IpAddress.parse("192.0.2.200");
 
-  /** A step, six minutes long, is the owner and optionally who reports which node as serving. */
+  /**
+   * Each step lasts six minutes. It names the owner, and optionally a reporting node and the node
+   * it reports as serving.
+   */
   @ParameterizedTest(name = "{0}")
   @CsvSource(
       delimiter = '|',
@@ -37,7 +40,7 @@ class UnservedAddressesTest {
           it is back on the first node      | a:ab b:bc a:ab      | b - -
           new trouble after a quiet period  | a:ab b b b:bc       | b - - c
           """)
-  void address_movesOnceForEachTrouble(String what, String steps, String expected) {
+  void address_movesOncePerIncident(String what, String steps, String expected) {
     UnservedAddresses unserved = new UnservedAddresses();
     List<String> moves = new ArrayList<>();
     long now = 0;

@@ -26,7 +26,7 @@ class FailedWritesTest {
   }
 
   @Test
-  void manyServices_forbidden_isSaidOnce() {
+  void manyServices_forbidden_isLoggedOnce() {
     for (int round = 0; round < 10; round++) {
       for (int i = 0; i < 10_000; i++) {
         ServiceKey service = new ServiceKey("team-" + i % 7, "s" + i);
@@ -40,7 +40,7 @@ class FailedWritesTest {
   }
 
   @Test
-  void anotherReason_isSaidAsWell() {
+  void anotherReason_isLoggedToo() {
     ServiceKey service = new ServiceKey("default", "web");
     fail(service, forbidden(service), 0);
     fail(service, "Service default/web: 422 not an address", 1);
@@ -50,7 +50,7 @@ class FailedWritesTest {
   }
 
   @Test
-  void sameReason_afterAWhile_isSaidAgainWithHowOftenItHeld() {
+  void sameReason_afterAWhile_isLoggedAgainWithTheRepeatCount() {
     ServiceKey service = new ServiceKey("default", "web");
     for (int i = 0; i < 4; i++) {
       fail(service, "no answer", i);

@@ -32,7 +32,7 @@ class NodeReportsTest {
   }
 
   @Test
-  void nodeWithoutInterface_isOneEventOnTheNodeUntilMended() {
+  void nodeWithoutInterface_causesOneEventOnTheNodeUntilFixed() {
     reports.report(List.of(speaker("a", false, ETH0), speaker("b", false)));
     reports.report(List.of(speaker("a", false, ETH0), speaker("b", false)));
 
@@ -50,7 +50,7 @@ class NodeReportsTest {
   }
 
   @Test
-  void leavingNode_isNoNews() {
+  void leavingNode_causesNoEvent() {
     reports.report(List.of(speaker("b", true)));
 
     assertThat(events).isEmpty();
@@ -66,7 +66,7 @@ class NodeReportsTest {
     "KUBELET NODE_DOWN UNKNOWN, Failed",
     "KUBELET NODE_DOWN SPEAKER_DOWN, Failed Passed"
   })
-  void failedCheck_isOneEvent_andSoIsTheRecovery(String steps, String expected) {
+  void failedCheck_causesOneEvent_andSoDoesTheRecovery(String steps, String expected) {
     for (String step : steps.split(" ")) {
       boolean fails = Set.of("FORWARDING", "KUBELET").contains(step);
       NodeStatus status = fails ? NodeStatus.UP : NodeStatus.valueOf(step);

@@ -21,7 +21,7 @@ class RefusedStatusesTest {
   private final RefusedStatuses refused = new RefusedStatuses(events::add, "n1");
 
   @Test
-  void refusedOnce_isNobodysConcern() {
+  void refusedOnce_isNotReported() {
     refused.refused(UPDATE, "busy");
     refused.reset(UPDATE.service().key());
     refused.refused(UPDATE, "busy");
@@ -29,7 +29,7 @@ class RefusedStatusesTest {
   }
 
   @Test
-  void refusedAgainAndAgain_isSaidOnceWithTheServersWords() {
+  void refusedRepeatedly_isReportedOnceWithTheServersMessage() {
     for (int i = 0; i < 100; i++) {
       refused.refused(UPDATE, "failed calling webhook, port " + i);
     }

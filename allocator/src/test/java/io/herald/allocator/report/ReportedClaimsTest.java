@@ -76,7 +76,7 @@ class ReportedClaimsTest {
   }
 
   @Test
-  void serviceRecreatedUnderTheSameName_saidAgain() {
+  void serviceRecreatedUnderTheSameName_isReportedAgain() {
     announced(V4, "a", 1);
 
     Service again = ServiceBuilder.from(web).uid("another").build();
@@ -87,7 +87,7 @@ class ReportedClaimsTest {
   }
 
   @Test
-  void serviceDeletedAndRestored_saidAgain() {
+  void serviceDeletedAndRestored_isReportedAgain() {
     announced(V4, "a", 1);
     announcements.retainServices(Set.of());
     announced(V4, "a", 1);
@@ -96,7 +96,7 @@ class ReportedClaimsTest {
   }
 
   @Test
-  void claims_onlyThoseBeyondThePlanAndOfLivingNodesCount() {
+  void claims_countOnlyIfAheadOfThePlanAndFromLiveNodes() {
     announced(V4, "b", 2);
     announced(V6, "c", 1);
 

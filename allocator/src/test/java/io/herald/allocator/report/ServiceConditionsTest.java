@@ -33,7 +33,9 @@ import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** The conditions of one pass after another; time and what is announced are given. */
+/**
+ * Tests the conditions over consecutive passes; the test supplies the time and what is announced.
+ */
 class ServiceConditionsTest {
   private static final IpAddress FIRST = IpAddress.parse("192.0.2.10");
   private static final ServiceKey WEB = new ServiceKey("default", "web");
@@ -99,7 +101,7 @@ class ServiceConditionsTest {
     return new ServiceCondition(type, holds, reason, "as shown");
   }
 
-  /** The Service as it is once this was written. */
+  /** Returns the Service as it is after this write. */
   private static ServiceBuilder shown(StatusUpdate written) {
     return assigned(written.conditions().values().toArray(ServiceCondition[]::new)).version("2");
   }
@@ -132,7 +134,7 @@ class ServiceConditionsTest {
   }
 
   @Test
-  void allocationThatNobodyMayAnnounce_saysSoInTheSameWriteAndOnce() {
+  void allocationThatNoNodeMayAnnounce_isReportedOnceInTheSameWrite() {
     see(service("web"));
 
     ServiceCondition announced = complete(NO_NODE).get(0).conditions().get("Announced");
@@ -164,7 +166,7 @@ class ServiceConditionsTest {
   }
 
   @Test
-  void podsThatStartLate_theWriteOfTheAllocationStaysTheOnlyOne() {
+  void podsThatStartLate_allocationRemainsTheOnlyWrite() {
     see(service("web"));
     see(shown(complete(ALL_WELL).get(0)));
 
@@ -174,7 +176,7 @@ class ServiceConditionsTest {
   }
 
   @Test
-  void podsThatDoNotStart_areSaidAfterAMinute_andAtOnceWhenTheyServe() {
+  void podsThatDoNotStart_areReportedAfterAMinute_andImmediatelyWhenTheyServe() {
     see(service("web"));
     see(shown(complete(ALL_WELL).get(0)));
     assertThat(due(NO_PODS, 0)).isEmpty();
@@ -187,7 +189,7 @@ class ServiceConditionsTest {
   }
 
   @Test
-  void anotherTroubleOver_butNoPods_isSaidAsSoonAsAnyOther() {
+  void otherProblemResolved_butNoPods_isReportedAfterTheUsualGracePeriod() {
     see(assigned(condition("Announced", false, "NoMatchingAdvertisement")));
     assertThat(due(NO_PODS, 0)).isEmpty();
 
@@ -202,9 +204,9 @@ class ServiceConditionsTest {
     assertThat(complete(Optional.empty()).get(0).conditions()).containsOnlyKeys("Allocated");
   }
 
-  /** {@code kubectl wait} would wait for ever. */
+  /** Otherwise {@code kubectl wait} would wait forever. */
   @Test
-  void placementNotKnownYet_announcedFollowsAsSoonAsItIs() {
+  void placementNotKnownYet_announcedIsWrittenAsSoonAsItIsKnown() {
     see(service("web"));
     StatusUpdate first = complete(Optional.empty()).get(0);
     see(shown(first));
@@ -220,7 +222,7 @@ class ServiceConditionsTest {
   }
 
   @Test
-  void manyWrittenBeforePlacementIsKnown_areCompletedAFewInAPass() {
+  void manyWrittenBeforePlacementIsKnown_areCompletedAFewPerPass() {
     ServiceBuilder[] many =
         IntStream.range(0, 2 * ServiceConditions.COMPLETION_BATCH)
             .mapToObj(i -> service("s" + i).assigned("default", "192.0.2." + i))
@@ -240,7 +242,7 @@ class ServiceConditionsTest {
     assertThat(due(ALL_WELL, 2)).isEmpty();
   }
 
-  /** So the release before this one left them. */
+  /** The previous release left Services in this state. */
   @Test
   void adoptedWithOneConditionOfTwo_getsTheOther() {
     see(assigned(condition("Allocated", true, "IPAllocated")));
@@ -252,7 +254,7 @@ class ServiceConditionsTest {
   }
 
   @Test
-  void oneConditionMended_theOtherComesWithIt() {
+  void oneConditionFixed_theOtherIsWrittenWithIt() {
     see(assigned(condition("Allocated", false, "AllocationFailed")));
 
     assertThat(due(ALL_WELL, 0))
@@ -261,7 +263,7 @@ class ServiceConditionsTest {
   }
 
   @Test
-  void noAddressToBeHad_isWrittenOnceWithTheReason() {
+  void noAddressAvailable_isWrittenOnceWithTheReason() {
     see(service("web").annotation("metallb.io/address-pool", "nowhere"));
 
     List<StatusUpdate> due = due(ALL_WELL, 0);
@@ -340,7 +342,7 @@ class ServiceConditionsTest {
   }
 
   @Test
-  void adoptedAndNotAnnounced_isNotCalledWell() {
+  void adoptedAndNotAnnounced_getsAnnouncedFalse() {
     see(assigned());
     assertThat(due(NO_NODE, 0)).isEmpty();
     assertThat(due(NO_NODE, ADOPTION))
@@ -349,7 +351,7 @@ class ServiceConditionsTest {
   }
 
   @Test
-  void nobodyMayAnnounceForAMoment_writesNothing() {
+  void noEligibleNodeBriefly_writesNothing() {
     see(assigned());
 
     assertThat(due(NO_NODE, 0)).isEmpty();
@@ -360,7 +362,7 @@ class ServiceConditionsTest {
   }
 
   @Test
-  void nobodyMayAnnounceForLong_isWrittenAndTakenBackAtOnceWhenOver() {
+  void noEligibleNodeForLong_isWrittenAndClearedImmediatelyOnRecovery() {
     see(assigned());
     assertThat(due(NO_NODE, 0)).isEmpty();
 
@@ -377,7 +379,7 @@ class ServiceConditionsTest {
   }
 
   @Test
-  void writeFailed_isDueAgainAndSaidOnce() {
+  void writeFailed_isDueAgainAndReportedOnce() {
     see(assigned());
     assertThat(due(NO_NODE, 0)).isEmpty();
     StatusUpdate first = due(NO_NODE, GRACE).get(0);
@@ -402,7 +404,7 @@ class ServiceConditionsTest {
   }
 
   @Test
-  void shownTrueForAnotherReason_isNoChange() {
+  void conditionAlreadyTrueWithAnotherReason_isNotRewritten() {
     see(
         assigned(
             condition("Allocated", true, "Elsewhere"), condition("Announced", true, "Elsewhere")));
@@ -411,7 +413,7 @@ class ServiceConditionsTest {
   }
 
   @Test
-  void noLongerALoadBalancer_conditionsGo() {
+  void noLongerALoadBalancer_conditionsAreRemoved() {
     see(
         service("web")
             .noLoadBalancer()
@@ -423,7 +425,7 @@ class ServiceConditionsTest {
   }
 
   @Test
-  void anothersClass_isLeftAlone() {
+  void otherLoadBalancerClass_isLeftAlone() {
     see(
         service("web")
             .loadBalancerClass("other")
@@ -433,7 +435,7 @@ class ServiceConditionsTest {
   }
 
   @Test
-  void noEndpointSliceYet_podsAreExpected_oneWithoutPodsIsBelieved() {
+  void noEndpointSliceYet_podsAreExpected_butAnEmptySliceIsTrusted() {
     see(service("web"));
     assertThat(
             ServiceConditions.expectingEndpoints(snapshot, allocation.writes())

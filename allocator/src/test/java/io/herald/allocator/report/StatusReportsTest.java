@@ -79,7 +79,7 @@ class StatusReportsTest {
   }
 
   @Test
-  void announcements_nobodyAnnounces_areNone() {
+  void announcements_noNodeAnnounces_areEmpty() {
     Assignment nobody =
         new Assignment(IpAddress.parse("192.0.2.1"), new TreeSet<>(List.of(WEB)), List.of(), 1);
     assertThat(StatusReports.announcements(plan(nobody))).isEmpty();

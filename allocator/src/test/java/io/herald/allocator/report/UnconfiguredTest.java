@@ -49,7 +49,7 @@ class UnconfiguredTest {
   }
 
   @Test
-  void noConfiguration_eachServiceThatWaits_isToldOnce_withTheFix() {
+  void noConfiguration_eachWaitingService_isNotifiedOnce_withTheFix() {
     Service waits = service("waits").build();
     see(Optional.empty(), waits, service("served").ingress("192.168.1.210").build());
     see(Optional.empty(), waits);
@@ -68,7 +68,7 @@ class UnconfiguredTest {
   }
 
   @Test
-  void configuration_nothingIsSaid() {
+  void configurationExists_nothingIsReported() {
     see(
         Optional.of(new Configuration(List.of(), List.of(), BgpConfiguration.NONE)),
         service("waits").build());

@@ -11,7 +11,10 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** FRR's own lines outlive what becomes of their ConfigMap, and who wrote a bad one is told. */
+/**
+ * Extra FRR lines survive problems with their ConfigMap, and an invalid line is reported to its
+ * author.
+ */
 class ExtrasSourceTest {
   private static final ObjectRef OBJECT =
       new ObjectRef("v1", "ConfigMap", "herald", "bgpextras", "1");
@@ -37,7 +40,7 @@ class ExtrasSourceTest {
   }
 
   @Test
-  void lines_stayWhileTheServerIsSilentOrRefuses_andGoWithTheConfigMap() {
+  void lines_stayWhileTheServerIsSilentOrRefuses_andAreRemovedWithTheConfigMap() {
     assertThat(extras.wasRead()).isFalse();
     assertThat(extras.update(found("a"))).isTrue();
     assertThat(extras.update(found("a"))).as("no news").isFalse();
@@ -52,7 +55,7 @@ class ExtrasSourceTest {
   }
 
   @Test
-  void nextTerm_goesOnWithWhatTheSpeakersHave_untilItHasRead() {
+  void nextTerm_usesTheSpeakersLines_untilItHasReadTheConfigMap() {
     extras.update(notRead());
     extras.inherit(told("old"));
     assertThat(extras.text()).isEqualTo("old");

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Passwords outlive what becomes of their Secrets. */
+/** Passwords survive problems with their Secrets. */
 class PasswordsTest {
   private static final BgpPeer PEER =
       RoutedSite.peer("tor", "10.0.0.1").with(Optional.of(new Authentication.Secret("login")));
@@ -31,7 +31,7 @@ class PasswordsTest {
   }
 
   @Test
-  void secret_untilItIsAsked_keepsThePeerOut_andThenCompletesIt() {
+  void secret_peerIsOmittedUntilItIsRead_andThenGetsThePassword() {
     assertThat(Passwords.secrets(List.of(PEER))).containsExactly("login");
     assertThat(passwords.wereRead(Set.of("login"))).isFalse();
     assertThat(used()).isEmpty();
@@ -44,7 +44,7 @@ class PasswordsTest {
   }
 
   @Test
-  void secretThatGoes_passwordStays() {
+  void secretDeleted_passwordStays() {
     passwords.update("login", PasswordAnswer.found("one"));
     assertThat(passwords.update("login", PasswordAnswer.refused("gone"))).isTrue();
     assertThat(passwords.problem(PEER)).contains("gone");
@@ -55,7 +55,7 @@ class PasswordsTest {
   }
 
   @Test
-  void nextTerm_goesOnWithWhatTheSpeakersHave() {
+  void nextTerm_usesThePasswordsThatTheSpeakersHave() {
     passwords.remember(told(PEER.withPassword("old")));
     passwords.update("login", PasswordAnswer.refused("gone"));
     assertThat(used()).isEqualTo(password("old"));
@@ -73,7 +73,7 @@ class PasswordsTest {
 
   @ParameterizedTest
   @MethodSource("noGood")
-  void passwordThatIsNoGood_leavesTheSessionAsItWas(Optional<Authentication> changed) {
+  void invalidPassword_leavesTheSessionUnchanged(Optional<Authentication> changed) {
     passwords.update("missing", PasswordAnswer.refused("gone"));
     BgpPeer peer = PEER.with(changed);
     assertThat(passwords.complete(peer)).as("no session yet").isEmpty();

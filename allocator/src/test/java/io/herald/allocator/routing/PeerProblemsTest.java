@@ -13,7 +13,7 @@ import java.util.Set;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Why a BGPPeer has no session, in words that lead to what has to be done. */
+/** Tests the messages that explain why a BGPPeer has no session and how to fix that. */
 class PeerProblemsTest {
 
   @ParameterizedTest
@@ -24,7 +24,7 @@ class PeerProblemsTest {
     "3, a, spec.nodeSelectors: no node has these labels",
     "3, , spec.nodeSelectors: no node has these labels",
   })
-  void peerWithoutASession_isToldWhy(String rack, String router, String expected) {
+  void peerWithoutASession_reportsWhy(String rack, String router, String expected) {
     BgpPeer peer = RoutedSite.peer("tor", "10.0.0.1", Pools.selector("rack", rack));
     RoutedSite site =
         new RoutedSite().node("a", Map.of("rack", "1")).node("b", Map.of("rack", "2"));

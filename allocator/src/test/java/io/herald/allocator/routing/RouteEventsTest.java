@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** What users hear of routes. */
+/** Tests the events that users get about routes. */
 class RouteEventsTest {
   private final List<Event> events = new ArrayList<>();
   private final RoutedSite site =
@@ -24,7 +24,7 @@ class RouteEventsTest {
   }
 
   @Test
-  void newService_isOneEventForAllNodes() {
+  void newService_causesOneEventForAllNodes() {
     site.service(service("old"), "192.168.1.1");
     assertThat(pass()).as("announced before this term").isEmpty();
     site.service(service("web"), "192.168.1.2", "fd01::2");
@@ -38,7 +38,7 @@ class RouteEventsTest {
   }
 
   @Test
-  void warning_isSaidOnceWhileItLasts() {
+  void warning_isReportedOnceWhileItLasts() {
     site.service(service("web"), "192.168.1.2");
     site.advertise(ad("x").localPref(1), ad("y").localPref(2));
     pass();

@@ -74,7 +74,7 @@ final class RoutedSite {
     return this;
   }
 
-  /** Pods that serve on these nodes, and take new connections on one of them or on none. */
+  /** Sets pods that serve on these nodes, and accept new connections on one of them or on none. */
   RoutedSite endingOn(String service, Set<String> serving, Set<String> ready) {
     endpoints.put(
         new ServiceKey("default", service),
@@ -111,7 +111,10 @@ final class RoutedSite {
     return RoutingDecision.decide(snapshot(), held, routers, settings);
   }
 
-  /** What a node tells its neighbors, as {@code prefix peers [localPref] [communities]}. */
+  /**
+   * Returns what a node advertises to its neighbors, as {@code prefix peers [localPref]
+   * [communities]}.
+   */
   List<String> routes(String node) {
     Neighbors neighbors = NeighborTable.of(snapshot(), new Passwords(), "");
     return new Routing(neighbors, decide().addresses())
@@ -151,7 +154,7 @@ final class RoutedSite {
         false);
   }
 
-  /** A BGPAdvertisement in the making. */
+  /** A builder for a BGPAdvertisement. */
   static final class Ad {
     private final String name;
     private int length = 32;

@@ -25,14 +25,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Which node tells whom what. */
+/** Tests which node advertises which routes to which peers. */
 class RoutingDecisionTest {
 
   private static final String VIP = "192.168.1.210";
   private static final String VIP6 = "fd01::210";
   private static final ServiceKey WEB = new ServiceKey("default", "web");
 
-  /** Two nodes in racks of their own, and Service web. */
+  /** Two nodes in separate racks, and the Service web. */
   private static RoutedSite racks() {
     return new RoutedSite()
         .node("a", Map.of("rack", "1"))
@@ -90,7 +90,7 @@ class RoutingDecisionTest {
   }
 
   @Test
-  void noAdvertisement_orNoneForTheService_saysNothingAboutIt() {
+  void noAdvertisement_orNoneForTheService_reportsNothingAboutIt() {
     RoutedSite site = racks();
     assertThat(site.decide().addresses()).isEmpty();
     for (RoutedSite.Ad other : List.of(ad("x").pools("other"), ad("x").services("tier", "tin"))) {
@@ -101,7 +101,7 @@ class RoutingDecisionTest {
   }
 
   @Test
-  void selectors_ofNodesPoolsServicesAndPeers_narrowWhoTellsWhom() {
+  void selectors_ofNodesPoolsServicesAndPeers_restrictTheRoutes() {
     RoutedSite site = racks();
     site.peers(peer("one", "10.0.0.1"), peer("two", "10.0.0.2", Pools.selector("rack", "2")));
     site.advertise(ad("x").pools("p").services("tier", "gold").nodes("rack", "2"));
@@ -176,7 +176,7 @@ class RoutingDecisionTest {
   }
 
   @Test
-  void excludeLabel_thatNodeAnnouncesOnlyWhenAllBearIt_withAWarning_unlessToldOtherwise() {
+  void excludeLabel_nodeAnnouncesOnlyWhenAllHaveIt_withAWarning_unlessConfiguredOtherwise() {
     RoutedSite site = racks().advertise(ad("x"));
     site.node("a", Map.of(Node.EXCLUDE_LABEL, ""));
     assertThat(site.routes("a")).isEmpty();
@@ -195,7 +195,7 @@ class RoutingDecisionTest {
   }
 
   @Test
-  void nodeThatIsShutDown_announcesOnlyWhenNobodyElseDoes() {
+  void nodeThatIsShutDown_announcesOnlyWhenNoOtherNodeDoes() {
     RoutedSite site =
         racks().advertise(ad("x")).node(new Node("a", Map.of(), false, true, Set.of()));
     assertThat(site.routes("a")).isEmpty();
@@ -233,7 +233,7 @@ class RoutingDecisionTest {
   }
 
   @Test
-  void noPeer_orNoneOfTheFamily_isSaid() {
+  void noPeer_orNoneOfTheFamily_isReported() {
     RoutedSite site = racks().advertise(ad("x")).peers();
     assertThat(cause(site)).isEqualTo(Cause.NO_PEER);
     site.peers(peer("tor6", "fd00::1"));
@@ -243,7 +243,7 @@ class RoutingDecisionTest {
   }
 
   @Test
-  void noNodeWithARouter_isSaid_andAnnouncedAllTheSameForWhenOneComes() {
+  void noNodeWithARouter_isReported_andRoutesAreStillPlanned() {
     RoutedSite site = racks().advertise(ad("x"));
     site.routers = Optional.of(Set.of("b"));
     assertThat(site.decide().services()).containsExactly(WEB);
@@ -292,7 +292,7 @@ class RoutingDecisionTest {
           the only router is not    | -     | a       | a       | abc        | true
           not Ready, but it passes  | bc    | a       | abc     | a          | true
           """)
-  void unhealthyNode_announcesOnlyAsTheLast(
+  void unhealthyNode_announcesOnlyAsALastResort(
       String what,
       String fails,
       String unknown,
@@ -329,7 +329,7 @@ class RoutingDecisionTest {
 
   @ParameterizedTest
   @CsvSource({"a, true, abc", "a, false, bc", "abc, false, abc"})
-  void nodeWithoutKubeProxy_keepsItsRoutes_andGetsNewOnesOnlyAsTheLast(
+  void nodeWithoutKubeProxy_keepsItsRoutes_andGetsNewOnesOnlyAsALastResort(
       String down, boolean older, String announcing) {
     RoutedSite site = racks().node("c", Map.of()).advertise(ad("x"));
     Set<IpAddress> rules = older ? Set.of(site.decide().addresses().get(0).address()) : Set.of();

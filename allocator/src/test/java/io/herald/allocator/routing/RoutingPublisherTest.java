@@ -32,7 +32,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Real clusters on the loopback interface, with the largest message that speakers have. */
+/** Uses real clusters on the loopback interface, with the maximum message size of speakers. */
 @Tag("actors")
 class RoutingPublisherTest {
   private static final Config LATER =
@@ -93,7 +93,7 @@ class RoutingPublisherTest {
   }
 
   @Test
-  void publish_reachesTheOthers_whoJoinsLater_andEndsWhatAnEarlierTermSaid() {
+  void publish_reachesMembersAndLateJoiners_andReplacesTheEarlierTermsRouting() {
     TestSpeaker one = TestSpeaker.start("n1", null, LATER);
     TestSpeaker two = TestSpeaker.start("n2", one, LATER);
     TestSpeaker three = null;

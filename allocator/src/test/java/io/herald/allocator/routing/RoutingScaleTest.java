@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** 500 nodes with two routers each, of their own, so that nothing is shared. */
+/** Tests 500 nodes, each with its own two routers, so that nothing is shared. */
 @Tag("scale")
 class RoutingScaleTest {
 
@@ -63,7 +63,7 @@ class RoutingScaleTest {
     return site;
   }
 
-  /** The processor's time in milliseconds for what the allocator does after a change. */
+  /** Returns the CPU time in milliseconds that the allocator needs after a change. */
   private static long decide(RoutedSite site) {
     long best = Long.MAX_VALUE;
     for (int run = 0; run < 3; run++) {
@@ -83,13 +83,13 @@ class RoutingScaleTest {
     System.out.printf(
         "%d nodes, Local %s: %d Services %d ms, %d Services %d ms%n",
         NODES, local, SERVICES / 4, some, SERVICES, all);
-    // Where it grew with their square it would be 16 times as much.
+    // With quadratic growth it would take 16 times as long.
     assertThat(all).isLessThan(8 * some + 100);
     assertThat(all).isLessThan(5000);
   }
 
   @Test
-  void everything_fitsIntoMessages_andIsReadByEachNodeSoon() {
+  void routing_fitsIntoMessages_andIsReadQuicklyByEachNode() {
     RoutedSite site = site(SERVICES, false);
     Neighbors neighbors = NeighborTable.of(site.snapshot(), new Passwords(), "");
     PlanVersion version = new PlanVersion(1, 1);

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** What users hear of sessions. */
+/** Tests the events that users get about sessions. */
 class SessionEventsTest {
   private static final Map<String, ObjectRef> PEERS =
       Map.of("tor", new ObjectRef("metallb.io/v1beta2", "BGPPeer", "herald", "tor", "1"));
@@ -33,7 +33,7 @@ class SessionEventsTest {
   }
 
   @Test
-  void session_comesUpAndEnds_isSaidEachTime_withTheReason() {
+  void session_comesUpAndEnds_isReportedEachTime_withTheReason() {
     assertThat(hear("", session(false, ""))).as("so it was before").isEmpty();
     assertThat(hear("", session(true, "")))
         .containsExactly("BGPPeer SessionUp the BGP session of node \"n1\" with 10.0.0.1 is up");
@@ -46,7 +46,7 @@ class SessionEventsTest {
   }
 
   @Test
-  void sessionThatIsNotKnownForAMoment_isNoEnd() {
+  void sessionBrieflyUnknown_isNotReportedAsEnded() {
     hear("", session(true, ""));
     assertThat(hear("FRR does not answer"))
         .containsExactly("Node RouterFailed FRR does not answer");

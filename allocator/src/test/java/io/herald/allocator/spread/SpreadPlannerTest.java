@@ -129,7 +129,7 @@ class SpreadPlannerTest {
             .withDataPath(status));
   }
 
-  /** A speaker that has loaded a table which verifies it no longer lists the address. */
+  /** A speaker no longer lists the address once it has loaded a table in which it is verified. */
   private void loadTable() {
     result.table().stream()
         .flatMap(entry -> entry.backends().stream())
@@ -273,7 +273,9 @@ class SpreadPlannerTest {
     assertThat(entry().share("c")).isGreaterThan(0.3);
   }
 
-  /** Until then it would reset the connections of other nodes instead of searching for them. */
+  /**
+   * Until then the node would reset the connections of other nodes instead of searching for them.
+   */
   @Test
   void nodeThatIsSlowToLoadItsVerification_delaysActivation_andGetsNoShareUntilItHas() {
     slow.add("c");
@@ -432,7 +434,7 @@ class SpreadPlannerTest {
   }
 
   @Test
-  void nodesThatAllLackADefaultRoute_areSpreadOver() {
+  void nodesThatAllLackADefaultRoute_stillGetShares() {
     NODES.forEach(
         node ->
             report(
@@ -514,7 +516,7 @@ class SpreadPlannerTest {
   }
 
   @Test
-  void sharedAddress_isSpreadOnlyIfAllItsServicesAsk() {
+  void sharedAddress_isSpreadOnlyIfAllItsServicesRequestIt() {
     services.add(wanting("other", "false"));
     settle();
 

@@ -15,7 +15,7 @@ import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 import org.jspecify.annotations.Nullable;
 
-/** Properties of the decoders, fed with what we encode and with damaged captures. */
+/** Tests properties of the decoders, using frames from our encoders and damaged captures. */
 class FramePropertiesTest {
 
   private static final List<String> CAPTURED =
@@ -36,12 +36,15 @@ class FramePropertiesTest {
   }
 
   @Property(tries = 5000)
-  void anything_decodes_orIsIgnored(@ForAll byte[] bytes) {
+  void anyBytes_areDecodedOrIgnored(@ForAll byte[] bytes) {
     EthernetFrame frame = EthernetFrame.decode(bytes);
     assertThat(frame == null || frame.encode().length <= bytes.length).isTrue();
   }
 
-  /** A capture with a few bytes changed and perhaps cut: never an exception, never made longer. */
+  /**
+   * A capture with a few changed bytes, possibly truncated, never causes an exception and never
+   * gets longer.
+   */
   @Property(tries = 20_000)
   void damagedCapture_decodes_orIsIgnored(@ForAll("damaged") byte[] bytes) {
     EthernetFrame frame = EthernetFrame.decode(bytes);
@@ -52,9 +55,9 @@ class FramePropertiesTest {
     }
   }
 
-  /** Whatever bit a cable flips in an ICMPv6 message, the checksum finds it. */
+  /** The checksum detects any single flipped bit in an ICMPv6 message. */
   @Property(tries = 2000)
-  void flippedBit_inNeighborDiscovery_isFound(@ForAll("flips") byte[] bytes) {
+  void flippedBit_inNeighborDiscovery_isDetected(@ForAll("flips") byte[] bytes) {
     assertThat(EthernetFrame.decode(bytes)).isNull();
   }
 
@@ -145,7 +148,7 @@ class FramePropertiesTest {
         .map(value -> new IpAddress(IpFamily.IPV4, 0, value));
   }
 
-  /** Unicast addresses. */
+  /** Generates unicast addresses. */
   private static Arbitrary<IpAddress> v6() {
     return Combinators.combine(Arbitraries.longs(), Arbitraries.longs())
         .as((high, low) -> new IpAddress(IpFamily.IPV6, high & Long.MAX_VALUE | 1, low));

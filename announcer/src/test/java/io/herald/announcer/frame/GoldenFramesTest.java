@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Our frames against what a Linux kernel sends. */
+/** Compares our frames with those that a Linux kernel sends. */
 class GoldenFramesTest {
 
   private static final MacAddress MAC_A = MacAddress.parse("02:00:00:00:00:0a");

@@ -13,7 +13,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Frames that must be ignored, and a few that look as if. */
+/** Tests frames that must be ignored, and a few that only appear invalid. */
 class UglyFramesTest {
 
   private static final MacAddress MAC = MacAddress.parse("02:00:00:00:00:0a");
@@ -35,7 +35,7 @@ class UglyFramesTest {
     };
   }
 
-  /** As {@link #set}, with the checksum made right again. */
+  /** Like {@link #set}, but also recomputes the checksum. */
   private static UnaryOperator<byte[]> icmp(int offset, int... values) {
     return frame -> withChecksum(set(offset, values).apply(frame));
   }
@@ -128,14 +128,14 @@ class UglyFramesTest {
   }
 
   @Test
-  void priorityTag_isLookedThrough() {
+  void priorityTag_isSkipped() {
     byte[] plain = GoldenFramesTest.frame("arp-request");
     assertThat(EthernetFrame.decode(tag(0xe000).apply(plain.clone())))
         .isEqualTo(EthernetFrame.decode(plain));
   }
 
   @Test
-  void anotherStationsLinkLayerOptionType_isNoLinkLayerAddress() {
+  void targetLinkLayerOption_isNotReadAsTheSourceLinkLayerAddress() {
     byte[] frame = icmp(OPTION, 2).apply(GoldenFramesTest.frame("ns-multicast"));
     NeighborSolicitation read = (NeighborSolicitation) EthernetFrame.decode(frame).payload();
     assertThat(read.sourceLinkLayer()).isNull();

@@ -11,7 +11,10 @@ public final class Rates {
 
   private Rates() {}
 
-  /** The most of these ascending times, in nanoseconds, that fall within one second. */
+  /**
+   * Returns the largest number of these ascending times, in nanoseconds, that fall within one
+   * second.
+   */
   public static int peak(List<Long> times) {
     int most = 0;
     int first = 0;

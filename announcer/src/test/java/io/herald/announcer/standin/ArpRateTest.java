@@ -259,7 +259,7 @@ class ArpRateTest {
   }
 
   @Test
-  void manyNodesAreCheckedAtOnce_thoseThatCouldNotBeProbedAreNotCalledSilent() {
+  void manyNodesAreCheckedAtOnce_thoseThatCouldNotBeProbedAreNotReportedSilent() {
     start(9);
     List<Node> dead = nodes.subList(1, 9);
     dead.forEach(node -> node.powered = false);

@@ -12,11 +12,14 @@ import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Speaker {@code b} is told to stop at 100 s, because its pod ends. */
+/** Speaker {@code b} is told to stop at 100 s, because its pod is terminating. */
 class PodShutdownStateTest {
   private static final long MS = 1_000_000;
 
-  /** Of {@code a} and {@code c}: what became of them last, and when, in milliseconds from then. */
+  /**
+   * Each row has the latest status of {@code a} and {@code c}, and its time in milliseconds
+   * relative to the stop request.
+   */
   @ParameterizedTest(name = "{0}")
   @CsvSource(
       delimiter = '|',
@@ -39,7 +42,7 @@ class PodShutdownStateTest {
           the others are dead                 | LEAVES | NODE_DOWN    | -3000  | NODE_DOWN    | -3000  | 1000 | GOES
           there are no others                 | LEAVES | UNKNOWN      | 0      | UNKNOWN      | 0      | 1000 | GOES
           """)
-  void speaker_whosePodEnds_goesWhenAnotherAnswers(
+  void speaker_whosePodTerminates_exitsWhenAnotherAnswers(
       String what,
       String label,
       NodeStatus statusOfA,

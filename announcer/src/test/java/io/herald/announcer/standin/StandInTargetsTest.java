@@ -94,9 +94,12 @@ class StandInTargetsTest {
                 true));
   }
 
-  /** "c" took it over: it does not answer in the owner's name, so nobody waits to hear that. */
+  /**
+   * "c" took the address over. It does not answer on the owner's behalf, so no node waits for such
+   * an answer.
+   */
   @Test
-  void oneAddressIsElsewhere_isLeftOut_andNobodyElseIsKnownToAnswer() {
+  void oneAddressMovedElsewhere_isLeftOut_andNoOtherStandInIsKnown() {
     StandInTarget target = follow(Set.of(SECOND));
     assertThat(target.addresses()).containsOnlyKeys(FIRST);
     assertThat(target.otherStandIns()).isEmpty();
@@ -142,7 +145,7 @@ class StandInTargetsTest {
   }
 
   @Test
-  void ownerIsBack_isAnsweredForALittleLonger_andNobodyElseIsKnownTo() {
+  void ownerIsBack_isAnsweredForALittleLonger_andNoOtherStandInIsKnown() {
     nodes.hello("a", HelloStatus.HEARD, 0);
     StandInTarget target = follow(Set.of());
     assertThat(target.addresses()).containsOnlyKeys(FIRST, SECOND);

@@ -26,7 +26,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A node's speaker is away; its kernel is played here, and so are those who ask. */
+/** A node's speaker is absent. The test simulates the node's kernel and the clients. */
 class StandInTest {
   private static final long MS = 1_000_000;
   private static final MacAddress MINE = MacAddress.parse("02:00:00:00:00:0a");
@@ -78,13 +78,13 @@ class StandInTest {
 
   private boolean takenOver;
 
-  /** The interfaces of others that stand in. */
+  /** The interfaces of the other stand-ins. */
   private List<Link> others = List.of();
 
-  /** Whether their answers are lost. */
+  /** Whether the answers of the other stand-ins are lost. */
   private boolean dropped;
 
-  /** What the owner's kernel has, and whether it lives. */
+  /** The addresses of the owner's kernel, and whether it is alive. */
   private Map<IpAddress, MacAddress> kernel =
       Map.of(
           IpAddress.parse("192.0.2.1"), OWNERS,
@@ -95,9 +95,9 @@ class StandInTest {
     return new Link(name, index, mac, true, true, Stream.of(subnets).map(Cidr::parse).toList());
   }
 
-  /** An interface whose segment has the owner's kernel. */
+  /** An interface on the same segment as the owner's kernel. */
   private final class Interface implements Port {
-    /** A switch that answers from its memory whoever asks everybody. */
+    /** Whether a switch answers broadcast requests from its cache. */
     private boolean remembers;
 
     private final Link link;
@@ -187,7 +187,7 @@ class StandInTest {
     return (ArpPacket) frame.payload();
   }
 
-  /** Answers are captured and not read yet; the node is dead only if that goes on. */
+  /** Answers are captured but not read yet; the node counts as dead only if that persists. */
   @Test
   void machineIsBusy_answersAreReadLate_nodeIsNotSilent() {
     away(ETH0);
@@ -218,9 +218,9 @@ class StandInTest {
     assertThat(told.contains("owner is silent")).isEqualTo(silent);
   }
 
-  /** A thread may wait for its turn for longer than five questions take. */
+  /** A thread may wait to be scheduled for longer than five probes take. */
   @Test
-  void answersAreNotReadAtAll_tcpShowsLife_nodeIsNotSilent() {
+  void answersAreNotReadAtAll_tcpResponds_nodeIsNotSilent() {
     away(ETH0);
     kernel = Map.of();
     tcpAnswers = true;
@@ -233,7 +233,7 @@ class StandInTest {
   }
 
   @Test
-  void anotherSpeakerAnnouncesTheAddress_isTold_itsOwnerAndProbesAreNot() {
+  void anotherSpeakerAnnouncesTheAddress_isReported_itsOwnerAndProbesAreNot() {
     away(ETH0);
     told.clear();
     IpAddress linkLocal = IpAddress.parse("fe80::2");
@@ -250,7 +250,7 @@ class StandInTest {
             "2001:db8::210 is at 02:00:00:00:00:02 at ens3");
   }
 
-  /** As {@link #pass}, on a machine where it is 20 ms until a thread has its turn. */
+  /** Like {@link #pass}, on a machine where a thread waits 20 ms to be scheduled. */
   private void passLate(long millis) {
     for (long end = now + millis * MS; now < end; now += 20 * MS) {
       standIn.pump(ports, now);
@@ -258,7 +258,7 @@ class StandInTest {
   }
 
   @Test
-  void anotherStandsInAsWell_itsAnswerIsHeardOrDropped_andThatIsTold() {
+  void anotherNodeStandsInToo_reportsWhetherItsAnswerIsReceivedOrDropped() {
     others = List.of(link("eth0", 2, SPEAKER, "192.0.2.11/24"));
     away(ETH0);
     pass(3_000);
@@ -273,14 +273,14 @@ class StandInTest {
   }
 
   @Test
-  void nobodyElseInTheSubnetStandsIn_nothingIsTriedOut() {
+  void noOtherStandInInTheSubnet_deliveryIsNotTested() {
     others = List.of(link("eth0", 2, SPEAKER, "198.51.100.11/24"));
     away(ETH0);
     pass(10_000);
     assertThat(told).containsExactly("owner answers");
   }
 
-  /** It would ask again only after a second. */
+  /** The client would retry only after a second. */
   @Test
   void client_askedBeforeTheSpeakerWasKnownToBeAway_isAnsweredThen() {
     EthernetFrame arp = ArpPacket.request(CLIENT, CLIENTS, ADDRESS);
@@ -321,7 +321,7 @@ class StandInTest {
 
   /** This node may be the retiring owner, which keeps the clients that know it. */
   @Test
-  void successorIsAway_clientAsksThisNodeAlone_isNotSentToTheSuccessor() {
+  void successorIsAway_clientAsksThisNodeByUnicast_isNotSentToTheSuccessor() {
     away(Map.of(), addresses, ETH0);
     IpAddress client = IpAddress.parse("2001:db8::50");
 
@@ -331,7 +331,7 @@ class StandInTest {
   }
 
   @Test
-  void client_asks_isToldTheOwnersHardwareAddressInAFrameOfOurs() {
+  void client_asks_getsTheOwnersMacAddressInAFrameFromThisNode() {
     away(ETH0);
 
     assertThat(told).containsExactly("owner answers");
@@ -358,7 +358,7 @@ class StandInTest {
   }
 
   @Test
-  void host_looksWhetherTheAddressIsFree_isToldThatItIsNot() {
+  void host_probesWhetherTheAddressIsFree_learnsThatItIsInUse() {
     away(ETH0);
 
     assertThat(eth0.answers(ArpPacket.probe(CLIENT, ADDRESS))).hasSize(1);
@@ -366,7 +366,7 @@ class StandInTest {
   }
 
   @Test
-  void speaker_looksForTheOwner_getsNoAnswer() {
+  void speaker_probesForTheOwner_getsNoAnswer() {
     away(ETH0);
 
     for (MacAddress speaker : List.of(SPEAKER, OWNERS)) {
@@ -391,7 +391,7 @@ class StandInTest {
   }
 
   @Test
-  void node_dies_isNoticedSoon_andAnsweredForNoMore() {
+  void node_dies_isDetectedQuickly_andNoLongerAnsweredFor() {
     away(ETH0);
     pass(5_000);
     assertThat(told).containsExactly("owner answers");
@@ -404,7 +404,7 @@ class StandInTest {
   }
 
   @Test
-  void thisNodeHasTakenTheAddressOver_noLongerAnswersInTheOwnersName() {
+  void thisNodeHasTakenTheAddressOver_noLongerAnswersOnTheOwnersBehalf() {
     away(ETH0);
     EthernetFrame request = ArpPacket.request(CLIENT, CLIENTS, ADDRESS);
     assertThat(eth0.answers(request)).hasSize(1);
@@ -453,7 +453,10 @@ class StandInTest {
         .satisfies(frame -> assertThat(arp(frame).senderHardware()).isEqualTo(member));
   }
 
-  /** As kube-vip and keepalived do; the new holder has not reported it yet. */
+  /**
+   * kube-vip and keepalived move addresses like this. The new holder has not reported the address
+   * yet.
+   */
   @ParameterizedTest
   @ValueSource(strings = {"192.0.2.1/24", "192.0.2.7/24"})
   void floatingAddressLeavesTheNode_nothingChanges(String own) {
@@ -469,14 +472,18 @@ class StandInTest {
         .satisfies(frame -> assertThat(arp(frame).senderHardware()).isEqualTo(OWNERS));
   }
 
-  /** A bridge with one address on all nodes, one with only the subnet in common, and a tunnel. */
+  /**
+   * The cases are a bridge with the same address on all nodes, a bridge with only the subnet in
+   * common, and a tunnel.
+   */
   @ParameterizedTest
   @CsvSource({
     "172.18.0.1/16, 172.18.0.1/16",
     "172.18.0.2/16, 172.18.0.1/16",
     "fe80::77/64, fe80::88/64"
   })
-  void nodesHaveAnInterfaceThatLeadsNowhere_standInGoesOnAtTheUsualRate(String ours, String its) {
+  void nodesHaveAnInterfaceThatLeadsNowhere_standInContinuesAtTheUsualRate(
+      String ours, String its) {
     Interface nowhere = new Interface(link("x0", 9, CLIENT, ours));
     nowhere.connected = false;
     ports.add(nowhere);
@@ -489,7 +496,7 @@ class StandInTest {
   }
 
   @Test
-  void clientAsksOnASegmentWhereTheNodesHaveNoAddress_nodeIsGivenUp() {
+  void clientAsksOnASegmentWhereTheNodesHaveNoAddress_nodeIsReportedSilent() {
     Interface services = new Interface(link("ens4", 4, SPEAKER));
     ports.add(services);
     away(ETH0, link("eth1", 3, MacAddress.parse("02:00:00:00:00:77")));
@@ -502,7 +509,7 @@ class StandInTest {
   }
 
   @Test
-  void nodeIsSilentInTheSubnetOfItsAddressFromTheStart_itsOtherInterfaceDoesNotSaveIt() {
+  void nodeIsSilentInTheSubnetOfItsAddressFromTheStart_itsOtherInterfaceDoesNotCount() {
     MacAddress second = MacAddress.parse("02:00:00:00:00:77");
     ports.add(new Interface(link("ens4", 4, MINE, "10.7.0.10/16")));
     kernel = Map.of(IpAddress.parse("10.7.0.1"), second);
@@ -512,9 +519,9 @@ class StandInTest {
     assertThat(told).containsExactly("owner answers", "owner is silent");
   }
 
-  /** As switches do from their memory, for a station that is dead (RFC 9161). */
+  /** Switches answer like this from their cache, even for a dead host (RFC 9161). */
   @Test
-  void node_answersOnlyWhenEverybodyIsAsked_isSilent() {
+  void node_answersOnlyBroadcasts_isSilent() {
     away(ETH0);
     eth0.remembers = true;
     pass(510);
@@ -523,7 +530,7 @@ class StandInTest {
   }
 
   @Test
-  void node_onNoSegmentOfOurs_isSilent() {
+  void node_onNoSharedSegment_isSilent() {
     away(link("eth0", 2, OWNERS, "198.51.100.1/24"));
     pass(400);
 
@@ -531,7 +538,7 @@ class StandInTest {
   }
 
   @Test
-  void node_onIpv6Alone_isAskedByIt() {
+  void node_withIpv6Only_isProbedOverIpv6() {
     away(link("eth0", 2, OWNERS, "fe80::1/64"));
 
     assertThat(told).containsExactly("owner answers");
@@ -553,14 +560,14 @@ class StandInTest {
     assertThat(arp(vlan.answers(ArpPacket.request(CLIENT, client, ADDRESS)).get(0)))
         .satisfies(arp -> assertThat(arp.senderHardware()).isEqualTo(second));
 
-    // Its cable there is pulled: the address is dark on that segment.
+    // The node's cable on that segment is unplugged, so the address is unanswered there.
     kernel = Map.of(IpAddress.parse("192.0.2.1"), OWNERS);
     pass(850);
     assertThat(told).containsExactly("owner answers", "owner is silent");
   }
 
   @Test
-  void thisProcess_stoodStillForAMoment_goesOn_forLonger_cannotVouchAnyMore() {
+  void thisProcess_stallsBriefly_continues_stallsLonger_reportsTheOwnerSilent() {
     away(ETH0);
     now += 1_000 * MS;
     pass(1_000);
@@ -572,7 +579,7 @@ class StandInTest {
   }
 
   @Test
-  void speaker_isBack_isNotAnsweredForAnyMore() {
+  void speaker_isBack_isNoLongerAnsweredFor() {
     away(ETH0);
     standIn.update(List.of(), now);
 

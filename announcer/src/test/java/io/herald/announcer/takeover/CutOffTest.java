@@ -24,8 +24,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Node 1 stands by for node 0, and takes its address over when node 0 has died, or when its own
- * cable is out for a moment: whatever the size of the cluster, it can tell the difference.
+ * Node 1 is the standby for node 0. It takes the address over when node 0 has died, or when its own
+ * cable is briefly unplugged. It can distinguish the two cases at any cluster size.
  */
 class CutOffTest {
   private static final int CANDIDATES = 6;
@@ -42,7 +42,7 @@ class CutOffTest {
     "100, 1, true",
     "100, 100, true"
   })
-  void cableOut_everyNodeThatIsWatchedFallsSilent(int nodes, int addresses, boolean doubtful) {
+  void cableUnplugged_everyWatchedNodeFallsSilent(int nodes, int addresses, boolean doubtful) {
     assertThat(takeover(nodes, addresses, watched(nodes, addresses)).inDoubt()).isEqualTo(doubtful);
   }
 
@@ -52,7 +52,7 @@ class CutOffTest {
     assertThat(takeover(nodes, addresses, Set.of("0")).inDoubt()).isFalse();
   }
 
-  /** What node 1 claims when these others fall silent. */
+  /** Returns the claim of node 1 when these other nodes fall silent. */
   private static Claim takeover(int nodes, int addresses, Set<String> silent) {
     Map<IpAddress, AnnouncedAddress> wire = new HashMap<>();
     SituationTracker tracker = new SituationTracker("1", wire, () -> 0);
@@ -90,7 +90,7 @@ class CutOffTest {
         .toList();
   }
 
-  /** Each address has the next nodes for standbys. */
+  /** Each address has the following nodes as standbys. */
   private static Plan plan(int nodes, int addresses) {
     List<Assignment> assignments = new ArrayList<>();
     for (int owner = 0; owner < addresses; owner++) {

@@ -44,7 +44,7 @@ class DebouncedLinksTest {
 
   @ParameterizedTest
   @MethodSource("losses")
-  void loss_countsWhenItLasts_andItsEndAtOnce(List<Link> less) {
+  void loss_countsOnlyWhenItLasts_recoveryCountsImmediately(List<Link> less) {
     DebouncedLinks links = new DebouncedLinks();
     assertThat(links.update(WHOLE, 0)).isEqualTo(WHOLE);
     assertThat(links.isWaiting()).isFalse();
@@ -64,7 +64,7 @@ class DebouncedLinksTest {
 
   @ParameterizedTest
   @MethodSource("losses")
-  void whatWasNeverThere_isNotMissed(List<Link> less) {
+  void missingFromTheStart_isNotTreatedAsALoss(List<Link> less) {
     DebouncedLinks links = new DebouncedLinks();
     assertThat(links.update(less, 0)).isEqualTo(less);
     assertThat(links.isWaiting()).isFalse();

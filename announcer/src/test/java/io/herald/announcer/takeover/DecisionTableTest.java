@@ -22,14 +22,14 @@ import org.junit.jupiter.params.provider.MethodSource;
 class DecisionTableTest {
   private static final Path PAGE = Path.of("DESIGN.md");
 
-  /** Makes no difference to the rows beside it. */
+  /** Marks a value that does not affect the adjacent rows. */
   private static final String ANY = "·";
 
   private record Value(String label, Consumer<Row> means) {}
 
   private record Dimension(String title, List<Value> values) {}
 
-  /** In this order, for what decides alone to come first. The plan's epoch is 1. */
+  /** The dimensions that decide the outcome on their own come first. The plan's epoch is 1. */
   private static final List<Dimension> DIMENSIONS =
       List.of(
           new Dimension("carrier", List.of(is("no", Row::noCarrier), is("yes", row -> {}))),
@@ -68,7 +68,10 @@ class DecisionTableTest {
                   .map(said -> is(label(said), row -> row.probe(said)))
                   .toList()));
 
-  /** Of a node that answers, has a carrier, and is neither outranked nor about to stop. */
+  /**
+   * The dimensions for a node that answers, has a carrier, and is neither outranked nor about to
+   * stop.
+   */
   private static final List<Dimension> TRAFFIC =
       List.of(
           new Dimension(
@@ -93,7 +96,7 @@ class DecisionTableTest {
 
   @ParameterizedTest
   @MethodSource("tables")
-  void page_comparedWithWhatIsDecided_isTheSame(List<Dimension> dimensions) throws IOException {
+  void designDocument_matchesTheComputedDecisions(List<Dimension> dimensions) throws IOException {
     String table = table(dimensions);
     String header = table.substring(0, table.indexOf('\n'));
     String onPage =
@@ -123,8 +126,8 @@ class DecisionTableTest {
   }
 
   /**
-   * The cells from one dimension on, for what is given before it. Values that lead to the same rows
-   * share them, and stand in the first of them only.
+   * Returns the cells for the remaining dimensions, given the values of the earlier ones. Values
+   * that lead to the same rows share those rows, and appear only in the first.
    */
   private static List<List<String>> rows(List<Dimension> dimensions, Consumer<Row> given) {
     if (dimensions.isEmpty()) {

@@ -15,7 +15,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Which MAC addresses of node "b" node "a" probes before a takeover. */
+/** Tests which MAC addresses of node "b" are probed by node "a" before a takeover. */
 class ReportsTest {
   private static final Link ETH0 = link("eth0", 1, "192.0.2.2/24");
   private static final Link BRIDGE = link("docker0", 2, "172.17.0.1/16");

@@ -25,8 +25,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * Node "b" after its actor system was replaced. It obeyed plan 6.2, by which it had {@code MINE}
- * and "a" had {@code ANOTHERS}, both with epoch 5; the wire has gone on answering for {@code MINE}.
+ * Tests node "b" after its actor system was replaced. It followed plan 6.2, which gave it {@code
+ * MINE} and gave "a" {@code ANOTHERS}, both with epoch 5; the wire has kept answering for {@code
+ * MINE}.
  */
 class ResumeTest {
   private static final IpAddress MINE = IpAddress.parse("192.0.2.10");
@@ -83,7 +84,7 @@ class ResumeTest {
   }
 
   @Test
-  void ownAddressIsSilent_looksAtTheWireFirst() {
+  void ownAddressIsSilent_probesFirst() {
     SituationTracker silent = new SituationTracker("b", Map.of(), () -> 0);
 
     silent.resume(plan(6, 2, assignment(MINE, 5, "b", "a")));

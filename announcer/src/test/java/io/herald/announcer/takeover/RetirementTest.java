@@ -69,7 +69,8 @@ class RetirementTest {
     "RESTARTED, true",
     "NODE_DOWN, false",
   })
-  void owner_leavesNewClientsToItsSuccessor_unlessThatHasDied(NodeStatus successor, boolean left) {
+  void owner_leavesNewClientsToItsSuccessor_unlessTheSuccessorHasDied(
+      NodeStatus successor, boolean left) {
     Assignment planned = planned(true, "o", "s", "t");
     Situation now = of("o", planned, Map.of("s", successor), Optional.empty());
     assertThat(Retirement.ownersView(now, planned)).isEqualTo(planned.retiring(left));
@@ -84,14 +85,14 @@ class RetirementTest {
     "RESTARTED, false",
     "NODE_DOWN, false",
   })
-  void successor_welcomesNewClients_whileTheOwnerAnswersItself(
+  void successor_answersNewClients_whileTheOwnerAnswersItself(
       NodeStatus owner, boolean answersNewClients) {
     Situation now = of("s", planned(true, "o", "s", "t"), Map.of("o", owner), Optional.empty());
     assertThat(Retirement.answersNewClients(now)).isEqualTo(answersNewClients);
   }
 
   @Test
-  void nobodyElseWelcomesThem() {
+  void otherNodes_doNotAnswerNewClients() {
     Map<String, NodeStatus> all = Map.of("o", NodeStatus.UP, "s", NodeStatus.UP);
     Optional<Claim> none = Optional.empty();
     Assignment retiring = planned(true, "o", "s", "t");
@@ -104,10 +105,10 @@ class RetirementTest {
     assertThat(Retirement.answersNewClients(of("s", retiring, all, own))).as("took over").isFalse();
   }
 
-  /** The owner tells a speaker that has just been heard what it answers for. */
+  /** The owner sends its claims to a speaker that it has just heard from. */
   @ParameterizedTest
   @CsvSource({"o, true", "t, false"})
-  void anotherAnswers_successorWelcomesNewClients_ifThatIsTheOwner(
+  void anotherNodeAnswers_successorAnswersNewClients_ifThatNodeIsTheOwner(
       String other, boolean answersNewClients) {
     Optional<Claim> rival = Optional.of(new Claim(ADDRESS, other, 5, false));
     Map<String, NodeStatus> all = Map.of("o", NodeStatus.UP, "t", NodeStatus.UP);
@@ -116,7 +117,7 @@ class RetirementTest {
   }
 
   @Test
-  void standbyThatTookOver_answersEverybody() {
+  void standbyThatTookOver_answersAllClients() {
     Assignment planned = planned(true, "o", "s", "t");
     Situation now = of("s", planned, Map.of("t", NodeStatus.UP), Optional.empty());
     assertThat(Retirement.ownersView(now, planned).retiring()).isFalse();

@@ -78,7 +78,7 @@ class RivalClaimsTest {
             .gives(yields("node s answers with epoch 6")));
   }
 
-  /** What a node took over while most others seemed dead to it. */
+  /** Adds rows for addresses that a node took over while most other nodes appeared dead to it. */
   private static void inDoubt(List<Row> rows) {
     rows.add(
         row("ours in doubt, the owner answers after all", "o", ME)

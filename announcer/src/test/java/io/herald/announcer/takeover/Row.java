@@ -57,12 +57,12 @@ final class Row {
     return new Row(what, Optional.of(assignment(5, candidates)));
   }
 
-  /** With another epoch of the plan. */
+  /** Creates a row with a different plan epoch. */
   static Row row(String what, long epoch, String... candidates) {
     return new Row(what, Optional.of(assignment(epoch, List.of(candidates))));
   }
 
-  /** The plan's word: the candidates, the owner first. */
+  /** Sets the plan's candidates, the owner first. */
   Row plan(long epoch, String... candidates) {
     plan = Optional.of(assignment(epoch, List.of(candidates)));
     return this;
@@ -81,7 +81,7 @@ final class Row {
     return this;
   }
 
-  /** Lives and has no interface for it. */
+  /** The node is alive but has no interface for the address. */
   Row unable(String node) {
     unable.add(node);
     return this;
@@ -107,7 +107,7 @@ final class Row {
     return this;
   }
 
-  /** An epoch that was heard of once. */
+  /** Sets an epoch that was seen earlier. */
   Row seen(long epoch) {
     seen = Math.max(seen, epoch);
     return this;
@@ -138,13 +138,13 @@ final class Row {
     return this;
   }
 
-  /** Another can carry the traffic, and this node cannot at the moment. */
+  /** Another node can carry the traffic, and this node currently cannot. */
   Row better(String node) {
     better.add(node);
     return this;
   }
 
-  /** For longer than is tolerated. */
+  /** Another node has been better than this one for longer than is tolerated. */
   Row outdoneBy(String node) {
     outdone = true;
     return better(node);

@@ -27,7 +27,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Facts of node "b" about one address that the plan gives to "a", then "b", then "c". */
+/** Tests what node "b" knows about one address that the plan gives to "a", then "b", then "c". */
 class SituationTrackerTest {
 
   private static final IpAddress VIP = IpAddress.parse("192.0.2.10");
@@ -81,7 +81,7 @@ class SituationTrackerTest {
   }
 
   @Test
-  void ownerSuspected_asksTheWireThenTakesOver() {
+  void ownerSuspected_probesThenTakesOver() {
     Views.set(tracker, "a", NodeStatus.NODE_DOWN, now);
     assertThat(decision()).isInstanceOf(Decision.Probe.class);
 
@@ -90,7 +90,7 @@ class SituationTrackerTest {
   }
 
   @Test
-  void addressFreedAndGivenOutAgain_isNewToTheLan() {
+  void addressFreedAndReassigned_isNewToTheLan() {
     tracker.applyPlan(plan(2, 1, "b", "a"));
     started(new Claim(VIP, "b", 1, false));
     tracker.applyPlan(Plan.of(new PlanVersion(1, 3), List.of(), List.of()));
@@ -105,7 +105,7 @@ class SituationTrackerTest {
   }
 
   @Test
-  void addressInUse_isUnheardByItsOwnerThatHasJustStarted_andByNobodyElse() {
+  void addressInUse_isUnheardOnlyForAnOwnerThatHasJustStarted() {
     SituationTracker owner = new SituationTracker("a", Map.of(), () -> now);
     Plan first = plan(1, 4, "a", "b", "c");
     owner.applyPlan(first);
@@ -128,7 +128,7 @@ class SituationTrackerTest {
     assertThat(Takeover.decide(started.situation(VIP))).isInstanceOf(Decision.StopAnswering.class);
   }
 
-  /** The old owner has read a plan that has not come here yet. */
+  /** The old owner has read a plan that has not arrived here yet. */
   @Test
   void handedOverAMomentAgo_ownerAliveForLong_isNotHandedBack() {
     tracker.peers().updateReports(reports(true));
@@ -141,16 +141,19 @@ class SituationTrackerTest {
   }
 
   @Test
-  void handedOverByWhoAnswers_isNotLate() {
+  void handedOverByTheAnsweringNode_isNotOutdated() {
     tracker.peers().updateReports(REPORTS_OF_ALL);
 
     assertThat(tracker.isOutdatedHandOver(VIP, "10.0.0.1:7946")).as("the owner's").isFalse();
     assertThat(tracker.isOutdatedHandOver(VIP, "10.0.0.9:7946")).as("somebody unknown's").isFalse();
   }
 
-  /** It waited for the cluster to connect again, and its sender has yielded to another since. */
+  /**
+   * The request waited for the cluster to reconnect, and its sender has since yielded to another
+   * node.
+   */
   @Test
-  void handedOverWhileAThirdNodeAnswers_comesLate() {
+  void handedOverWhileAThirdNodeAnswers_isOutdated() {
     tracker.peers().updateReports(REPORTS_OF_ALL);
     assertThat(tracker.isOutdatedHandOver(VIP, "10.0.0.3:7946")).as("the owner answers").isTrue();
 
@@ -175,7 +178,7 @@ class SituationTrackerTest {
   }
 
   @Test
-  void handedOverWhileTheOwnerIsDead_isNotLate() {
+  void handedOverWhileTheOwnerIsDead_isNotOutdated() {
     tracker.peers().updateReports(REPORTS_OF_ALL);
     Views.set(tracker, "a", NodeStatus.NODE_DOWN, now);
 
@@ -183,7 +186,7 @@ class SituationTrackerTest {
   }
 
   @Test
-  void wiresAnswer_isForgottenAfterAWhile() {
+  void probeResult_expiresAfterAWhile() {
     Views.set(tracker, "a", NodeStatus.NODE_DOWN, now);
     tracker.recordProbeResult(VIP, WireProbe.SPEAKER);
     assertThat(decision()).isInstanceOf(Decision.Hold.class);
@@ -220,7 +223,7 @@ class SituationTrackerTest {
   }
 
   @Test
-  void claimMadeAlone_isNotDoubtedAnyMore_whenTheOwnerStaysAway() {
+  void claimMadeAlone_isNoLongerDoubted_whenTheOwnerStaysAway() {
     Views.set(tracker, "a", NodeStatus.NODE_DOWN, now);
     Views.set(tracker, "c", NodeStatus.NODE_DOWN, now);
     started(OWN);
@@ -247,7 +250,7 @@ class SituationTrackerTest {
   }
 
   @Test
-  void doubtfulClaimOfAnother_standsAgainstADoubtfulOneOnly() {
+  void doubtfulClaimOfAnotherNode_winsOnlyAgainstADoubtfulClaim() {
     Views.set(tracker, "a", NodeStatus.NODE_DOWN, now);
     started(OWN);
     Claim doubtful = new Claim(VIP, "c", 9, true, true);
@@ -272,7 +275,7 @@ class SituationTrackerTest {
   }
 
   @Test
-  void rivalsClaim_notRepeated_isGone() {
+  void rivalsClaim_notRepeated_expires() {
     tracker.recordClaim(new Claim(VIP, "c", 9, true));
     started(OWN);
     assertThat(decision()).isInstanceOf(Decision.StopAnswering.class);
@@ -281,9 +284,9 @@ class SituationTrackerTest {
     assertThat(decision()).isNotInstanceOf(Decision.StopAnswering.class);
   }
 
-  /** "b" answers in the name of "a", whose speaker is away. */
+  /** "b" answers on behalf of "a", whose speaker is absent. */
   @Test
-  void anotherTookTheAddressOver_isAnsweredForNoMore_untilThePlanIsHereOrTheOtherIsGone() {
+  void anotherNodeTookOver_standInStops_untilThePlanArrivesOrThatNodeIsGone() {
     Assignment planned = tracker.plan().assignment(VIP).orElseThrow();
     Views.set(tracker, "a", NodeStatus.SPEAKER_DOWN, now);
     assertThat(tracker.isWithItsOwner(planned)).isTrue();
@@ -297,13 +300,13 @@ class SituationTrackerTest {
   }
 
   @Test
-  void anotherIsSeenAnnouncing_beforeItsClaimIsHeard_isTakenForIt() {
+  void anotherNodeIsSeenAnnouncing_beforeItsClaimArrives_aClaimIsAssumed() {
     assertThat(tracker.recordRival(VIP, "c")).contains(new Claim(VIP, "c", 5, true));
     assertThat(tracker.recordRival(VIP, "a")).as("the owner").isEmpty();
   }
 
   @Test
-  void olderPlan_isNotTaken() {
+  void olderPlan_isIgnored() {
     assertThat(tracker.applyPlan(plan(0, 9, "b"))).isEmpty();
     assertThat(tracker.plan().assignment(VIP).orElseThrow().epoch()).isEqualTo(4);
   }
@@ -320,7 +323,7 @@ class SituationTrackerTest {
   }
 
   @Test
-  void carrierBack_looksAtTheWireBeforeItAnswersAgain() {
+  void carrierBack_probesBeforeAnsweringAgain() {
     tracker.applyPlan(plan(2, 5, "b", "a"));
     started(new Claim(VIP, "b", 5, false));
     tracker.updateLinks(OwnLinks.UNKNOWN.with(List.of(link(false))));
@@ -334,7 +337,7 @@ class SituationTrackerTest {
   }
 
   @Test
-  void stoodStill_looksAtTheWireBeforeItAnswersAgain() {
+  void stalled_probesBeforeAnsweringAgain() {
     tracker.applyPlan(plan(2, 5, "b", "a"));
     started(new Claim(VIP, "b", 5, false));
 
@@ -346,7 +349,7 @@ class SituationTrackerTest {
   }
 
   @Test
-  void givenUpEarlier_newPlansWord_isObeyedAtOnce() {
+  void givenUpEarlier_newPlan_isAppliedImmediately() {
     tracker.applyPlan(plan(2, 5, "b", "a"));
     started(new Claim(VIP, "b", 5, false));
     tracker.applyPlan(plan(3, 6, "a", "b"));
@@ -367,7 +370,7 @@ class SituationTrackerTest {
   }
 
   @Test
-  void firstPlan_ofWhatTheWireAnswersAlready_isObeyedAtOnce() {
+  void firstPlan_addressThatTheWireAlreadyAnswers_isAppliedImmediately() {
     SituationTracker restarted = new SituationTracker("b", wire, () -> now);
 
     Plan last = plan(2, 5, "b", "a");
@@ -379,7 +382,7 @@ class SituationTrackerTest {
   }
 
   @Test
-  void speakerThatAnswered_isSuspected_asksTheWireAnew() {
+  void speakerThatAnswered_isSuspected_probesAgain() {
     Views.set(tracker, "a", NodeStatus.NODE_DOWN, now);
     tracker.recordProbeResult(VIP, WireProbe.SPEAKER);
     assertThat(decision()).isInstanceOf(Decision.Hold.class);
@@ -390,7 +393,7 @@ class SituationTrackerTest {
   }
 
   @Test
-  void speakerOnlyAnswers_for2Seconds_isTakenForAProxyOfTheDeadOwner() {
+  void speakerOnlyAnswers_for2Seconds_isTreatedAsAProxyOfTheDeadOwner() {
     Views.set(tracker, "a", NodeStatus.NODE_DOWN, now);
     for (int millis = 0; millis < 2000; millis += 500) {
       assertThat(asked(WireProbe.PROXY))
@@ -403,7 +406,7 @@ class SituationTrackerTest {
   }
 
   @Test
-  void speakerOnlyAnswers_othersDieMeanwhile_isTakenForAProxyNoLater() {
+  void speakerOnlyAnswers_othersDieMeanwhile_isTreatedAsAProxyWithoutExtraDelay() {
     Views.set(tracker, "a", NodeStatus.NODE_DOWN, now);
     asked(WireProbe.PROXY);
     pass(Duration.ofSeconds(1));
@@ -416,10 +419,10 @@ class SituationTrackerTest {
   }
 
   @Test
-  void speakerLives_andNothingElseIsHeardOfIt_isLeftAloneForAsLongAsItLasts() {
+  void speakerProvesItIsAlive_butIsOtherwiseSilent_isLeftAloneWhileThatLasts() {
     Views.set(tracker, "a", NodeStatus.NODE_DOWN, now);
     for (int i = 0; i < 200; i++) {
-      // Of two signs of life one is lost.
+      // Every second sign of life is lost.
       assertThat(asked(i % 2 == 0 ? WireProbe.SPEAKER : WireProbe.PROXY))
           .isInstanceOf(Decision.Hold.class);
       pass(Duration.ofMillis(500));
@@ -435,7 +438,7 @@ class SituationTrackerTest {
   }
 
   @Test
-  void asked_saysWhetherThatIsNews() {
+  void recordProbeStart_returnsFalseForAQuickRepeat() {
     assertThat(tracker.recordProbeStart(VIP)).isTrue();
     tracker.recordProbeResult(VIP, WireProbe.SPEAKER);
     pass(Duration.ofMillis(500));
@@ -444,9 +447,9 @@ class SituationTrackerTest {
     assertThat(tracker.recordProbeStart(VIP)).isTrue();
   }
 
-  /** The allocator has lost the owner, which lives and cannot read the plan. */
+  /** The allocator has lost contact with the owner, which is alive but cannot read the plan. */
   @Test
-  void planTakesItFromAnOwnerOutOfReach_looksAtTheWireBeforeItAnswers() {
+  void planMovesTheAddressFromAnUnreachableOwner_probesBeforeAnswering() {
     Views.set(tracker, "a", NodeStatus.NODE_DOWN, now);
     tracker.applyPlan(plan(2, 5, "b", "c"));
     assertThat(decision()).isInstanceOf(Decision.Probe.class);
@@ -471,7 +474,7 @@ class SituationTrackerTest {
   }
 
   @Test
-  void apart_whoIsBackOrInAnotherCluster_untilTheClusterReachesIt() {
+  void disconnected_listsPeersThatReturnedOrAreInAnotherCluster_untilTheyAreReachable() {
     tracker
         .peers()
         .updateReports(
@@ -490,7 +493,7 @@ class SituationTrackerTest {
     Views.set(tracker, "a", NodeStatus.UP, now);
     assertThat(tracker.peers().disconnected()).containsExactly("a");
 
-    // Its actor system is being replaced: the wire goes on answering.
+    // The peer's actor system is being replaced, and its wire keeps answering.
     pass(Duration.ofSeconds(10));
     tracker.peers().updateConnected(Set.of("10.0.0.3:7946"));
     Views.set(tracker, "a", NodeStatus.LEAVING, now);
@@ -511,7 +514,7 @@ class SituationTrackerTest {
   }
 
   @Test
-  void newTakeover_isCertainOnlyWhenItCannotComeIntoDoubtAnyMore() {
+  void newTakeover_isCertainOnlyWhenItCanNoLongerBeDoubted() {
     Views.set(tracker, "a", NodeStatus.NODE_DOWN, now);
     started(OWN);
     assertThat(tracker.own().isCertain(OWN)).isFalse();
@@ -523,7 +526,7 @@ class SituationTrackerTest {
   }
 
   @Test
-  void takeoverInDoubt_orWhatIsNotAnsweredAnyMore_isNotCertain_andThePlansWordIs() {
+  void doubtfulTakeoverOrEndedClaim_isNotCertain_butAPlannedClaimIs() {
     Views.set(tracker, "a", NodeStatus.NODE_DOWN, now);
     Views.set(tracker, "c", NodeStatus.NODE_DOWN, now);
     started(OWN);
@@ -537,7 +540,7 @@ class SituationTrackerTest {
   }
 
   @Test
-  void claimMadeWhenTheLastOfThemDies_longAfterTheOther_isNotDoubted() {
+  void claimMadeWhenTheLastPeerDies_longAfterTheOther_isNotDoubted() {
     Views.set(tracker, "c", NodeStatus.NODE_DOWN, now);
     pass(Duration.ofMinutes(1));
 
@@ -596,7 +599,7 @@ class SituationTrackerTest {
   }
 
   @Test
-  void plan_tellsOfWhichAddressesItSaysSomethingElse() {
+  void plan_returnsTheAddressesWhoseAssignmentChanged() {
     IpAddress other = IpAddress.parse("192.0.2.11");
     Assignment same = tracker.plan().assignment(VIP).orElseThrow();
     Assignment more = new Assignment(other, same.services(), same.candidates(), 1);

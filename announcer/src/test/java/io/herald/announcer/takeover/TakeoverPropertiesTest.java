@@ -18,10 +18,13 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** What must hold of every decision, whatever the situation: all combinations are tried. */
+/** Tests the invariants of every decision by trying all combinations of situations. */
 class TakeoverPropertiesTest {
 
-  /** By the plan: ours, another's before and after the standby's turn, none of ours, nobody's. */
+  /**
+   * The possible plans: this node is the owner, the first or the second standby, or not a
+   * candidate, or the address has no owner.
+   */
   private static final List<Optional<Assignment>> PLANS =
       Stream.concat(
               Stream.of(Optional.<Assignment>empty()),
@@ -51,7 +54,7 @@ class TakeoverPropertiesTest {
           Row.claim("o", 7),
           Row.claim("a", 6));
 
-  /** The answers on which a node may begin to answer for an address that was announced before. */
+  /** The probe results that allow a node to start answering for a previously announced address. */
   private static final Set<WireProbe> FREE =
       EnumSet.of(WireProbe.NOBODY, WireProbe.PROXY, WireProbe.OTHER_HOST);
 
@@ -60,7 +63,7 @@ class TakeoverPropertiesTest {
   }
 
   @Test
-  void decide_everyCombination_keepsTheRules() {
+  void decide_everyCombination_keepsTheInvariants() {
     int[] count = {0};
     forEachSituation(
         situation -> {
@@ -115,16 +118,19 @@ class TakeoverPropertiesTest {
         .isPresent();
   }
 
-  /** Plain, for it is asked millions of times. */
+  /** This check is kept simple, because it is called millions of times. */
   private static void must(boolean holds, String what, Situation now) {
     if (!holds) {
       throw new AssertionError(what + ": " + Takeover.decide(now) + " for " + now);
     }
   }
 
-  /** Each has heard the other, and either may have the older plan: one at least goes on. */
+  /**
+   * Each node has heard the other, and either may have the older plan. At least one keeps
+   * answering.
+   */
   @Test
-  void decide_twoAnswer_neverBothYield() {
+  void decide_twoNodesAnswer_neverBothYield() {
     for (Claim one : claims("o")) {
       for (Claim other : claims("s")) {
         for (Assignment plan : plans()) {

@@ -138,7 +138,7 @@ class TakeoverTest {
             .gives(new Decision.Provisional(6, "owner o is gone")));
   }
 
-  /** The carrier is back, the process went on after a pause, or has just started. */
+  /** The carrier is back, or the process has resumed after a pause or has just started. */
   private static void resuming(List<Row> rows) {
     Decision announce = new Decision.Announce(5, "planned, after a silence");
     rows.add(back(NOT_ASKED).gives(new Decision.Probe("planned, after a silence")));
@@ -341,7 +341,7 @@ class TakeoverTest {
             .gives(new Decision.Hold("nobody else can answer, though this node is not eligible")));
   }
 
-  /** A new process at the node, which has not joined. */
+  /** The node runs a new process that has not joined the cluster. */
   private static void restarted(List<Row> rows) {
     rows.add(
         row("owner restarted, first standby", "o", ME)
@@ -361,7 +361,7 @@ class TakeoverTest {
             .gives(new Decision.HandOver("a", 6, "this node is not eligible")));
   }
 
-  /** Alive, but without an interface to answer on. */
+  /** The node is alive, but has no interface to answer on. */
   private static void unable(List<Row> rows) {
     rows.add(
         row("owner lost its interface, first standby", "o", ME, "s")

@@ -19,8 +19,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
- * Nodes "a" and "b" both announce an address, each a second sees that the other does, and neither
- * hears a word of the other.
+ * Nodes "a" and "b" both announce an address. Each sees the other's announcement once a second, and
+ * neither receives any message from the other.
  */
 class UnreachableRivalsTest {
   private static final IpAddress VIP = IpAddress.parse("192.0.2.10");
@@ -45,14 +45,14 @@ class UnreachableRivalsTest {
     wires.get(name).put(VIP, new AnnouncedAddress(claim, assignment, now));
   }
 
-  /** Returns whether {@code node} goes on answering. */
+  /** Returns whether {@code node} keeps answering. */
   private static boolean standsAgainst(SituationTracker node, String other) {
     node.recordRival(VIP, other).ifPresent(node::recordClaim);
     return !(Takeover.decide(node.situation(VIP)) instanceof Decision.StopAnswering);
   }
 
   @Test
-  void takenOverFromALivingOwner_isGivenBackAtTheSecondSight() {
+  void takenOverFromALiveOwner_isGivenBackWhenTheOwnerIsSeenAgain() {
     answers(a, "a", 4, "a", "b");
     answers(b, "b", 5, "a", "b");
     assertThat(standsAgainst(a, "b")).isTrue();
@@ -64,7 +64,7 @@ class UnreachableRivalsTest {
   }
 
   @Test
-  void eachHasAPlanOfItsOwn_theHigherNameStands() {
+  void eachHasItsOwnPlan_theHigherNameWins() {
     answers(a, "a", 4, "a", "b");
     answers(b, "b", 4, "b");
     for (int sight = 0; sight < 3; sight++) {
@@ -78,7 +78,7 @@ class UnreachableRivalsTest {
   }
 
   @Test
-  void seenAgainAfterAWhile_isSomethingNew() {
+  void seenAgainAfterAWhile_countsAsANewConflict() {
     answers(b, "b", 5, "a", "b");
     assertThat(standsAgainst(b, "a")).isTrue();
 
@@ -87,7 +87,7 @@ class UnreachableRivalsTest {
   }
 
   @Test
-  void rivalThatIsHeard_speaksForItself() {
+  void reachableRival_noClaimIsAssumedForIt() {
     answers(b, "b", 5, "a", "b");
     Views.set(b, "a", NodeStatus.UP, now);
 

@@ -16,8 +16,9 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Assertions;
 
 /**
- * A JVM inside a namespace, running {@link WireAgent} or {@link ClientAgent}: a command a line in,
- * a line {@code ok ...} out for each, and lines {@code event ...} whenever something happens.
+ * A JVM inside a namespace, running {@link WireAgent} or {@link ClientAgent}. It reads one command
+ * per line, replies to each with a line {@code ok ...}, and prints a line {@code event ...}
+ * whenever something happens.
  */
 final class Agent implements AutoCloseable {
 
@@ -43,7 +44,7 @@ final class Agent implements AutoCloseable {
     return start(namespace.inside(), main, arguments);
   }
 
-  /** The same behind a command line of other programs that run it. */
+  /** Starts {@code main} through a prefix of wrapper commands and waits until it is ready. */
   static Agent start(List<String> prefix, Class<?> main, String... arguments) {
     String java =
         System.getProperty("java.home") + File.separator + "bin" + File.separator + "java";
@@ -81,12 +82,12 @@ final class Agent implements AutoCloseable {
     }
   }
 
-  /** What it said on being ready, or why it could not become so. */
+  /** Returns the agent's ready message, or the reason why it failed to start. */
   String greeting() {
     return greeting;
   }
 
-  /** Sends a command and returns what it replied. */
+  /** Sends a command and returns the reply. */
   String ask(String command) {
     commands.println(command);
     return reply();
@@ -102,7 +103,7 @@ final class Agent implements AutoCloseable {
     }
   }
 
-  /** What happened so far, oldest first. */
+  /** Returns the events so far, oldest first. */
   List<String> events() {
     return events;
   }

@@ -31,7 +31,7 @@ import org.pcap4j.core.PcapNativeException;
 import org.pcap4j.core.Pcaps;
 import org.pcap4j.packet.namednumber.DataLinkType;
 
-/** The expressions, compiled and run by libpcap itself. */
+/** Tests the filter expressions by compiling and running them with libpcap. */
 class CaptureFilterTest {
 
   private static final MacAddress MAC = MacAddress.parse("02:00:00:00:00:0c");
@@ -125,7 +125,7 @@ class CaptureFilterTest {
     assertThat(passes(POOLS, NeighborSolicitation.request(MAC, ELSEWHERE_V6, outside))).isFalse();
   }
 
-  /** What a pool's own addresses are made of must never be the reason to miss a frame. */
+  /** The bit pattern of a pool's addresses must never cause a frame to be missed. */
   @Property(tries = 300)
   void addressOfAnIpv6Pool_passes(
       @ForAll("interestingWords") List<Integer> words,
@@ -146,7 +146,7 @@ class CaptureFilterTest {
     return Arbitraries.oneOf(Arbitraries.of(0, -1, 1, 0x2001_0db8), Arbitraries.integers())
         .list()
         .ofSize(4)
-        // Neither a group nor too near to the addresses that the frames have besides.
+        // The address must not be multicast, or too close to the other addresses in the frames.
         .map(w -> List.of(0x2400_0000 | w.get(0) & 0xffff, w.get(1), w.get(2), w.get(3)));
   }
 
@@ -157,7 +157,7 @@ class CaptureFilterTest {
         (long) words.get(2) << 32 | words.get(3) & 0xffff_ffffL);
   }
 
-  /** Bit 0 is the highest. */
+  /** Bit 0 is the most significant. */
   private static IpAddress flip(IpAddress address, int bit) {
     return bit < 64
         ? new IpAddress(IpFamily.IPV6, address.high() ^ 1L << (63 - bit), address.low())

@@ -30,8 +30,8 @@ import org.pcap4j.core.PcapNetworkInterface.PromiscuousMode;
 import org.pcap4j.core.RawPacketListener;
 
 /**
- * A station on the LAN that sends and sees raw frames, in a JVM of its own, driven line by line;
- * see {@link Agent}.
+ * A host on the LAN that sends and captures raw frames, in its own JVM, controlled by line
+ * commands; see {@link Agent}.
  */
 public final class ClientAgent {
 
@@ -132,7 +132,7 @@ public final class ClientAgent {
         .formatted(first, micros[count / 2], micros[count * 99 / 100], lost);
   }
 
-  /** Sends requests as fast as it can; tells how many were answered. */
+  /** Sends requests as fast as possible, and returns how many were answered. */
   private String flood(IpAddress own, IpAddress target, int count)
       throws PcapNativeException, NotOpenException, InterruptedException {
     expectAnswerFor(target);
@@ -149,7 +149,9 @@ public final class ClientAgent {
     return "answers=%d per-second=%d".formatted(answers, answers * 1_000_000L / micros);
   }
 
-  /** Sends a frame and tells whether somebody answers for {@code target} within half a second. */
+  /**
+   * Sends a frame, and returns whether any host answers for {@code target} within half a second.
+   */
   private String answered(String hex, IpAddress target)
       throws PcapNativeException, NotOpenException, InterruptedException {
     expectAnswerFor(target);
@@ -157,14 +159,14 @@ public final class ClientAgent {
     return String.valueOf(hits.tryAcquire(500, TimeUnit.MILLISECONDS));
   }
 
-  /** From now on notes when an ARP packet arrives; "arp" gives their number and the peak rate. */
+  /** Starts recording when ARP packets arrive; "arp" returns their number and the peak rate. */
   private String watchArp() {
     arpTimes.clear();
     wanted = frame -> frame.payload() instanceof ArpPacket && arpTimes.add(System.nanoTime());
     return "";
   }
 
-  /** From now on notes when which address is announced for the first time. */
+  /** Starts recording when each address is first announced. */
   private String watchAnnouncements() {
     announced.clear();
     hits.drainPermits();
@@ -176,7 +178,7 @@ public final class ClientAgent {
     return "";
   }
 
-  /** Waits for {@code count} addresses; tells the time from the first to the last of them. */
+  /** Waits for {@code count} addresses, and returns the time from the first to the last. */
   private String announcements(int count) throws InterruptedException {
     int seen = 0;
     while (seen < count && hits.tryAcquire(10, TimeUnit.SECONDS)) {

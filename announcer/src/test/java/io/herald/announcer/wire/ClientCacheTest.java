@@ -35,7 +35,7 @@ class ClientCacheTest {
   }
 
   @Test
-  void full_forgetsTheOldestOfAll() {
+  void full_evictsTheOldestClient() {
     ClientCache memory = new ClientCache(2);
     memory.remember(ADDRESS, client(1));
     memory.remember(OTHER, client(1));
@@ -55,7 +55,7 @@ class ClientCacheTest {
   }
 
   @Test
-  void noCapacity_remembersNobody() {
+  void noCapacity_storesNothing() {
     ClientCache memory = new ClientCache(0);
     memory.remember(ADDRESS, client(1));
     assertThat(memory.clientsOf(ADDRESS, 9)).isEmpty();

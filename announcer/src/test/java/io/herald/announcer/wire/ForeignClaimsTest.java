@@ -54,7 +54,8 @@ class ForeignClaimsTest {
 
   @ParameterizedTest
   @CsvSource({
-    // quiet, speaker, evidence: conflict, shown that we live
+    // The inputs are quiet, speaker and evidence; the results are conflict and whether proof of
+    // life is sent.
     "false, false, ANSWER,   true,  false",
     "false, false, QUESTION, true,  false",
     "false, false, PROBE,    false, false",
@@ -80,7 +81,7 @@ class ForeignClaimsTest {
   }
 
   @Test
-  void claimsOneAfterTheOther_oneConflictASecond_everyOneCounted() {
+  void consecutiveClaims_causeOneConflictPerSecond_andAreAllCounted() {
     WireEntry answer = answer(false);
     for (int i = 0; i < 10; i++) {
       long now = answer.announcedAt + i * SECOND / 5;

@@ -18,7 +18,7 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** In virtual time. */
+/** These tests use virtual time. */
 class GratuitousSenderTest {
 
   private static final long MILLI = 1_000_000;
@@ -34,7 +34,7 @@ class GratuitousSenderTest {
       new GratuitousSender(Duration.ofSeconds(60), new PacketCeiling(0, 0), 0);
   private long now;
 
-  /** Lets time pass up to {@code millis}, and notes when each frame was sent. */
+  /** Advances time to {@code millis}, and records when each frame was sent. */
   private void runUntil(long millis) {
     while (true) {
       long next = announcements.pump(now);
@@ -95,7 +95,7 @@ class GratuitousSenderTest {
     runUntil(10_000);
     assertThat(timesOf(ArpPacket.unicastRequest(RecordingPort.MAC, V4, CLIENT_MAC, CLIENT)))
         .containsExactly(0L);
-    // At 200 ms the packets of the first second are used up.
+    // At 200 ms the packet budget of the first second is used up.
     assertThat(timesOf(ArpPacket.unicastRequest(RecordingPort.MAC, V4, CLIENT_MAC, SILENT)))
         .containsExactly(0L, 50L, 1000L);
     assertThat(answer.stats().clientUpdatesSent()).isEqualTo(4);
@@ -167,7 +167,7 @@ class GratuitousSenderTest {
   }
 
   @Test
-  void withdrawnAndAnnouncedAgain_startsAnew() {
+  void withdrawnAndAnnouncedAgain_restartsTheSeries() {
     announce(V4);
     runUntil(60);
     announcements.sync(V4, null, List.of(port), now);
@@ -180,7 +180,7 @@ class GratuitousSenderTest {
   }
 
   @Test
-  void quietened_sendsNothingMore() {
+  void silenced_sendsNothingMore() {
     WireEntry answer = announce(V4);
     runUntil(60);
     answer.update(answer.announced().asQuiet());
@@ -226,7 +226,7 @@ class GratuitousSenderTest {
   }
 
   @Test
-  void restarted_startsAnew() {
+  void restarted_restartsTheSeries() {
     WireEntry answer = announce(V4);
     runUntil(3000);
     announcements.restart(answer, List.of(port), now);
@@ -236,7 +236,7 @@ class GratuitousSenderTest {
   }
 
   @Test
-  void defence_isOneAnnouncementInTenSeconds() {
+  void defense_isOneAnnouncementInTenSeconds() {
     WireEntry answer = announce(V4);
     runUntil(6000);
     int before = port.sent.size();

@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** In virtual time. */
+/** These tests use virtual time. */
 class GroupReportsTest {
 
   private static final long MILLI = 1_000_000;
@@ -40,7 +40,7 @@ class GroupReportsTest {
   }
 
   @Test
-  void noGroups_nothingIsSent_andGoneInterface_isForgotten() {
+  void noGroups_nothingIsSent_andARemovedInterfaceIsForgotten() {
     reports.start(port, 0);
     reports.pump(50 * MILLI);
     assertThat(port.raw).isEmpty();

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Against made-up files of the kernel; the default route leads through eth0. */
+/** Uses fake kernel files; the default route goes through eth0. */
 class KernelChecksTest {
 
   private static final Link ETH0 = link("eth0", "192.168.1.1/24");
@@ -74,7 +74,7 @@ class KernelChecksTest {
   }
 
   @Test
-  void strictReversePathFilter_matters_whereAnAddressIsAnnouncedAndTheWayBackIsAnother()
+  void strictReversePathFilter_isAProblem_onAnAnnouncingInterfaceWithAnotherReturnPath()
       throws IOException {
     set("all", "rp_filter", 1);
     assertThat(problems(ON_BOTH))

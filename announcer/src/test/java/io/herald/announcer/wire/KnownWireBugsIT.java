@@ -10,8 +10,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * Classes of bugs on the wire that users of this kind of software met again and again, each with
- * the MetalLB release or issue that names it. With real frames and kernels.
+ * Tests recurring classes of network bugs in this kind of software, each with the MetalLB release
+ * or issue that describes it. The tests use real frames and kernels.
  */
 @NeedsRoot
 class KnownWireBugsIT {
@@ -38,14 +38,17 @@ class KnownWireBugsIT {
     }
   }
 
-  // Gratuitous frames that are not sent, or at the wrong moment.
+  // Gratuitous frames are not sent, or are sent at the wrong time.
 
-  /** Without losing its carrier: the network beyond was cut, and the other side announced too. */
+  /**
+   * The node keeps its carrier: the network is partitioned further away, and the other side
+   * announces too.
+   */
   @Test
-  void bug736_afterAPartition_whoGoesOnTellsAgain_andTheClientFollows() {
+  void bug736_afterAPartition_remainingOwnerAnnouncesAgain_andTheClientFollows() {
     lan.nodeA.ask("announce " + V4);
     lan.clientResolves(V4, Lan.MAC_A);
-    // The first series has ended, so that it is not this that tells the client.
+    // Wait for the first series to end, so that it cannot be what updates the client.
     await().until(() -> lan.nodeA.ask("stats " + V4).contains("gratuitousSent=12"));
     lan.bridge.ip("link set p-a nomaster");
     lan.nodeB().ask("announce " + V4);
@@ -64,7 +67,7 @@ class KnownWireBugsIT {
   // Solicited-node groups that several addresses share.
 
   @Test
-  void bug184_oneOfTwoAddressesOfAGroupGoes_theOtherIsStillHeard() {
+  void bug184_oneOfTwoAddressesOfAGroupIsRemoved_theOtherIsStillHeard() {
     lan.bridge.ip("link set br0 type bridge mcast_snooping 1 mcast_querier 1");
     lan.nodeA.ask("announce " + ONE);
     lan.nodeA.ask("announce " + TWIN);
@@ -78,7 +81,7 @@ class KnownWireBugsIT {
   }
 
   @Test
-  void bug1600_lastAddressOfAGroupGoes_theGroupIsLeft() {
+  void bug1600_lastAddressOfAGroupIsRemoved_theGroupIsLeft() {
     lan.nodeA.ask("join " + ONE);
     lan.nodeA.ask("announce " + ONE);
     lan.nodeA.ask("announce " + ONE);
@@ -99,9 +102,9 @@ class KnownWireBugsIT {
     return lan.a.ip("maddr show dev eth0");
   }
 
-  // Interfaces that must not announce, whatever has become of them.
+  // Interfaces that must not announce, however they got into that state.
 
-  /** A member of a bond has its master in the same place; not every kernel has bonds. */
+  /** A bond member shows its master in the same place, but not every kernel supports bonds. */
   @Test
   void bug349_interfaceBecomesAMember_itsMasterAnnouncesInItsPlace() {
     lan.nodeA.ask("announce " + V4);
@@ -119,7 +122,7 @@ class KnownWireBugsIT {
   }
 
   @Test
-  void bug351_interfaceWithoutArp_isLeftAloneAndSaidSo() {
+  void bug351_interfaceWithoutArp_isSkippedAndReported() {
     lan.nodeA.ask("announce " + V4);
     lan.clientResolves(V4, Lan.MAC_A);
 

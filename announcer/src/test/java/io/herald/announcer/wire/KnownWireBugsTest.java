@@ -11,9 +11,9 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
- * Classes of bugs about announcing that users of this kind of software met again and again, each
- * with the MetalLB release or issue that names it. In virtual time; {@link KnownWireBugsIT} has
- * those that need a network.
+ * Tests recurring classes of announcement bugs in this kind of software, each with the MetalLB
+ * release or issue that describes it. The tests use virtual time; {@link KnownWireBugsIT} has those
+ * that need a network.
  */
 class KnownWireBugsTest {
 
@@ -37,17 +37,17 @@ class KnownWireBugsTest {
     return ArpPacket.gratuitousRequest(RecordingPort.MAC, address);
   }
 
-  // Gratuitous frames that are not sent, or at the wrong moment.
+  // Gratuitous frames are not sent, or are sent at the wrong time.
 
   @Test
-  void bug291_addressTakenOver_isToldAtOnceOnEveryInterface() {
+  void bug291_addressTakenOver_isAnnouncedImmediatelyOnEveryInterface() {
     announce(ADDRESS, 0);
     announcements.pump(0);
     assertThat(ports).allSatisfy(port -> assertThat(port.sent).contains(gratuitous(ADDRESS)));
   }
 
   @Test
-  void bug471_serviceGetsAnotherAddress_thatIsToldAtOnceAndTheOldOneNoMore() {
+  void bug471_serviceGetsAnotherAddress_newOneIsAnnouncedImmediatelyAndOldOneStops() {
     announce(ADDRESS, 0);
     announcements.pump(0);
     ports.forEach(port -> port.sent.clear());
@@ -66,7 +66,7 @@ class KnownWireBugsTest {
   }
 
   @Test
-  void bug681_oneInterfaceCannotSend_theOthersTellAllTheSameAndItTellsLater() {
+  void bug681_oneInterfaceCannotSend_othersStillAnnounceAndItAnnouncesLater() {
     eth0.broken = true;
     WireEntry answer = announce(ADDRESS, 0);
     announcements.pump(0);

@@ -59,7 +59,7 @@ final class Lan implements AutoCloseable {
     return nodeB;
   }
 
-  /** A further node with a wire of its own, at the host number {@code host} from 10 to 99. */
+  /** Adds a node with its own wire, at the host number {@code host} from 10 to 99. */
   Agent addNode(int host) {
     Namespace node = made("n" + host);
     node.exec("sysctl", "-qw", "net.ipv6.conf.default.accept_dad=0");
@@ -103,7 +103,7 @@ final class Lan implements AutoCloseable {
     station.ip("addr add 2001:db8::" + host + "/64 dev eth0 nodad");
   }
 
-  /** The bridge's multicast members, a line "dev br0 port P grp G ..." each. */
+  /** Returns the bridge's multicast members, one line "dev br0 port P grp G ..." for each. */
   String members() {
     return bridge.exec("bridge", "mdb", "show");
   }
@@ -113,7 +113,7 @@ final class Lan implements AutoCloseable {
     await().atMost(Duration.ofSeconds(10)).until(() -> node.ask("links").contains("fe80::"));
   }
 
-  /** Has the client's kernel resolve {@code address} from nothing. */
+  /** Makes the client's kernel resolve {@code address} without a cached entry. */
   void clientResolves(String address, String mac) {
     client.ip("neigh flush all");
     client.poke(address);

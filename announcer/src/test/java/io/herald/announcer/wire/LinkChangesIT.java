@@ -54,7 +54,7 @@ class LinkChangesIT {
   }
 
   @Test
-  void interfaceDeletedAndMadeAgain_answersAgain() {
+  void interfaceDeletedAndRecreated_answersAgain() {
     lan.nodeA.ask("announce " + V4);
     lan.nodeA.ask("announce " + V6);
     lan.clientResolves(V6, Lan.MAC_A);
@@ -89,7 +89,7 @@ class LinkChangesIT {
   }
 
   private void awaitMember(String port) {
-    // Far sooner than the bridge asks, which it does every 125 s.
+    // This is much sooner than the bridge's next query, which it sends every 125 s.
     await()
         .atMost(Duration.ofSeconds(6))
         .until(() -> lan.members().contains("port " + port + " grp " + V6_GROUP));
@@ -134,7 +134,7 @@ class LinkChangesIT {
   }
 
   @Test
-  void withoutTheCapability_saysSoAndWhatToDo() {
+  void withoutTheCapability_reportsTheProblemAndTheFix() {
     try (Agent powerless =
         Agent.start(lan.a.inside("setpriv", "--bounding-set", "-net_raw"), WireAgent.class)) {
       assertThat(powerless.greeting())
@@ -144,7 +144,7 @@ class LinkChangesIT {
   }
 
   @Test
-  void everythingExcluded_saysWhichAndWhy() {
+  void everythingExcluded_reportsWhichInterfacesAndWhy() {
     try (Agent blind = Agent.start(lan.a.inside(), WireAgent.class, "^eth", "^lo$")) {
       assertThat(blind.ask("problems"))
           .contains("no interface of this node can be used; left out: eth0 (excluded by ^eth)")

@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/** The problems of an interface end with their cause. No interface is opened. */
+/** The problems of an interface are cleared when their cause ends. No interface is opened. */
 class LinkPortsTest {
 
   private final WireProblems problems = new WireProblems();

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Against a made-up {@code /sys/class/net}. */
+/** Uses a fake {@code /sys/class/net}. */
 class LinkScannerTest {
 
   private static final List<Cidr> ADDRESSES =
@@ -62,13 +62,13 @@ class LinkScannerTest {
   }
 
   @Test
-  void carrierLost_isUsableButSaysSo() throws IOException {
+  void carrierLost_isUsableButReportsNoCarrier() throws IOException {
     Files.writeString(device("eth0", UP_BROADCAST_MULTICAST).resolve("carrier"), "0\n");
     assertThat(scan().links()).extracting(Link::carrier).containsExactly(false);
   }
 
   @Test
-  void withoutBroadcast_speaksNoArp() throws IOException {
+  void withoutBroadcast_doesNotUseArp() throws IOException {
     device("ppp0", 0x1001);
     assertThat(scan().links()).extracting(Link::arp).containsExactly(false);
   }
@@ -83,7 +83,7 @@ class LinkScannerTest {
   }
 
   @Test
-  void folderOfAllUnreadable_everythingStaysAsItWas() throws IOException {
+  void parentFolderUnreadable_nothingChanges() throws IOException {
     device("eth0", UP_BROADCAST_MULTICAST);
     device("down", 0x1002);
     LinkScanner.Scan before = scan();
@@ -96,12 +96,12 @@ class LinkScannerTest {
   }
 
   @Test
-  void attributeUnreadable_thatInterfaceStaysAsItWas_othersAreFollowed() throws IOException {
+  void attributeUnreadable_thatInterfaceIsUnchanged_othersAreUpdated() throws IOException {
     Path broken = device("eth0", UP_BROADCAST_MULTICAST);
     device("eth1", UP_BROADCAST_MULTICAST);
     LinkScanner.Scan before = scan();
     for (String attribute : List.of("carrier", "flags")) {
-      // Opens and cannot be read.
+      // The file can be opened but not read.
       Files.delete(broken.resolve(attribute));
       Files.createDirectory(broken.resolve(attribute));
       Files.writeString(sys.resolve("eth1").resolve("carrier"), "0\n");
@@ -146,15 +146,15 @@ class LinkScannerTest {
   }
 
   @Test
-  void unreadable_neverSeenBefore_isNoLink() throws IOException {
+  void unreadable_neverSeenBefore_isNotListed() throws IOException {
     Files.delete(device("eth0", UP_BROADCAST_MULTICAST).resolve("flags"));
     Files.createDirectory(sys.resolve("eth0").resolve("flags"));
     assertThat(scan().links()).isEmpty();
   }
 
-  /** As the kernel shows them; the master is a symbolic link there. */
+  /** The files mirror the kernel's layout, where the master is a symbolic link. */
   @Test
-  void memberOfAVrf_speaksForItself() throws IOException {
+  void memberOfAVrf_isUsedDirectly() throws IOException {
     Path member = Files.createDirectory(device("eth0", UP_BROADCAST_MULTICAST).resolve("master"));
     Files.writeString(member.resolve("flags"), "0x4c1\n");
     device("vrf-blue", 0x4c1);
@@ -163,7 +163,7 @@ class LinkScannerTest {
     assertThat(scan.unusable()).containsOnly(Map.entry("vrf-blue", "NOARP"));
   }
 
-  /** A bond that balances what it receives answers ARP with a member's address. */
+  /** A bond that balances incoming traffic answers ARP with a member's address. */
   @Test
   void bond_isKnownByItsMembersAddresses_too() throws IOException {
     Path bond = device("bond0", UP_BROADCAST_MULTICAST | 0x400);

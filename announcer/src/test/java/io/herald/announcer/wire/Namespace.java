@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** A network namespace of a test's own, gone with everything in it when closed. */
+/** A network namespace for one test. Closing it deletes it and everything in it. */
 final class Namespace implements AutoCloseable {
 
   private static final String PREFIX = "wire-";
@@ -18,7 +18,7 @@ final class Namespace implements AutoCloseable {
     this.name = name;
   }
 
-  /** Makes {@code wire-PID-suffix} with loopback up and IPv6 enabled. */
+  /** Creates {@code wire-PID-suffix} with loopback up and IPv6 enabled. */
   static Namespace create(String suffix) {
     Namespace namespace = new Namespace(PREFIX + ProcessHandle.current().pid() + "-" + suffix);
     run(List.of("ip", "netns", "add", namespace.name));

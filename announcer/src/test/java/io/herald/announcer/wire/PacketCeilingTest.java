@@ -14,7 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Takeovers on paper: each address is probed for, and announced when nobody answers. */
+/** Simulates takeovers: each address is probed, and announced when no host answers. */
 class PacketCeilingTest {
   private static final long MILLI = 1_000_000;
 
@@ -72,10 +72,13 @@ class PacketCeilingTest {
     assertThat(lastAnnounced / MILLI).isLessThanOrEqualTo(withinMillis);
   }
 
-  /** Who has so many addresses has to trust the nodes' ports, or to set the ceiling. */
+  /**
+   * An operator with this many addresses has to mark the nodes' switch ports as trusted, or set the
+   * ceiling.
+   */
   @ParameterizedTest
   @CsvSource({"4", "1000"})
-  void takeoverOfMany_withoutACeiling_isNotHeldBack(int addresses) {
+  void takeoverOfMany_withoutACeiling_isNotThrottled(int addresses) {
     takeOver(addresses, 0);
     assertThat(lastAnnounced / MILLI).isLessThanOrEqualTo(30);
   }

@@ -13,7 +13,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** In virtual time. */
+/** These tests use virtual time. */
 class ProbesTest {
 
   private static final long MILLI = 1_000_000;
@@ -34,7 +34,7 @@ class ProbesTest {
   }
 
   @Test
-  void nobodyAnswers_free_afterThePlansTime() {
+  void noAnswer_isFreeAfterTheProbePlansTimeout() {
     CompletableFuture<ProbeResult> result = start(V4, ProbePlan.FIRST_CLAIM);
     assertThat(probes.pump(0)).isEqualTo(100 * MILLI);
     assertThat(probes.pump(100 * MILLI)).isEqualTo(150 * MILLI);
@@ -55,7 +55,7 @@ class ProbesTest {
   }
 
   @Test
-  void somebodyAnswers_held_atOnce() {
+  void hostAnswers_isHeldImmediately() {
     CompletableFuture<ProbeResult> result = start(V4, ProbePlan.FIRST_CLAIM);
     CompletableFuture<ProbeResult> other = start(V6, ProbePlan.FIRST_CLAIM);
     probes.pump(0);
@@ -75,7 +75,7 @@ class ProbesTest {
   }
 
   @Test
-  void speakerAsksInTheAddresssName_held_atOnce() {
+  void speakerAsksFromTheAddress_isHeldImmediately() {
     CompletableFuture<ProbeResult> result = start(V4, ProbePlan.TAKEOVER);
     probes.pump(0);
     probes.claimed(port, speaker(V4, HolderEvidence.QUESTION), MILLI);
@@ -83,7 +83,7 @@ class ProbesTest {
   }
 
   @Test
-  void onlyAnswersInASpeakersName_itIsAskedAlone_once_andWaitedFor() {
+  void onlyAnswersOnASpeakersBehalf_speakerIsProbedOnceByUnicast_andWaitedFor() {
     CompletableFuture<ProbeResult> result = start(V4, ProbePlan.TAKEOVER);
     probes.pump(0);
     probes.claimed(port, speaker(V4, HolderEvidence.ANSWER), MILLI);
@@ -115,7 +115,7 @@ class ProbesTest {
   }
 
   @Test
-  void ownerThatIsKnown_isAskedAloneAsWell_atOnce() {
+  void knownOwner_isAlsoProbedByUnicastImmediately() {
     start(V4, ProbePlan.TAKEOVER.withUnicastTo(Set.of(SPEAKER)));
     probes.pump(0);
     EthernetFrame probe = ArpPacket.probe(RecordingPort.MAC, V4);
@@ -123,7 +123,7 @@ class ProbesTest {
   }
 
   @Test
-  void speakerFoundAMomentAgo_isAskedAloneFirst_thenEverybody() {
+  void speakerFoundRecently_isProbedByUnicastFirst_thenByBroadcast() {
     start(V6, ProbePlan.TAKEOVER);
     probes.pump(0);
     probes.claimed(port, speaker(V6, HolderEvidence.QUESTION), 0);
@@ -154,7 +154,7 @@ class ProbesTest {
   }
 
   @Test
-  void speakerStillAnswersForOthers_isWaitedFor() {
+  void speakerStillAnswersForOtherAddresses_isWaitedFor() {
     start(V6, ProbePlan.TAKEOVER);
     CompletableFuture<ProbeResult> result = start(V4, ProbePlan.TAKEOVER);
     probes.pump(0);

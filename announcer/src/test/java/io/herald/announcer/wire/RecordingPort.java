@@ -8,7 +8,7 @@ import io.herald.announcer.frame.EthernetFrame;
 import java.util.ArrayList;
 import java.util.List;
 
-/** An interface that keeps what is sent, unless it is broken. */
+/** An interface that records what is sent, unless it is broken. */
 final class RecordingPort implements FramePort {
 
   static final MacAddress MAC = MacAddress.parse("02:00:00:00:00:0a");

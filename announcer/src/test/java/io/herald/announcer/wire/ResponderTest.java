@@ -73,7 +73,7 @@ class ResponderTest {
   }
 
   @Test
-  void requestForAnAnnouncedAddress_isAnsweredToTheAskerAlone() {
+  void requestForAnAnnouncedAddress_isAnsweredByUnicast() {
     EthernetFrame request = ArpPacket.request(CLIENT, CLIENT_V4, V4);
     receive(request);
     receive(request);
@@ -88,10 +88,13 @@ class ResponderTest {
     assertThat(answers.get(V4).stats()).isEqualTo(new AddressStats(2, 2, 0, 0, 0));
   }
 
-  /** Another node answers who asks everybody; who asks us alone knows us. */
+  /**
+   * Another node answers broadcast requests; a client that sends a unicast request already knows
+   * this node.
+   */
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void ownerRetiring_whoKnowsIt_isAnswered_whoAsksEverybody_onlyTheSecondTime(boolean ipv4) {
+  void ownerRetiring_answersUnicastRequests_andBroadcastsOnlyTheSecondTime(boolean ipv4) {
     IpAddress address = ipv4 ? V4 : V6;
     AnnouncedAddress before = answers.get(address).announced();
     answers
@@ -159,14 +162,14 @@ class ResponderTest {
   }
 
   @Test
-  void probeOfAnother_isAnsweredAndToldAsProbe() {
+  void probeOfAnotherHost_isAnsweredAndReportedAsAProbe() {
     receive(ArpPacket.probe(CLIENT, V4));
     assertThat(arp(port.sent.get(1)).targetProtocol()).isEqualTo(IpAddress.parse("0.0.0.0"));
     assertThat(events).containsExactly("PROBE " + V4 + " " + CLIENT, "first " + V4);
   }
 
   @Test
-  void whoProbes_isAskedInTheAddresssNameFirst_alone() {
+  void probingHost_firstGetsAUnicastRequestFromTheAddress() {
     receive(ArpPacket.probe(CLIENT, V4));
     receive(NeighborSolicitation.probe(CLIENT, V6));
     assertThat(List.of(port.sent.get(0), port.sent.get(2)))
@@ -176,7 +179,7 @@ class ResponderTest {
   }
 
   @Test
-  void questionInTheAddresssName_isAQuestionToTheOtherSpeaker() {
+  void requestFromTheAddress_isReportedAsAQuestionByTheOtherSpeaker() {
     RecordingPort owner = new RecordingPort("eth0", OTHER);
     Responder.sendProofOfLife(owner, answers.get(V4), RecordingPort.MAC);
     Responder.sendProofOfLife(owner, answers.get(V6), RecordingPort.MAC);
@@ -206,7 +209,7 @@ class ResponderTest {
   }
 
   @Test
-  void claimOfAWatchedAddress_isTold() {
+  void claimOfAWatchedAddress_isReported() {
     receive(ArpPacket.gratuitousRequest(OTHER, STANDBY));
     receive(NeighborAdvertisement.unsolicited(OTHER, CLIENT_V6, V6));
     assertThat(events)
@@ -214,7 +217,7 @@ class ResponderTest {
   }
 
   @Test
-  void clientsReplyToOurQuestion_isAnAcknowledgement_whileWeAsk() {
+  void clientsReplyToOurRequest_isAnAcknowledgement_whileWeAsk() {
     ArpPacket asked = arp(ArpPacket.unicastRequest(RecordingPort.MAC, V4, CLIENT, CLIENT_V4));
     receive(ArpPacket.reply(CLIENT, asked));
     assertThat(events).isEmpty();
@@ -259,7 +262,7 @@ class ResponderTest {
   }
 
   @Test
-  void duplicateAddressDetection_thatAsksUsAlone_isAnsweredToTheAskerAlone() {
+  void duplicateAddressDetection_sentByUnicast_isAnsweredByUnicast() {
     receive(NeighborSolicitation.probe(CLIENT, V6).to(RecordingPort.MAC));
     assertThat(port.sent)
         .endsWith(

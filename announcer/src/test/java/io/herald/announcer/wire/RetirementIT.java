@@ -11,8 +11,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Node A is to lose an address in peace, and B answers whoever asks anew: with real frames and the
- * client's kernel.
+ * Node A gives up an address gracefully, and B answers clients that resolve it again. The tests use
+ * real frames and the client's kernel.
  */
 @NeedsRoot
 class RetirementIT {
@@ -41,13 +41,13 @@ class RetirementIT {
 
   @ParameterizedTest
   @ValueSource(strings = {V4, V6})
-  void clientThatKnowsTheOwner_staysWithIt_oneThatAsksAnew_learnsTheSuccessor(String address) {
+  void clientThatKnowsTheOwner_staysWithIt_oneThatResolvesAgain_learnsTheSuccessor(String address) {
     lan.nodeA.ask("announce " + address);
     lan.clientResolves(address, Lan.MAC_A);
     lan.nodeA.ask("retire " + address);
     lan.nodeB().ask("welcome " + address);
 
-    // The kernel checks what it is unsure of: it asks the owner alone.
+    // The kernel verifies an unconfirmed entry with a unicast request to the owner.
     lan.client.ip("neigh change " + address + " dev eth0 nud probe");
     await()
         .atMost(Duration.ofSeconds(10))
@@ -67,7 +67,7 @@ class RetirementIT {
         .untilAsserted(() -> assertThat(lan.client.neighbor(address)).contains(Lan.MAC_A));
   }
 
-  /** Its release does not know of this, or it is out of the client's reach. */
+  /** The successor runs a release without this feature, or the client cannot reach it. */
   @ParameterizedTest
   @ValueSource(strings = {V4, V6})
   void successorDoesNotAnswer_theOwnerDoes(String address) {

@@ -15,7 +15,7 @@ class SpeakerMacsTest {
   private final SpeakerMacs macs = new SpeakerMacs();
 
   @Test
-  void reported_isASpeakersHoweverLongAgo() {
+  void reported_belongsToASpeakerRegardlessOfAge() {
     macs.update(Set.of(ONE), 0);
 
     assertThat(macs.contains(ONE, 100 * TERM)).isTrue();
@@ -23,7 +23,7 @@ class SpeakerMacsTest {
   }
 
   @Test
-  void notReportedAnyMore_isAOtherHostsAfterAWhile() {
+  void noLongerReported_belongsToAnotherHostAfterAWhile() {
     macs.update(Set.of(ONE, OTHER), 0);
     macs.update(Set.of(ONE), 5 * TERM);
 
@@ -33,7 +33,7 @@ class SpeakerMacsTest {
   }
 
   @Test
-  void othersReportedAnewOneAfterTheOther_areSpeakersThroughout() {
+  void reportedAgainOneAfterTheOther_belongToSpeakersThroughout() {
     macs.update(Set.of(ONE, OTHER), 0);
     macs.update(Set.of(), 1);
     macs.update(Set.of(ONE), TERM);
@@ -45,7 +45,7 @@ class SpeakerMacsTest {
   }
 
   @Test
-  void notReported_otherNewsDoNotProlongItsTerm() {
+  void notReported_otherUpdatesDoNotDelayItsExpiry() {
     macs.update(Set.of(OTHER), 0);
     macs.update(Set.of(), 0);
     macs.update(Set.of(ONE), TERM / 2);

@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** In virtual time, in milliseconds. */
+/** These tests use virtual time, in milliseconds. */
 class StallGuardTest {
 
   private final List<Long> stalls = new ArrayList<>();
@@ -33,7 +33,7 @@ class StallGuardTest {
   }
 
   @Test
-  void check_frameFirstAfterTheStall_tellsOnce() {
+  void check_frameComesFirstAfterTheStall_reportsOnce() {
     guard.beat(1000);
     guard.check(3000);
     guard.check(3001);
@@ -43,7 +43,7 @@ class StallGuardTest {
   }
 
   @Test
-  void beat_firstAfterTheStall_tellsOnce() {
+  void beat_comesFirstAfterTheStall_reportsOnce() {
     guard.beat(1000);
     guard.beat(3000);
     guard.check(3001);
@@ -52,7 +52,7 @@ class StallGuardTest {
   }
 
   @Test
-  void check_nobodyBeatsAnyMore_goesOnTelling() {
+  void check_beatsHaveStopped_keepsReporting() {
     guard.beat(1000);
     guard.check(1301);
     guard.check(1400);

@@ -46,7 +46,7 @@ class StandInIT {
   }
 
   @Test
-  void client_asksForWhatIsTheAbsentNodes_learnsItsHardwareAddress_untilThatNodeDies() {
+  void client_asksForTheAbsentNodesAddress_learnsItsMacAddress_untilThatNodeDies() {
     standIn("192.168.1.2/24,2001:db8::2/64");
     awaitNews("absent answers");
     lan.clientResolves(V4, Lan.MAC_B);
@@ -64,7 +64,7 @@ class StandInIT {
   }
 
   @Test
-  void speakerIsBack_looksWhoHasTheAddress_findsItFree() {
+  void speakerIsBack_probesTheAddress_findsItFree() {
     standIn("192.168.1.2/24,2001:db8::2/64");
     awaitNews("absent answers");
 
@@ -73,11 +73,12 @@ class StandInIT {
   }
 
   /**
-   * As VLANs have. What names the hardware address that it is heard at says nothing about the other
-   * interface, which would be left to answer for both.
+   * VLAN interfaces share a hardware address like this. A frame that names the hardware address of
+   * the receiving interface says nothing about the other interface, which would otherwise be left
+   * to answer for both.
    */
   @Test
-  void twoInterfacesOfOneHardwareAddress_anotherStandsIn_bothGoOnAnswering() {
+  void twoInterfacesWithOneMacAddress_anotherNodeStandsIn_bothKeepAnswering() {
     lan.bridge.ip("link add p-a2 type veth peer name eth1 netns " + lan.a.name());
     lan.bridge.ip("link set p-a2 up");
     lan.a.ip("link set eth1 address " + Lan.MAC_A);

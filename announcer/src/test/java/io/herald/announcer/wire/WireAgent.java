@@ -29,7 +29,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** A {@link Wire} in a JVM of its own, driven line by line; see {@link Agent}. */
+/** A {@link Wire} in its own JVM, controlled by line commands; see {@link Agent}. */
 public final class WireAgent implements WireListener {
 
   private static final Set<IpAddress> STANDBYS = new HashSet<>();
@@ -89,11 +89,13 @@ public final class WireAgent implements WireListener {
         STANDBYS.remove(address(words));
         wire.addresses().standBy(STANDBYS);
       }
-      // Its hardware address, its own addresses separated by commas, and those to answer for.
+      // The arguments are the node's MAC address, its own addresses separated by commas, and the
+      // addresses to answer for.
       case "stand-in-for" -> standIn(wire, words);
-      // This speaker's rank and the number of all that stand in, for the next "stand-in-for".
+      // The arguments are this speaker's rank and the number of stand-ins, for the next
+      // "stand-in-for".
       case "turn" -> turn = turn(Integer.parseInt(words[1]), Integer.parseInt(words[2]));
-      // A node's MAC address, and its own addresses separated by commas.
+      // The arguments are a node's MAC address, and its own addresses separated by commas.
       case "check" -> {
         return wire.check(identity(words).paths(wire.links()), Duration.ofMillis(250))
             .toCompletableFuture()
@@ -113,7 +115,8 @@ public final class WireAgent implements WireListener {
             .join()
             .toString();
       }
-      // Its id, source address, the MAC address to send it to, the address and the port.
+      // The arguments are the probe's ID, the source address, the destination MAC address, the
+      // address and the port.
       case "syn" -> {
         return String.valueOf(syn(wire.probeWire(), words));
       }

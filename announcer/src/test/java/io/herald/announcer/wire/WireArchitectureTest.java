@@ -8,7 +8,7 @@ import com.tngtech.archunit.core.importer.ImportOption;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The wire outlives restarts of the actor system, so it knows nothing of it. */
+/** The wire outlives restarts of the actor system, so it must not depend on it. */
 @Tag("architecture")
 class WireArchitectureTest {
 
@@ -18,12 +18,12 @@ class WireArchitectureTest {
           .importPackages("io.herald.announcer.frame", "io.herald.announcer.wire");
 
   @Test
-  void wire_knowsNoActors() {
+  void wire_doesNotDependOnActors() {
     noClasses().should().dependOnClassesThat().resideInAnyPackage("akka..").check(CLASSES);
   }
 
   @Test
-  void frames_knowNeitherWireNorLibraries() {
+  void frames_dependOnNeitherWireNorLibraries() {
     noClasses()
         .that()
         .resideInAPackage("io.herald.announcer.frame")

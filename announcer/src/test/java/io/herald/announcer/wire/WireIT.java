@@ -20,7 +20,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Answering, announcing and watching on a LAN of two nodes and a client, with real frames. */
+/**
+ * Tests answering, announcing and watching on a LAN of two nodes and a client, with real frames.
+ */
 @NeedsRoot
 class WireIT {
 
@@ -75,7 +77,7 @@ class WireIT {
   }
 
   @Test
-  void latency_isPrintedBesideTheKernels() {
+  void latency_isPrintedNextToTheKernelsLatency() {
     lan.nodeA.ask("announce " + V4);
     lan.nodeA.ask("announce " + V6);
     lan.clientResolves(V6, Lan.MAC_A);
@@ -133,7 +135,7 @@ class WireIT {
   }
 
   @Test
-  void quietened_stillAnswers_butYieldsWithoutDefence() {
+  void silenced_stillAnswers_butYieldsWithoutDefense() {
     lan.nodeA.ask("announce " + V4);
     lan.nodeA.ask("quieten " + V4);
     assertThat(lan.station().ask("answered " + arpRequest(V4) + " " + V4)).isEqualTo("true");
@@ -175,7 +177,7 @@ class WireIT {
   }
 
   @Test
-  void probe_findsOtherHostSpeakerAndNobody() {
+  void probe_findsOtherHostSpeakerAndFreeAddress() {
     assertThat(lan.nodeA.ask("probe 192.168.1.3"))
         .startsWith("Held")
         .contains("mac=" + Lan.MAC_CLIENT, "speaker=false", "evidence=ANSWER");
@@ -266,7 +268,7 @@ class WireIT {
     lan.nodeA.ask("announce " + V4);
     for (int last = 211; last <= 215; last++) {
       lan.nodeA.ask("pools 192.168.1.210-192.168.1." + last);
-      // libpcap drops what arrives while it replaces the filter; every host asks again.
+      // libpcap drops frames that arrive while it replaces the filter; every host retries.
       String question = "answered " + arpRequest(V4) + " " + V4;
       assertThat(List.of(lan.station().ask(question), lan.station().ask(question)))
           .contains("true");
@@ -275,7 +277,7 @@ class WireIT {
   }
 
   @Test
-  void thousandAddresses_firstFrames_areOutQuickly() {
+  void thousandAddresses_firstFrames_areSentQuickly() {
     lan.station().ask("watch-announcements");
     lan.nodeA.ask("announce-many 10.9.0.0-10.9.3.231");
     String result = lan.station().ask("announcements 1000");
@@ -292,7 +294,9 @@ class WireIT {
     return HexFormat.of().formatHex(frame.encode());
   }
 
-  /** How many were sent when the first announcements are over; the last two are 3 s apart. */
+  /**
+   * Returns the number of frames sent when the first series is over; its last two are 3 s apart.
+   */
   private static int countAfterSeries() {
     AtomicInteger last = new AtomicInteger();
     await()

@@ -29,7 +29,7 @@ class WireProblemsTest {
   }
 
   @Test
-  void problemThatLasts_isLoggedOnce_whateverElseComesAndGoes() {
+  void persistentProblem_isLoggedOnce_regardlessOfOtherProblems() {
     problems.interfaceFailed("eth0", "busy");
     problems.interfaceFailed("eth1", "busy");
     problems.interfaceFailed("eth0", "busy");
@@ -51,7 +51,7 @@ class WireProblemsTest {
   }
 
   @Test
-  void unreadable_standsUntilItCanBeReadAgain() {
+  void unreadable_isAProblemUntilItCanBeReadAgain() {
     problems.unreadable(new TreeMap<>(Map.of("eth0", "Too many open files")));
     problems.unreadable(new TreeMap<>(Map.of("eth0", "Too many open files")));
     assertThat(problems.current())
@@ -65,7 +65,7 @@ class WireProblemsTest {
   }
 
   @Test
-  void answersInAnothersName_areDropped_untilOneIsHeard() {
+  void droppedStandInAnswers_areAProblemUntilOneIsReceived() {
     problems.standInHeard("k8s-node", "eth0", false);
     assertThat(problems.current())
         .extracting(WireProblem::toString)

@@ -38,7 +38,7 @@ class AllocatorAlarmTest {
             2));
   }
 
-  /** The one series of a metric without labels. */
+  /** Returns the value of a metric that has no labels. */
   private static double metric(SpeakerThread speaker, String name) {
     MetricSnapshot found =
         speaker.process().context().metrics().scrape(name::equals).stream().findFirst().get();
@@ -52,7 +52,7 @@ class AllocatorAlarmTest {
   }
 
   @Test
-  void allocatorThatFailsEveryTime_isSeen_andAnotherSpeakerGetsItsChance(@TempDir Path directory)
+  void allocatorThatFailsEveryTime_isReported_andAnotherSpeakerTakesOver(@TempDir Path directory)
       throws Exception {
     Path missing = directory.resolve("missing");
     Path good =

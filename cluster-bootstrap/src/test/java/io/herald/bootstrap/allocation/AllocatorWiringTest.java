@@ -23,7 +23,7 @@ class AllocatorWiringTest {
   }
 
   @Test
-  void excludeLabelHonouredStrictly_reachesTheAllocator() {
+  void excludeLabelHonoredStrictly_reachesTheAllocator() {
     assertThat(AllocatorWiring.allocatorSettings(settings()).honourExcludeLabelStrictly())
         .isFalse();
     Settings strict = settings("HERALD_SERVICES_HONOUR_EXCLUDE_LABEL_STRICTLY", "true");

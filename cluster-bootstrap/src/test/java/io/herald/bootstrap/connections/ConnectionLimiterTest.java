@@ -16,7 +16,7 @@ class ConnectionLimiterTest {
   }
 
   @Test
-  void oneTooMany_whoSaidNothingForLongestGoes() {
+  void overTheLimit_longestSilentConnectionIsClosed() {
     var first = enter("first");
     enter("second");
     first.onRequest();
@@ -28,9 +28,9 @@ class ConnectionLimiterTest {
     assertThat(ended).containsExactly("second", "first");
   }
 
-  /** Else a flood of silent connections would end each handshake. */
+  /** Otherwise a flood of silent connections would abort every handshake. */
   @Test
-  void oneTooMany_whoHasBegunStays_butNotForEver() {
+  void overTheLimit_connectionThatSentDataStays_butNotForever() {
     var begun = enter("begun");
     enter("silent");
     begun.onData();
@@ -47,7 +47,7 @@ class ConnectionLimiterTest {
   }
 
   @Test
-  void whoSaysNothingInTime_goes_once() {
+  void connectionSilentPastTheTimeout_isClosedOnce() {
     enter("silent");
     enter("speaks").onRequest();
 
@@ -58,7 +58,7 @@ class ConnectionLimiterTest {
   }
 
   @Test
-  void whoMayStay_countsNoMore() {
+  void releasedConnection_noLongerCountsTowardTheLimit() {
     enter("member").release();
     enter("second");
     enter("third");

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Reads in the kernel's table of sockets that each kind of connection will be probed soon. */
+/** Checks in the kernel's socket table that each kind of connection will be probed soon. */
 @Tag("actors")
 class KeepAliveTest {
 

@@ -28,14 +28,14 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a pod can do to a speaker by connecting to its ports and saying nothing. */
+/** Tests what a pod can do to a speaker by connecting to its ports and sending nothing. */
 @Tag("actors")
 class SilentCallersTest {
 
-  /** More than Akka HTTP takes at a time. */
+  /** More connections than Akka HTTP accepts at a time. */
   private static final int MORE_THAN_AKKA_TAKES = 1100;
 
-  /** More than may stay. */
+  /** More connections than may stay open. */
   private static final int MANY = 300;
 
   /** The timeout of the kubelet's readiness probe. */
@@ -69,7 +69,7 @@ class SilentCallersTest {
   }
 
   @Test
-  void silentConnections_endSoon_andKeepNobodyOut() throws Exception {
+  void silentConnections_areClosedSoon_andBlockNoOtherClient() throws Exception {
     for (var file : KeytoolGenerator.generate(Instant.now(), folder).entrySet()) {
       Files.write(folder.resolve(file.getKey()), file.getValue());
     }
@@ -99,9 +99,9 @@ class SilentCallersTest {
         .until(() -> silent.stream().allMatch(SilentCallersTest::hasEnded));
   }
 
-  /** There the silence comes before anything of HTTP. */
+  /** On this port the client goes silent before any HTTP is exchanged. */
   @Test
-  void silentConnections_toThePortForMetricsOverTls_endSoon() throws Exception {
+  void silentConnections_toTheTlsMetricsPort_areClosedSoon() throws Exception {
     for (var file : KeytoolGenerator.generate(Instant.now(), folder).entrySet()) {
       Files.write(folder.resolve(file.getKey()), file.getValue());
     }
@@ -114,7 +114,7 @@ class SilentCallersTest {
 
     connect(metrics, MANY);
 
-    // Sooner than Akka's own limit for connections on which nothing happens.
+    // This is sooner than Akka's own idle timeout.
     await()
         .atMost(Duration.ofSeconds(20))
         .until(() -> silent.stream().allMatch(SilentCallersTest::hasEnded));

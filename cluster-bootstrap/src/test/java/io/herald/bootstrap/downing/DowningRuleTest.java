@@ -17,7 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Members are numbered by age; 100 is on its way into the cluster. */
+/** Members are numbered by age; member 100 is joining the cluster. */
 class DowningRuleTest {
   private static final DowningRule.Timeouts TIMEOUTS =
       new DowningRule.Timeouts(ofSeconds(5), ofSeconds(2));
@@ -28,21 +28,23 @@ class DowningRuleTest {
 
   @ParameterizedTest
   @EnumSource(Allocator.class)
-  void look_nobodyJoinsOrLeaves_everybodyStays(Allocator allocator) {
+  void check_noMemberJoinsOrLeaves_allMembersStay(Allocator allocator) {
     assertThat(lookEverySecond(600, allocator, members(5, 0, Set.of(0, 1, 2)))).isEmpty();
   }
 
-  /** Whoever is in the way goes, as one speaker says. */
+  /** Members that block the join are removed, and a single speaker decides that. */
   @ParameterizedTest(name = "{1} of {0} lost")
   @CsvSource({"1,0", "2,0", "2,1", "3,1", "3,2", "5,1", "5,2", "5,3", "5,4", "7,6"})
-  void look_somebodyJoins_theAllocatorsSpeakerRemovesTheLost(int size, int lost) {
+  void check_memberJoins_allocatorsSpeakerRemovesTheLostMembers(int size, int lost) {
     var members = with(NEWCOMER, members(size, 0, range(0, size - lost)));
 
     assertThat(lookEverySecond(10, Allocator.HERE, members)).isEqualTo(range(size - lost, size));
     assertThat(lookEverySecond(10, Allocator.ELSEWHERE, members)).isEmpty();
   }
 
-  /** By the number of members on each side of a cut, the oldest on the left one. */
+  /**
+   * Each row has the number of members on each side of a partition; the oldest is on the left side.
+   */
   @ParameterizedTest(name = "{0}+{1}, allocator {2}: {3}")
   @CsvSource({
     "1, 1, left,  left",
@@ -54,10 +56,11 @@ class DowningRuleTest {
     "2, 3, right, right",
     "2, 3, none,  right",
     "3, 3, none,  left",
-    // Somebody joins on either side, and the larger one has no API server: they become two.
+    // A member joins on each side, and the larger side has no API server, so the cluster splits in
+    // two.
     "1, 4, left,  left right",
   })
-  void look_cut_oneSpeakerOfOneSideRemovesTheOther(
+  void check_partition_oneSpeakerOfOneSideRemovesTheOtherSide(
       int left, int right, String allocator, String removing) {
     var removed = new ArrayList<String>();
     for (int self = 0; self < left + right; self++) {
@@ -79,12 +82,13 @@ class DowningRuleTest {
   }
 
   /**
-   * Four of seven full members are lost, and nobody allocates. The three others and a newcomer each
-   * get their turn, in case the older ones are stuck or of a release that never decides here.
+   * Four of seven full members are lost, and no allocator is active. The three others and a
+   * newcomer each get their turn, in case the older ones are stuck or run a release that never
+   * decides here.
    */
   @ParameterizedTest(name = "speaker {0} removes at {1}")
   @CsvSource({"4, 21", "5, 26", "6, 31"})
-  void look_smallerPartIsBlocked_itsSpeakersDecideInTurn(int self, int second) {
+  void check_smallerPartIsBlocked_itsSpeakersDecideInTurn(int self, int second) {
     var members = with(NEWCOMER, members(7, self, range(4, 7)));
 
     assertThat(lookEverySecond(second - 1, Allocator.NOWHERE, members)).isEmpty();
@@ -93,7 +97,7 @@ class DowningRuleTest {
 
   @ParameterizedTest(name = "{0} came back: removed after 3 s: {1}")
   @CsvSource({"2, true", "3, false"})
-  void look_severalLostMembersCameBack_onlyTheLongTimeoutCounts(int returned, boolean early) {
+  void check_severalLostMembersCameBack_onlyTheLongTimeoutCounts(int returned, boolean early) {
     rule.membersToRemove(
         with(NEWCOMER, members(9, 0, range(0, 9 - returned))), Allocator.HERE, Duration.ZERO);
     var silent = new MemberView<>(50, false, false, true, false, Stage.UP, Set.<Integer>of());
@@ -109,7 +113,7 @@ class DowningRuleTest {
   }
 
   @Test
-  void look_smallerPartAfterALongCut_waitsFromWhenSomebodyIsBlocked() {
+  void check_smallerPartAfterALongPartition_waitsFromWhenAMemberIsBlocked() {
     var members = members(3, 2, Set.of(2));
     assertThat(lookEverySecond(60, Allocator.NOWHERE, members)).isEmpty();
 
@@ -122,7 +126,7 @@ class DowningRuleTest {
   }
 
   @Test
-  void look_noFullMemberInReach_theFirstNewcomerRemovesTheLost() {
+  void check_noFullMemberReachable_firstNewcomerRemovesTheLostMembers() {
     var leaving =
         new MemberView<>(1, false, false, true, false, Stage.JOINING_OR_LEAVING, Set.of());
     var self = new MemberView<>(2, true, true, false, true, Stage.JOINING_OR_LEAVING, Set.of());
@@ -132,7 +136,7 @@ class DowningRuleTest {
   }
 
   @Test
-  void look_neverAdmittedThoughNobodyIsLost_startsOver() {
+  void check_neverAdmittedThoughNoMemberIsLost_startsOver() {
     var other = new MemberView<>(1, false, true, false, false, Stage.UP, Set.of());
     var self = new MemberView<>(2, true, true, false, true, Stage.JOINING_OR_LEAVING, Set.of());
 
@@ -141,7 +145,7 @@ class DowningRuleTest {
   }
 
   @Test
-  void look_beforeTheTime_removesNobody() {
+  void check_beforeTheTimeout_removesNoMember() {
     var members = with(NEWCOMER, members(2, 0, Set.of(0)));
     assertThat(lookEverySecond(5, Allocator.HERE, members)).isEmpty();
     assertThat(rule.membersToRemove(members, Allocator.HERE, ofSeconds(6))).containsExactly(1);
@@ -149,7 +153,7 @@ class DowningRuleTest {
 
   /** A node that died long ago is not waited for again. */
   @Test
-  void look_lostForLong_isRemovedAsSoonAsSomebodyJoins() {
+  void check_lostForLong_isRemovedAsSoonAsAMemberJoins() {
     var members = members(3, 0, Set.of(0, 1));
     assertThat(lookEverySecond(60, Allocator.HERE, members)).isEmpty();
     assertThat(rule.membersToRemove(with(NEWCOMER, members), Allocator.HERE, ofSeconds(61)))
@@ -157,7 +161,7 @@ class DowningRuleTest {
   }
 
   @Test
-  void look_memberCameBackInBetween_waitsAnew() {
+  void check_memberCameBackInBetween_timeoutRestarts() {
     var one = with(NEWCOMER, members(2, 0, Set.of(0)));
     var both = with(NEWCOMER, members(2, 0, Set.of(0, 1)));
     lookEverySecond(4, Allocator.HERE, one);
@@ -168,7 +172,7 @@ class DowningRuleTest {
   }
 
   @Test
-  void look_unreachableButSeesGossip_staysForEver() {
+  void check_unreachableButSeesGossip_staysForever() {
     var badlyConnected = new MemberView<>(1, false, false, true, true, Stage.UP, Set.of());
 
     assertThat(lookEverySecond(600, Allocator.HERE, List.of(self(), badlyConnected, NEWCOMER)))
@@ -176,7 +180,7 @@ class DowningRuleTest {
   }
 
   @Test
-  void look_selfCalledUnreachableByOthers_isNotRemoved() {
+  void check_selfReportedUnreachableByOthers_isNotRemoved() {
     var accused = new MemberView<>(0, true, false, false, false, Stage.UP, Set.of());
     var other = new MemberView<>(1, false, true, false, true, Stage.UP, Set.of());
 
@@ -184,33 +188,34 @@ class DowningRuleTest {
   }
 
   @Test
-  void look_alreadyDown_isNotRemovedAgain() {
+  void check_alreadyDown_isNotRemovedAgain() {
     var down = new MemberView<>(1, false, false, false, false, Stage.DOWN, Set.of());
 
     assertThat(lookEverySecond(60, Allocator.HERE, List.of(self(), down, NEWCOMER))).isEmpty();
   }
 
   /**
-   * Two nodes lost their power, one after the other. The first is back, and its last process is to
-   * leave the cluster before it may join; for that the cluster has to agree, without the second.
+   * Two nodes lost power, one after the other. The first is back, and its previous process must
+   * leave the cluster before it can join. That requires the cluster to converge without the second
+   * node.
    */
   @Test
-  void look_lastProcessOfANewcomerIsStillAMember_othersThatAreLostAreInItsWay() {
+  void check_newcomersPreviousProcessIsStillAMember_otherLostMembersAreRemoved() {
     var last = new MemberView<>(1, false, false, true, false, Stage.DOWN, Set.of());
     var lost = new MemberView<>(2, false, false, true, false, Stage.UP, Set.of());
 
     assertThat(lookEverySecond(10, Allocator.HERE, List.of(self(), last, lost))).containsExactly(2);
   }
 
-  /** The oldest member died just when another had joined, and nobody else will ever join. */
+  /** The oldest member died just after another had joined, and no other member will ever join. */
   @Test
-  void look_memberHasNoWorkYet_whoeverIsLostIsInItsWay() {
+  void check_memberIsStillStarting_lostMembersAreRemoved() {
     var oldest = new MemberView<>(1, false, false, true, false, Stage.UP, Set.of());
     var joined = new MemberView<>(2, false, true, false, true, Stage.STARTING, Set.of());
 
     assertThat(lookEverySecond(10, Allocator.HERE, List.of(oldest, self(), joined)))
         .containsExactly(1);
-    // It counts like any other when nobody allocates.
+    // The starting member counts like any other when no allocator is active.
     assertThat(lookEverySecond(20, Allocator.NOWHERE, List.of(oldest, self(), joined)))
         .containsExactly(1);
     var lostAtOnce = new MemberView<>(2, false, false, true, false, Stage.STARTING, Set.of());
@@ -218,21 +223,21 @@ class DowningRuleTest {
   }
 
   @Test
-  void look_afterOwnPause_everyoneGetsFreshGrace() {
+  void check_afterOwnPause_everyMemberGetsANewGracePeriod() {
     var all = with(NEWCOMER, members(3, 0, Set.of(0, 1, 2)));
     var alone = with(NEWCOMER, members(3, 0, Set.of(0)));
     rule.membersToRemove(all, Allocator.HERE, ofSeconds(1));
     rule.membersToRemove(alone, Allocator.HERE, ofSeconds(2));
 
-    // Paused for half a minute; the first look shows everybody unreachable.
+    // This speaker was paused for half a minute; the first check shows all members as unreachable.
     assertThat(rule.membersToRemove(alone, Allocator.HERE, ofSeconds(32))).isEmpty();
     assertThat(rule.membersToRemove(alone, Allocator.HERE, ofSeconds(33))).isEmpty();
     assertThat(rule.membersToRemove(all, Allocator.HERE, ofSeconds(34))).isEmpty();
   }
 
   /**
-   * Node 1 in each of the two detectors' eyes: from the second given on it is unreachable, or
-   * silent to the hello; 99 for never.
+   * Each row has the second from which each of the two detectors suspects node 1, as unreachable or
+   * as sending no hellos; 99 means never.
    */
   @ParameterizedTest(name = "unreachable from {0}, silent from {1}: removed at {2}")
   @CsvSource({
@@ -245,7 +250,7 @@ class DowningRuleTest {
     "99,1,99",
     "99,99,99",
   })
-  void look_twoDetectors_agreeingIsQuickerThanOne(int unreachable, int silent, int removed) {
+  void check_twoDetectorsAgree_removesSoonerThanWithOne(int unreachable, int silent, int removed) {
     int seen = 99;
     for (int second = 1; second < 30 && seen == 99; second++) {
       var one =
@@ -262,8 +267,8 @@ class DowningRuleTest {
   }
 
   /**
-   * Member 1 is lost, and has called somebody unreachable before: 0 is this speaker, 2 lives, 3 is
-   * lost as well. With the patience that Herald ships with; 99 for never.
+   * Member 1 is lost, and had reported another member as unreachable: 0 is this speaker, 2 is
+   * alive, and 3 is lost as well. The test uses Herald's default timeouts; 99 means never.
    */
   @ParameterizedTest(name = "accuses {0} from {1}, silent {2}, sees gossip {3}: removed at {4}")
   @CsvSource({
@@ -271,13 +276,13 @@ class DowningRuleTest {
     "0,  1, true,  false, 11",
     "2,  1, false, false, 31",
     "3,  1, true,  false, 99",
-    // A cut that heals brings the other side's words first.
+    // When a partition heals, the other side's reports arrive first.
     "2, 60, true,  false, 70",
     "2, 60, false, false, 90",
     // Only the link between the two is cut.
     "2,  1, true,  true,  99",
   })
-  void look_lostMemberCallsALivingOneUnreachable_itAloneIsRemoved(
+  void check_lostMemberReportedALiveOneUnreachable_onlyTheLostOneIsRemoved(
       int accused, int from, boolean silent, boolean seesGossip, int removed) {
     var waitTimeout = new DowningRule.Timeouts(ofSeconds(30), ofSeconds(2));
     rule = new DowningRule<>(waitTimeout, ofSeconds(2), Duration.ZERO);
@@ -299,7 +304,7 @@ class DowningRuleTest {
   /** A large cluster may need longer than the timeout to retract all reports after a partition. */
   @ParameterizedTest(name = "silent {0}: removed at {1}")
   @CsvSource({"true, 6", "false, 12"})
-  void look_membersAreComingBack_reporterThatIsHeardGetsMoreTime(boolean silent, int removed) {
+  void check_membersAreComingBack_reporterThatIsHeardGetsMoreTime(boolean silent, int removed) {
     var accused = new MemberView<>(50, false, false, false, true, Stage.UP, Set.<Integer>of());
     var reporter = new MemberView<>(51, false, false, silent, false, Stage.UP, Set.of(50));
     int second = 0;
@@ -316,7 +321,9 @@ class DowningRuleTest {
     assertThat(second).isEqualTo(removed);
   }
 
-  /** From the first second on; {@link #rule} knows afterwards what it saw. */
+  /**
+   * Runs the check every second, starting at the first; {@link #rule} keeps the resulting state.
+   */
   private Set<Integer> lookEverySecond(
       int seconds, Allocator allocator, List<MemberView<Integer>> members) {
     rule = new DowningRule<>(TIMEOUTS, ofSeconds(2), Duration.ZERO);

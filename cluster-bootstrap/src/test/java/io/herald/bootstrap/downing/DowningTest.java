@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Real actor systems that die without a word; the survivors stay and go on. */
+/** Tests real actor systems that die without notice; the survivors keep running. */
 @Tag("actors")
 class DowningTest {
 
@@ -70,10 +70,12 @@ class DowningTest {
     assertThat(last.getWhenTerminated().toCompletableFuture()).isNotDone();
   }
 
-  /** Or the accused would be given no address, for as long as the dead node stays a member. */
+  /**
+   * Otherwise the accused node would get no address for as long as the dead node stays a member.
+   */
   @Test
-  void nodeCallsAnotherUnreachable_andDies_theAccusedIsReachableAgain() {
-    // Longer than gossip takes to show that the accused lives.
+  void nodeReportsAnotherUnreachable_andDies_theAccusedIsReachableAgain() {
+    // This is longer than gossip takes to show that the accused node is alive.
     var patient = ConfigFactory.parseString("herald.cluster.remove-after = 5s");
     var detector = "akka.cluster.failure-detector.implementation-class";
     join(1, patient);
@@ -97,7 +99,10 @@ class DowningTest {
     return Members.up(node).size();
   }
 
-  /** Akka makes one for each member that is watched; the next to be asked misses its own. */
+  /**
+   * Akka creates one detector for each watched member. Once triggered, the next detector to be
+   * queried reports its member as unavailable.
+   */
   public static final class HalfDeaf extends DeadlineFailureDetector {
     static final AtomicBoolean NEXT = new AtomicBoolean();
 

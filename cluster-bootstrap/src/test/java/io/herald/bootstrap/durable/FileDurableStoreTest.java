@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** One speaker after the other in the same folder, as a container that restarts. */
+/** Runs consecutive speakers in the same folder, like a container that restarts. */
 @Tag("actors")
 class FileDurableStoreTest {
   private static final String DAMAGED = "no plan";
@@ -43,10 +43,10 @@ class FileDurableStoreTest {
 
   private final Loopback network = new Loopback();
 
-  /** No pod's variables are set here, so the API server cannot be asked where the speakers are. */
+  /** No pod variables are set here, so the API server cannot be asked where the speakers are. */
   @Test
-  void restart_nobodyToAsk_formsAClusterWithTheSamePlanAndSecret() throws Exception {
-    // The first start passes over what is damaged, and replaces it.
+  void restart_withoutApiServer_formsAClusterWithTheSamePlanAndSecret() throws Exception {
+    // The first start skips the damaged file, and replaces it.
     Files.writeString(folder.resolve(PlanParts.TABLE.headKey().id()), DAMAGED);
     Files.createFile(folder.resolve(MeshSecret.KEY.id()));
     String secret;
@@ -157,7 +157,7 @@ class FileDurableStoreTest {
     PlanParts.writeAll(system, PLAN, Replicator.writeLocal());
   }
 
-  /** What the speaker's replica holds. */
+  /** Returns the value in the speaker's replica. */
   private static <T> T value(ActorSystem<?> system, Key<LWWRegister<T>> key) {
     return AskPattern.<Replicator.Command, Replicator.GetResponse<LWWRegister<T>>>ask(
             DistributedData.get(system).replicator(),

@@ -33,7 +33,7 @@ import scala.concurrent.Future;
 import scala.concurrent.duration.FiniteDuration;
 import scala.jdk.javaapi.CollectionConverters;
 
-/** Speakers find each other through a list, also when not all of the list is there. */
+/** Speakers find each other through a list, even when some listed nodes are absent. */
 @Tag("actors")
 class ClusterFormingTest {
 
@@ -72,7 +72,7 @@ class ClusterFormingTest {
   }
 
   @Test
-  void restart_anotherListedNodeIsDead_joinsTheLivingCluster() {
+  void restart_anotherListedNodeIsDead_joinsTheRunningCluster() {
     var one = start(1, 1, 2, 3);
     var two = start(2, 1, 2, 3);
     await().until(() -> one.up().size() == 2 && two.up().size() == 2);
@@ -106,7 +106,10 @@ class ClusterFormingTest {
     await().until(() -> one.up().size() == 2 && five.up().size() == 2);
   }
 
-  /** It may only be slow, and about to form the cluster; but it is not waited for for ever. */
+  /**
+   * The first node may only be slow, and about to form the cluster, but the others do not wait
+   * forever.
+   */
   @Test
   void start_firstListedNodeAcceptsAndNeverAnswers_othersWaitAndThenFormOneCluster()
       throws IOException {
@@ -195,7 +198,7 @@ class ClusterFormingTest {
         network.managementPort(), backlog, InetAddress.getByName(Loopback.host(number)));
   }
 
-  /** Once its queue is full, the kernel passes over whoever wants to connect. */
+  /** Once the accept queue is full, the kernel ignores further connection attempts. */
   private static void fill(ServerSocket hole, List<Socket> waiting) throws IOException {
     while (true) {
       var socket = new Socket();

@@ -15,15 +15,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A speaker that starts beside one that does not encrypt. */
+/** Tests a speaker that starts next to one that does not encrypt. */
 @Tag("io")
 class CompatibilityTest {
   private final Loopback network = new Loopback();
 
   /**
-   * What it says of a speaker.
+   * Returns the obstacle that is reported for the other speaker.
    *
-   * @param page the status of the other's page: the first release has none
+   * @param page the HTTP status of the other speaker's page, which the first release does not have
    * @param keys the folder with this speaker's key
    */
   private String obstacle(int page, String keys) throws IOException {
@@ -49,7 +49,7 @@ class CompatibilityTest {
     }
   }
 
-  /** As Akka does with a connection that does not begin as it should. */
+  /** Closes every connection, as Akka does with one that starts with unexpected data. */
   private static void endAll(ServerSocket mesh) {
     try {
       while (true) {
@@ -68,12 +68,13 @@ class CompatibilityTest {
     "404, /keys, '127.0.0.1 does not encrypt, and this one does: install version 0.0.2'",
     "200, /keys, '127.0.0.1 does not encrypt, and this one does: install version 0.0.2'"
   })
-  void obstacle_ofOthers_isNamedWithTheWay(int page, String keys, String said) throws IOException {
+  void obstacle_incompatibleSpeaker_isNamedWithTheFix(int page, String keys, String said)
+      throws IOException {
     assertThat(obstacle(page, keys)).contains(said);
   }
 
   @Test
-  void obstacle_ofTheReleaseBefore_isNone() throws IOException {
+  void obstacle_previousRelease_isEmpty() throws IOException {
     assertThat(obstacle(200, "")).isEmpty();
   }
 }

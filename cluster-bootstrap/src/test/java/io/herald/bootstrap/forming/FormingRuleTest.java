@@ -76,7 +76,7 @@ class FormingRuleTest {
   }
 
   @Test
-  void decide_listChanges_waitsAnew() {
+  void decide_listChanges_restartsTheWait() {
     FormingRule<String> rule = rule();
     rule.decide(answering("a", "a", null), Duration.ZERO);
     rule.decide(answering("a", "a,b", null), Duration.ofSeconds(1));
@@ -101,8 +101,8 @@ class FormingRuleTest {
   }
 
   /**
-   * Speakers start within a minute, and every answer takes up to 15 s: longer than the grace. A
-   * founder's cluster is heard of only that much later.
+   * Speakers start within a minute, and every answer takes up to 15 s, which is longer than the
+   * grace period. The others learn of a founder's cluster only after that delay.
    */
   @Property
   void decide_slowSpeakersThatReachEachOther_formExactlyOneCluster(

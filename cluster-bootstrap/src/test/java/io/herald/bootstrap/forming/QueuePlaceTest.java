@@ -22,7 +22,7 @@ class QueuePlaceTest {
   }
 
   @Test
-  void speakerCannotJoinAndStartsOver_delaysNobodyAfterItsFirstTurn() {
+  void speakerCannotJoinAndStartsOver_delaysNoOtherSpeakerAfterItsFirstTurn() {
     place.enter();
     place.leave();
     now.set(QueueRule.JOIN_TIMEOUT.toNanos());

@@ -9,7 +9,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class ScalingFailureDetectorTest {
-  /** Stands for Akka's detector, with a timeout of 3 s. */
+  /** A substitute for Akka's detector, with a timeout of 3 s. */
   private record ThreeSeconds(AtomicLong seconds) implements FailureDetector {
     @Override
     public boolean isAvailable() {

@@ -49,7 +49,7 @@ class TicklessSchedulerTest {
     "1600, 60000, 62000",
     "1130, 333, 1463"
   })
-  void periodicTimers_meetOnABeat(long now, long delay, long due) {
+  void periodicTimers_areAlignedToACommonBeat(long now, long delay, long due) {
     long milli = 1_000_000;
     assertThat(TicklessScheduler.nextBeat(now * milli, delay * milli)).isEqualTo(due * milli);
   }
@@ -91,7 +91,7 @@ class TicklessSchedulerTest {
   }
 
   @Test
-  void timerOfAStoppedActor_ends_andOthersGoOn() throws InterruptedException {
+  void timerOfAStoppedActor_ends_andOthersContinue() throws InterruptedException {
     Runnable task =
         () -> {
           runs.incrementAndGet();
@@ -105,7 +105,7 @@ class TicklessSchedulerTest {
 
   /** A speaker replaces its actor system many times, and none may leave threads behind. */
   @Test
-  void close_runsWhatEndsAkkasThreads_andRefusesMoreAsAkkaExpects() {
+  void close_runsAkkasShutdownTasks_andRejectsNewTasksAsAkkaExpects() {
     Scheduler.TaskRunOnClose endThreads = runs::incrementAndGet;
     scheduler.scheduleOnce(NEVER, endThreads, DIRECT);
     scheduler.scheduleOnce(NEVER, endThreads, DIRECT).cancel();

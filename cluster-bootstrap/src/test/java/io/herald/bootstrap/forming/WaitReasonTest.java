@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What the log of a speaker says while it is in no cluster. This speaker is "b". */
+/** Tests what a speaker logs while it is not in a cluster. This speaker is "b". */
 class WaitReasonTest {
 
   @ParameterizedTest

@@ -24,7 +24,7 @@ class AccessTest {
   @TempDir private Path folder;
 
   @Test
-  void isAllowed_whoIsOnTheNode_orShowsTheToken_whateverTheAddress() throws Exception {
+  void isAllowed_localClientOrValidTokenFromAnyAddress_isTrue() throws Exception {
     for (var file : KeytoolGenerator.generate(Instant.now(), folder).entrySet()) {
       Files.write(folder.resolve(file.getKey()), file.getValue());
     }
@@ -34,7 +34,8 @@ class AccessTest {
       keys.open(() -> false);
       var access = new Access(keys);
 
-      // A speaker's own: what a pod says to another node comes in the name of its node.
+      // This is a speaker's address. A pod's requests to another node arrive with the address of
+      // the pod's node.
       assertThat(access.isAllowed(from("192.168.1.11"))).isFalse();
       assertThat(access.isAllowed(from("127.0.0.1"))).isTrue();
       assertThat(access.isAllowed(from("::1"))).isTrue();
@@ -46,7 +47,7 @@ class AccessTest {
   }
 
   @Test
-  void isAllowed_withoutKeys_everybody() throws Exception {
+  void isAllowed_withoutKeys_allowsEveryClient() throws Exception {
     var access = new Access(new SpeakerKeys(new Loopback().settings(1, 1)));
 
     assertThat(access.isAllowed(from("192.168.1.99"))).isTrue();

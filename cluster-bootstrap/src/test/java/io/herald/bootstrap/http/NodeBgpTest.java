@@ -27,7 +27,7 @@ import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
-/** What a speaker does for its node's router, and says of it. */
+/** Tests how a speaker configures its node's router, and what it reports about it. */
 class NodeBgpTest {
 
   private static final BgpPeer PEER =
@@ -90,7 +90,7 @@ class NodeBgpTest {
   }
 
   @Test
-  void routing_ofTheCluster_isThisNodesPart() {
+  void clusterRouting_onlyThisNodesPartIsApplied() {
     bgp.obey(routing("n2"));
     assertThat(orders.get(0).peers()).containsExactly(PEER);
     assertThat(orders.get(0).routes()).isEmpty();
@@ -102,7 +102,7 @@ class NodeBgpTest {
   }
 
   @Test
-  void sessions_areSeriesByNeighbor() {
+  void sessions_areExportedAsOneSeriesPerNeighbor() {
     bgp.obey(routing("n1"));
     router.sessions(List.of(session(true, "Established")));
     PrometheusRegistry registry = new PrometheusRegistry();
@@ -114,7 +114,7 @@ class NodeBgpTest {
   }
 
   @Test
-  void report_saysWhyASessionEnded_andNothingOfWhatIsNotKnown() {
+  void report_includesWhyASessionEnded_andOmitsUnknownSessions() {
     AtomicInteger told = new AtomicInteger();
     bgp.listen(told::incrementAndGet);
     router.sessions(List.of(session(false, "Active")));

@@ -14,7 +14,7 @@ class OpenConnectionsTest {
   private static final Set<IpAddress> ADDRESSES =
       Set.of(IpAddress.parse("192.168.1.210"), IpAddress.parse("fd00::210"));
 
-  /** As Linux 6 writes it. */
+  /** The table has the format of Linux 6. */
   @Test
   void established_toTheseAddresses_areCounted(@TempDir Path folder) throws IOException {
     Path table =
@@ -34,7 +34,7 @@ class OpenConnectionsTest {
   }
 
   @Test
-  void kernelWithoutTheTable_isNotAnswerOfNone(@TempDir Path folder) {
+  void kernelWithoutTheTable_returnsUnknownInsteadOfZero(@TempDir Path folder) {
     assertThat(OpenConnections.count(folder.resolve("none"), ADDRESSES)).isEmpty();
   }
 }

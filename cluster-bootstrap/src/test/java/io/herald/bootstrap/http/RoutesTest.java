@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What a running speaker serves over HTTP. */
+/** Tests the HTTP routes of a running speaker. */
 @Tag("actors")
 class RoutesTest {
   private static final HttpClient HTTP = HttpClient.newHttpClient();
@@ -59,7 +59,7 @@ class RoutesTest {
   }
 
   @Test
-  void metrics_onBothPorts_haveOurNames() throws Exception {
+  void metrics_onBothPorts_haveHeraldNames() throws Exception {
     for (int port : new int[] {NETWORK.managementPort(), metricsPort}) {
       var answer = get(port, "metrics");
       assertThat(answer.headers().firstValue("content-type"))
@@ -76,14 +76,14 @@ class RoutesTest {
   }
 
   @Test
-  void state_sectionOfAPart_isShown() throws Exception {
+  void state_sectionOfAComponent_isShown() throws Exception {
     speaker.process().context().state().section("test", () -> new JsonPrimitive("here"));
 
     assertThat(get("state").body()).contains("\"test\":\"here\"", "\"cluster\":{");
   }
 
   @Test
-  void ready_partIsNotReady_is500AndStillAlive() throws Exception {
+  void ready_componentIsNotReady_is500AndStillAlive() throws Exception {
     var state = speaker.process().context().state();
     state.readiness("test", () -> "no wire");
     try {
@@ -96,7 +96,7 @@ class RoutesTest {
   }
 
   @Test
-  void alive_partBeyondRepair_is500() throws Exception {
+  void alive_componentIsUnrecoverable_is500() throws Exception {
     var state = speaker.process().context().state();
     state.liveness("test", () -> "wedged");
     try {
@@ -133,7 +133,7 @@ class RoutesTest {
   }
 
   @Test
-  void members_written_isRefused() throws Exception {
+  void members_deleteRequest_isRefused() throws Exception {
     var request =
         HttpRequest.newBuilder(uri(NETWORK.managementPort(), "cluster/members/x")).DELETE().build();
 

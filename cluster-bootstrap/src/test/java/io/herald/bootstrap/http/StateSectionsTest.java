@@ -60,15 +60,15 @@ class StateSectionsTest {
     return String.valueOf(state.state().get(name));
   }
 
-  /** Counting them costs something on a busy node. */
+  /** Counting connections is expensive on a busy node. */
   @Test
-  void connections_areCountedForWhoAsksForThem() {
+  void connections_areCountedOnlyOnRequest() {
     assertThat(state.state()).containsKey("announced").doesNotContainKey("connections");
     assertThat(state.state(Set.of("connections"))).containsOnlyKeys("connections");
   }
 
   @Test
-  void allocator_holding_saysWhyServicesHaveNoAddressOrNode() {
+  void allocator_holdingTheLease_reportsWhyServicesHaveNoAddressOrNode() {
     ObjectRef object = new ObjectRef("metallb.io/v1beta1", "IPAddressPool", "herald", "lan", "");
     speakerState.allocator(
         new AllocatorStatus(
@@ -124,7 +124,7 @@ class StateSectionsTest {
   }
 
   @Test
-  void speakersAndPeers_reported_carryInterfacesAndTheNodesName() {
+  void speakersAndPeers_reported_includeInterfacesAndNodeName() {
     Link link =
         new Link(
             "eth0",
@@ -151,7 +151,7 @@ class StateSectionsTest {
   }
 
   @Test
-  void failedNodes_nameTheCheckAndWhatToLookAt() {
+  void failedNodes_nameTheCheckAndWhatToInspect() {
     assertThat(section("failedNodes")).isEqualTo("[]");
     speakerState
         .cluster()
@@ -188,7 +188,8 @@ class StateSectionsTest {
 
   @ParameterizedTest
   @CsvSource({
-    // status, heartbeat, its kernel has answered: down
+    // Columns: status, heartbeat, whether the node's kernel has answered, whether it is listed as
+    // down.
     "NODE_DOWN,    SILENT,     false, true",
     "NODE_DOWN,    NO_PROCESS, true,  false",
     "NODE_DOWN,    UNKNOWN,    false, false",

@@ -39,7 +39,7 @@ class AkkaInternalsTest {
   }
 
   @Test
-  void handshake_outsideItsConnectionsActor_fails() throws Exception {
+  void handshake_outsideTheConnectionActor_fails() throws Exception {
     var engine = SSLContext.getDefault().createSSLEngine();
 
     assertThatThrownBy(() -> new Handshakes(system).watched(engine, new WatchedEngine.Rules() {}))

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
-/** Who becomes a member of a cluster that encrypts. */
+/** Tests which speakers can join an encrypted cluster. */
 @Tag("actors")
 class EncryptionTest {
   private static final Duration QUIET = Duration.ofSeconds(6);
@@ -69,7 +69,7 @@ class EncryptionTest {
   }
 
   @Test
-  void strangers_withAnotherKeyOrNone_stayOutside_andTheLogSaysWhy() throws Exception {
+  void speakers_withAnotherKeyOrNone_cannotJoin_andTheReasonIsLogged() throws Exception {
     var one = start(1, Keys.FIRST);
     var two = start(2, Keys.FIRST);
     await().until(() -> one.up().size() == 2 && two.up().size() == 2);
@@ -130,7 +130,7 @@ class EncryptionTest {
         .anyMatch(event -> event.getFormattedMessage().startsWith(line));
   }
 
-  /** The first byte of the answer; -1 when the connection is ended. */
+  /** Returns the first byte of the response, or -1 if the connection is closed. */
   private int sayHello() throws IOException {
     try (var socket = new Socket()) {
       socket.connect(new InetSocketAddress(Loopback.host(1), network.meshPort()));
@@ -140,9 +140,9 @@ class EncryptionTest {
     }
   }
 
-  /** The authority signed the key that was taken back, too. */
+  /** The certificate authority also signed the revoked key. */
   @Test
-  void issuedKeys_theOneBefore_isRefused() throws Exception {
+  void issuedKeys_previousKey_isRefused() throws Exception {
     List<Map<String, byte[]>> issued = Keys.issued(folder);
     var one = start(1, issued.get(1));
     var two = start(2, issued.get(1));
@@ -153,9 +153,9 @@ class EncryptionTest {
     await().during(QUIET).until(() -> one.up().size() == 2);
   }
 
-  /** A speaker whose process stands still, or is busy, may encrypt all the same. */
+  /** A speaker that is paused or busy does not respond, but may still use encryption. */
   @Test
-  void dialect_ofWhoeverIsThere() throws Exception {
+  void transport_ofAPeer_isDetectedAsPlainNoneOrSilent() throws Exception {
     start(1, "");
     await().until(() -> speakers.get(0).up().size() == 1);
     assertThat(MeshTransport.of(Loopback.host(1), network.meshPort()))
@@ -168,9 +168,9 @@ class EncryptionTest {
     }
   }
 
-  /** So an update stops at its first node. */
+  /** This stops a rolling update at its first node. */
   @Test
-  void speakerThatMeetsOthersWithoutKeys_staysOutside_andSaysWhichWayToGo() throws Exception {
+  void encryptingSpeaker_amongUnencryptedOnes_doesNotJoin_andLogsIt() throws Exception {
     var one = start(1, "");
     await().until(() -> one.up().size() == 1);
 

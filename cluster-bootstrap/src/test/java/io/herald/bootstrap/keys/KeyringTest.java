@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 @Tag("io")
 class KeyringTest {
-  /** Minutes since the second key was made. */
+  /** Times are in minutes since the second key was created. */
   @ParameterizedTest
   @CsvSource({
     "0, first, second+first",
@@ -45,12 +45,13 @@ class KeyringTest {
   }
 
   /**
-   * The first key is taken back, and again some minutes later, once or several times: everybody
-   * goes on with a key that all have, and the first is refused after half an hour.
+   * The first key is revoked, and the revocation is repeated once or several times some minutes
+   * later. All speakers continue with a key that they all have, and the first key is refused after
+   * half an hour.
    */
   @ParameterizedTest
   @CsvSource({"1", "6", "14", "5 10", "6 12", "1 2 3 4 5 6 7 8"})
-  void takenBackAgain_theKeyInUseStays_andIsRefusedAfterHalfAnHour(String minutes)
+  void revokedAgain_theKeyInUseStays_andIsRefusedAfterHalfAnHour(String minutes)
       throws IOException {
     Map<String, byte[]> files = Keyring.next(SECOND, FIRST, THEN);
     SpeakerKey first = key(FIRST);
@@ -67,9 +68,12 @@ class KeyringTest {
     assertThat(last.accepted(THEN.plusSeconds(60 * 25))).containsExactly(last.newest());
   }
 
-  /** Somebody who wants it gone deletes the Secret every few minutes: all can still follow. */
+  /**
+   * An operator who wants to revoke the key deletes the Secret every few minutes. All speakers can
+   * still keep up.
+   */
   @Test
-  void takenBackWithoutEnd_nobodyUsesAKeyThatOthersHaveNotRead() throws IOException {
+  void revokedRepeatedly_noSpeakerUsesAKeyThatOthersHaveNotRead() throws IOException {
     Map<String, byte[]> files = Keyring.next(SECOND, FIRST, THEN);
     for (int minute = 4; minute < 60; minute += 4) {
       Instant now = THEN.plusSeconds(60L * minute);
@@ -79,10 +83,10 @@ class KeyringTest {
     }
   }
 
-  /** The speakers change a few seconds apart, and must understand each other meanwhile. */
+  /** The speakers switch keys a few seconds apart, and must be able to communicate in between. */
   @ParameterizedTest
   @CsvSource({"1", "6", "14", "5 10", "6 12 18", "6 12 18 22"})
-  void takenBackAgain_theOldKeyIsStillAccepted_whenTheNewOneIsUsedFirst(String minutes)
+  void revokedAgain_theOldKeyIsStillAccepted_whenTheNewOneIsFirstUsed(String minutes)
       throws IOException {
     Map<String, byte[]> files = Keyring.next(SECOND, FIRST, THEN);
     for (String again : minutes.split(" ", -1)) {
@@ -93,7 +97,10 @@ class KeyringTest {
     assertThat(last.accepted(last.since().plusSeconds(59))).contains(key(FIRST));
   }
 
-  /** Seconds since the second key was made: it is used from 900, and alone from 1440. */
+  /**
+   * Times are in seconds since the second key was created. It is used from 900, and is the only key
+   * from 1440.
+   */
   @ParameterizedTest
   @CsvSource({"0, 300", "800, 100", "900, 0", "901, 300", "1400, 40", "1441, 300"})
   void unchangedFor_endsWithTheNextChange(int now, int seconds) throws IOException {
@@ -103,9 +110,9 @@ class KeyringTest {
         .hasSeconds(seconds);
   }
 
-  /** By a node whose clock was months ahead. */
+  /** The key was created by a node whose clock was months ahead. */
   @Test
-  void keyForAFarFuture_isReplaced_andTheOneInUseStays() throws IOException {
+  void keyDatedFarInTheFuture_isReplaced_andTheOneInUseStays() throws IOException {
     Map<String, byte[]> files = Keyring.next(SECOND, FIRST, THEN.plusSeconds(100 * 86_400));
     assertThat(Keyring.read(files).isOld(THEN)).isTrue();
 
@@ -116,9 +123,9 @@ class KeyringTest {
     assertThat(next.isOld(THEN)).isFalse();
   }
 
-  /** It signed the key that was taken back, too. */
+  /** The certificate authority also signed the revoked key. */
   @Test
-  void authority_vouchesForNobody_onceTheKeysAreKnown(@TempDir Path folder) throws Exception {
+  void authority_isNoLongerTrusted_onceTheKeysAreKnown(@TempDir Path folder) throws Exception {
     List<Map<String, byte[]>> issued = Keys.issued(folder);
     Keyring fresh = Keyring.read(issued.get(1));
     Instant made = fresh.newest().certificate().getNotBefore().toInstant();
@@ -132,7 +139,7 @@ class KeyringTest {
   }
 
   @Test
-  void keyAndCertificateOfDifferentPairs_areNamed() {
+  void mismatchedKeyAndCertificate_areReported() {
     Map<String, byte[]> mixed = new HashMap<>(FIRST);
     mixed.put("tls.key", SECOND.get("tls.key"));
 
@@ -156,9 +163,9 @@ class KeyringTest {
     }
   }
 
-  /** Whoever issues certificates for a mounted Secret does not keep the key before. */
+  /** The issuer of the certificates in a mounted Secret does not keep the previous key. */
   @Test
-  void keyOfSomebodyElse_changed_isUsedOnceEverybodyHasIt() throws IOException {
+  void externallyIssuedKey_changed_isUsedOnceAllSpeakersHaveIt() throws IOException {
     Instant noticed = THEN.plusSeconds(86_400);
     Keyring before = Keyring.read(FIRST);
 
@@ -173,7 +180,7 @@ class KeyringTest {
   }
 
   @Test
-  void filesThatAreNoKey_areNamed() {
+  void invalidKeyFiles_areReported() {
     Map<String, byte[]> without = new HashMap<>(FIRST);
     without.remove("tls.key");
     assertThatIOException()
@@ -197,7 +204,7 @@ class KeyringTest {
   }
 
   @Test
-  void signatures_holdForTheirKeyAndTextOnly() throws IOException {
+  void signatures_areValidOnlyForTheirKeyAndText() throws IOException {
     SpeakerKey first = Keyring.read(FIRST).newest();
     SpeakerKey second = Keyring.read(SECOND).newest();
 
@@ -210,9 +217,12 @@ class KeyringTest {
     assertThat(first.toString()).doesNotContain("PRIVATE");
   }
 
-  /** Two nodes see another issued key a minute apart: the later one must not undo it. */
+  /**
+   * Two nodes see a newly issued key a minute apart. The node that sees it later must not undo the
+   * change.
+   */
   @Test
-  void givesWay_toAnIssuedKey_unlessItIsOlder(@TempDir Path folder) throws Exception {
+  void keyring_yieldsToAnIssuedKey_unlessItIsOlder(@TempDir Path folder) throws Exception {
     List<Map<String, byte[]>> issued = Keys.issued(folder);
     SpeakerKey first = key(issued.get(0));
     SpeakerKey second = key(issued.get(1));

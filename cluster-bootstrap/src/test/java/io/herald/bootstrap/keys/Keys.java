@@ -13,23 +13,23 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 
-/** Keys for tests. Making one takes a second, so there are two for all. */
+/** Keys for tests. Generating a key takes a second, so all tests share these. */
 public final class Keys {
-  /** When {@link #FIRST} is used first. */
+  /** The time at which {@link #FIRST} is first used. */
   static final Instant THEN = Instant.parse("2026-01-01T00:00:00Z");
 
   /** The files of one key. */
   static final Map<String, byte[]> FIRST = make(THEN);
 
-  /** Those of another, to be used an hour later. */
+  /** The files of a second key, which is used an hour later. */
   static final Map<String, byte[]> SECOND = make(THEN.plusSeconds(3600));
 
-  /** And one more. */
+  /** The files of a third key. */
   static final Map<String, byte[]> THIRD = make(THEN);
 
   private static final String PASSWORD = "password";
 
-  /** An option of keytool: it ends before the better compiler pays off. */
+  /** A JVM option for keytool, which exits before the optimizing compiler pays off. */
   static final String QUICK = "-J-XX:TieredStopAtLevel=1";
 
   private Keys() {}
@@ -43,9 +43,10 @@ public final class Keys {
   }
 
   /**
-   * Two keys with certificates of one authority, as a renewal leaves them. In use since long ago.
+   * Returns two keys with certificates from one authority, as after a renewal. Both have long been
+   * in use.
    *
-   * @param folder for what is in between
+   * @param folder the folder for intermediate files
    */
   static List<Map<String, byte[]>> issued(Path folder) throws IOException {
     Path store = folder.resolve("authority.p12");

@@ -18,7 +18,7 @@ class OutagesTest {
     "a connection opened since,        a,  20, 99, 999, false",
     "a connection to a reachable host, b,   0, 99, 999, false",
   })
-  void hostIsUnreachableFromSecondTen(
+  void isStale_hostIsUnreachableFromSecondTen_dependsOnTheConnectionAge(
       String description, String host, int openedAt, int now, int backAt, boolean stale) {
     var outages = new Outages();
     for (int second = 0; second <= now; second++) {

@@ -30,7 +30,7 @@ class SharedSecretTest {
   }
 
   @Test
-  void read_nothingThere_oneKeyForAll_usedFromTheStart() throws IOException {
+  void read_noSecret_createsOneSharedKey_usedImmediately() throws IOException {
     Keyring one = speaker("one").read();
     Keyring two = speaker("two").read();
 
@@ -56,7 +56,7 @@ class SharedSecretTest {
   }
 
   @Test
-  void read_twoMakeAKeyAtOnce_theFirstOneCounts() throws IOException {
+  void read_twoSpeakersCreateAKeyAtOnce_theFirstOneWins() throws IOException {
     server.beforeCreate =
         () -> server.files = Optional.of(new SharedFiles.Content(Keys.FIRST, "1"));
 
@@ -64,7 +64,7 @@ class SharedSecretTest {
   }
 
   @Test
-  void read_keyOfThreeMonths_isReplaced_andStaysUntilTheNextIsKnown() throws IOException {
+  void read_keyIsThreeMonthsOld_isReplaced_andStaysUntilTheNextIsKnown() throws IOException {
     Keyring first = speaker("one").read();
 
     Instant later = NOW.plus(Duration.ofDays(91));
@@ -91,9 +91,9 @@ class SharedSecretTest {
     assertThat(rebooted.read().newest()).isNotEqualTo(first.newest());
   }
 
-  /** To replace a key that has leaked. */
+  /** Deleting the Secret is the way to replace a leaked key. */
   @Test
-  void read_deleted_makesAnotherKey_andAcceptsTheOldOneForAWhile() throws IOException {
+  void read_deleted_createsAnotherKey_andAcceptsTheOldOneForAWhile() throws IOException {
     SharedSecret speaker = speaker("one");
     Keyring first = speaker.read();
     server.files = Optional.empty();
@@ -106,9 +106,12 @@ class SharedSecretTest {
         .doesNotContain(first.newest());
   }
 
-  /** It would use a key that they do not know, and they one that it does not know. */
+  /**
+   * Otherwise the starting speaker and the running speakers would each use a key that the other
+   * side does not know.
+   */
   @Test
-  void read_deleted_whoeverStartsNowWaitsForTheKeyOfThoseThatRun() throws IOException {
+  void read_deleted_startingSpeakerWaitsForTheKeyOfRunningSpeakers() throws IOException {
     SharedSecret running = speaker("running");
     Keyring first = running.read();
     server.files = Optional.empty();
@@ -124,7 +127,7 @@ class SharedSecretTest {
   }
 
   @Test
-  void read_serverIsDown_aProcessThatStartsAnewGoesOn_aNewOneWaits() throws IOException {
+  void read_serverIsDown_restartedSpeakerContinues_newSpeakerWaits() throws IOException {
     Keyring known = speaker("one").read();
     server.down = true;
 
@@ -132,7 +135,7 @@ class SharedSecretTest {
     assertThatIOException().isThrownBy(() -> speaker("new").read()).withMessage("no answer");
   }
 
-  /** Those that run would not understand a key that says nothing of theirs. */
+  /** The running speakers could not use a Secret that does not include their current key. */
   @Test
   void read_deletedAfterAStartWithoutTheServer_acceptsTheOldKeyForAWhile() throws IOException {
     Keyring first = speaker("one").read();
@@ -149,18 +152,18 @@ class SharedSecretTest {
   }
 
   @Test
-  void read_copyCannotBeWritten_hasTheKeysAllTheSame() throws IOException {
+  void read_copyCannotBeWritten_stillHasTheKeys() throws IOException {
     server.files = Optional.of(new SharedFiles.Content(Keys.FIRST, "1"));
-    // A file where the folder should be.
+    // A file takes the place of the folder.
     Files.writeString(Files.createDirectory(folder.resolve("full")).resolve("keys"), "");
 
     server.now = Keys.THEN;
     assertThat(speaker("full").read().newest()).isEqualTo(Keyring.read(Keys.FIRST).newest());
   }
 
-  /** The next speaker that starts finds no other way to the keys. */
+  /** The next speaker that starts has no other source for the keys. */
   @Test
-  void read_somethingElseInTheSecret_isPassedOver_andWhatWasThereIsPutBack() throws IOException {
+  void read_invalidSecret_isIgnored_andThePreviousContentIsRestored() throws IOException {
     SharedSecret running = speaker("running");
     Keyring known = running.read();
     Map<String, byte[]> mixed = new HashMap<>(Keys.FIRST);
@@ -180,7 +183,7 @@ class SharedSecretTest {
   }
 
   @Test
-  void read_somethingElseInTheSecret_andNobodyHasAKey_makesOne() throws IOException {
+  void read_invalidSecret_andNoSpeakerHasAKey_createsOne() throws IOException {
     server.files = Optional.of(new SharedFiles.Content(Map.of("password", new byte[1]), "1"));
 
     Keyring one = speaker("one").read();
@@ -197,9 +200,9 @@ class SharedSecretTest {
         folder.resolve(mounted.getFileName() + "-state"));
   }
 
-  /** One speaker after the other gets the issued key, and all understand each other meanwhile. */
+  /** The speakers get the issued key one after another, and can all communicate in the meantime. */
   @Test
-  void read_issuedKeyWhereSpeakersHadMadeOne_isUsedWhenAllKnowIt() throws IOException {
+  void read_issuedKeyAfterAGeneratedOne_isUsedWhenAllSpeakersKnowIt() throws IOException {
     SharedSecret other = speaker("other");
     Keyring before = other.read();
 
@@ -212,7 +215,7 @@ class SharedSecretTest {
     assertThat(withIssuedKey(Keys.SECOND).read()).isEqualTo(next);
   }
 
-  /** Also where speakers run that have the issued key and know of no Secret. */
+  /** This also applies if running speakers have the issued key and do not know of a Secret. */
   @Test
   void read_issuedKeyAndNoSecret_isUsedAtOnce() throws IOException {
     server.runningEncrypt = true;
@@ -221,9 +224,9 @@ class SharedSecretTest {
     assertThat(keyring.previous()).isEmpty();
   }
 
-  /** Also one that changed while it was read. */
+  /** This includes a key that changed while it was being read. */
   @Test
-  void read_issuedKeyThatIsNone_goesOnWithTheOneThatIsThere() throws IOException {
+  void read_invalidIssuedKey_continuesWithTheExistingKey() throws IOException {
     Keyring before = speaker("other").read();
     Map<String, byte[]> mixed = new HashMap<>(Keys.FIRST);
     mixed.put("tls.key", Keys.SECOND.get("tls.key"));
@@ -236,7 +239,7 @@ class SharedSecretTest {
         .isNotEqualTo(made.newest());
   }
 
-  /** What the API server holds. */
+  /** The state that the API server stores. */
   static final class Server implements SharedFiles {
     private Optional<Content> files = Optional.empty();
     private Instant now = NOW;

@@ -26,10 +26,10 @@ class SingleKeyManagerTest {
 
   @TempDir private Path folder;
 
-  /** Whoever issues certificates chooses the algorithm. */
+  /** The certificate issuer chooses the algorithm. */
   @ParameterizedTest
   @CsvSource({"EC, TLSv1.2", "EC, TLSv1.3", "RSA, TLSv1.2", "RSA, TLSv1.3"})
-  void managers_bothSidesShowTheCertificate(String algorithm, String protocol) throws Exception {
+  void managers_bothSidesPresentTheCertificate(String algorithm, String protocol) throws Exception {
     var store = store(algorithm);
     var certificate = (X509Certificate) store.getCertificate("own");
     var key = new SpeakerKey((PrivateKey) store.getKey("own", PASSWORD), List.of(certificate));

@@ -17,9 +17,9 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("io")
 class SpeakerKeysTest {
 
-  /** The usual read comes after two and a half minutes at the earliest. */
+  /** The periodic read happens after two and a half minutes at the earliest. */
   @Test
-  void timeOfTheNextKeyComes_theHelloIsToldSoon(@TempDir Path folder) throws Exception {
+  void nextKeyBecomesCurrent_theHelloIsNotifiedSoon(@TempDir Path folder) throws Exception {
     MeshKey next = Keyring.read(Keys.SECOND).newest().hello();
     var variables = Map.of("HERALD_ENCRYPTION_FOLDER", folder.toString());
     try (var keys = new SpeakerKeys(new Loopback().settings(variables, 1, 1))) {

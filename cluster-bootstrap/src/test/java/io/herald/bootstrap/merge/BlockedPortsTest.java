@@ -26,7 +26,7 @@ class BlockedPortsTest {
     "false, false, 120, TCP ports 7946 and 8558 do not answer",
     "true, true, 120, TCP ports 7946 and 8558 of this node"
   })
-  void lastingFinding_isReportedOnceWithThePort(
+  void persistentFinding_isReportedOnceWithThePort(
       boolean management, boolean mesh, int seconds, String text) {
     Open open = new Open(management, mesh);
     assertThat(at(0, open)).isEmpty();

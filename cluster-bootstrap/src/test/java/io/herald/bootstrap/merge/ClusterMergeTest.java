@@ -36,7 +36,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import scala.jdk.javaapi.FutureConverters;
 
-/** What becomes of speakers that could not hear each other: one cluster, without anybody's help. */
+/** Speakers that could not reach each other merge into one cluster without manual intervention. */
 @Tag("actors")
 class ClusterMergeTest {
 
@@ -49,7 +49,7 @@ class ClusterMergeTest {
   }
 
   @Test
-  void cutThatHeals_needsNothing() {
+  void partitionThatHeals_needsNoAction() {
     start(2);
     var before = List.of(system(0), system(1));
     cut(Blackhole.getInstance());
@@ -65,7 +65,10 @@ class ClusterMergeTest {
     assertThat(List.of(system(0), system(1))).isEqualTo(before);
   }
 
-  /** As when all nodes start at once, and the switch between them last. */
+  /**
+   * Starts the speakers in separate clusters, as when all nodes boot at once and the switch between
+   * them boots last.
+   */
   private void startApart() {
     speakers.add(new SpeakerThread(network.settings(1, 1)));
     speakers.add(new SpeakerThread(network.settings(2, 2)));
@@ -75,7 +78,7 @@ class ClusterMergeTest {
   }
 
   @Test
-  void clustersFormedApart_oneGivesWay_andTheNewestPlanStays() {
+  void clustersFormedApart_oneYields_andTheNewestPlanStays() {
     startApart();
     var before = List.of(system(0), system(1));
     boolean firstRejoins =
@@ -94,7 +97,7 @@ class ClusterMergeTest {
     await().until(() -> plan(0).equals(newest) && plan(1).equals(newest));
   }
 
-  /** The second knows of nobody but itself, so it can only be found. */
+  /** The second speaker knows only itself, so the other speaker has to find it. */
   @Test
   void clustersFormedApart_helloCannotBeRead_discoveryFindsTheOther() {
     var more = Map.of("HERALD_CLUSTER_OUTSIDER_CHECK_INTERVAL", "500ms");
@@ -105,9 +108,12 @@ class ClusterMergeTest {
     await().until(() -> up(0).size() == 2 && up(1).size() == 2);
   }
 
-  /** Leaving takes seconds, in which the other side must not decide to come here instead. */
+  /**
+   * Leaving takes seconds, during which the other side must not decide to join this cluster
+   * instead.
+   */
   @Test
-  void speakerThatGivesWay_describesNoClusterWhileItLeaves() {
+  void speakerThatYields_reportsNoClusterWhileItLeaves() {
     startApart();
     int weaker =
         MergeRule.decide(clusterView(0).own(), clusterView(1).own()) == Verdict.REJOIN ? 0 : 1;
@@ -129,7 +135,7 @@ class ClusterMergeTest {
     var data = DistributedData.get(system(index));
     PlanParts.writeAll(
         system(index), Plan.of(version, List.of(), List.of()), Replicator.writeLocal());
-    // Its speaker hears of it at once.
+    // Flushing notifies the speaker immediately.
     data.replicator().tell(Replicator.flushChanges());
     await().until(() -> plan(index).equals(version));
   }
@@ -144,7 +150,7 @@ class ClusterMergeTest {
   }
 
   @Test
-  void memberDownedByOthers_comesBackByItself() {
+  void memberDownedByOthers_rejoinsAutomatically() {
     start(2);
     akka.cluster.Cluster.get(system(0)).down(system(1).address());
 
@@ -154,7 +160,7 @@ class ClusterMergeTest {
   }
 
   /**
-   * Starts them one after the other, because slow speakers that start at once may form two
+   * Starts the speakers one after another, because slow speakers that start at once may form two
    * clusters.
    */
   private void start(int size) {

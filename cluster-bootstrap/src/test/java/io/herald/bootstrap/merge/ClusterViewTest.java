@@ -6,9 +6,12 @@ import org.junit.jupiter.api.Test;
 
 class ClusterViewTest {
 
-  /** A host of the LAN can have thousands of addresses, and each is asked in turn. */
+  /**
+   * A host on the LAN can have thousands of addresses, and each recorded address is queried in
+   * turn.
+   */
   @Test
-  void asked_byThousands_notesSome_andStillEverySpeakerThatIsKnown() {
+  void requests_fromThousandsOfHosts_recordOnlySome_andKeepEveryKnownSpeaker() {
     ClusterView clusterView = new ClusterView();
     for (int i = 0; i < 5000; i++) {
       clusterView.recordRequester("10.0." + i / 256 + "." + i % 256);

@@ -7,20 +7,23 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * The rules for forming, downing and merging together: from whatever state crashes, restarts, cuts
- * and slowness have left, the speakers become one cluster, with or without an API server. {@code
- * -Dconvergence.seeds=100000} runs more seeds.
+ * Tests the rules for forming, downing and merging together. From any state left by crashes,
+ * restarts, partitions and slowness, the speakers become one cluster, with or without an API
+ * server. {@code -Dconvergence.seeds=100000} runs more seeds.
  */
 @Tag("simulation")
 class ConvergenceTest {
-  /** Seconds. The longest way out is that of a speaker which is never admitted and starts over. */
+  /**
+   * The limit in seconds. The slowest recovery is that of a speaker that is never admitted and
+   * starts over.
+   */
   private static final int LIMIT = 240;
 
   /** Longer than any timeout that could still undo the result. */
   private static final int STABLE = 130;
 
   @Test
-  void anySeed_afterTheFaultsEnd_speakersAreOneClusterAndStayIt() {
+  void anySeed_afterTheFaultsEnd_speakersFormOneStableCluster() {
     long first = FixedSeeds.seedOr(1);
     for (long seed = first; seed < first + Long.getLong("convergence.seeds", 150); seed++) {
       var network = new ModelNetwork(seed);

@@ -9,15 +9,15 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * A model of what Akka's members tell each other, with its rules for merging and for the leader.
+ * A model of Akka's membership gossip, with its rules for merging and for the leader.
  *
- * @param removed who has been removed, and never comes back
- * @param observations by observer
+ * @param removed the members that have been removed and never return
+ * @param observations the observations, by observer
  */
 record Gossip(Map<Lane, Member> members, Set<Lane> removed, Map<Lane, Observation> observations) {
   static final Gossip EMPTY = new Gossip(Map.of(), Set.of(), Map.of());
 
-  /** In the order in which they win a merge. WeaklyUp counts as joining. */
+  /** The statuses in order of precedence in a merge. WeaklyUp counts as joining. */
   enum Status {
     JOINING,
     UP,
@@ -95,7 +95,10 @@ record Gossip(Map<Lane, Member> members, Set<Lane> removed, Map<Lane, Observatio
         Math.min(a.upNumber(), b.upNumber()));
   }
 
-  /** What {@code self} changes if it is the leader and {@code seen} amounts to convergence. */
+  /**
+   * Applies the changes that {@code self} makes if it is the leader and {@code seen} amounts to
+   * convergence.
+   */
   Gossip lead(Lane self, Set<Lane> seen) {
     if (!isLeader(self) || !converges(self, seen)) {
       return this;

@@ -14,9 +14,9 @@ class MergeProbesTest {
   private final ClusterView view = new ClusterView();
   private final MergeProbes probes = new MergeProbes(view);
 
-  /** Whoever is asked asks back, so two members would never stop. */
+  /** A probed speaker probes back, so two members would otherwise probe each other forever. */
   @Test
-  void nextRound_memberHasAsked_isForgottenWithoutAProbe() {
+  void nextRound_memberHasProbed_isForgottenWithoutAProbe() {
     view.recordRequester("b");
 
     assertThat(probes.nextRound(membership("a1", "a1 b1"))).isEmpty();
@@ -24,7 +24,7 @@ class MergeProbesTest {
   }
 
   @Test
-  void nextRound_memberHasAskedFromAnIpv6Address_isRecognized() {
+  void nextRound_memberHasProbedFromAnIpv6Address_isRecognized() {
     var self = new Membership.Entry(new Lane("[fd00::1]:7946#1"), true, true, true);
     var other = new Membership.Entry(new Lane("[fd00::2]:7946#1"), true, true, true);
     view.recordRequester("fd00:0:0:0:0:0:0:2");
@@ -33,7 +33,7 @@ class MergeProbesTest {
   }
 
   @Test
-  void nextRound_unreachableMembers_areAskedInTurn_andAgainToConfirmARejoin() {
+  void nextRound_unreachableMembers_areProbedInTurn_andAgainToConfirmARejoin() {
     var own = membership("a1", "a1 b1? c1? d1?");
     assertThat(probes.nextRound(own)).containsExactly("b");
     probes.unanswered("b");
@@ -44,7 +44,7 @@ class MergeProbesTest {
   }
 
   @Test
-  void nextRound_memberLacksOurGossip_isAskedFromTheSecondRound() {
+  void nextRound_memberLacksOurGossip_isProbedFromTheSecondRound() {
     var own = membership("a1", "a1 b1~");
 
     assertThat(probes.nextRound(own)).isEmpty();
@@ -52,7 +52,7 @@ class MergeProbesTest {
   }
 
   @Test
-  void nextRound_formerMember_isAskedUntilItHasLongBeenSilent() {
+  void nextRound_formerMember_isProbedUntilItHasLongBeenSilent() {
     var own = membership("a1", "a1");
     probes.update(membership("a1", "a1 b1?"));
     probes.update(own);
@@ -65,7 +65,7 @@ class MergeProbesTest {
   }
 
   @Test
-  void answered_speakerWithoutACluster_isNotAskedAgain() {
+  void answered_speakerWithoutACluster_isNotProbedAgain() {
     var own = membership("a1", "a1");
     view.foreign("b");
 
@@ -76,7 +76,7 @@ class MergeProbesTest {
 
   @ParameterizedTest
   @CsvSource({"b1 d1 e1, 2", "b1 a0 c0, 4"})
-  void answered_strongerCluster_rejoinsAfterSoManyAnswersInARow(String members, int answers) {
+  void answered_strongerCluster_rejoinsAfterEnoughConsecutiveAnswers(String members, int answers) {
     var own = membership("a1", "a1 c1");
     var foreign = membership("b1", members).summary();
     probes.answered(own, "b", foreign);

@@ -60,7 +60,7 @@ class MergeRuleTest {
   }
 
   @Property
-  void decide_anyTwoClusters_exactlyOneGivesWay(
+  void decide_anyTwoClusters_exactlyOneYields(
       @ForAll @IntRange(min = 1, max = 9) int leftId,
       @ForAll @IntRange(min = 11, max = 19) int rightId,
       @ForAll @IntRange(min = 1, max = 5) int left,
@@ -73,7 +73,7 @@ class MergeRuleTest {
   }
 
   @Property
-  void summaryFormat_anySummary_survivesTheWay(@ForAll @IntRange(max = 5) int size) {
+  void summaryFormat_anySummary_survivesARoundTrip(@ForAll @IntRange(max = 5) int size) {
     var summary = cluster(size, size, "node");
 
     assertThat(SummaryFormat.read(SummaryFormat.write(summary).toString())).isEqualTo(summary);
@@ -136,7 +136,7 @@ class MergeRuleTest {
   }
 
   @Test
-  void summaryFormat_joiningMembers_areNoMembersForOlderReleases() {
+  void summaryFormat_joiningMembers_areNotMembersForOlderReleases() {
     var summary = membership("a1", "a1 b1+").summary();
     var json = SummaryFormat.write(summary);
 
@@ -144,7 +144,9 @@ class MergeRuleTest {
     assertThat(json.get("members").toString()).isEqualTo("[\"a:7946#1\"]");
   }
 
-  /** That member alone looks for outsiders, so a dead one must not keep the role. */
+  /**
+   * Only the oldest reachable member looks for outsiders, so a dead member must not keep that role.
+   */
   @ParameterizedTest
   @CsvSource({"a1 b1, true", "b1 a1, false", "b1? a1 c1, true", "b1? a1+, false"})
   void isOldestReachable_membership_skipsTheUnreachable(String members, boolean oldest) {

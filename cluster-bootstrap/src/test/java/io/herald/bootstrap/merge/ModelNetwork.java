@@ -19,13 +19,13 @@ final class ModelNetwork {
   private final List<String> hosts;
   private final Map<String, ModelSpeaker> speakers = new TreeMap<>();
 
-  /** These reach each other, and nobody else. */
+  /** Hosts that reach each other, but no other host. */
   private final Set<String> cutOff = new HashSet<>();
 
-  /** These reach the others on the management port only. */
+  /** Hosts that reach the others on the management port only. */
   private final Set<String> meshBlocked = new HashSet<>();
 
-  /** These accept connections, and rarely answer. */
+  /** Hosts that accept connections, but rarely respond. */
   private final Set<String> slow = new HashSet<>();
 
   private boolean api;
@@ -37,13 +37,13 @@ final class ModelNetwork {
 
   ModelNetwork(long seed) {
     random = new Random(seed);
-    // Neighboring seeds give the same first number.
+    // Adjacent seeds produce the same first random number.
     random.nextLong();
     hosts = IntStream.range(0, 2 + random.nextInt(9)).mapToObj(i -> "node" + i).toList();
     api = random.nextBoolean();
   }
 
-  /** Starts the speakers amid faults, which come at a rate that differs between seeds. */
+  /** Starts the speakers while faults occur, at a rate that depends on the seed. */
   void disturb() {
     int calm = 1 + random.nextInt(15);
     if (random.nextBoolean()) {
@@ -139,7 +139,8 @@ final class ModelNetwork {
         if (!one.gossip.has(other.lane) || one.gossip.status(other.lane) != Status.UP) {
           return false;
         }
-        // A dead member's last report against a living one matters only to the allocator.
+        // A dead member's last unreachability report about a live member matters only to the
+        // allocator.
         if (api && one.gossip.isAccused(other.lane)) {
           return false;
         }
@@ -158,13 +159,18 @@ final class ModelNetwork {
         .filter(speaker -> cutOff.contains(from) == cutOff.contains(to));
   }
 
-  /** The same, if it also answers in time on the management port. */
+  /**
+   * Returns the speaker, if it accepts a connection and responds in time on the management port.
+   */
   Optional<ModelSpeaker> call(String from, String to) {
     return connect(from, to)
         .filter(speaker -> !(slow.contains(from) || slow.contains(to)) || random.nextInt(5) == 0);
   }
 
-  /** The same on the port between speakers. */
+  /**
+   * Returns the speaker, if it accepts a connection and responds in time on the port between
+   * speakers.
+   */
   Optional<ModelSpeaker> callMesh(String from, String to) {
     return call(from, to).filter(speaker -> meshBlocked.contains(from) == meshBlocked.contains(to));
   }

@@ -34,7 +34,7 @@ final class ModelSpeaker {
   final ClusterView view;
   Gossip gossip = Gossip.EMPTY;
 
-  /** Where the next actor system joins. */
+  /** The seed nodes that the next actor system joins. */
   List<String> nextSeeds = List.of();
 
   private final ModelNetwork network;
@@ -45,7 +45,9 @@ final class ModelSpeaker {
   private final Set<String> answered = new HashSet<>();
   private final Map<Lane, Integer> missed = new HashMap<>();
 
-  /** Akka can refuse the heartbeats of a removed member only if the two have ever talked. */
+  /**
+   * Akka can refuse the heartbeats of a removed member only if the two have communicated before.
+   */
   private final Set<Lane> talkedTo = new HashSet<>();
 
   private Set<Lane> seen = new HashSet<>();
@@ -280,7 +282,7 @@ final class ModelSpeaker {
         .orElse(Allocator.NOWHERE);
   }
 
-  /** The hello would tell of other clusters sooner, but only of speakers that it knows. */
+  /** The hello would report other clusters sooner, but only for speakers that it knows. */
   private void merge() {
     Membership own = membership();
     int age = network.now - since;

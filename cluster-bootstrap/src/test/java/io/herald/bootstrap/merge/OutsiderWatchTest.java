@@ -29,7 +29,7 @@ import scala.concurrent.duration.FiniteDuration;
 import scala.jdk.javaapi.CollectionConverters;
 import scala.jdk.javaapi.FutureConverters;
 
-/** What an operator hears of a discovery that fails. */
+/** Tests what is logged when discovery fails. */
 @Tag("actors")
 class OutsiderWatchTest {
   private static final Loopback NETWORK = new Loopback();
@@ -47,7 +47,7 @@ class OutsiderWatchTest {
         }
       };
 
-  /** Knows node 1, or fails. */
+  /** A discovery that either returns node 1 or fails. */
   public static final class Flaky extends ServiceDiscovery {
     /** Called by Akka Discovery through reflection. */
     public Flaky(ExtendedActorSystem system) {
@@ -76,7 +76,7 @@ class OutsiderWatchTest {
     appender.setContext(logger.getLoggerContext());
     appender.start();
     logger.addAppender(appender);
-    // Another test may have set the level of all.
+    // Another test may have changed the level of all loggers.
     logger.setLevel(Level.INFO);
   }
 
@@ -88,7 +88,7 @@ class OutsiderWatchTest {
   }
 
   @Test
-  void discovery_failsForLong_isWarnedOfOnceUntilItWorksAgain() {
+  void discovery_keepsFailing_logsOneWarningUntilItRecovers() {
     var settings =
         NETWORK.settings(
             "akka.discovery.config.class = \"%s\"\n".formatted(Flaky.class.getName())

@@ -27,9 +27,9 @@ import org.junit.jupiter.api.io.TempDir;
 import scala.jdk.javaapi.FutureConverters;
 
 /**
- * A node is cut off, and removed because it is in the way of one that joins. The others have
- * cleaned up after it by the time it is back, and it remembers everybody, for what is replicated
- * outlives its actor system.
+ * A node is partitioned, and is removed because it blocks another node from joining. The others
+ * have pruned its data by the time it returns. It still remembers every member, because replicated
+ * data outlives its actor system.
  */
 @Tag("actors")
 class ReturningNodeTest {
@@ -48,21 +48,23 @@ class ReturningNodeTest {
   }
 
   @Test
-  void removedWhileCutOff_thenBack_everybodyStaysReady() {
+  void removedWhilePartitioned_thenReturns_allSpeakersStayReady() {
     for (int number = 1; number <= 3; number++) {
-      // One after the other: two clusters at the start would take long to become one.
+      // The speakers start one after another, because two initial clusters would take long to
+      // merge.
       start(number);
       awaitMembers(number, 0, number - 1);
     }
     awaitReady();
     throttle(Blackhole.getInstance());
     awaitMembers(2, 0, 1);
-    // The newcomer does not discover the node that is cut off, whose HTTP port still answers.
+    // The new speaker does not discover the partitioned node, whose HTTP port still responds.
     speakers.add(new SpeakerThread(network.settings(settings(4), 4, 1, 2, 4)));
     awaitMembers(3, 0, 1, 3);
-    // Meanwhile the three prune what the member that is gone has written.
+    // Meanwhile the three speakers prune the data that the removed member wrote.
     await().during(SETTLED).until(() -> !Members.all(system(0)).contains("127.0.0.3"));
-    // The hello is not cut, so by now it may know of its removal, and be waiting to join again.
+    // The hello is not partitioned, so the node may already know of its removal and be waiting to
+    // rejoin.
     var seen = speakers.get(2).system().map(Members::all).orElse(Set.of());
     if (!seen.isEmpty()) {
       assertThat(seen).as("it removes nobody").contains("127.0.0.1", "127.0.0.2");
@@ -101,7 +103,10 @@ class ReturningNodeTest {
     }
   }
 
-  /** That takes, among other things, that the others know of it. */
+  /**
+   * Waits until every speaker is ready, which requires, among other things, that the others know of
+   * it.
+   */
   private void awaitReady() {
     await()
         .until(
@@ -119,7 +124,7 @@ class ReturningNodeTest {
       throttle(system(other), system(2).address(), mode);
       throttle(system(2), system(other).address(), mode);
     }
-    // Otherwise the newcomer may join through the node that is cut off.
+    // Otherwise the new speaker may join through the partitioned node.
     Address own = system(2).address();
     throttle(
         system(2),

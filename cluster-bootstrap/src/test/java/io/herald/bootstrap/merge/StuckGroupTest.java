@@ -20,8 +20,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * The states that overload leaves behind, produced without it: plain actor systems play the members
- * that disappear. There is no API server, so no Lease decides anything.
+ * Reproduces, without overload, the states that overload leaves behind. Plain actor systems act as
+ * the members that disappear. There is no API server, so no Lease decides anything.
  */
 @Tag("actors")
 class StuckGroupTest {
@@ -35,7 +35,7 @@ class StuckGroupTest {
       akka.coordinated-shutdown.phases.cluster-exiting.timeout = 1s
       """;
 
-  /** Discovery does not list the speaker itself, so it founds no cluster. */
+  /** Discovery does not list the speaker itself, so the speaker does not form a cluster. */
   private static final int NOBODY = 9;
 
   private final Loopback network = new Loopback();
@@ -49,7 +49,7 @@ class StuckGroupTest {
   }
 
   @Test
-  void lastFullMemberDies_workingClusterInReach_newcomerJoinsIt() {
+  void lastFullMemberDies_workingClusterIsReachable_newSpeakerJoinsIt() {
     var working = start(NEVER_REMOVES, 3, 3);
     var newcomer = strand(NEVER_REMOVES);
     // A speaker that reports no cluster is only queried again after discovery has listed it.
@@ -64,13 +64,16 @@ class StuckGroupTest {
   }
 
   @Test
-  void lastFullMemberDies_noOtherCluster_newcomerBecomesAFullMember() {
+  void lastFullMemberDies_noOtherCluster_newSpeakerBecomesAFullMember() {
     strand("");
 
     awaitReadyCluster(2);
   }
 
-  /** The old cluster counts its dead, so it is the larger one, and too small to remove them. */
+  /**
+   * The old cluster still counts its dead members, so it is the larger one, but it has too few live
+   * members to remove them.
+   */
   @Test
   void mostMembersDie_oneReturnsAsAClusterOfItsOwn_theTwoMerge() {
     // On a busy machine a shorter time would remove a slow member while the others join.
@@ -87,7 +90,7 @@ class StuckGroupTest {
     awaitReadyCluster(1, 2);
   }
 
-  /** Speaker 2 joins a cluster whose only full member dies before it has admitted anybody. */
+  /** Speaker 2 joins a cluster whose only full member dies before it has admitted any speaker. */
   private SpeakerThread strand(String settings) {
     var newcomer = start(settings, 2, NOBODY);
     var founder = startOther(1, "akka.cluster.leader-actions-interval = 1h");

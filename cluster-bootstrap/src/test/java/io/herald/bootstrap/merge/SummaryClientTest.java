@@ -30,8 +30,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Whoever answers on a speaker's port could lead a whole cluster away, if its word were enough: a
- * pod on the node's network, or somebody who answers ARP for the node.
+ * If responses were not authenticated, anything that responds on a speaker's port could redirect a
+ * whole cluster: a pod on the node's network, or a host that answers ARP for the node.
  */
 @Tag("actors")
 class SummaryClientTest {
@@ -68,9 +68,9 @@ class SummaryClientTest {
   }
 
   /**
-   * What the client makes of an answer.
+   * Returns the summary that the client reads from a response.
    *
-   * @param signature of the nonce that was asked with
+   * @param signature computes the signature from the nonce of the request
    */
   private ClusterSummary ask(UnaryOperator<String> signature) throws Exception {
     server.createContext(
@@ -87,7 +87,8 @@ class SummaryClientTest {
           exchange.close();
         });
     var client = new SummaryClient(kit.system(), server.getAddress().getPort(), keys);
-    // A speaker asks again, too: a cold JVM on a busy machine outlasts the client's patience.
+    // A real speaker also retries, because a cold JVM on a busy machine can exceed the client's
+    // timeout.
     for (int attempt = 1; ; attempt++) {
       try {
         return client
@@ -103,14 +104,14 @@ class SummaryClientTest {
   }
 
   @Test
-  void ask_answerOfASpeaker_isRead() throws Exception {
+  void ask_responseOfASpeaker_isRead() throws Exception {
     var summary = ask(nonce -> keys.current().sign(nonce + STRONGER));
     assertThat(summary.members()).containsExactly("10.0.0.9:7946#1");
   }
 
-  /** This speaker would go where they lead. */
+  /** This speaker would otherwise try to join the invalid addresses. */
   @Test
-  void ask_membersThatAreNone_areRefused() {
+  void ask_invalidMemberAddresses_areRefused() {
     for (var member : List.of("10.0.0.9:7946", "", "#1", "evil@10.0.0.9:7946#1")) {
       body = "{\"members\":[\"" + member + "\"]}";
       assertThatThrownBy(() -> ask(nonce -> keys.current().sign(nonce + body)))
@@ -120,7 +121,7 @@ class SummaryClientTest {
   }
 
   @Test
-  void ask_noAnswer_failsSoon() {
+  void ask_noResponse_failsSoon() {
     server.createContext("/herald/cluster", exchange -> {});
     var client = new SummaryClient(kit.system(), server.getAddress().getPort(), keys);
 
@@ -134,14 +135,14 @@ class SummaryClientTest {
   }
 
   @Test
-  void ask_answerWithoutSignature_isRefused() {
+  void ask_responseWithoutSignature_isRefused() {
     assertThatThrownBy(() -> ask(nonce -> ""))
         .hasMessageContaining("the answer is not signed by a speaker's key");
   }
 
-  /** The signature of an earlier answer, played again. */
+  /** The signature of an earlier response is replayed. */
   @Test
-  void ask_answerSignedForAnotherQuestion_isRefused() {
+  void ask_responseSignedForAnotherRequest_isRefused() {
     assertThatThrownBy(() -> ask(nonce -> keys.current().sign("another" + STRONGER)))
         .hasMessageContaining("the answer is not signed by a speaker's key");
   }

@@ -191,7 +191,7 @@ class ApiTrafficTest {
     return new StatusUpdate(service, List.of(), Optional.empty());
   }
 
-  /** Answers what it is told to. */
+  /** Returns the responses that the test configures. */
   private static final class Api implements KubernetesApi {
     @Override
     public String problem() {

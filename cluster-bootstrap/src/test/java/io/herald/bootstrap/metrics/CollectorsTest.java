@@ -43,7 +43,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
-/** Each collector on what it reads, through the text that a scraper sees. */
+/** Tests each collector against its data source, through the text that a scraper sees. */
 class CollectorsTest {
   private static final IpAddress ONE = IpAddress.parse("192.0.2.1");
   private static final IpAddress SIX = IpAddress.parse("2001:db8::1");
@@ -79,7 +79,7 @@ class CollectorsTest {
   // ---- allocator
 
   @Test
-  void allocator_elsewhere_saysOnlyThatItDoesNotHold() {
+  void allocator_onAnotherNode_exportsOnlyThatItIsNotTheHolder() {
     AllocatorMetrics.register(registrar, speakerState::allocator, speakerState.trend());
 
     assertThat(scrape().series())
@@ -88,7 +88,7 @@ class CollectorsTest {
   }
 
   @Test
-  void allocator_holding_exportsPoolsConfigurationAndTerm() {
+  void allocator_holdingTheLease_exportsPoolsConfigurationAndTerm() {
     AllocatorMetrics.register(registrar, speakerState::allocator, speakerState.trend());
     speakerState.allocator(holding(List.of(new PoolUsage("lan", 2, 1, 9, 255))));
 
@@ -119,7 +119,7 @@ class CollectorsTest {
   }
 
   @Test
-  void allocator_poolRemovedAndLeaseLost_seriesVanish() {
+  void allocator_poolRemovedAndLeaseLost_seriesAreRemoved() {
     AllocatorMetrics.register(registrar, speakerState::allocator, speakerState.trend());
     speakerState.allocator(holding(List.of(new PoolUsage("lan", 2, 1, 9, 255))));
     assertThat(scrape().of(Catalogue.POOL_ADDRESSES)).hasSize(1);
@@ -150,7 +150,7 @@ class CollectorsTest {
   }
 
   @Test
-  void pools_full_areExhaustedNowAndGoWithThePool() {
+  void pools_full_exportZeroSecondsToExhaustionUntilThePoolIsRemoved() {
     AllocatorMetrics.register(registrar, speakerState::allocator, speakerState.trend());
     speakerState.allocator(holding(List.of(new PoolUsage("full", 4, 0, 0, 0))));
     assertThat(scrape().series())
@@ -183,7 +183,7 @@ class CollectorsTest {
   }
 
   @Test
-  void takeoverSeconds_ownerLost_areObservedFromThere() {
+  void takeoverSeconds_ownerLost_areMeasuredFromTheLoss() {
     AnnouncementMetrics.register(registrar, speakerState, "node-1");
     speakerState.cluster().updatePlan(plan(assignment(ONE, 3, WEB)));
 
@@ -246,7 +246,7 @@ class CollectorsTest {
   }
 
   @Test
-  void announced_serviceGoneThenAddressWithdrawn_seriesVanish() {
+  void announced_serviceDeletedThenAddressWithdrawn_seriesAreRemoved() {
     AnnouncementMetrics.register(registrar, speakerState, "node-1");
     announce(new Claim(ONE, "node-1", 3, false), WEB, DNS);
     announce(new Claim(ONE, "node-1", 3, false), DNS);
@@ -260,7 +260,7 @@ class CollectorsTest {
   }
 
   @Test
-  void plan_olderOneArrives_isNotTaken() {
+  void plan_olderOneArrives_isIgnored() {
     speakerState.cluster().updatePlan(plan(assignment(ONE, 3, WEB)));
 
     speakerState.cluster().updatePlan(Plan.of(new PlanVersion(2, 8), List.of(), List.of()));
@@ -289,7 +289,7 @@ class CollectorsTest {
   // ---- wire
 
   @Test
-  void wire_addressAndInterface_haveTheirCountersUntilTheyGo() {
+  void wire_addressAndInterface_haveCountersUntilTheyAreRemoved() {
     Map<IpAddress, AddressStats> addresses = new ConcurrentHashMap<>();
     Map<String, LinkStats> links = new ConcurrentHashMap<>();
     var problem =

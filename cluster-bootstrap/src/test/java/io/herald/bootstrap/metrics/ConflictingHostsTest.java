@@ -14,7 +14,7 @@ class ConflictingHostsTest {
   private final ConflictingHosts answerers = new ConflictingHosts();
 
   @Test
-  void others_stationSeen_countsUntilItIsForgotten() {
+  void others_hostSeen_countsUntilItIsForgotten() {
     answerers.saw(ADDRESS, OTHER_HOST, 0);
 
     assertThat(answerers.others(ADDRESS, REMEMBERED)).containsExactly(OTHER_HOST);
@@ -22,7 +22,7 @@ class ConflictingHostsTest {
   }
 
   @Test
-  void others_forgedFrames_leaveTheFirstFewAndWhoIsSeenAgain() {
+  void others_forgedFrames_keepTheFirstFewHostsAndThoseSeenAgain() {
     answerers.saw(ADDRESS, OTHER_HOST, 0);
     for (int forged = 100; forged < 1000; forged++) {
       answerers.saw(ADDRESS, new MacAddress(forged), 1);

@@ -22,7 +22,7 @@ class MetricsReferenceTest {
   }
 
   @Test
-  void catalogue_names_areUniqueAndOurs() {
+  void catalogue_names_areUniqueAndBelongToHerald() {
     assertThat(Catalogue.metrics().map(Metric::name))
         .doesNotHaveDuplicates()
         .allMatch(name -> name.startsWith("metallb_") || name.startsWith("herald_"));

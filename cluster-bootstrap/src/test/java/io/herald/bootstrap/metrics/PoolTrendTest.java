@@ -24,7 +24,7 @@ class PoolTrendTest {
   }
 
   @Test
-  void secondsToExhaustion_tenMoreInTenMinutes_isAStraightLine() {
+  void secondsToExhaustion_tenMoreInTenMinutes_isExtrapolatedLinearly() {
     use(0, 10, 90);
     use(10, 20, 80);
 
@@ -41,7 +41,7 @@ class PoolTrendTest {
   }
 
   @Test
-  void secondsToExhaustion_knownForAMoment_isNotGuessed() {
+  void secondsToExhaustion_observedOnlyBriefly_isNotEstimated() {
     use(0, 10, 90);
     use(1, 60, 40);
 
@@ -50,7 +50,7 @@ class PoolTrendTest {
   }
 
   @Test
-  void secondsToExhaustion_useShrinks_isEmpty() {
+  void secondsToExhaustion_usageShrinks_isEmpty() {
     use(0, 20, 80);
     use(10, 10, 90);
 
@@ -65,7 +65,7 @@ class PoolTrendTest {
   }
 
   @Test
-  void secondsToExhaustion_oneFamilyFills_isThatOne() {
+  void secondsToExhaustion_oneFamilyFills_usesThatFamily() {
     trend.observe(List.of(new PoolUsage("lan", 10, 10, 90, Long.MAX_VALUE)), nanos(0));
     trend.observe(List.of(new PoolUsage("lan", 20, 20, 80, Long.MAX_VALUE)), nanos(10));
 
@@ -73,7 +73,7 @@ class PoolTrendTest {
   }
 
   @Test
-  void observe_burstWithinAMinute_isFollowedByItsLatest() {
+  void observe_burstWithinAMinute_usesTheLatestSample() {
     use(0, 10, 90);
     for (int second = 0; second < 50; second++) {
       trend.observe(
@@ -85,7 +85,7 @@ class PoolTrendTest {
   }
 
   @Test
-  void observe_poolGone_isForgotten() {
+  void observe_poolRemoved_isForgotten() {
     use(0, 100, 0);
     trend.observe(List.of(), nanos(1));
 

@@ -9,11 +9,11 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * What a scrape returned.
+ * The result of a scrape.
  *
- * @param types by metric name
- * @param helps by metric name
- * @param series by name with labels, as the text has them
+ * @param types the types, by metric name
+ * @param helps the help texts, by metric name
+ * @param series the values, by name with labels as they appear in the text
  */
 record Scrape(Map<String, String> types, Map<String, String> helps, Map<String, Double> series) {
   private static final Pattern META = Pattern.compile("# (TYPE|HELP) (\\S+) (.*)");
@@ -35,7 +35,7 @@ record Scrape(Map<String, String> types, Map<String, String> helps, Map<String, 
     }
   }
 
-  /** The series of one metric, without its name: labels to value. */
+  /** Returns the values of one metric's series, keyed by their labels. */
   Map<String, Double> of(Metric metric) {
     return series.entrySet().stream()
         .filter(entry -> nameOf(entry.getKey()).equals(metric.name()))
@@ -63,7 +63,7 @@ record Scrape(Map<String, String> types, Map<String, String> helps, Map<String, 
     return labels;
   }
 
-  /** The series of a histogram have names of their own, and a label of their own. */
+  /** The series of a histogram have their own names and an additional label. */
   private String metricOf(String key) {
     String name = nameOf(key);
     String base = name.replaceFirst("_(bucket|count|sum)$", "");

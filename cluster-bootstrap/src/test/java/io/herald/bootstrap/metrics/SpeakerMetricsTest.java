@@ -29,7 +29,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What two running speakers show of themselves over HTTP. */
+/** Tests the metrics and state that two running speakers expose over HTTP. */
 @Tag("actors")
 class SpeakerMetricsTest {
   private static final IpAddress VIP = IpAddress.parse("192.0.2.10");
@@ -55,7 +55,7 @@ class SpeakerMetricsTest {
   }
 
   @Test
-  void scrape_everyMetric_isAsTheCatalogueSays() throws Exception {
+  void scrape_everyMetric_matchesTheCatalogue() throws Exception {
     publish(assignment(VIP, "node-1"));
     await().until(() -> !scrape(1).of(Catalogue.EPOCH).isEmpty());
     Map<String, Metric> catalogue =
@@ -91,7 +91,7 @@ class SpeakerMetricsTest {
   }
 
   @Test
-  void announced_addressMovesAndServiceGoes_seriesFollow() throws Exception {
+  void announced_addressMovesAndServiceIsDeleted_seriesFollow() throws Exception {
     publish(assignment(OTHER, "node-1"));
     await().until(() -> announces(1, OTHER) && !announces(2, OTHER));
     assertThat(scrape(1).of(Catalogue.EPOCH)).containsKey("{ip=\"" + OTHER + "\"}");
@@ -106,7 +106,7 @@ class SpeakerMetricsTest {
   }
 
   @Test
-  void peers_other_isAliveAndSaidHello() throws Exception {
+  void peers_otherSpeaker_isAliveAndHasSentHellos() throws Exception {
     await()
         .untilAsserted(
             () ->
@@ -151,7 +151,7 @@ class SpeakerMetricsTest {
         sequence + 1);
   }
 
-  /** Does what the allocator does with a new plan. */
+  /** Publishes a new plan as the allocator does. */
   private static void publish(Assignment... assignments) {
     Plan plan = Plan.of(new PlanVersion(1, ++sequence), List.of(assignments), List.of());
     PlanParts.writeAll(

@@ -12,7 +12,7 @@ import org.openqa.selenium.chrome.ChromeDriver;
 import org.openqa.selenium.chrome.ChromeDriverService;
 import org.openqa.selenium.chrome.ChromeOptions;
 
-/** Debian's Chromium, which sees nothing but this machine. */
+/** Debian's Chromium, which can reach only this machine. */
 final class Browser implements AutoCloseable {
   private static final Path PROGRAM = Path.of("/usr/bin/chromium");
   private static final Path DRIVER = Path.of("/usr/bin/chromedriver");
@@ -47,7 +47,7 @@ final class Browser implements AutoCloseable {
     driver.get(url);
   }
 
-  /** Becomes a screen of this size, whose owner prefers these colours. */
+  /** Emulates a screen of this size with this preferred color scheme. */
   void look(int width, int height, String scheme) {
     driver.executeCdpCommand(
         "Emulation.setDeviceMetricsOverride",
@@ -61,14 +61,17 @@ final class Browser implements AutoCloseable {
     return driver.executeScript(script);
   }
 
-  /** What a reader sees of an element; asked at once, for the page may draw it anew any moment. */
+  /**
+   * Returns the visible text of an element. It is read in one call, because the page may redraw the
+   * element at any moment.
+   */
   String text(String selector) {
     Object text =
         driver.executeScript("return document.querySelector(arguments[0]).innerText", selector);
     return String.valueOf(text).replaceAll("[ \\t]+", " ").strip();
   }
 
-  /** The element that the keyboard writes to. */
+  /** Returns the element that has the keyboard focus. */
   WebElement focused() {
     return driver.switchTo().activeElement();
   }

@@ -8,9 +8,9 @@ import org.junit.jupiter.api.Test;
 
 class OverviewTest {
 
-  /** Akka's fills a screen. */
+  /** Akka's own error message is long enough to fill a screen. */
   @Test
-  void silence_isSaidInOurWords() {
+  void reason_speakerDoesNotRespond_isAShortMessage() {
     String silent = "it does not answer";
     assertThat(Overview.reason(new TimeoutException())).isEqualTo(silent);
     assertThat(

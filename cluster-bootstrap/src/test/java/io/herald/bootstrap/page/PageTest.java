@@ -26,7 +26,10 @@ class PageTest {
   private static final Path PICTURES = Path.of("target/page");
   private static final Loopback NETWORK = new Loopback();
 
-  /** A Service can't be called so, but whoever may write a speaker's state can call one so. */
+  /**
+   * This is not a valid Service name, but anything that can write a speaker's state can use it as
+   * one.
+   */
   private static final String HOSTILE = "<img src=x onerror=document.title='ran'>";
 
   private static SpeakerThread first;
@@ -98,7 +101,7 @@ class PageTest {
   }
 
   @Test
-  void cluster_isShown_withWhatIsWrong() {
+  void cluster_isShown_withItsProblems() {
     assertThat(browser.text("#summary")).isEqualTo("2 nodes, 3 addresses; node-2 allocates");
     assertThat(browser.text("#nodes tbody")).contains("node-1 ready 1", "node-2 ready 1");
     assertThat(browser.text("#addresses tbody").lines())
@@ -137,7 +140,7 @@ class PageTest {
   }
 
   @Test
-  void deadNode_isCalledDownOnce_andMarkedAsAStandby() {
+  void deadNode_isShownAsDownOnce_andMarkedAsAStandby() {
     say(
         first,
         "plan",
@@ -158,7 +161,7 @@ class PageTest {
   }
 
   @Test
-  void speakerThatCannotBeAsked_isUnknown_andNoOutage() {
+  void unreachableSpeaker_isUnknown_andNotAnOutage() {
     state(second)
         .section(
             "announced",
@@ -174,7 +177,7 @@ class PageTest {
   }
 
   @Test
-  void speakerThatIsNotReady_isCalledAsInStatus() {
+  void speakerThatIsNotReady_isLabeledAsInStatus() {
     say(second, "ready", "false");
     await().until(() -> browser.text("#nodes tbody").contains("node-2 not ready"));
   }
@@ -210,7 +213,7 @@ class PageTest {
   }
 
   @Test
-  void change_appearsByItself() {
+  void change_appearsAutomatically() {
     browser.run("window.stillTheSamePage = true");
     say(first, "announced", "[]");
     say(

@@ -39,7 +39,7 @@ class SettingsLoaderTest {
   }
 
   @Test
-  void load_defaultExclusions_areMetalLbs() {
+  void load_defaultExclusions_matchMetalLb() {
     var patterns = load(LEAST).network().excludedInterfaces();
 
     assertThat(List.of("docker0", "veth12", "lo", "cali8", "kube-ipvs0", "cni0", "lxc_health"))
@@ -136,7 +136,7 @@ class SettingsLoaderTest {
           HERALD_LOG_LEVEL                        | loud            | herald.log.level: "loud" is unknown
           HERALD_KUBERNETES_ENABLED               | perhaps         | herald.kubernetes.enabled
           """)
-  void load_badValue_namesKeyAndFault(String variable, String value, String message) {
+  void load_badValue_namesKeyAndError(String variable, String value, String message) {
     var environment = with(variable, value == null ? "" : value);
 
     assertThatThrownBy(() -> load(environment))
@@ -145,7 +145,7 @@ class SettingsLoaderTest {
             e -> assertThat(e.problems()).anyMatch(problem -> problem.contains(message)));
   }
 
-  /** Each may be set alone, as in earlier releases. */
+  /** Each duration may be set on its own, as in earlier releases. */
   @ParameterizedTest
   @CsvSource({
     "HERALD_ALLOCATOR_LEASE_DURATION, 60s, 60s, 40s, 2s",
@@ -156,7 +156,7 @@ class SettingsLoaderTest {
     "HERALD_ALLOCATOR_LEASE_RETRY_PERIOD, 3s, 15s, 10s, 3s",
     "HERALD_ALLOCATOR_LEASE_RETRY_PERIOD, 19s, 30s, 20s, 19s",
   })
-  void load_oneOfTheLeasesTimes_theOthersFit(
+  void load_oneLeaseDurationIsSet_theOthersAreAdjusted(
       String variable, String value, String duration, String renewDeadline, String retryPeriod) {
     var allocator = load(with(variable, value)).allocator();
 
@@ -169,7 +169,7 @@ class SettingsLoaderTest {
         .containsExactly(duration, renewDeadline, retryPeriod);
   }
 
-  /** Each worked with the defaults of the first release. */
+  /** Each combination worked with the defaults of the first release. */
   @ParameterizedTest
   @CsvSource({
     "4500ms, 3500ms, 4s",
@@ -186,7 +186,7 @@ class SettingsLoaderTest {
         .isEqualTo(renewDeadline);
   }
 
-  /** Two values that do not fit are named, never the third, which nobody set. */
+  /** The error names the two conflicting values, never the third, which the user did not set. */
   @ParameterizedTest
   @CsvSource({
     "LEASE_DURATION, 2s, LEASE_RETRY_PERIOD, 3s, lease-retry-period: must be shorter than"
@@ -196,7 +196,7 @@ class SettingsLoaderTest {
     "LEASE_RENEW_DEADLINE, 2s, LEASE_RETRY_PERIOD, 2s, lease-retry-period: must be shorter than"
         + " lease-renew-deadline",
   })
-  void load_twoOfTheLeasesTimesThatDoNotFit_areNamed(
+  void load_twoConflictingLeaseDurations_areReported(
       String one, String value, String other, String otherValue, String message) {
     var environment = with("HERALD_ALLOCATOR_" + one, value);
     environment.put("HERALD_ALLOCATOR_" + other, otherValue);
@@ -209,7 +209,8 @@ class SettingsLoaderTest {
 
   @ParameterizedTest
   @CsvSource({"20ms, 100ms, 100ms", "5s, 25s, 60s"})
-  void load_hardestHello_isTaken(String interval, String deadline, String stalledDeadline) {
+  void load_extremeHelloTimings_areAccepted(
+      String interval, String deadline, String stalledDeadline) {
     var environment = with("HERALD_LIVENESS_HELLO_INTERVAL", interval);
     environment.put("HERALD_LIVENESS_HELLO_DEADLINE", deadline);
     environment.put("HERALD_LIVENESS_STALLED_DEADLINE", stalledDeadline);
@@ -218,13 +219,13 @@ class SettingsLoaderTest {
   }
 
   @Test
-  void load_refreshNever_isTaken() {
+  void load_refreshNever_isAccepted() {
     assertThat(load(with("HERALD_ANNOUNCING_REFRESH_INTERVAL", "0s")).announcing())
         .isEqualTo(new Settings.Announcing(Duration.ZERO, 0, true));
   }
 
   @Test
-  void load_severalFaults_reportsThemAll() {
+  void load_severalErrors_reportsThemAll() {
     var environment = with("HERALD_LOG_LEVEL", "loud");
     environment.put("HERALD_METRICS_PORT", "-1");
 
@@ -240,7 +241,7 @@ class SettingsLoaderTest {
   }
 
   @Test
-  void suspectVariables_misspelled_areNamedButServiceLinksAreNot() {
+  void suspectVariables_misspelled_areReportedButServiceLinksAreNot() {
     var environment = with("HERALD_NETWORK_MESHPORT", "1");
     environment.put("HERALD_SERVICE_HOST", "10.96.0.9");
     environment.put("HERALD_PORT", "tcp://10.96.0.9:80");

@@ -16,7 +16,7 @@ class SettingsReferenceTest {
   }
 
   @Test
-  void markdown_everyKey_isExplainedBySentences() {
+  void markdown_everyKey_isExplainedInSentences() {
     assertThat(KnownKeys.ALL.values())
         .isNotEmpty()
         .allSatisfy(

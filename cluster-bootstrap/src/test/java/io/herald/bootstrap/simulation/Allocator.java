@@ -18,11 +18,17 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-/** The allocator as far as takeover sees it: slow, leased, and {@link Placement} as it is. */
+/**
+ * A model of the allocator, as far as it affects takeover. It is slow, needs the Lease, and uses
+ * the real {@link Placement}.
+ */
 final class Allocator {
   private static final long GONE = 6000 * World.MS;
 
-  /** After gaining the Lease: read what others know before the first write. */
+  /**
+   * The time that a new Lease holder spends reading the state of the other speakers before its
+   * first write.
+   */
   private static final long READ = 1200 * World.MS;
 
   private static final PlacementSettings SETTINGS =
@@ -92,7 +98,7 @@ final class Allocator {
         .plan();
   }
 
-  /** What the speakers in reach tell that the plan does not know of yet. */
+  /** Returns the claims that reachable speakers report and that are not in the plan yet. */
   private Set<Claim> takeovers(Plan before) {
     return reportedAt.keySet().stream()
         .filter(
@@ -102,7 +108,7 @@ final class Allocator {
         .collect(Collectors.toSet());
   }
 
-  /** Now and then an operator wants an address elsewhere. */
+  /** Occasionally moves an address to another node, as an operator would. */
   private Assignment moved(Assignment planned) {
     List<Candidate> candidates = new ArrayList<>(planned.candidates());
     int inSight = (int) candidates.stream().filter(one -> present(one.node())).count();

@@ -1,8 +1,8 @@
 package io.herald.bootstrap.simulation;
 
 /**
- * A mistake in the surroundings of the announcer, which shows that the simulation notices its
- * effect. {@link PlantedBugTest} plants bugs in the announcer itself.
+ * A bug planted in the code around the announcer, to show that the simulation detects its effect.
+ * {@link PlantedBugTest} plants bugs in the announcer itself.
  */
 enum Bug {
   NONE,

@@ -4,12 +4,12 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Random;
 
-/** What goes wrong, and what is repaired, in the order that the seed decides. */
+/** Injects and repairs faults in an order that the seed determines. */
 final class Chaos {
-  /** Quiet long enough for every repair to have ended. */
+  /** A period without faults that is long enough for every recovery to finish. */
   private static final long QUIET = 20_000 * World.MS;
 
-  /** Longer than any address may be dark. */
+  /** Longer than any address may be unanswered. */
   private static final long LASTING = Disturbance.SEVERAL.dark + 2_000 * World.MS;
 
   private static final List<Disturbance> KINDS =
@@ -35,7 +35,8 @@ final class Chaos {
         settle();
       }
       disturb(alone);
-      // Now and then nothing more happens, so that what stays dark is seen to stay dark.
+      // Occasionally no further fault follows, so that an address that stays unanswered is
+      // detected.
       boolean lasting = random.nextInt(8) == 0;
       long pause = 1 + random.nextInt(random.nextBoolean() ? 300 : 4000);
       world.run(lasting ? LASTING : pause * World.MS);
@@ -43,7 +44,7 @@ final class Chaos {
     settle();
   }
 
-  /** Repairs everything, and waits until nothing moves any more. */
+  /** Repairs everything, and waits until the cluster is stable. */
   private void settle() {
     repair();
     world.run(QUIET);
@@ -81,7 +82,7 @@ final class Chaos {
     happens(victim, "pauses for " + millis + " ms", () -> victim.pause(millis * World.MS));
   }
 
-  /** Cuts every way from and to a machine, or restores them. */
+  /** Cuts or restores every link to and from a machine. */
   private void link(Machine victim) {
     boolean cut = !world.cut[victim.index][(victim.index + 1) % world.machines.size()];
     happens(victim, cut ? "loses its link" : "has its link back", () -> isolate(victim, cut));
@@ -144,13 +145,13 @@ final class Chaos {
     }
   }
 
-  /** Hellos and the cluster are cut, and the LAN is whole. */
+  /** Partitions the hellos and the cluster, while the LAN stays intact. */
   void splitMesh() {
     split();
     happens(null, "the LAN is whole", world::mendLan);
   }
 
-  /** Cuts or restores every way from and to one machine. */
+  /** Cuts or restores every link to and from one machine. */
   private void isolate(Machine victim, boolean cut) {
     for (Machine other : world.machines) {
       if (other != victim) {
@@ -160,7 +161,7 @@ final class Chaos {
     }
   }
 
-  /** Everything works again. */
+  /** Repairs all faults. */
   private void repair() {
     if (faults) {
       happens(null, "all is repaired", () -> {});

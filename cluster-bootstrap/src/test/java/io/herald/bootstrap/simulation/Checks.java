@@ -8,12 +8,18 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** What must hold, looked at every few milliseconds. */
+/** The invariants, which are checked every few milliseconds. */
 final class Checks {
-  /** Two answerers between which frames pass and nobody pauses, at most this long: README's F4. */
+  /**
+   * The longest time that two nodes may both answer, if frames pass between them and neither is
+   * paused. This is F4 in the README.
+   */
   static final long TWO_ANSWERERS = 2000 * World.MS;
 
-  /** The same of two that meet on the LAN only: each may have a plan of its own. */
+  /**
+   * The same limit for two nodes that are connected only by the LAN, each of which may have its own
+   * plan.
+   */
   static final long TWO_APART = 5000 * World.MS;
 
   static final long EVERY = 5 * World.MS;
@@ -22,10 +28,10 @@ final class Checks {
 
   private final World world;
 
-  /** Who answers in this look, by address and machine. */
+  /** Whether a machine answers in the current sample, by address and machine. */
   private final boolean[][] answers;
 
-  /** Since when, by address and machine, or by address and two machines. */
+  /** The start times, by address and machine, or by address and two machines. */
   private final long[][] darkSince;
 
   private final long[][][] twoSince;
@@ -33,7 +39,7 @@ final class Checks {
   private long disturbedAt;
   private Disturbance latest = Disturbance.SEVERAL;
 
-  /** By disturbance. */
+  /** The longest unanswered time, by disturbance. */
   final long[] worstDark = new long[Disturbance.values().length];
 
   long worstTwoAnswerers;
@@ -56,7 +62,7 @@ final class Checks {
     world.after(EVERY, this::look);
   }
 
-  /** Something happened. */
+  /** Records a disturbance. */
   void disturbed(Disturbance kind) {
     disturbedAt = world.now;
     latest = kind;
@@ -96,9 +102,10 @@ final class Checks {
   }
 
   /**
-   * Whether the address has been without an answerer for too long.
+   * Checks whether the address has been unanswered for too long.
    *
-   * @param heard whom the machine hears, see {@link #heardBy}; nobody while it is not awake
+   * @param heard the machines that this machine hears, see {@link #heardBy}; empty while it is not
+   *     awake
    */
   private void lookForDarkness(int number, Machine machine, List<Machine> heard) {
     IpAddress address = world.addresses.get(number);
@@ -113,7 +120,7 @@ final class Checks {
     }
   }
 
-  /** Plain loops, the cheap question first: it runs millions of times. */
+  /** Uses plain loops and tests the cheap condition first, because it runs millions of times. */
   private boolean anyAnswers(List<Machine> machines, int number) {
     for (Machine machine : machines) {
       if (answers[number][machine.index]) {
@@ -140,9 +147,10 @@ final class Checks {
   }
 
   /**
-   * Whom a node hears, and whom these hear: it leaves an address to one that hears the owner,
-   * though it does not hear the owner itself. Where frames pass one way only, or not between every
-   * two nodes, no answerer is right for all.
+   * Returns the nodes that a node hears, directly or through others. A node leaves an address to a
+   * node that hears the owner, even if it does not hear the owner itself. If frames pass in one
+   * direction only, or not between every pair of nodes, no single answerer is correct for all
+   * nodes.
    */
   private List<Machine> heardBy(Machine machine) {
     List<Machine> heard = new ArrayList<>(List.of(machine));
@@ -167,7 +175,9 @@ final class Checks {
     return world.now - since[index];
   }
 
-  /** Who answers for each address, names joined when several do. */
+  /**
+   * Returns the node that answers for each address. The names are joined if several nodes answer.
+   */
   Map<IpAddress, String> answerers() {
     Map<IpAddress, String> all = new HashMap<>();
     for (IpAddress address : world.addresses) {
@@ -180,7 +190,10 @@ final class Checks {
     return all;
   }
 
-  /** At the end, when all is well again: one answerer each, and it is the plan's. */
+  /**
+   * Checks, after all faults are repaired, that each address has exactly one answerer, which is the
+   * one in the plan.
+   */
   void converged() {
     for (IpAddress address : world.addresses) {
       List<Machine> answerers =

@@ -6,48 +6,51 @@ import io.herald.health.hello.HelloSettings;
 import java.time.Duration;
 
 /**
- * What may happen, and for how long an address may be dark after it, when the cluster was whole and
- * quiet before: what it takes others to notice, and then to take over.
+ * The kinds of disturbance, and how long an address may be unanswered after each in a previously
+ * healthy and stable cluster: the time that other nodes need to detect it and then to take over.
  */
 enum Disturbance {
-  /** The next hello meets a closed port, and a second one confirms it. */
+  /** The next hello reaches a closed port, and a second hello confirms it. */
   KILLED(DEFAULTS.interval().plus(HelloSettings.CONFIRM_TIMEOUT)),
-  /** The new process shows itself with its first hello. */
+  /** The first hello of the new process reveals the restart. */
   RESTARTED(Duration.ZERO),
-  /** Silence. */
+  /** Detected by missing hellos. */
   POWER_OFF(DEFAULTS.deadline()),
-  /** Silence, on both sides. */
+  /** Detected by missing hellos, on both sides. */
   LINK(DEFAULTS.deadline()),
-  /** Silence, on one side. */
+  /** Detected by missing hellos, on one side. */
   ONE_WAY(DEFAULTS.deadline()),
-  /** Silence, on both sides. */
+  /** Detected by missing hellos, on both sides. */
   PARTITION(DEFAULTS.deadline()),
-  /** Silence, but the owners are found on the LAN. */
+  /** Hellos are missing, but the owners are found on the LAN. */
   MESH(Duration.ZERO),
-  /** Silence, but the node's kernel answers for the process. */
+  /** Hellos are missing, but the node's kernel answers for the process. */
   PAUSED(DEFAULTS.stalledDeadline()),
-  /** The node tells at once. */
+  /** The node reports the change immediately. */
   CARRIER(Duration.ZERO),
-  /** The new owner answers before the old one stops, and nothing is left when its process ends. */
+  /**
+   * The new owner answers before the old one stops, and the old one has no addresses left when its
+   * process exits.
+   */
   LEAVES(Duration.ZERO),
   /** The new owner answers before the old one stops. */
   MOVES(Duration.ZERO),
-  /** The wire goes on answering while the actor system is replaced. */
+  /** The wire keeps answering while the actor system is replaced. */
   REJOINS(Duration.ZERO),
-  /** Too few hellos are lost to suspect anybody. */
+  /** Too few hellos are lost for any node to be suspected. */
   LOSS(Duration.ZERO),
   /** Answering needs no API server. */
   API(Duration.ZERO),
   /**
-   * Several of these at once, or a repair. Two clusters take 6 s to become one, and half a second
-   * more to tell each other that a node has lost its carrier.
+   * Several disturbances at once, or a repair. Two clusters take 6 s to merge, and another half
+   * second to report to each other that a node has lost its carrier.
    */
   SEVERAL(Duration.ofMillis(6500));
 
-  /** A look at the LAN takes 20 ms; the rest is for messages on their way. */
+  /** Probing the LAN takes 20 ms. The rest allows for messages in transit. */
   private static final long TAKEOVER = 100 * World.MS;
 
-  /** The longest that an address may be dark, in nanoseconds. */
+  /** The longest time that an address may be unanswered, in nanoseconds. */
   final long dark;
 
   Disturbance(Duration noticed) {

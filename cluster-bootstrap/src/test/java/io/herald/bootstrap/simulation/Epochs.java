@@ -11,26 +11,29 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The epochs of an address only grow, whoever answers for it and whatever plan says so. An epoch is
- * settled when every speaker has read it in the plan and the owner alone answers, with it.
+ * Checks that the epochs of an address only increase, regardless of the answering node and the
+ * plan. An epoch is settled when every speaker has read it in the plan and only the owner answers,
+ * with that epoch.
  *
  * <ul>
- *   <li>From then on none of these speakers announces the address with less, and none but the owner
- *       with as much. In a partition each side counts on from there: both may use the same epochs.
- *   <li>Who gives way to another does so to no lower epoch, unless it doubted its own claim. So of
- *       those who meet when a partition is healed the highest survives.
+ *   <li>From then on, none of these speakers announces the address with a lower epoch, and only the
+ *       owner announces it with the same epoch. In a partition each side continues counting from
+ *       there, so both may use the same epochs.
+ *   <li>A speaker never yields to a lower epoch, unless its own claim was in doubt. So the highest
+ *       epoch wins when a partition heals.
  * </ul>
  *
- * A speaker that has started since knows nothing of it until it reads a plan: cut off from all who
- * do, it begins anew.
+ * A speaker that started later does not know the settled epoch until it reads a plan. If it is
+ * partitioned from all speakers that know it, it starts counting again.
  */
 final class Epochs {
   private final World world;
 
-  /** The least that a speaker may announce an address with. */
+  /** The lowest epoch with which a speaker may announce an address. */
   private final Map<Speaker, Map<IpAddress, Long>> least = new HashMap<>();
 
-  // What is settled by one plan among the same speakers stays so: a look need not find it again.
+  // An epoch stays settled while the plan and the speakers are unchanged, so it need not be checked
+  // again.
   private Plan lastPlan = Plan.EMPTY;
   private List<Speaker> lastSpeakers = List.of();
   private final List<Assignment> unsettled = new ArrayList<>();
@@ -39,7 +42,7 @@ final class Epochs {
     this.world = world;
   }
 
-  /** A speaker begins to answer, or goes on after the claim {@code before}. */
+  /** Records that a speaker begins to answer, or continues after the claim {@code before}. */
   void announces(Speaker speaker, Claim claim, Optional<Claim> before) {
     long allowed =
         Math.max(
@@ -50,14 +53,17 @@ final class Epochs {
     }
   }
 
-  /** Who had the claim {@code own} stops answering because of another's. */
+  /**
+   * Records that the holder of the claim {@code own} stops answering because of another node's
+   * claim.
+   */
   void givesWay(Claim own, Claim other) {
     if (other.epoch() < own.epoch() && !own.inDoubt()) {
       throw new Violation(own + " gave way to " + other);
     }
   }
 
-  /** Finds out what is settled now. */
+  /** Determines which epochs are settled now. */
   void look() {
     List<Speaker> speakers = new ArrayList<>();
     for (Machine machine : world.machines) {
@@ -81,7 +87,7 @@ final class Epochs {
     }
   }
 
-  /** Whether it is settled. */
+  /** Returns whether the epoch of the assignment is settled. */
   private boolean settle(Assignment assignment, List<Speaker> speakers) {
     IpAddress address = assignment.address();
     List<Speaker> answering =

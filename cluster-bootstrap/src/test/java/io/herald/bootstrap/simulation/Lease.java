@@ -8,7 +8,10 @@ import org.jspecify.annotations.Nullable;
 final class Lease {
   static final long DURATION = 4000 * World.MS;
 
-  /** A holder acts only this long after its last renewal: well before anyone else may. */
+  /**
+   * A holder acts only this long after its last renewal, so it stops well before another speaker
+   * may start.
+   */
   static final long TRUSTED = 2500 * World.MS;
 
   private final World world;
@@ -19,14 +22,14 @@ final class Lease {
   private long actedTerm;
   boolean apiUp = true;
 
-  /** The node that the API server runs on; without one, it is within everybody's reach. */
+  /** The node that the API server runs on. If null, every node can reach the API server. */
   @Nullable Machine server;
 
   Lease(World world) {
     this.world = world;
   }
 
-  /** The term when the caller holds the Lease now, 0 when it does not. */
+  /** Returns the term if the caller now holds the Lease, and 0 otherwise. */
   long acquire(Speaker speaker) {
     boolean mine = speaker == holder && world.now < expires;
     if (!isReachedBy(speaker.machine) || (!mine && world.now < expires)) {
@@ -44,7 +47,7 @@ final class Lease {
     return apiUp && (server == null || server == machine || world.connected(machine, server));
   }
 
-  /** Somebody writes as the allocator. */
+  /** Records that a machine writes as the allocator. */
   void acts(Machine machine, long actingTerm) {
     String who = actors.computeIfAbsent(actingTerm, any -> machine.name);
     if (actingTerm < actedTerm || !who.equals(machine.name)) {

@@ -10,7 +10,7 @@ import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A node: power, one process that may run, pause and die. */
+/** A node that can be powered on and off, with one process that can run, pause and die. */
 final class Machine {
   final World world;
   final int index;
@@ -19,7 +19,7 @@ final class Machine {
   final MacAddress mac;
   boolean powered = true;
 
-  /** Of the interface that addresses are announced on; hellos go by another. */
+  /** The carrier of the interface that addresses are announced on. Hellos use another interface. */
   boolean carrier = true;
 
   boolean running;
@@ -29,25 +29,30 @@ final class Machine {
   /** The process's hello, which outlives an actor system. */
   SimulatedHello peers;
 
-  /** What the process answers for, which outlives an actor system as well. */
+  /** The process's wire, which also outlives an actor system. */
   SimulatedWire wire;
 
-  /** From when on its kernel forwards: kube-proxy has to write its rules after a boot. */
+  /**
+   * The time from which the kernel forwards traffic. After a boot, kube-proxy first has to write
+   * its rules.
+   */
   private long forwardsFrom = Long.MIN_VALUE;
 
   private long pausedUntil = Long.MIN_VALUE;
   long memberFrom;
 
-  /** A pause after which the process looks around before it answers. */
+  /**
+   * After a pause of this length, the process checks for other answerers before it answers again.
+   */
   private static final long STALL = 1450 * World.MS;
 
-  /** What kube-proxy takes after a boot. */
+  /** The time that kube-proxy needs after a boot. */
   private static final long BOOT = 10_000 * World.MS;
 
-  /** What a new actor system takes to join. */
+  /** The time that a new actor system needs to join. */
   static final long JOINS = 3000 * World.MS;
 
-  /** What it takes the actors to look at what came meanwhile. */
+  /** The time that the actors need to process the messages that arrived during a pause. */
   private static final long CATCHING_UP = 20 * World.MS;
 
   private boolean catchesUp;
@@ -61,7 +66,7 @@ final class Machine {
     mac = MacAddress.parse("02:00:00:00:00:0" + (index + 1));
   }
 
-  /** Power is back; its speaker has not started yet. */
+  /** Restores power. The node's speaker has not started yet. */
   void boot() {
     if (!powered) {
       powered = true;
@@ -96,7 +101,10 @@ final class Machine {
     speaker = new Speaker(this);
   }
 
-  /** The actor system is replaced: until it reads a plan, the hello says that the node leaves. */
+  /**
+   * Replaces the actor system. Until the new one reads a plan, the hello reports that the node is
+   * leaving.
+   */
   void rejoin() {
     if (awake() && !speaker.leaving) {
       Speaker earlier = speaker;
@@ -111,7 +119,7 @@ final class Machine {
     }
   }
 
-  /** Whether the cluster counts its actor system in. */
+  /** Returns whether the node's actor system is a cluster member. */
   boolean isMember() {
     return running && world.now >= memberFrom;
   }
@@ -148,7 +156,7 @@ final class Machine {
         });
   }
 
-  /** What came while it stood still; frames are answered in the meantime. */
+  /** Processes what arrived during the pause. Frames are answered in the meantime. */
   private void catchUp() {
     catchesUp = false;
     List<Runnable> waiting = List.copyOf(backlog);
@@ -160,7 +168,7 @@ final class Machine {
     return world.now < pausedUntil;
   }
 
-  /** Runs now, or when the process goes on. */
+  /** Runs an action now, or when the process resumes. */
   void whenAwake(Runnable action) {
     if (paused() || catchesUp) {
       backlog.add(action);
@@ -181,7 +189,7 @@ final class Machine {
         });
   }
 
-  /** Plugs the interface for announcing in or out. */
+  /** Connects or disconnects the interface that addresses are announced on. */
   void carrier(boolean on) {
     carrier = on;
     whenAwake(
@@ -214,22 +222,24 @@ final class Machine {
     return host() + ":7946";
   }
 
-  /** Whether the LAN finds {@code address} here. */
+  /** Returns whether this node answers for {@code address} on the LAN. */
   boolean answers(IpAddress claimed) {
     return awake() && carrier && wire.announced.containsKey(claimed);
   }
 
-  /** Whether clients that ask everybody for {@code address} are sent here. */
+  /**
+   * Returns whether clients that broadcast a request for {@code address} are directed to this node.
+   */
   boolean greets(IpAddress address) {
     return awake() && carrier && wire.answersNewClients(address);
   }
 
-  /** Whether another answers for {@code claimed} here, in its node's name, and rightly so. */
+  /** Returns whether another node correctly answers for {@code claimed} on behalf of this node. */
   boolean answersForAnother(IpAddress claimed) {
     return awake() && carrier && wire.standsInFor(claimed);
   }
 
-  /** Whether what is sent to it arrives, with or without a speaker. */
+  /** Returns whether traffic that is sent to this node is delivered, with or without a speaker. */
   boolean forwards() {
     return powered && carrier && world.now >= forwardsFrom;
   }

@@ -10,17 +10,19 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * The network between the speakers fails, and the LAN that addresses are answered on does not: as
- * when the switch of a management network is restarted.
+ * The network between the speakers fails while the LAN that addresses are answered on keeps
+ * working, as when the switch of a management network is restarted.
  */
 @Tag("simulation")
 class MeshCutTest {
   private static final long SETTLED = 20_000 * World.MS;
 
-  /** Longer than the cluster and the allocator take to go on without those who are out of sight. */
+  /**
+   * Longer than the cluster and the allocator need to continue without the unreachable speakers.
+   */
   private static final long CUT = 30_000 * World.MS;
 
-  /** Until the standby asks the LAN again, and has asked everybody. */
+  /** The time until the standby probes the LAN again and has queried every node. */
   private static final long NOTICED = 700 * World.MS;
 
   @Test
@@ -32,7 +34,7 @@ class MeshCutTest {
   }
 
   @Test
-  void ownersThatOnlyAnswer_areTakenForSwitches_andThatIsNoticed() {
+  void ownersThatOnlyReply_areMistakenForSwitches_andThatIsDetected() {
     World world = cut(1, Bug.OWNER_ONLY_REPLIES);
     assertThatExceptionOfType(Violation.class)
         .isThrownBy(() -> changed(world, CUT))
@@ -53,9 +55,11 @@ class MeshCutTest {
     }
   }
 
-  /** It stands still for long enough to be taken for dead, and too briefly to notice. */
+  /**
+   * The owner pauses long enough to be considered dead, but too briefly to notice the pause itself.
+   */
   @Test
-  void ownerPausesMeanwhile_soonOneAnswersAgain() {
+  void ownerPausesMeanwhile_soonOnlyOneNodeAnswersAgain() {
     for (long seed = 1; seed <= 8; seed++) {
       World world = cut(seed, Bug.NONE);
       world.run(seed * 2_000 * World.MS);
@@ -68,10 +72,11 @@ class MeshCutTest {
     }
   }
 
-  /** Two to five nodes that have settled, and then hear nothing more of each other. */
+  /** Returns two to five nodes that have settled and then lose contact with each other. */
   private static World cut(long seed, Bug bug) {
     World world = new World(seed, 2 + (int) (seed % 4), 6, bug);
-    // Who may stand in learns from the node's kernel that it lives, whatever else is wrong.
+    // A potential stand-in learns from the node's kernel that the node is alive, regardless of
+    // other faults.
     world.standIns = bug == Bug.NONE;
     world.run(SETTLED);
     for (Machine one : world.machines) {
@@ -83,7 +88,7 @@ class MeshCutTest {
     return world;
   }
 
-  /** What was answered by others than before for a moment, and by whom. */
+  /** Returns the addresses that another node answered for at any moment, each with that node. */
   private static Map<IpAddress, String> changed(World world, long time) {
     Checks checks = new Checks(world);
     Map<IpAddress, String> before = checks.answerers();

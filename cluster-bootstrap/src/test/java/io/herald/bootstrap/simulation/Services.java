@@ -29,7 +29,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** What the Kubernetes API says: a Node for each machine, and for each address a Service. */
+/** The objects in the Kubernetes API: a Node for each machine and a Service for each address. */
 final class Services {
   private static final Configuration EVERYWHERE =
       new Configuration(
@@ -58,12 +58,15 @@ final class Services {
     addresses.forEach(address -> serve(address, false, nodes.keySet()));
   }
 
-  /** From now on nobody else may announce the address: its pods are there, and traffic stays. */
+  /**
+   * Allows only this machine to announce the address, because the pods run there and traffic stays
+   * local.
+   */
   void serveOnlyOn(Machine machine, IpAddress address) {
     serve(address, true, Set.of(machine.name));
   }
 
-  /** From now on a node keeps the clients that it has, and gets no others. */
+  /** Makes a node keep its existing clients and get no new ones. */
   void retire(Machine machine) {
     Map<String, String> labels = Map.of(Node.RETIRING_LABEL, "");
     nodes.put(machine.name, new Node(machine.name, labels, false, false, Set.of()));
@@ -76,7 +79,7 @@ final class Services {
     held.put(key, List.of(address));
   }
 
-  /** What the allocator decides from. */
+  /** Returns the input for the allocator's decisions. */
   PlacementInput input(Collection<SpeakerReport> speakers, Plan previous, Set<Claim> claims) {
     ClusterSnapshot snapshot =
         new ClusterSnapshot(

@@ -102,7 +102,7 @@ final class SimulatedHello implements PeerTable.Output {
     machine.speaker.helloChanged(peer);
   }
 
-  /** Passes on the hello's latest observation of a node that has a report. */
+  /** Forwards the hello's latest observation of a node that has a report. */
   void tell(HealthTracker health, String node) {
     Observation observation = latest.get(node);
     if (observation instanceof Observation.Alive alive) {

@@ -22,15 +22,16 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Many seeds, fixed ones unless others are asked for ({@link FixedSeeds}); {@code
- * -Dsimulation.seeds=N} runs more, or one alone. A failure prints its seed and the timeline.
+ * Runs many seeds, which are fixed unless others are requested ({@link FixedSeeds}). {@code
+ * -Dsimulation.seeds=N} runs more seeds, or a single one. A failure prints its seed and the
+ * timeline.
  */
 @Tag("simulation")
 class SimulationTest {
   private static final int DISTURBANCES = 25;
 
   @Test
-  void anySeed_whateverHappens_keepsWhatMustHold() {
+  void anySeed_anyFaults_keepsTheInvariants() {
     long seeds = Long.getLong("simulation.seeds", 10);
     long first = FixedSeeds.seedOr(1);
     long steps = 0;
@@ -52,7 +53,7 @@ class SimulationTest {
     assertThat(steps).isGreaterThan(seeds * 10_000);
   }
 
-  /** The others have tests of their own: chance finds them too seldom. */
+  /** The other bugs have dedicated tests, because random seeds find them too rarely. */
   @ParameterizedTest
   @EnumSource(
       names = {
@@ -76,11 +77,11 @@ class SimulationTest {
   }
 
   /**
-   * One or two nodes of five, for 2.5 to 20 s (after 8 the others are removed from their cluster),
-   * with and without the API server.
+   * One or two of five nodes are partitioned for 2.5 to 20 s, with and without the API server.
+   * After 8 s, the other nodes are removed from their cluster.
    */
   @Test
-  void cutOffNodes_backAgain_haveMovedOnlyTheirOwnAddresses() {
+  void partitionedNodes_afterReturning_haveMovedOnlyTheirOwnAddresses() {
     for (int seed = 1; seed <= 8; seed++) {
       World world = new World(seed, 5, 10, Bug.NONE);
       world.lease.server = world.machines.get(seed % 2 == 0 ? 0 : 4);
@@ -90,9 +91,9 @@ class SimulationTest {
     }
   }
 
-  /** Whose claim is read first is chance, so not every cut does harm. */
+  /** The order in which claims are read is random, so not every partition causes harm. */
   @Test
-  void cutOffNode_thatInsists_isNoticed() {
+  void partitionedNode_neverDoubtsItsClaims_isDetected() {
     assertThat(
             LongStream.rangeClosed(1, 20)
                 .anyMatch(
@@ -106,14 +107,14 @@ class SimulationTest {
   }
 
   @Test
-  void cutOffNode_thatPlansWithoutTheOthers_isNoticed() {
+  void partitionedNode_plansWithoutTheOthers_isDetected() {
     World world = new World(1, 5, 10, Bug.PLAN_DROPS_UNREACHABLE_OWNERS);
     world.lease.server = world.machines.get(4);
     assertThat(moved(world, 4, 15_000 * World.MS)).isNotEmpty();
   }
 
   @Test
-  void cutOffNode_plans_doesNotSilenceWhatOnlyAnotherMayAnnounce() {
+  void partitionedNode_plans_doesNotSilenceAddressesThatOnlyAnotherNodeMayAnnounce() {
     for (long seed = 1; seed <= 5; seed++) {
       World world = new World(seed, 3, 6, Bug.NONE);
       assertThat(silencedByAPlan(world)).as("seed %d%n%s", seed, world.timeline).isFalse();
@@ -121,13 +122,14 @@ class SimulationTest {
   }
 
   @Test
-  void cutOffNode_plansWithoutTheOthers_silenceIsNoticed() {
+  void partitionedNode_plansWithoutTheOthers_silencedAddressIsDetected() {
     assertThat(silencedByAPlan(new World(1, 3, 6, Bug.PLAN_DROPS_UNREACHABLE_OWNERS))).isTrue();
   }
 
   /**
-   * Whether the only node that may announce an address ever falls silent, when a cut is healed on
-   * whose other side a plan was made. The API server is gone by then: that plan stays.
+   * Returns whether the only node that may announce an address ever stops answering when a
+   * partition heals and the other side has made a plan. The API server is down by then, so that
+   * plan stays in effect.
    */
   private static boolean silencedByAPlan(World world) {
     Checks checks = new Checks(world);
@@ -148,7 +150,7 @@ class SimulationTest {
   }
 
   @Test
-  void partition_healed_halfASecondLaterNobodyAnswersTwice() {
+  void partition_healed_halfASecondLaterNoAddressHasTwoAnswerers() {
     for (long seed = 1; seed <= 6; seed++) {
       World world = new World(seed, 5, 10, Bug.NONE);
       assertThat(answeredTwice(world)).as("seed %d%n%s", seed, world.timeline).isEmpty();
@@ -156,11 +158,13 @@ class SimulationTest {
   }
 
   @Test
-  void partition_healed_claimsByTheClusterOnly_isNoticed() {
+  void partition_healed_claimsSentOnlyThroughTheCluster_isDetected() {
     assertThat(answeredTwice(new World(1, 5, 10, Bug.CLAIMS_NEED_THE_CLUSTER))).isNotEmpty();
   }
 
-  /** What has two answerers half a second after a partition of 20 s was healed. */
+  /**
+   * Returns the addresses that have two answerers half a second after a 20 s partition has healed.
+   */
   private static Map<IpAddress, String> answeredTwice(World world) {
     Checks checks = new Checks(world);
     world.run(20_000 * World.MS);
@@ -173,7 +177,7 @@ class SimulationTest {
     return twice;
   }
 
-  /** Between the first machines, so many, and the others. */
+  /** Cuts or restores the links between the first {@code first} machines and the others. */
   private static void cut(World world, int first, boolean cut) {
     for (int one = 0; one < first; one++) {
       for (int other = first; other < world.machines.size(); other++) {
@@ -184,7 +188,7 @@ class SimulationTest {
   }
 
   @Test
-  void pausedOwner_goesOn_movesOnceAndNeverAnswersBesideItsHeir() {
+  void pausedOwner_resumes_addressMovesOnceAndNeverHasTwoAnswerers() {
     for (long seed = 1; seed <= 6; seed++) {
       World world = new World(seed, 3, 6, Bug.NONE);
       assertThat(answerersAfterPause(world))
@@ -194,12 +198,12 @@ class SimulationTest {
   }
 
   @Test
-  void pausedOwner_thatSleepwalks_isNoticed() {
+  void pausedOwner_keepsAnsweringAfterThePause_isDetected() {
     assertThat(answerersAfterPause(new World(1, 3, 6, Bug.ANSWERS_AFTER_A_PAUSE)).values())
         .anyMatch(names -> names.size() > 2);
   }
 
-  /** One after the other who answered for what, while the first node stands still for 2 s. */
+  /** Returns the successive answerers of each address when the first node pauses for 2 s. */
   private static Map<IpAddress, List<String>> answerersAfterPause(World world) {
     world.standIns = false;
     Checks checks = new Checks(world);
@@ -222,7 +226,7 @@ class SimulationTest {
   }
 
   @Test
-  void claimGivenUpInSilence_ownerAnswersAgain() {
+  void silentlyAbandonedClaim_ownerAnswersAgain() {
     for (long seed = 1; seed <= 5; seed++) {
       World world = new World(seed, 3, 6, Bug.NONE);
       assertThat(darkAfterSilentClaim(world)).as("seed %d%n%s", seed, world.timeline).isFalse();
@@ -230,13 +234,13 @@ class SimulationTest {
   }
 
   @Test
-  void claimGivenUpInSilence_thatNeverExpires_isNoticed() {
+  void silentlyAbandonedClaim_neverExpires_isDetected() {
     assertThat(darkAfterSilentClaim(new World(1, 3, 6, Bug.CLAIMS_NEVER_EXPIRE))).isTrue();
   }
 
   /**
-   * Whether an address is dark 3 s after a node claimed it and was never heard of it again, and no
-   * allocator gives it to that node.
+   * Returns whether an address is unanswered 3 s after a node claimed it and never repeated the
+   * claim, while no allocator assigns it to that node.
    */
   private static boolean darkAfterSilentClaim(World world) {
     Checks checks = new Checks(world);
@@ -256,7 +260,7 @@ class SimulationTest {
   }
 
   @Test
-  void speakersReplaced_oneAfterAnotherOrAllAtOnce_nothingMovesAndNothingIsDark() {
+  void speakersReplaced_inTurnOrAllAtOnce_noAddressMovesOrIsUnanswered() {
     for (long seed = 1; seed <= 2; seed++) {
       for (long between : new long[] {0, 30, 300, 750, 1_100, 12_000}) {
         World world = new World(seed, 3, 6, Bug.NONE);
@@ -267,9 +271,9 @@ class SimulationTest {
     }
   }
 
-  /** The kubelets tell them in any order, and seconds apart on a busy machine. */
+  /** The kubelets signal the speakers in any order, and seconds apart on a busy machine. */
   @Test
-  void speakersReplacedAtOnce_howeverLateEachIsTold_noneWaitsInVain() {
+  void speakersReplacedAtOnce_signaledAtDifferentTimes_noneKeepsWaiting() {
     for (int seed = 1; seed <= 20; seed++) {
       World world = new World(seed, 3, 6, Bug.NONE);
       world.run(20_000 * World.MS);
@@ -300,7 +304,7 @@ class SimulationTest {
   }
 
   @Test
-  void speakersCrash_thatAskNobodyAboutTheOthers_isNoticed() {
+  void speakersCrash_kubeletsAreNotProbed_isDetected() {
     assertThat(movedByCrashes(new World(1, 3, 6, Bug.KUBELETS_ARE_NOT_ASKED), 5_000, 10_000))
         .isNotEmpty();
   }
@@ -332,14 +336,14 @@ class SimulationTest {
   }
 
   @Test
-  void speakersReplaced_withoutStandIns_isNoticed() {
+  void speakersReplaced_withoutStandIns_isDetected() {
     World world = new World(1, 3, 6, Bug.NONE);
     world.standIns = false;
     assertThat(disturbedByRollout(world, 12_000)).isNotEmpty();
   }
 
   @Test
-  void speakersReplacedAtOnce_withoutWaiting_isNoticed() {
+  void speakersReplacedAtOnce_withoutWaiting_isDetected() {
     assertThat(disturbedByRollout(new World(1, 3, 6, Bug.STOPS_WITHOUT_A_STAND_IN), 0))
         .isNotEmpty();
   }
@@ -385,7 +389,7 @@ class SimulationTest {
   }
 
   @Test
-  void speakerKilled_thenItsNodeDies_thatNobodyHeeds_isNoticed() {
+  void speakerKilled_thenItsNodeDies_standInIgnoresIt_isDetected() {
     assertThat(darkAfterNodeOfAbsentSpeakerDied(new World(1, 3, 6, Bug.STAND_IN_IGNORES_DEATH)))
         .isNotEmpty();
   }
@@ -400,7 +404,7 @@ class SimulationTest {
   }
 
   @Test
-  void nodeBoots_withoutItsSpeaker_isNotAnsweredForByWhoHasNotWatchedIt() {
+  void nodeBoots_withoutItsSpeaker_getsNoStandInThatHasNotWatchedIt() {
     for (long seed = 1; seed <= 6; seed++) {
       World world = new World(seed, 2, 6, Bug.NONE);
       assertThat(darkAfterBoot(world)).as("seed %d%n%s", seed, world.timeline).isEmpty();
@@ -408,11 +412,11 @@ class SimulationTest {
   }
 
   @Test
-  void nodeBoots_thatIsAnsweredFor_isNoticed() {
+  void nodeBoots_getsAStandIn_isDetected() {
     assertThat(darkAfterBoot(new World(1, 2, 6, Bug.STANDS_IN_AFTER_A_BOOT))).isNotEmpty();
   }
 
-  /** Both lose power, and only one has its speaker back. */
+  /** Both nodes lose power, and the speaker restarts on only one of them. */
   private static Set<IpAddress> darkAfterBoot(World world) {
     world.run(20_000 * World.MS);
     world.lease.apiUp = false;
@@ -437,7 +441,7 @@ class SimulationTest {
   }
 
   @Test
-  void nodeRetires_itsSuccessorsDie_newClientsAreAnsweredAllTheSame() {
+  void nodeRetires_itsSuccessorsDie_newClientsAreStillAnswered() {
     for (long seed = 1; seed <= 6; seed++) {
       World world = new World(seed, 3, 6, Bug.NONE);
       assertThat(unwelcoming(world)).as("seed %d%n%s", seed, world.timeline).isEmpty();
@@ -445,7 +449,7 @@ class SimulationTest {
   }
 
   @Test
-  void nodeRetires_andLeavesNewClientsToTheDead_isNoticed() {
+  void nodeRetires_leavesNewClientsToDeadSuccessors_isDetected() {
     assertThat(unwelcoming(new World(1, 3, 6, Bug.RETIREMENT_NEVER_ENDS))).isNotEmpty();
   }
 
@@ -481,12 +485,13 @@ class SimulationTest {
   }
 
   @Test
-  void ownerWithoutCarrier_thatNobodyHeeds_isNoticed() {
+  void ownerWithoutCarrier_lossIsIgnored_isDetected() {
     assertThat(darkWithoutCarrier(new World(1, 3, 6, Bug.CARRIER_IS_NOT_REPORTED))).isNotEmpty();
   }
 
   /**
-   * The addresses that are dark a second after their owner lost its carrier, the API being down.
+   * Returns the addresses that are unanswered a second after their owner lost its carrier, while
+   * the API server is down.
    */
   private static Set<IpAddress> darkWithoutCarrier(World world) {
     Checks checks = new Checks(world);
@@ -501,14 +506,17 @@ class SimulationTest {
   }
 
   @Test
-  void ownerLeaves_mostOthersDead_heirKeepsWhatItWasHanded() {
+  void ownerLeaves_mostOthersDead_successorKeepsTheHandedOverAddresses() {
     for (long seed = 1; seed <= 6; seed++) {
       World world = new World(seed, 5, 10, Bug.NONE);
       assertThat(darkAfterLeaving(world)).as("seed %d%n%s", seed, world.timeline).isEmpty();
     }
   }
 
-  /** The addresses that are dark after one of two nodes left that outlived three others. */
+  /**
+   * Returns the addresses that are unanswered after three of five nodes have died and one of the
+   * remaining two has left.
+   */
   private static Set<IpAddress> darkAfterLeaving(World world) {
     Checks checks = new Checks(world);
     world.run(20_000 * World.MS);
@@ -523,8 +531,8 @@ class SimulationTest {
   }
 
   /**
-   * The addresses of the first machines, so many, that another one answers for after the rest was
-   * cut off for a while.
+   * Returns the addresses of the first {@code first} machines that another machine answers for
+   * after the rest were partitioned for a while.
    */
   private static Set<IpAddress> moved(World world, int first, long time) {
     Checks checks = new Checks(world);
@@ -540,7 +548,8 @@ class SimulationTest {
   }
 
   /**
-   * After a long time the rest comes back as a cluster of its own, which joins that of the first.
+   * After a long partition the rest return as a separate cluster, which joins the cluster of the
+   * first machines.
    */
   private static void cutOff(World world, int first, long time) {
     cut(world, first, true);

@@ -40,7 +40,7 @@ final class Speaker implements KubeletProbes {
   private static final long TICK = AnnouncementCore.TICK.toNanos();
   private static final long STAND_IN_PROBE = 50 * World.MS;
 
-  /** After this time without gossip, the cluster does not reach a speaker. */
+  /** After this time without gossip, the cluster considers a speaker unreachable. */
   private static final long UNREACHABLE = 3000 * World.MS;
 
   /** A speaker's report: its process, the state of its interface, and when it was written. */
@@ -148,7 +148,7 @@ final class Speaker implements KubeletProbes {
     later(0, () -> health.record(evidence));
   }
 
-  /** Passes on the hello's observation of a peer, once a report says who that is. */
+  /** Forwards the hello's observation of a peer, once a report identifies that peer. */
   void helloChanged(Machine peer) {
     if (known.containsKey(peer.name)) {
       machine.peers.tell(health, peer.name);

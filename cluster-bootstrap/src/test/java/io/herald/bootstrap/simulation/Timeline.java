@@ -3,7 +3,7 @@ package io.herald.bootstrap.simulation;
 import java.util.ArrayDeque;
 import java.util.Deque;
 
-/** The last things that happened, for whoever has to understand a failure. */
+/** The most recent events, for diagnosing a failure. */
 final class Timeline {
   private static final int KEPT = 120;
 

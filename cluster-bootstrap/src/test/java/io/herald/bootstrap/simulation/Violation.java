@@ -1,6 +1,6 @@
 package io.herald.bootstrap.simulation;
 
-/** Something that must hold did not. */
+/** Thrown when an invariant is violated. */
 final class Violation extends RuntimeException {
   private static final long serialVersionUID = 1;
 

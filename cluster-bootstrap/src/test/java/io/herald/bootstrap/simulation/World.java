@@ -17,13 +17,13 @@ import java.util.function.Consumer;
 final class World {
   static final long MS = 1_000_000;
 
-  /** How long messages between actors stay lost after a cut way is whole again. */
+  /** How long messages between actors are still lost after a partition has healed. */
   private static final long RECONNECT = 700 * MS;
 
-  /** A way that was cut for longer than this has two clusters at its ends. */
+  /** A partition that lasts longer than this leaves two separate clusters. */
   static final long REMOVED = 8_000 * MS;
 
-  /** What they take to become one again: until then they exchange nothing but hellos. */
+  /** The time that two clusters need to merge. Until then they exchange only hellos. */
   private static final long MERGE = 6_000 * MS;
 
   final Random random;
@@ -37,17 +37,20 @@ final class World {
   final Epochs epochs = new Epochs(this);
   final boolean[][] cut;
 
-  /** Of the LAN that addresses are answered on: hellos and the cluster may go by another. */
+  /**
+   * The cut links of the LAN that addresses are answered on. Hellos and the cluster may use another
+   * network.
+   */
   final boolean[][] lanCut;
 
   private final long[][] cutSince;
   private final long[][] connectedFrom;
   double loss;
 
-  /** Whether speakers answer for one that is away: the setting. */
+  /** The setting that lets speakers answer for a speaker that is away. */
   boolean standIns = true;
 
-  /** How likely the allocator moves an address each time it looks, as an operator would. */
+  /** The probability that the allocator moves an address in each round, as an operator would. */
   double moves;
 
   long now;
@@ -76,7 +79,7 @@ final class World {
       machines.add(new Machine(this, i, socketAddress(i)));
     }
     services = new Services(machines, addresses);
-    // Not all at once, so that their hellos come one after the other.
+    // The machines start at different times, so that their hellos are staggered.
     machines.forEach(machine -> after(random.nextInt((int) (500 * MS)), machine::start));
   }
 
@@ -122,7 +125,7 @@ final class World {
     lanCut[from][to] = isCut;
   }
 
-  /** Restores the LAN alone. */
+  /** Restores only the LAN. */
   void mendLan() {
     for (boolean[] ways : lanCut) {
       Arrays.fill(ways, false);
@@ -143,7 +146,7 @@ final class World {
         || (other.powered && other.carrier && !lanCut[other.index][machine.index]);
   }
 
-  /** Whether they are on the LAN together. */
+  /** Returns whether both machines are on the LAN together. */
   boolean share(Machine one, Machine other) {
     return one.powered
         && other.powered
@@ -153,7 +156,9 @@ final class World {
         && !lanCut[other.index][one.index];
   }
 
-  /** Whether neither hears a word of the other, and the LAN has both. */
+  /**
+   * Returns whether two machines receive no messages from each other, although both are on the LAN.
+   */
   boolean meetOnTheLanOnly(Machine one, Machine other) {
     return share(one, other) && cut[one.index][other.index] && cut[other.index][one.index];
   }
@@ -183,7 +188,7 @@ final class World {
         });
   }
 
-  /** Knocks at a machine: its kernel answers for a process that listens, paused or not. */
+  /** Probes a machine. Its kernel answers for a listening process, even a paused one. */
   void probe(Machine from, InetSocketAddress to, Runnable answered) {
     Machine target = machine(to);
     if (lost(from, target) || lost(target, from) || !target.running) {
@@ -222,7 +227,7 @@ final class World {
         && now >= connectedFrom[other.index][one.index];
   }
 
-  /** A note beside the hellos: may be lost, and needs no cluster. */
+  /** Sends a note alongside the hellos. A note may be lost, and does not need the cluster. */
   void note(Machine from, Machine to, Consumer<Speaker> message) {
     if (!lost(from, to) && to.running) {
       long incarnation = to.incarnation;

@@ -14,12 +14,12 @@ import java.util.zip.ZipFile;
 import java.util.zip.ZipOutputStream;
 
 /**
- * Copies the jars that the program runs from, whoever built them: a folder that was built in before
- * may have libraries that are no longer used, and jars that were made here have the rights that
- * files had on the machine that built them.
+ * Copies the jars that the program runs from, independently of how they were built. A reused build
+ * folder may contain libraries that are no longer used, and locally built jars carry the file
+ * permissions of the build machine.
  *
- * <p>Arguments: the folder of {@code herald.jar}, where it and its libraries go, and the image's
- * version, which Herald's own jars then have.
+ * <p>Arguments: the folder of {@code herald.jar}, the destination for it and its libraries, and the
+ * image's version, which is written into Herald's own jars.
  */
 final class JarsMain {
 
@@ -27,10 +27,13 @@ final class JarsMain {
 
   private static final String OWN_LIBRARY = "lib/herald-";
 
-  /** Shortened by the build. All others are as published, and scanners know them by that. */
+  /**
+   * The build shrinks this library. All others stay as published, which is how scanners identify
+   * them.
+   */
   private static final String SCALA = "lib/scala-library-";
 
-  /** The first that a jar can say. */
+  /** The earliest timestamp that a jar can store. */
   private static final LocalDateTime OLDEST = LocalDateTime.of(1980, 1, 1, 0, 0);
 
   private JarsMain() {}
@@ -59,9 +62,9 @@ final class JarsMain {
   }
 
   /**
-   * The same files in the same order, with nothing said of their rights and times.
+   * Writes the same files in the same order, without their permissions and timestamps.
    *
-   * @param version for the manifest, or empty to leave it alone
+   * @param version the version for the manifest, or empty to leave it unchanged
    */
   private static void rewrite(Path jar, Path target, String version) throws IOException {
     try (ZipFile from = new ZipFile(jar.toFile());

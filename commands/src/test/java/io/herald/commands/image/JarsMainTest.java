@@ -38,7 +38,7 @@ class JarsMainTest {
   }
 
   @Test
-  void copy_takesWhatTheProgramNames_andNothingThatWasLeftThere() throws IOException {
+  void copy_includesTheReferencedJars_andNoLeftovers() throws IOException {
     jar("herald.jar", "lib/herald-actors-1.jar lib/other-2.jar");
     jar("lib/herald-actors-1.jar", "");
     jar("lib/other-2.jar", "");
@@ -55,7 +55,7 @@ class JarsMainTest {
     assertThat(program.resolve("herald.jar")).exists();
     assertThat(libraries.resolve("other-2.jar"))
         .hasSameBinaryContentAs(folder.resolve("built/lib/other-2.jar"));
-    // Maven leaves a jar as it is whose classes are the same.
+    // Maven does not rebuild a jar whose classes are unchanged.
     assertThat(version(program.resolve("herald.jar"))).isEqualTo("new");
     assertThat(version(libraries.resolve("herald-actors-1.jar"))).isEqualTo("new");
   }

@@ -17,9 +17,9 @@ import java.util.stream.Stream;
 import java.util.zip.ZipFile;
 
 /**
- * Prints the modules of the running JDK that jars need, one a line, each with who needs it.
+ * Prints the modules of the running JDK that the jars need, one per line, each with what needs it.
  *
- * <p>Arguments: the file that says what is never run, then the jars.
+ * <p>Arguments: the file that lists what is never run, then the jars.
  */
 final class ModulesMain {
   private static final Runtime.Version OLDEST_JAVA = Runtime.Version.parse("17");
@@ -38,7 +38,7 @@ final class ModulesMain {
         .forEach((module, reason) -> System.out.println(module + " " + reason));
   }
 
-  /** The lines "MODULE LIBRARY...", without comments. */
+  /** Parses the lines "MODULE LIBRARY...", ignoring comments. */
   static Map<String, Set<String>> unused(Iterable<String> lines) {
     var unused = new HashMap<String, Set<String>>();
     for (var line : lines) {
@@ -50,7 +50,7 @@ final class ModulesMain {
     return unused;
   }
 
-  /** The module of each class of the JDK, but for what every runtime has. */
+  /** Returns the module of each JDK class, except for the classes that every runtime has. */
   private static Map<String, String> owners(Set<ModuleReference> jdk) throws IOException {
     var owners = new HashMap<String, String>();
     for (var module : jdk) {

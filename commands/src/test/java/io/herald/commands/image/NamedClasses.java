@@ -7,8 +7,8 @@ import java.util.HashSet;
 import java.util.Set;
 
 /**
- * The classes that a class file names: those that its code uses, and those that it can load by
- * their names, for these stand in the same table of constants.
+ * The classes that a class file references: those that its code uses, and those that it can load by
+ * name, because both appear in the constant pool.
  */
 final class NamedClasses {
   private NamedClasses() {}
@@ -36,7 +36,10 @@ final class NamedClasses {
     return names;
   }
 
-  /** Names stand alone, within descriptors as {@code (Ljava/lang/String;)V}, and with dots. */
+  /**
+   * Names appear on their own, within descriptors such as {@code (Ljava/lang/String;)V}, and in
+   * dotted form.
+   */
   private static void addNames(String text, Set<String> names) {
     int start = 0;
     boolean qualified = false;

@@ -10,11 +10,14 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Decides which modules of the JDK a program needs: those that its libraries name, those that these
- * require, and those that provide a service to one of them, which no class names.
+ * Determines which JDK modules a program needs: those that its libraries reference, those that
+ * these require, and those that provide a service to one of them, which no class references.
  */
 final class NeededModules {
-  /** In the place of a library's name: what the module provides to others is of no use here. */
+  /**
+   * Used instead of a library's name to indicate that the services that the module provides are not
+   * needed.
+   */
   static final String SERVICES = "services";
 
   private final Collection<ModuleDescriptor> jdk;
@@ -28,11 +31,11 @@ final class NeededModules {
   }
 
   /**
-   * The needed modules, each with who needs it.
+   * Returns the needed modules, each with what needs it.
    *
-   * @param named for each module the libraries that name classes of it, each with an example
-   * @param unused for each module the libraries that name it for what is never run, or {@link
-   *     #SERVICES}
+   * @param named for each module, the libraries that reference its classes, each with an example
+   * @param unused for each module, the libraries that reference it only in code that is never run,
+   *     or {@link #SERVICES}
    */
   static SortedMap<String, String> of(
       Collection<ModuleDescriptor> jdk,

@@ -39,7 +39,7 @@ class NeededModulesTest {
   }
 
   @Test
-  void of_moduleThatOneLibraryNamesInVain_isNeededWhenAnotherNamesIt() {
+  void of_moduleThatOneLibraryDoesNotUse_isNeededWhenAnotherReferencesIt() {
     var named = Map.of("java.desktop", Map.of("jna", "a", "herald", "b"));
 
     assertThat(NeededModules.of(JDK, named, Map.of("java.desktop", Set.of("jna"))))
@@ -54,7 +54,7 @@ class NeededModulesTest {
   }
 
   @Test
-  void namedClasses_areThoseInCodeSignaturesAndTexts() throws IOException {
+  void namedClasses_areThoseInCodeSignaturesAndStrings() throws IOException {
     try (var in = NeededModulesTest.class.getResourceAsStream("NeededModulesTest$Names.class")) {
       assertThat(NamedClasses.in(in))
           .contains(
@@ -64,7 +64,7 @@ class NeededModulesTest {
     }
   }
 
-  /** Names one class in a signature, one in code and one in a text. */
+  /** References one class in a signature, one in code and one in a string. */
   static final class Names {
     static final double DOUBLE = 2.5;
     static final String TEXT = "com.sun.jndi.dns.DnsContextFactory";

@@ -11,13 +11,16 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Assembles the image for the architecture that this machine is not, and runs it under QEMU. */
+/** Assembles the image for the other CPU architecture, and runs it under QEMU. */
 @NeedsRoot
 class OtherArchitectureIT {
 
   private static final long TIMEOUT_MINUTES = 10;
 
-  /** The root is changed, since QEMU's own prefix would fall back on this machine's libraries. */
+  /**
+   * The script changes the root directory, because QEMU's own prefix would fall back on this
+   * machine's libraries.
+   */
   private static final String SCRIPT =
       """
       work=$1 architecture=$2 emulator=$3 root=$1/root

@@ -1,4 +1,6 @@
-/** What the build of the container image has to know: which modules of the JDK its Java needs. */
+/**
+ * Tools for the container image build, which determine the JDK modules that its Java runtime needs.
+ */
 @NullMarked
 package io.herald.commands.image;
 

@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What it means that the speaker of n1 does not answer. */
+/** Tests how it is interpreted when the speaker of n1 does not respond. */
 class AttendanceTest {
 
   private static final Map<String, String> SECTIONS =
@@ -26,7 +26,7 @@ class AttendanceTest {
 
   @ParameterizedTest
   @CsvSource({
-    // what n2 says, why the pod is not running, the Node's Ready condition: the result
+    // Columns: what n2 reports, why the pod is not running, the Node's Ready condition, the result.
     "unreachable,     '',      True,    UNKNOWN",
     "unreachable,     '',      Unknown, UNKNOWN",
     "unreachable,     Pending, True,    SILENT",

@@ -50,7 +50,7 @@ class DeadEndpointsCheckTest {
   }
 
   @Test
-  void policyAndRight_areNoTrouble() {
+  void policyAndPermissionPresent_nothingIsReported() {
     assertThat(finding("herald-system", true, "herald-system", "herald-dead-endpoints")).isEmpty();
   }
 
@@ -62,7 +62,7 @@ class DeadEndpointsCheckTest {
     "herald-system, false, herald-system, herald-dead-endpoints, policy herald-dead-endpoints is missing, right",
     "metallb-system, true, herald-system, herald-dead-endpoints, have no permission, right-in-metallb-system",
   })
-  void anyOfThemMissing_isNamedWithTheCommandsThatMendIt(
+  void anyOfThemMissing_isReportedWithTheCommandsThatFixIt(
       String namespace, boolean policy, String boundTo, String role, String reason, String folder) {
     assertThat(finding(namespace, policy, boundTo, role))
         .hasValueSatisfying(
@@ -77,7 +77,7 @@ class DeadEndpointsCheckTest {
   }
 
   @Test
-  void kubernetesWithoutPolicies_saysWhichVersionHasThem() {
+  void kubernetesWithoutPolicies_reportsWhichVersionHasThem() {
     assertThat(
             DeadEndpointsCheck.finding(
                 new DeadEndpointsCheck.Permissions(
@@ -88,9 +88,9 @@ class DeadEndpointsCheckTest {
                     .contains("1.30 or newer", "WITHDRAW_DEAD_ENDPOINTS to false"));
   }
 
-  /** Speakers of earlier releases do not say it, and do not do it. */
+  /** Speakers of earlier releases neither report the feature nor implement it. */
   @Test
-  void wanted_isWhatASpeakerSays() {
+  void wanted_followsWhatASpeakerReports() {
     assertThat(DeadEndpointsCheck.isEnabled(new Scene().speaker("n1", "").asked())).isFalse();
     assertThat(
             DeadEndpointsCheck.isEnabled(

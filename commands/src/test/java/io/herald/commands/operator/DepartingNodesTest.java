@@ -17,7 +17,7 @@ class DepartingNodesTest {
       """;
 
   @Test
-  void nodeIsDrainedInPeace_isNamedWithWhoGetsItsNewClients() {
+  void nodeIsDrainedGracefully_isListedWithTheNodesThatGetItsNewClients() {
     assertThat(DepartingNodes.retiring(new Scene().speaker("n2", PLAN.formatted(true)).asked()))
         .containsExactly(new DepartingNodes.Retiring("n1", 1, new TreeSet<>(Set.of("n2"))));
     assertThat(DepartingNodes.retiring(new Scene().speaker("n2", PLAN.formatted(false)).asked()))
@@ -25,7 +25,7 @@ class DepartingNodesTest {
   }
 
   @Test
-  void speakerIsAway_saysWhoAnswersAndWhatCannotMove() {
+  void speakerIsAway_reportsTheStandInsAndWhatCannotMove() {
     String state = PLAN.formatted(false) + ", \"standsInFor\": [\"n1\"]";
 
     assertThat(DepartingNodes.describeStandIns(new Scene().speaker("n2", state).asked()))

@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Every cause of {@code <pending>}, and of an address that nobody answers for, has its name. */
+/** The diagnosis names every cause of {@code <pending>} and of an unanswered address. */
 class DiagnosisTest {
 
   private static final String SERVICE =
@@ -112,7 +112,7 @@ class DiagnosisTest {
 
   @ParameterizedTest(name = "{0}")
   @MethodSource("unanswered")
-  void addressThatNobodyAnswers_hasTheCauseAndAFix(String cause, Scene scene) {
+  void unansweredAddress_hasTheCauseAndAFix(String cause, Scene scene) {
     Diagnosis diagnosis = scene.diagnosis();
 
     assertThat(diagnosis.cause()).as(diagnosis.line()).isEqualTo(cause);
@@ -157,7 +157,7 @@ class DiagnosisTest {
 
   @ParameterizedTest(name = "{0}")
   @MethodSource("foreign")
-  void addressFromElsewhere_isAnnouncedOnRequest(String cause, String service) {
+  void foreignAddress_isAnnouncedOnRequest(String cause, String service) {
     Diagnosis diagnosis =
         scene(POOL, ADVERTISEMENT, service, ON_N1)
             .speaker("n3", "\"announced\": [{\"address\": \"192.168.1.210\"}]")
@@ -188,7 +188,7 @@ class DiagnosisTest {
                         "herald.io/announce-foreign"));
   }
 
-  /** What every node is said to have against it, while n2's speaker is silent. */
+  /** The reason that is reported against every node, while the speaker of n2 is silent. */
   static List<Arguments> againstNodes() {
     String web = web("", TYPE, ADDRESS);
     String rackA = "spec: {nodeSelectors: [{matchLabels: {rack: a}}]}\n";
@@ -204,7 +204,7 @@ class DiagnosisTest {
 
   @ParameterizedTest(name = "against: {0}")
   @MethodSource("againstNodes")
-  void everyNode_hasTheTrueReason(String reason, List<String> objects) {
+  void everyNode_hasTheCorrectReason(String reason, List<String> objects) {
     Scene scene = new Scene().speaker("n1", "").with(objects.toArray(String[]::new));
     AllocatorDecisions cluster = scene.cluster();
     Service web = cluster.facts().snapshot().services().values().iterator().next();
@@ -223,7 +223,8 @@ class DiagnosisTest {
     "'trafficDistribution: PreferSameNode, externalTrafficPolicy: Local', n2, false",
     "'trafficDistribution: PreferClose', n2, false",
   })
-  void nodeWithoutAPod_isFar_whereTheSameNodeIsPreferred(String wish, String node, boolean far) {
+  void nodeWithoutAPod_lacksLocalPods_whenTheSameNodeIsPreferred(
+      String wish, String node, boolean far) {
     AllocatorDecisions cluster =
         scene(POOL, ADVERTISEMENT, web("", TYPE + ", " + wish, ADDRESS), ON_N1).cluster();
     Service web = cluster.facts().snapshot().services().values().iterator().next();
@@ -232,7 +233,7 @@ class DiagnosisTest {
   }
 
   @Test
-  void announcedService_isWell() {
+  void announcedService_isHealthy() {
     Scene scene =
         scene(POOL, ADVERTISEMENT, web("", TYPE, ADDRESS), ON_N1)
             .speaker("n3", "\"announced\": [{\"address\": \"192.168.1.210\"}]");
@@ -241,9 +242,9 @@ class DiagnosisTest {
     assertThat(scene.diagnosis().line()).isEqualTo("default/web is announced at 192.168.1.210");
   }
 
-  /** Without an answer no address is known, and none must be said not to exist. */
+  /** Without a response no address is known, so none may be reported as nonexistent. */
   @Test
-  void speakersThatDoNotAnswer_sayWhy() throws Exception {
+  void speakersThatDoNotRespond_areReportedWithTheReason() throws Exception {
     SpeakerView silent = new SpeakerView(Scene.pod("n1", ""), Tree.EMPTY, "connection refused");
 
     assertThatThrownBy(() -> new Speakers(List.of(silent)).requireAnswer())
@@ -254,7 +255,7 @@ class DiagnosisTest {
     assertThat(one.requireAnswer()).isSameAs(one);
   }
 
-  /** A speaker that knows none of today's fields, or says something else there. */
+  /** A speaker may know none of the current fields, or report different content in them. */
   @Test
   void speakersOfOtherReleases_breakNothing() {
     SpeakerView odd =

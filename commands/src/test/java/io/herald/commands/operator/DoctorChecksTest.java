@@ -123,7 +123,8 @@ class DoctorChecksTest {
 
   @ParameterizedTest(name = "{1}")
   @MethodSource("findings")
-  void finding_saysWhatAndHowToMendIt(DoctorChecks.Evidence evidence, String reason, String fix) {
+  void finding_describesTheProblemAndItsFix(
+      DoctorChecks.Evidence evidence, String reason, String fix) {
     assertThat(DoctorChecks.findings(evidence))
         .singleElement()
         .satisfies(
@@ -185,7 +186,7 @@ class DoctorChecksTest {
   }
 
   @Test
-  void soundCluster_hasNoFindings() {
+  void healthyCluster_hasNoFindings() {
     assertThat(DoctorChecks.findings(heard(400, 500))).isEmpty();
     assertThat(DoctorChecks.findings(heard(0, 3))).as("a young cluster").isEmpty();
     assertThat(DoctorChecks.findings(beside("kube-vip", ""))).as("for the control plane").isEmpty();
@@ -194,12 +195,13 @@ class DoctorChecksTest {
   /** The metric keeps a claim for 150 s, however briefly the two nodes overlapped. */
   @ParameterizedTest
   @CsvSource({
-    // n2 still announces, the plan has a drain that waits: reported
+    // Columns: whether n2 still announces, whether the plan has a waiting drain, whether it is
+    // reported.
     "true,  false, true",
     "false, false, false",
     "true,  true,  false",
   })
-  void anotherNodeWithTheAddress_isNamedWhileItAnnounces(
+  void anotherNodeWithTheAddress_isReportedWhileItAnnounces(
       boolean announces, boolean retiring, boolean reported) {
     String announced = "\"announced\": [{\"address\": \"192.168.1.210\"}]";
     String plan =
@@ -224,7 +226,7 @@ class DoctorChecksTest {
   }
 
   @Test
-  void anotherHostWithTheAddress_isNamedByItsMac() {
+  void anotherHostWithTheAddress_isIdentifiedByItsMac() {
     String text =
         """
         # HELP herald_address_conflict x

@@ -16,7 +16,7 @@ class HeraldClientTest {
           503 error trying to reach service: dial tcp [fd00::1]:8558: i/o timeout | the API server cannot reach [fd00::1]:8558: no answer
           403 show a token | 403 show a token
           """)
-  void describeError_isSaidWithoutWhatLibrariesAdd(String reason, String said) {
+  void describeError_omitsTheTextThatLibrariesAdd(String reason, String said) {
     assertThat(HeraldClient.describeError(reason)).isEqualTo(said);
   }
 }

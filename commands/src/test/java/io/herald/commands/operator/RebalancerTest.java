@@ -49,19 +49,19 @@ class RebalancerTest {
   }
 
   @Test
-  void differenceOfOne_isBalance() {
+  void differenceOfOne_isBalanced() {
     has("10.0.0.1", "a", "s1", "a", "b");
     assertThat(moves()).isEmpty();
   }
 
   @Test
-  void nodeThatMayNot_getsNothing() {
+  void ineligibleNode_getsNothing() {
     has("10.0.0.1", "a", "s1", "a").has("10.0.0.2", "a", "s2", "a").has("10.0.0.3", "b", "s3", "b");
     has("10.0.0.4", "a", "s4", "a");
     assertThat(moves()).isEmpty();
   }
 
-  /** The annotation is the Service's, so both of its addresses follow. */
+  /** The annotation applies to the whole Service, so both of its addresses follow it. */
   @Test
   void addressesOfOneService_moveTogether_orNotAtAll() {
     has("10.0.0.1", "a", "dual", "a", "b").has("fd00::1", "a", "dual", "a", "b");

@@ -19,14 +19,14 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What leaves a cluster in a report, and what does not. */
+/** Tests which cluster data a report includes, and which is redacted. */
 @Tag("io")
 class RedactionTest {
 
   private final Redaction redaction = new Redaction();
 
   @Test
-  void object_keepsWhatDecides_andLosesWhatIsPrivate() {
+  void object_keepsRelevantFields_andDropsPrivateOnes() {
     Tree object =
         Tree.parse(
             """
@@ -64,17 +64,15 @@ class RedactionTest {
         "{'binaryData': {'config': 'MTIzNDU2Nw=='}}",
         "{'metadata': {'name': 'bgpextras'}, 'data': {'extras': 'router bgp 1\\n key 1234567'}}",
       })
-  void object_withAPasswordAnywhere_losesIt(String json) {
+  void object_withAPasswordAnywhere_dropsIt(String json) {
     assertThat(redaction.object(Tree.parse(json.replace('\'', '"'))).toString())
         .contains("(left out)")
         .doesNotContain("1234567", "MTIz");
   }
 
-  /**
-   * A tenant's Service may be as large as the API server lets it be, and there may be thousands.
-   */
+  /** A tenant's Service may be as large as the API server allows, and there may be thousands. */
   @Test
-  void object_filledUp_losesItsEnd() {
+  void object_oversized_isTruncated() {
     String text = "x".repeat(200_000);
     Map<String, Object> labels = new HashMap<>();
     IntStream.range(0, 50_000).forEach(i -> labels.put("label-" + i, "y"));
@@ -125,7 +123,9 @@ class RedactionTest {
     assertThat(folder.resolve("herald/b/_.txt")).hasContent("grün\n");
   }
 
-  /** Anybody may write an annotation of 256 KB. The pattern before took an hour for some. */
+  /**
+   * Any user may write an annotation of 256 KB, on which an inefficient pattern can take an hour.
+   */
   @ParameterizedTest
   @ValueSource(
       strings = {
@@ -159,7 +159,7 @@ class RedactionTest {
         "a: |\n "
       })
   @CpuLimit(seconds = 20)
-  void time_growsWithTheLengthAlone(String part) {
+  void runningTime_dependsOnlyOnTheLength(String part) {
     String text = part.repeat(500_000 / part.length());
     Redaction redaction = new Redaction();
 

@@ -51,19 +51,19 @@ class ScatterGatherTest {
   }
 
   @Test
-  void nobodyAnswers_endsWhenPatienceDoes() throws IOException {
+  void noSpeakerAnswers_endsAtTheTimeout() throws IOException {
     assertThat(ask(SHORT, LONG, "dead", "dead too")).isEmpty();
   }
 
-  /** It comes at once, and says nothing about how fast the others are. */
+  /** A refusal arrives immediately, and does not indicate how fast the other speakers are. */
   @Test
-  void refusal_doesNotHurryTheOthers() throws IOException {
+  void refusal_doesNotShortenTheWaitForTheOthers() throws IOException {
     assertThat(ask(LONG, Duration.ZERO, "refusing", "slow"))
         .isEqualTo(Map.of("refusing", "refused", "slow", "I am slow"));
   }
 
   @Test
-  void nobodyToAsk_isNoAnswer() throws IOException {
+  void noSpeakerToQuery_givesNoAnswer() throws IOException {
     assertThat(ask(LONG, LONG)).isEmpty();
   }
 }

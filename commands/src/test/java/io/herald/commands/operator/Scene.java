@@ -14,7 +14,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** A cluster of the nodes n1 and n2, in objects as users write them, with what speakers say. */
+/**
+ * A cluster of the nodes n1 and n2, made of objects as users write them and the state that speakers
+ * report.
+ */
 final class Scene {
 
   static final String NAMESPACE = "herald-system";
@@ -46,13 +49,13 @@ final class Scene {
   private String labels = "x: y";
   private PreviewSettings settings = new PreviewSettings(Optional.empty(), false, false);
 
-  /** With these objects. */
+  /** Adds these objects. */
   Scene with(String... documents) {
     objects.addAll(List.of(documents));
     return this;
   }
 
-  /** Every node has this label. */
+  /** Gives every node this label. */
   Scene labelled(String label) {
     labels = label;
     return this;
@@ -63,7 +66,7 @@ final class Scene {
     return this;
   }
 
-  /** A speaker on a node, with what else its state says. */
+  /** Adds a speaker on a node, with additional fields in its state. */
   Scene speaker(String node, String state) {
     speakers.add(view(node, state));
     return this;
@@ -91,7 +94,7 @@ final class Scene {
     return new SpeakerPod(NAMESPACE, "speaker-" + node, node, 8558, true, finding, "herald:1.0");
   }
 
-  /** A speaker that allocates, and one that does not. */
+  /** Adds one speaker that allocates and one that does not. */
   Scene speakers() {
     return speaker("n1", "\"allocator\": {\"holding\": true, \"apiReachable\": true}")
         .speaker("n2", "\"allocator\": {\"holding\": false}");

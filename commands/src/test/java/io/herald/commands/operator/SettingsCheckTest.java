@@ -54,7 +54,7 @@ class SettingsCheckTest {
     "HERALD_ALLOCATOR_LEASE_NAME, mine, no permission to read, resourceNames of leases",
     "HERALD_SERVICES_CONFIG_MAP, pools, no permission to read, resourceNames of configmaps"
   })
-  void setting_thatMisleads_isNamedWithItsFix(
+  void setting_misleading_isReportedWithItsFix(
       String variable, String value, String reason, String fix) {
     assertThat(findings(variable, value))
         .singleElement()
@@ -72,7 +72,7 @@ class SettingsCheckTest {
     "HERALD_NETWORK_MANAGEMENT_PORT, 8558",
     "HERALD_ALLOCATOR_LEASE_NAME, herald-allocator"
   })
-  void setting_thatIsRight_isNoTrouble(String variable, String value) {
+  void setting_correct_isNotReported(String variable, String value) {
     assertThat(findings(variable, value)).isEmpty();
   }
 }

@@ -17,7 +17,7 @@ class SpreadStatusTest {
   }
 
   @Test
-  void troubles_nameEachUnsupportedNode_andEachCauseOnce() {
+  void problems_nameEachUnsupportedNode_andEachCauseOnce() {
     Speakers speakers =
         new Scene()
             .speaker("n1", "\"spread\": {\"problem\": \"IPVS mode\"}")

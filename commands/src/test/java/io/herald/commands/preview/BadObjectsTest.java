@@ -25,8 +25,8 @@ import org.yaml.snakeyaml.Yaml;
 import org.yaml.snakeyaml.constructor.SafeConstructor;
 
 /**
- * Every object and every ConfigMap that breaks a rule, put into a cluster at work: the allocator
- * goes on with the configuration from before, and gives a new Service its address.
+ * Applies each invalid object and ConfigMap to a running cluster. The allocator continues with the
+ * previous configuration, and assigns an address to a new Service.
  */
 class BadObjectsTest {
 
@@ -89,7 +89,7 @@ class BadObjectsTest {
         .mapToObj(i -> new Bad(i + 1, (Map<?, ?>) entries.get(i)));
   }
 
-  /** The bad object and what stands beside it, as items of a list. */
+  /** Returns the invalid object and its accompanying objects, as items of a list. */
   private static String items(Bad bad) {
     StringBuilder items = new StringBuilder();
     items.append(item(String.valueOf(bad.fields.get("object")), bad.fields.get("spec")));
@@ -137,18 +137,18 @@ class BadObjectsTest {
 
   @ParameterizedTest
   @MethodSource("objects")
-  void badObject_allocationGoesOnWithTheConfigurationFromBefore(Bad bad) throws Exception {
+  void badObject_allocationContinuesWithThePreviousConfiguration(Bad bad) throws Exception {
     goesOn(bad, RESOURCES, RESOURCES + items(bad));
   }
 
   @ParameterizedTest
   @MethodSource("configMaps")
-  void badConfigMap_allocationGoesOnWithTheConfigurationFromBefore(Bad bad) throws Exception {
+  void badConfigMap_allocationContinuesWithThePreviousConfiguration(Bad bad) throws Exception {
     String good = "address-pools: [{name: good, protocol: layer2, addresses: [10.0.0.0/24]}]";
     goesOn(bad, configMap(good), configMap(String.valueOf(bad.fields.get("text"))));
   }
 
-  /** A new Service comes together with the bad configuration. */
+  /** A new Service is created together with the invalid configuration. */
   private static void goesOn(Bad bad, String good, String broken) throws Exception {
     ClusterReading reading = new ClusterReading(NAMESPACE, "config");
     Documents before = list(SERVICES + good);

@@ -47,7 +47,7 @@ class BucketRouteTest {
 
   /** Node a still has b in its ring. If b returned the packet to a, it would never reach c. */
   @Test
-  void nodeThatHasLeftTheRing_passesASearchOnInTheSameDirection() {
+  void nodeThatHasLeftTheRing_forwardsASearchInTheSameDirection() {
     var route =
         new BucketRoute(
             IpFamily.IPV4,

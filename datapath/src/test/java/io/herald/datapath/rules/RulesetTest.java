@@ -115,7 +115,7 @@ class RulesetTest {
   }
 
   @Test
-  void unverifiedNode_passesNothingOn_andProbesThePeersThatHaveTheRules() {
+  void unverifiedNode_forwardsNothing_andProbesThePeersThatHaveTheRules() {
     table = addresses(2, false);
     report("b", Optional.of(ThreeNodes.settled(Set.of(table.get(1).address()))));
 

@@ -83,7 +83,7 @@ class DeadNodesTest {
   private Verdicts.Role role = Verdicts.Role.INITIATOR;
   private Optional<PodWithdrawal> api = Optional.of(kubernetes);
 
-  /** Says what was asked of it. */
+  /** Records the calls that it receives. */
   private static final class Kubernetes implements PodWithdrawal, PodWithdrawal.Case {
     final List<Set<String>> withdrawn = Collections.synchronizedList(new ArrayList<>());
     final List<Event> events = Collections.synchronizedList(new ArrayList<>());
@@ -164,7 +164,7 @@ class DeadNodesTest {
     kit.shutdownTestKit();
   }
 
-  /** Of a cluster with these nodes, the first being this one. */
+  /** Starts the actor for a cluster with these nodes, the first of which is the local node. */
   private ActorRef<DeadNodeCommand> start(String... nodes) {
     Map<String, SpeakerReport> reports = new HashMap<>();
     for (int i = 0; i < nodes.length; i++) {
@@ -181,7 +181,7 @@ class DeadNodesTest {
             api));
   }
 
-  /** This and the next method stand in for the health monitor. */
+  /** This method and the next one replace the health monitor. */
   private synchronized void record(NodeEvidence evidence) {
     NodeFeed feed = NodeFeed.of(kit.system());
     NodeStates states = new NodeStates("self", true, System::nanoTime);
@@ -234,7 +234,7 @@ class DeadNodesTest {
     return () -> TcpProbe.Result.REFUSED;
   }
 
-  /** One speaker, and three nodes without one that have answered it. */
+  /** Starts one speaker, with three nodes that have no speaker and have answered its probes. */
   private ActorRef<DeadNodeCommand> startWithWorkers() {
     ActorRef<DeadNodeCommand> deadNodes = start("self");
     deadNodes.tell(listed("self", "dead", "third", "fourth"));
@@ -242,7 +242,7 @@ class DeadNodesTest {
     return deadNodes;
   }
 
-  /** Repeats the votes until the node is dead, since only those within a round count. */
+  /** Repeats the votes until the node is dead, because only votes within a round count. */
   private void vote(ActorRef<DeadNodeCommand> deadNodes, String node, String... witnesses) {
     await()
         .until(
@@ -263,7 +263,7 @@ class DeadNodesTest {
   }
 
   @Test
-  void twoNodes_otherOneDead_itsPodsAreWithdrawn_andEverybodyIsTold() {
+  void twoNodes_otherOneDead_itsPodsAreWithdrawn_andAllSpeakersAreNotified() {
     TestProbe<DeadNodeCommand> other = kit.createTestProbe();
     kit.system()
         .receptionist()
@@ -271,7 +271,8 @@ class DeadNodesTest {
             Receptionist.register(
                 ServiceKey.create(DeadNodeCommand.class, "dead-nodes"), other.ref()));
     start("self", "dead");
-    // The listing reaches the actor before this does only if it was asked first.
+    // The receptionist's listing must be requested first, so that it reaches the actor before the
+    // hello status.
     other.expectNoMessage(Duration.ofMillis(100));
     hello(HelloStatus.SILENT);
     Withdrawn told = other.expectMessageClass(Withdrawn.class);
@@ -290,7 +291,7 @@ class DeadNodesTest {
   }
 
   @Test
-  void twoNodes_nobodyElseHeardOnTheLan_nothingIsWritten() {
+  void twoNodes_noOtherHostHeardOnTheLan_nothingIsWritten() {
     othersHeard = false;
     start("self", "dead");
     hello(HelloStatus.SILENT);
@@ -334,7 +335,7 @@ class DeadNodesTest {
   }
 
   @Test
-  void threeNodes_takesAnotherWitness() {
+  void threeNodes_requiresAnotherWitness() {
     ActorRef<DeadNodeCommand> deadNodes = start("self", "dead", "third");
     hello(HelloStatus.SILENT);
     expectNothingWritten(SHORT);
@@ -402,7 +403,7 @@ class DeadNodesTest {
   }
 
   @Test
-  void speakerThatIsCutOff_listsNothing() {
+  void partitionedSpeaker_listsNothing() {
     start("self", "dead", "third");
     silent("dead", "third");
     expectNothingWritten(SHORT);
@@ -410,7 +411,7 @@ class DeadNodesTest {
   }
 
   @Test
-  void silentNodeOfAnotherSpeakersTurn_doesNotCountAsServing() {
+  void silentNodeHandledByAnotherSpeaker_doesNotCountAsServing() {
     ActorRef<DeadNodeCommand> deadNodes = start("self", "dead", "c", "d", "e", "other", "g");
     silent("dead", "other");
     vote(deadNodes, "dead", "c", "d", "e");
@@ -419,7 +420,7 @@ class DeadNodesTest {
 
   @ParameterizedTest
   @CsvSource({"HEARD, 1", "RESTARTED, 0"})
-  void nodeIsBack_marksAreTakenBackAtOnce_onlyIfItsProcessIsTheSame(HelloStatus back, int pods) {
+  void nodeIsBack_marksAreRevertedAtOnce_onlyIfItsProcessIsTheSame(HelloStatus back, int pods) {
     start("self", "dead");
     hello(HelloStatus.SILENT);
     awaitWithdrawal();
@@ -431,7 +432,7 @@ class DeadNodesTest {
   }
 
   @Test
-  void nodeIsBackWhilePodsAreMarked_theyAreTakenBackAfterwards() {
+  void nodeIsBackWhilePodsAreMarked_marksAreRevertedAfterwards() {
     CompletableFuture<Outcome> written = new CompletableFuture<>();
     kubernetes.pending = Optional.of(written);
     start("self", "dead");
@@ -447,7 +448,7 @@ class DeadNodesTest {
 
   @ParameterizedTest
   @CsvSource({"true, 1", "false, 0"})
-  void nodeWithoutSpeaker_isWithdrawn_andTakenBackIfItsKubeletAnswers(boolean kubelet, int pods) {
+  void nodeWithoutSpeaker_isWithdrawn_andRestoredIfItsKubeletAnswers(boolean kubelet, int pods) {
     kubeletAnswers = kubelet;
     startWithWorkers();
     poweredOff.add(address(2));
@@ -490,7 +491,7 @@ class DeadNodesTest {
   }
 
   @Test
-  void allocatorOfAnEarlierRelease_itsListIsOutdated_soNothingIsJudgedByIt() {
+  void allocatorOfAnEarlierRelease_outdatedNodeList_isNotUsedForVerdicts() {
     startWithWorkers();
     speakers.updatePlan(new Plan(new PlanVersion(2, 1), new TreeMap<>(), List.of()));
     poweredOff.add(address(2));
@@ -507,7 +508,7 @@ class DeadNodesTest {
   }
 
   @Test
-  void serverThatFails_isAskedAgain() {
+  void serverThatFails_isRetried() {
     kubernetes.outcome =
         () -> kubernetes.withdrawn.size() < 2 ? new Outcome(List.of(), 0, "503", true) : ONE_POD;
     start("self", "dead");
@@ -518,7 +519,7 @@ class DeadNodesTest {
   }
 
   @Test
-  void withoutThePolicy_saysSo_once() {
+  void withoutThePolicy_reportsIt_once() {
     kubernetes.outcome = () -> new Outcome(List.of(), 0, "the policy is not in force", false);
     start("self", "dead");
     hello(HelloStatus.SILENT);
@@ -533,8 +534,8 @@ class DeadNodesTest {
   }
 
   @Test
-  void anotherSpeakerHasSeenToIt_isNotDoneAgain() {
-    // The second before the silent one waits for the first.
+  void anotherSpeakerHasWithdrawnThePods_isNotRepeated() {
+    // The second predecessor of the silent node waits for the first predecessor.
     ActorRef<DeadNodeCommand> deadNodes = start("self", "second", "dead");
     hello(HelloStatus.SILENT);
     deadNodes.tell(new Withdrawn("dead", Instant.now(), "second", 3, 0, ""));
@@ -546,7 +547,7 @@ class DeadNodesTest {
   }
 
   @Test
-  void examine_answersWhatItFinds() {
+  void examine_repliesWithItsFinding() {
     TestProbe<DeadNodeCommand> asker = kit.createTestProbe();
     ActorRef<DeadNodeCommand> deadNodes = start("self", "dead", "asker");
     deadNodes.tell(new Examine("dead", false, asker.ref()));
@@ -554,7 +555,7 @@ class DeadNodesTest {
   }
 
   @Test
-  void takeBack_triesThisNodesPods() {
+  void takeBack_triesToRevertTheMarksOfLocalPods() {
     start("self", "other").tell(DeadNodeCommand.TakeBack.MARKS);
     await().until(() -> kubernetes.takenBack == 1);
   }
@@ -576,7 +577,7 @@ class DeadNodesTest {
   }
 
   @Test
-  void nodeDiesAgainBeforeItsMarksAreTakenBack_isMarkedAgainAfterwards() {
+  void nodeDiesAgainBeforeItsMarksAreReverted_isMarkedAgainAfterwards() {
     CompletableFuture<Outcome> written = new CompletableFuture<>();
     kubernetes.pending = Optional.of(written);
     start("self", "dead");

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 class KernelNeighborTableTest {
 
   @Test
-  void neighbors_areRoutersThenNeighbors_withoutThoseWhoDoNotAnswer(@TempDir Path folder)
+  void neighbors_areRoutersThenNeighbors_withoutUnresponsiveOnes(@TempDir Path folder)
       throws IOException {
     Files.writeString(
         folder.resolve("route"),
@@ -43,7 +43,7 @@ class KernelNeighborTableTest {
   }
 
   @Test
-  void neighbors_nothingToRead_areNone(@TempDir Path folder) {
+  void neighbors_nothingToRead_areEmpty(@TempDir Path folder) {
     assertThat(new KernelNeighborTable(folder).neighbors()).isEmpty();
   }
 }

@@ -12,7 +12,9 @@ import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** Of two nodes, this one has 192.168.1.11, and the one with 192.168.1.12 is silent. */
+/**
+ * There are two nodes. The local node has 192.168.1.11, and the node with 192.168.1.12 is silent.
+ */
 class LanReferenceTest {
   private static final Link LAN = link("eth0", true, "192.168.1.11/24");
   private static final Link PODS = link("pods0", true, "10.245.1.1/24");
@@ -45,7 +47,7 @@ class LanReferenceTest {
   }
 
   @Test
-  void lanHasNoCarrier_ownPodsContainersAndAnotherUplinkAreNotAsked() {
+  void lanHasNoCarrier_ownPodsContainersAndAnotherUplinkAreNotProbed() {
     List<Link> own = List.of(link("eth0", false, "192.168.1.11/24"), PODS, COMPOSE, MODEM);
     Neighbor provider = neighbor("100.64.0.1", "wwan0", true);
     assertThat(asked("192.168.1.11", own, ROUTER, HOST, POD, CONTAINER, provider)).isEmpty();
@@ -53,20 +55,20 @@ class LanReferenceTest {
 
   /** The other host may be a virtual machine on this node's bridge. */
   @Test
-  void lanHasARouter_onlyTheRouterIsAsked() {
+  void lanHasARouter_onlyTheRouterIsProbed() {
     assertThat(asked("192.168.1.11", List.of(LAN, PODS, COMPOSE), ROUTER, HOST, POD, CONTAINER))
         .containsExactly("192.168.1.1");
   }
 
   @Test
-  void silentNodeIsTheRouter_otherHostsOnTheLanAreAsked() {
+  void silentNodeIsTheRouter_otherHostsOnTheLanAreProbed() {
     Neighbor silent = neighbor("192.168.1.12", "eth0", true);
     assertThat(asked("192.168.1.11", List.of(LAN, PODS), silent, HOST, POD))
         .containsExactly("192.168.1.50");
   }
 
   @Test
-  void nodesAreConnectedByATunnel_theDefaultGatewayIsAsked() {
+  void nodesAreConnectedByATunnel_theDefaultGatewayIsProbed() {
     Neighbor provider = neighbor("100.64.0.1", "wwan0", true);
     assertThat(asked("10.8.0.1", List.of(MODEM, PODS), provider, POD))
         .containsExactly("100.64.0.1");

@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class SpeakerlessNodesTest {
 
-  /** One speaker among several, and the nodes that have none. */
+  /** One of several speakers, together with the nodes that have no speaker. */
   private static final class Speaker {
     final SpeakerlessNodes nodes = new SpeakerlessNodes();
     final Map<String, IpAddress> found = new HashMap<>();
@@ -98,7 +98,7 @@ class SpeakerlessNodesTest {
   }
 
   @Test
-  void oneLostProbe_isNoSilence_butTwoAre() {
+  void oneLostProbe_doesNotCountAsSilence_butTwoDo() {
     Speaker speaker = new Speaker(0, 3, 5);
     speaker.run(5);
     speaker.powerOff(1);
@@ -145,7 +145,8 @@ class SpeakerlessNodesTest {
 
   @ParameterizedTest
   @CsvSource({
-    // speakers, other nodes, how many of these fall silent, whether this speaker may judge
+    // Columns: speakers, other nodes, how many of these become silent, whether this speaker may
+    // judge.
     "3, 47, 1, true",
     "3, 47, 20, true",
     "3, 47, 25, false",
@@ -155,7 +156,7 @@ class SpeakerlessNodesTest {
     "2, 1, 1, true",
     "1, 2, 1, true",
     "1, 3, 2, false",
-    // Of two nodes, another host on the LAN decides.
+    // With two nodes, another host on the LAN decides.
     "1, 1, 1, true"
   })
   void hearsMajority(int speakers, int others, int silent, boolean expected) {

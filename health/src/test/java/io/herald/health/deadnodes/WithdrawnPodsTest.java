@@ -16,7 +16,7 @@ class WithdrawnPodsTest {
   }
 
   @Test
-  void withdrawn_byASecondSpeakerThatFindsNothingLeft_firstOnesWordStays() {
+  void withdrawn_byASecondSpeakerThatFindsNothingLeft_firstReportIsKept() {
     Withdrawn first = withdrawn("first", 3, "");
     withdrawnPods.withdrawn(first);
     withdrawnPods.withdrawn(NOTHING_LEFT);

@@ -47,7 +47,7 @@ class ForwardingCheckTest {
 
     @ParameterizedTest
     @ValueSource(ints = {2, 3, 5, 12})
-    void rulesAreGone_itFails_untilTheyAreBack(int nodes) {
+    void rulesAreGone_nodeFails_untilTheyAreBack(int nodes) {
       SimulatedLan lan = SimulatedLan.settled(nodes);
       lan.network = dropsThrough("n1");
       assertThat(lan.run(5).failures())
@@ -60,7 +60,7 @@ class ForwardingCheckTest {
     }
 
     @Test
-    void withOnlyUdpServices_itFails() {
+    void withOnlyUdpServices_nodeFails() {
       SimulatedLan lan = new SimulatedLan(3, 1).services().run(20);
       lan.network = dropsThrough("n1");
 
@@ -68,7 +68,7 @@ class ForwardingCheckTest {
     }
 
     @Test
-    void besideAServiceThatRefusesProbes_itFails_andRecovers() {
+    void besideAServiceThatRefusesProbes_nodeFails_andRecovers() {
       IpAddress refusing = IPV4.next();
       SimulatedLan lan =
           new SimulatedLan(3, 1)
@@ -93,13 +93,13 @@ class ForwardingCheckTest {
     }
 
     @Test
-    void withRepliesThroughARouter_itFails_andRecovers() {
+    void withRepliesThroughARouter_nodeFails_andRecovers() {
       SimulatedLan.Network routed = (from, via, address) -> Optional.of(SimulatedLan.ROUTER);
       SimulatedLan lan = new SimulatedLan(3, 1);
       lan.network = routed;
       lan.run(20);
 
-      // The owner still answers for the Services, whose probes the broken node routes on.
+      // The owner still answers for the Services, and the broken node routes their probes to it.
       lan.network =
           (from, via, address) ->
               Optional.of(SimulatedLan.ROUTER)
@@ -111,7 +111,7 @@ class ForwardingCheckTest {
     }
 
     @Test
-    void podInTheHostNetwork_doesNotClearIt() {
+    void podInTheHostNetwork_doesNotClearTheFailure() {
       SimulatedLan lan = SimulatedLan.settled(3);
       lan.answeredByKernel.add(IPV4);
       lan.network = drops((via, address) -> via.equals("n1") && !address.equals(IPV4));
@@ -129,7 +129,7 @@ class ForwardingCheckTest {
     }
 
     @Test
-    void deadPort_itFails_andNotThoseThatItCannotReach() {
+    void deadPort_itsNodeFails_andNotTheNodesThatItCannotReach() {
       SimulatedLan lan = SimulatedLan.settled(3);
       lan.network =
           (from, via, address) ->
@@ -140,7 +140,7 @@ class ForwardingCheckTest {
     }
 
     @Test
-    void deadPort_itIsTheOnlyProberLeft_andFailsNobody() {
+    void deadPort_itsNodeIsTheOnlyProberLeft_andFailsNoNode() {
       SimulatedLan lan = SimulatedLan.settled(3);
       lan.network =
           (from, via, address) -> Optional.of(via).filter(node -> !(from + via).contains("n2"));
@@ -151,7 +151,7 @@ class ForwardingCheckTest {
     }
 
     @Test
-    void itStillForwardsTheOtherFamily_itFailsOnlyForOne() {
+    void nodeStillForwardsTheOtherFamily_failsOnlyForOne() {
       SimulatedLan lan = SimulatedLan.settled(3);
       lan.network = drops((via, address) -> via.equals("n1") && address.isIpv4());
 
@@ -160,7 +160,7 @@ class ForwardingCheckTest {
 
     @ParameterizedTest
     @ValueSource(ints = {3, 5})
-    void speakersAreUpdated_itKeepsFailing(int nodes) {
+    void speakersAreUpdated_nodeKeepsFailing(int nodes) {
       SimulatedLan lan = SimulatedLan.settled(nodes);
       lan.network = dropsThrough("n1");
       lan.run(5);
@@ -186,7 +186,7 @@ class ForwardingCheckTest {
     }
 
     @Test
-    void breaksDuringAnOutageOfTheApiServer_itFailsWhenTheOthersHaveRecovered() {
+    void nodeBreaksDuringAnApiServerOutage_failsWhenTheOthersHaveRecovered() {
       SimulatedLan lan = SimulatedLan.settled(3);
       lan.network = drops((via, address) -> address.equals(API));
       lan.run(20).network = drops((via, address) -> address.equals(API) || via.equals("n1"));
@@ -204,7 +204,7 @@ class ForwardingCheckTest {
     /** The policy sees a client's address on the pod's node, and a tunnel's address elsewhere. */
     @ParameterizedTest
     @ValueSource(ints = {2, 3})
-    void answersOnlyThroughItsPodsNode_onlyItsAddressMoves_andThere(int nodes) {
+    void serviceAnswersOnlyThroughItsPodsNode_onlyItsAddressMovesToThatNode(int nodes) {
       SimulatedLan lan = SimulatedLan.settled(nodes);
       lan.network = drops((via, address) -> address.equals(IPV4) && !via.equals("n2"));
 
@@ -265,7 +265,7 @@ class ForwardingCheckTest {
 
     @ParameterizedTest
     @ValueSource(ints = {2, 3, 5})
-    void noProbeIsEverAnswered_theResultIsUnknown_atTheRestingRate(int nodes) {
+    void noProbeIsEverAnswered_theResultIsUnknown_atTheIdleRate(int nodes) {
       SimulatedLan lan = new SimulatedLan(nodes, 1);
       lan.network = SILENT;
 
@@ -293,7 +293,7 @@ class ForwardingCheckTest {
 
     @ParameterizedTest
     @ValueSource(ints = {2, 3})
-    void firewallBlocksOnlyTheApiServer_oneAnswerOfAServiceClearsTheNodeForGood(int nodes) {
+    void firewallBlocksOnlyTheApiServer_oneAnswerOfAServiceClearsTheNodePermanently(int nodes) {
       SimulatedLan lan = SimulatedLan.settled(nodes);
       lan.network = drops((via, address) -> via.equals("n1") && address.equals(API));
       lan.run(10).network = drops((via, address) -> via.equals("n1") || !address.equals(API));
@@ -304,7 +304,7 @@ class ForwardingCheckTest {
 
     @ParameterizedTest
     @ValueSource(ints = {2, 3, 5})
-    void apiServerRestarts_andOneKubeProxyLearnsOfItAMinuteLater_nobodyFails(int nodes) {
+    void apiServerRestarts_andOneKubeProxyLearnsOfItAMinuteLater_noNodeFails(int nodes) {
       SimulatedLan lan = new SimulatedLan(nodes, 1).services().run(20);
       lan.network = SILENT;
       lan.run(5).network = dropsThrough("n1");
@@ -313,9 +313,12 @@ class ForwardingCheckTest {
       assertThat(lan.run(10).everFailed).isEmpty();
     }
 
-    /** Its own node's kernel refuses the probes, and the other nodes forward that refusal. */
+    /**
+     * The kernel of the API server's node refuses the probes, and the other nodes forward that
+     * refusal.
+     */
     @Test
-    void apiServerOnANodeIsStopped_nobodyFails() {
+    void apiServerOnANodeIsStopped_noNodeFails() {
       SimulatedLan lan = new SimulatedLan(3, 1).services().run(20);
       lan.refusedWithReset.add(API);
       lan.network = dropsThrough("n1");
@@ -325,7 +328,7 @@ class ForwardingCheckTest {
 
     @ParameterizedTest
     @ValueSource(ints = {33, 50, 67})
-    void someApiServersAreDown_nobodyFails(int percent) {
+    void someApiServersAreDown_noNodeFails(int percent) {
       SimulatedLan lan = new SimulatedLan(3, 1).services().run(20);
       lan.network = drops((via, address) -> lan.random.nextInt(100) < percent);
 
@@ -362,7 +365,7 @@ class ForwardingCheckTest {
     }
 
     @Test
-    void saturatedLink_dropsAndDelaysProbes_nobodyFails() {
+    void saturatedLink_dropsAndDelaysProbes_noNodeFails() {
       SimulatedLan lan = SimulatedLan.settled(3);
       lan.network = drops((via, address) -> via.equals("n1") && lan.random.nextInt(100) < 30);
       lan.delay = via -> via.equals("n1") ? Duration.ofMillis(700).toNanos() : 0;
@@ -372,7 +375,7 @@ class ForwardingCheckTest {
     }
 
     @Test
-    void onlyOneProberGetsNoAnswer_nobodyFails() {
+    void onlyOneProberGetsNoAnswer_noNodeFails() {
       SimulatedLan lan = SimulatedLan.settled(3);
       lan.network =
           (from, via, address) -> Optional.of(via).filter(node -> !(from + via).equals("n2n1"));
@@ -420,7 +423,7 @@ class ForwardingCheckTest {
 
   @ParameterizedTest
   @ValueSource(ints = {3, 12})
-  void atRest_eachNodeGetsOneProbeASecondFromTwoSpeakers_andOneForEachFamily(int nodes) {
+  void idle_eachNodeGetsOneProbeASecondFromTwoSpeakers_andOneForEachFamily(int nodes) {
     assertThat(SimulatedLan.settled(nodes).rate(10)).isEqualTo(nodes * 2 * 3);
   }
 

@@ -85,14 +85,14 @@ class ForwardingPropertiesTest {
     }
   }
 
-  /** A cluster and its present faults. Its text is the story so far. */
+  /** A cluster and its current faults. Its string form is the event history. */
   private static final class World {
     final SimulatedLan lan;
     final Set<String> withoutRules = new HashSet<>();
     final Set<String> deadPorts = new HashSet<>();
     final Set<IpAddress> everTroubled = new HashSet<>();
 
-    /** For each Service in trouble, whether a probe through a node is lost. */
+    /** For each faulty Service, whether a probe through a node is lost. */
     final Map<IpAddress, Predicate<String>> troubles = new HashMap<>();
 
     private final Random random;
@@ -136,7 +136,7 @@ class ForwardingPropertiesTest {
           services.stream().filter(each -> each.address().equals(address)).findAny().orElseThrow());
     }
 
-    /** Lets time pass, in which tenants do as they please. */
+    /** Advances time, while tenants make arbitrary changes. */
     void run(int seconds) {
       for (int i = 0; i < seconds; i++) {
         if (random.nextInt(4) == 0) {
@@ -203,7 +203,10 @@ class ForwardingPropertiesTest {
       run(2);
     }
 
-    /** Two nodes cannot tell whose port is dead, so that fault needs three. */
+    /**
+     * With two nodes it is impossible to tell which one has the dead port, so that fault needs
+     * three nodes.
+     */
     String breakANode() {
       String node = any(lan.names);
       boolean port = lan.names.size() - firewalled.size() > 2 && random.nextBoolean();

@@ -49,7 +49,7 @@ final class SimulatedLan {
   static final IpAddress IPV6 = IpAddress.parse("2001:db8::200");
   static final ProbeTarget API_SERVER = ProbeTarget.ofApiServer(API, 443);
 
-  /** As the sender of a reply, it stands for a MAC address that belongs to no node. */
+  /** As the sender of a reply, this name represents a MAC address that belongs to no node. */
   static final String ROUTER = "n99";
 
   static final Network HEALTHY = (from, via, address) -> Optional.of(via);
@@ -261,7 +261,7 @@ final class SimulatedLan {
     return failures;
   }
 
-  /** The addresses that their owners ask the allocator to move, and where to. */
+  /** The addresses that their owners ask the allocator to move, each with its target node. */
   Map<IpAddress, String> servedElsewhere() {
     Map<IpAddress, String> all = new HashMap<>();
     speakers.values().forEach(speaker -> all.putAll(speaker.reported.checks().servedElsewhere()));
@@ -276,7 +276,9 @@ final class SimulatedLan {
     return speakers.get(observer).check.results(now);
   }
 
-  /** The probes that all speakers send in each of the next seconds, on average. */
+  /**
+   * Returns the average number of probes per second that all speakers send during the next seconds.
+   */
   double rate(int seconds) {
     sent = 0;
     run(seconds);

@@ -51,7 +51,10 @@ class HelloCodecTest {
           + "1f0a"
           + "0032";
 
-  /** Fixed: a node that runs the previous release sends and expects exactly these bytes. */
+  /**
+   * These values must not change, because a node that runs the previous release sends and expects
+   * exactly these bytes.
+   */
   private static final String GOLDEN_KEY_ID = "4cf55ec2";
 
   private static final String GOLDEN_MAC = "fd5c3e7a66b894297a92a34171b66567";
@@ -63,7 +66,7 @@ class HelloCodecTest {
   }
 
   @Test
-  void encode_signature_isHmacSha256OfAllBeforeWithTheDerivedKey() throws Exception {
+  void encode_signature_isHmacSha256OfThePrecedingBytesWithTheDerivedKey() throws Exception {
     byte[] bytes = bytes(HELLO);
     byte[] derived =
         hmac(

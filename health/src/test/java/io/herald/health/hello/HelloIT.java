@@ -13,8 +13,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Three processes in network namespaces: what a real kernel tells, and how soon. Bounds leave room
- * for a busy machine; the figures printed are the ones to read.
+ * Runs three processes in network namespaces, to test what a real kernel reports and how soon. The
+ * bounds allow for a busy machine, so see the printed figures for the actual times.
  */
 @NeedsRoot
 @Tag("timed")
@@ -47,7 +47,7 @@ class HelloIT {
   }
 
   @Test
-  void sigkill_peerProcess_isToldByIcmpWithinAnIntervalOrSo() throws Exception {
+  void sigkill_peerProcess_isDetectedByIcmpWithinAboutAnInterval() throws Exception {
     long start = System.nanoTime();
     lan.signal(2, "KILL");
     long first = awaitLine(1, "Suspected", 2, "PORT_UNREACHABLE") - start;
@@ -58,13 +58,13 @@ class HelloIT {
   }
 
   @Test
-  void powerCut_linkOfPeer_isToldWithinDeadlineAndInterval() throws Exception {
+  void powerCut_linkOfPeer_isDetectedWithinDeadlineAndInterval() throws Exception {
     long start = System.nanoTime();
     lan.cut(2);
     long first = awaitLine(1, "Suspected", 2, "SILENT") - start;
     long second = awaitLine(3, "Suspected", 2, "SILENT") - start;
     report("link cut", first, second);
-    // It has nobody to hear "alive" of before it has missed somebody itself.
+    // Node 2 reports a peer as alive again only after it has suspected that peer itself.
     awaitLine(2, "Suspected", 1, "SILENT");
     lan.restore(2);
     awaitLine(1, "Alive", 2, "-");
@@ -74,7 +74,7 @@ class HelloIT {
   }
 
   @Test
-  void sigstop_twoSeconds_isSuspectedOnceAndBlamesNobodyAfterwards() throws Exception {
+  void sigstop_twoSeconds_isSuspectedOnceAndSuspectsNoPeerAfterwards() throws Exception {
     long start = System.nanoTime();
     lan.signal(2, "STOP");
     long first = awaitLine(1, "Suspected", 2, "STALLED") - start;
@@ -92,7 +92,7 @@ class HelloIT {
   }
 
   @Test
-  void sigstop_halfASecond_isForgivenBecauseItsNodeAnswers() throws Exception {
+  void sigstop_halfASecond_isToleratedBecauseItsNodeAnswers() throws Exception {
     lan.signal(2, "STOP");
     await()
         .during(Duration.ofMillis(500))

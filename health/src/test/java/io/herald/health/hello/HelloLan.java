@@ -11,11 +11,11 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Network namespaces {@code hello-1..n} with the addresses 10.99.46.1..n, their links joined by a
- * bridge that stands in a namespace of its own; a process of {@link HelloPeerMain} in each.
+ * Network namespaces {@code hello-1..n} with the addresses 10.99.46.1..n, connected by a bridge in
+ * a separate namespace. Each runs a {@link HelloPeerMain} process.
  */
 final class HelloLan {
-  /** One line of a process: when, what, about whom, why. */
+  /** One output line of a process: the time, the observation, the peer and the detail. */
   record Line(long nanos, String what, String peer, String detail) {}
 
   private static final String BRIDGE = "hello-lan";
@@ -39,8 +39,8 @@ final class HelloLan {
     String name = "hello-" + node;
     ip("netns add " + name);
     ip("-n %s link set lo up".formatted(name));
-    // The kernel answers one closed port a second and host by default; the restarts of one test
-    // would use up the allowance of the next.
+    // By default the kernel sends one port-unreachable error per second and host, so the restarts
+    // of one test would use up the allowance of the next.
     ip("netns exec %s sysctl -qw net.ipv4.icmp_ratelimit=0".formatted(name));
     ip("-n %s link add eth0 type veth peer name port%d netns %s".formatted(name, node, BRIDGE));
     ip("-n %s link set port%d master br0 up".formatted(BRIDGE, node));
@@ -96,7 +96,7 @@ final class HelloLan {
     }
   }
 
-  /** What a node told since {@link #forget}. */
+  /** Returns what a node has reported since {@link #forget}. */
   List<Line> told(int node) {
     synchronized (lines) {
       return List.copyOf(lines.get(node));
@@ -114,7 +114,7 @@ final class HelloLan {
     run("kill", "-" + signal, Long.toString(processes.get(node).pid()));
   }
 
-  /** The bridge drops all that comes from or goes to the node; its carrier stays. */
+  /** Makes the bridge drop all traffic to and from the node. The node keeps its carrier. */
   void cut(int node) throws IOException, InterruptedException {
     ip("-n %s link set port%d nomaster".formatted(BRIDGE, node));
   }

@@ -18,7 +18,8 @@ public final class HelloPeerMain {
 
   /** Runs until killed. */
   public static void main(String[] args) throws IOException, InterruptedException {
-    // Stands for the cluster's port: the kernel answers for it while we are stopped.
+    // This socket represents the cluster's port. The kernel answers for it while this process is
+    // stopped.
     ServerSocket mesh = new ServerSocket();
     mesh.bind(Hellos.at(args[0]));
     Set<InetSocketAddress> peers =

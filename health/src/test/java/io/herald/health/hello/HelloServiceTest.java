@@ -43,8 +43,8 @@ class HelloServiceTest {
   private final InetSocketAddress c = at("127.46.0.3", port);
 
   /**
-   * Nobody is judged by its silence here (PeerTableTest does that, in virtual time): on a starved
-   * machine a thread may well be silent for the deadline of a real speaker.
+   * No peer is suspected for silence here, because a thread on a starved machine can be silent for
+   * the deadline of a real speaker. PeerTableTest covers that in virtual time.
    */
   private static final HelloSettings PATIENT =
       new HelloSettings(Duration.ofMillis(50), Duration.ofHours(1), Duration.ofHours(1));
@@ -59,7 +59,7 @@ class HelloServiceTest {
   }
 
   @Test
-  void start_threeNodes_meetAndStayQuiet() throws IOException {
+  void start_threeNodes_findEachOtherAndReportNothingElse() throws IOException {
     meet();
     await().until(() -> services.get(a).stats().received() > 60);
 
@@ -70,7 +70,7 @@ class HelloServiceTest {
   }
 
   @Test
-  void close_peerGone_isToldByIcmpWellBeforeTheDeadline() throws IOException {
+  void close_peerGone_isDetectedByIcmpWellBeforeTheDeadline() throws IOException {
     meet();
 
     services.remove(b).close();
@@ -93,7 +93,7 @@ class HelloServiceTest {
   }
 
   @Test
-  void tell_peerThatIsKnown_hearsIt() throws IOException {
+  void tell_knownPeer_receivesTheNote() throws IOException {
     meet();
     byte[] content = "claims".getBytes(StandardCharsets.US_ASCII);
 
@@ -120,7 +120,7 @@ class HelloServiceTest {
   }
 
   @Test
-  void setLeaving_peersAreToldAndCloseFollows() throws IOException {
+  void setLeaving_peersAreNotifiedAndCloseFollows() throws IOException {
     meet();
     services.get(b).setLeaving(true);
     await().until(() -> told.contains(new Observation.Leaving(b, 2)));
@@ -140,7 +140,7 @@ class HelloServiceTest {
   }
 
   @Test
-  void updateKeys_rotation_losesNobody() throws IOException {
+  void updateKeys_rotation_losesNoPeer() throws IOException {
     meet();
     MeshKey old = key("the secret of this mesh");
     MeshKey fresh = key("the secret of next year");
@@ -153,7 +153,7 @@ class HelloServiceTest {
   }
 
   @Test
-  void updatePeers_oneCannotBeConnectedTo_othersAreWatchedAndItIsTriedAgain() throws IOException {
+  void updatePeers_oneCannotBeConnectedTo_othersAreWatchedAndItIsRetried() throws IOException {
     InetSocketAddress elsewhere = at("192.0.2.1", port);
     FaultySockets sockets = new FaultySockets(a);
     services.put(a, service(sockets, a));
@@ -168,7 +168,7 @@ class HelloServiceTest {
   }
 
   @Test
-  void round_thatFails_isFollowedByTheNextAndKeepsTheBeatBack() throws IOException {
+  void round_thatFails_skipsTheHeartbeatAndIsFollowedByTheNext() throws IOException {
     FaultySockets sockets = meetWith(new FaultySockets(a));
     sockets.faults.set(20);
     AtomicInteger beats = new AtomicInteger();
@@ -189,7 +189,7 @@ class HelloServiceTest {
   }
 
   @Test
-  void socket_thatCannotBeRead_keepsNobodyFromBeingHeard() throws IOException {
+  void socket_thatCannotBeRead_doesNotBlockOtherPeers() throws IOException {
     FaultySockets sockets = meetWith(new FaultySockets(a));
     Pipe pipe = Pipe.open();
     pipe.sink().write(ByteBuffer.allocate(1));
@@ -203,7 +203,7 @@ class HelloServiceTest {
   }
 
   @Test
-  void selector_lost_socketsAreOpenedAnew() throws IOException {
+  void selector_lost_socketsAreReopened() throws IOException {
     FaultySockets sockets = meetWith(new FaultySockets(a));
 
     sockets.selector().close();
@@ -214,7 +214,7 @@ class HelloServiceTest {
   }
 
   @Test
-  void stuck_threadHasEnded_saysSo() throws IOException {
+  void stuck_threadHasEnded_isReported() throws IOException {
     start(a, KEYS);
     assertThat(services.get(a).stuck()).isEmpty();
 
@@ -223,7 +223,7 @@ class HelloServiceTest {
     assertThat(services.get(a).stuck()).isEqualTo("herald-hello has ended");
   }
 
-  /** a, with these sockets, and b watch each other. */
+  /** Starts node a with these sockets, and lets a and b watch each other. */
   private FaultySockets meetWith(FaultySockets sockets) throws IOException {
     services.put(a, service(sockets, a));
     start(b, KEYS);
@@ -282,7 +282,7 @@ class HelloServiceTest {
   }
 
   @Test
-  void start_otherMesh_isHeardByNobody() throws IOException {
+  void start_otherMesh_isHeardByNoPeer() throws IOException {
     meet();
     services.remove(b).close();
     start(b, MeshKeys.of(key("the secret of another mesh")));
@@ -293,7 +293,7 @@ class HelloServiceTest {
   }
 
   @Test
-  void noise_onThePort_isCountedAndDisturbsNobody() throws IOException {
+  void noise_onThePort_isCountedAndHarmless() throws IOException {
     meet();
     try (DatagramSocket other = new DatagramSocket(0, at("127.46.0.9").getAddress())) {
       for (int length = 0; length < 300; length += 7) {
@@ -325,7 +325,7 @@ class HelloServiceTest {
   }
 
   @Test
-  void start_ipv6Loopback_meetsAndSeesDeath() throws IOException {
+  void start_ipv6Loopback_findsThePeerAndDetectsItsDeath() throws IOException {
     InetSocketAddress one = at("::1", port);
     InetSocketAddress two = at("::1", secondPort);
     start(one, KEYS);
@@ -335,14 +335,14 @@ class HelloServiceTest {
   }
 
   @Test
-  void peers_afterMeeting_showsWhoWatchesWhom() throws IOException {
+  void peers_afterFirstContact_showsTheWatchRelations() throws IOException {
     meet();
     List<PeerView> views = services.get(a).peers().toCompletableFuture().join();
 
     assertThat(views).hasSize(2).allMatch(PeerView::watched).allMatch(PeerView::watchesUs);
   }
 
-  /** Three nodes watch each other; only what a is told is kept. */
+  /** Lets three nodes watch each other. Only the observations of node a are kept. */
   private void meet() throws IOException {
     for (InetSocketAddress node : List.of(a, b, c)) {
       start(node, KEYS);
@@ -353,8 +353,7 @@ class HelloServiceTest {
       services.get(node).updatePeers(PeerSet.watchAll(others));
     }
     await().until(() -> told.stream().filter(Observation.Alive.class::isInstance).count() == 2);
-    // Whose hello comes before this node has heard who its peers are is an unlisted peer until
-    // then.
+    // A peer whose hello arrives before this node has its peer list counts as unlisted until then.
     told.removeIf(Observation.Unknown.class::isInstance);
     await()
         .until(

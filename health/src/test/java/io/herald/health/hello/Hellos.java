@@ -6,14 +6,14 @@ import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 
-/** What the tests of this package share. */
+/** Shared fixtures for the tests of this package. */
 final class Hellos {
   static final int PORT = 7946;
   static final MeshKeys KEYS = MeshKeys.of(key("the secret of this mesh"));
 
   /**
-   * Round numbers for virtual time: every 50 ms, suspected after 500, or 1500 when its node
-   * answers.
+   * Round numbers for virtual time: a hello is sent every 50 ms, and a peer is suspected after 500
+   * ms, or after 1500 ms if its node answers.
    */
   static final HelloSettings SETTINGS =
       new HelloSettings(Duration.ofMillis(50), Duration.ofMillis(500), Duration.ofMillis(1500));

@@ -18,7 +18,7 @@ class HostProbesTest {
 
   private final InetAddress loopback = InetAddress.getLoopbackAddress();
 
-  /** Nobody takes the connection out of the queue, as with a process that stands still. */
+  /** Nothing accepts the queued connection, as with a paused process. */
   @Test
   void portOfAProcessThatListens_isCompleted() throws IOException {
     try (ServerSocket listening = new ServerSocket(0, 50, loopback)) {
@@ -27,7 +27,7 @@ class HostProbesTest {
   }
 
   @Test
-  void portThatNobodyListensOnAnyMore_isRefused() throws IOException {
+  void portThatIsNoLongerListenedOn_isRefused() throws IOException {
     int port;
     try (ServerSocket listening = new ServerSocket(0, 50, loopback)) {
       port = listening.getLocalPort();

@@ -17,14 +17,14 @@ import net.jqwik.api.Provide;
 import net.jqwik.api.constraints.IntRange;
 import net.jqwik.api.constraints.Size;
 
-/** What holds whatever happens, in whatever order. */
+/** Properties that hold for any events in any order. */
 class LivenessPropertiesTest {
   private static final InetSocketAddress PEER = at("192.168.1.12");
   private static final long ME = 7;
   private static final Self SELF =
       new Self(ME, new ClusterIdentity(1, 1), 50_000_000, Hellos.SETTINGS);
 
-  /** One thing that happens to a peer, {@code after} milliseconds after the one before. */
+  /** One event for a peer, {@code after} milliseconds after the previous event. */
   record Happening(
       int kind, int after, long incarnation, long sequence, boolean proves, int flags) {
     PeerEvent event(long nowMillis) {
@@ -54,7 +54,7 @@ class LivenessPropertiesTest {
   }
 
   @Property(tries = 1000)
-  void step_anyHistory_keepsTheRules(
+  void step_anyHistory_keepsTheInvariants(
       @ForAll("histories") @Size(max = 200) List<Happening> history) {
     PeerState state = PeerState.initial(PEER, true).step(new PeerEvent.Watch(true), 0, SELF).next();
     long evidence = PeerState.NEVER;
@@ -98,7 +98,7 @@ class LivenessPropertiesTest {
   }
 
   @Property(tries = 30)
-  void tables_lossyNetworkAndShortPauses_suspectNobody(
+  void tables_lossyNetworkAndShortPauses_suspectNoPeer(
       @ForAll Random random, @ForAll @IntRange(min = 2, max = 6) int size) {
     VirtualNetwork network = new VirtualNetwork(random.nextLong());
     List<InetSocketAddress> nodes = meet(network, size);
@@ -113,9 +113,9 @@ class LivenessPropertiesTest {
     }
   }
 
-  /** As when all nodes collect garbage on one busy machine. */
+  /** This happens when all nodes run garbage collection on one busy machine. */
   @Property(tries = 30)
-  void tables_longPausesOfManyWhoseNodesLive_suspectNobody(
+  void tables_longPausesOfManySpeakersOnLiveNodes_suspectNoPeer(
       @ForAll Random random, @ForAll @IntRange(min = 2, max = 6) int size) {
     VirtualNetwork network = new VirtualNetwork(random.nextLong());
     List<InetSocketAddress> nodes = meet(network, size);
@@ -132,7 +132,7 @@ class LivenessPropertiesTest {
   }
 
   @Property(tries = 30)
-  void tables_allStarvedOnALossyNetwork_suspectNobody(
+  void tables_allStarvedOnALossyNetwork_suspectNoPeer(
       @ForAll Random random, @ForAll @IntRange(min = 2, max = 6) int size) {
     VirtualNetwork network = new VirtualNetwork(random.nextLong());
     List<InetSocketAddress> nodes = meet(network, size);
@@ -148,7 +148,7 @@ class LivenessPropertiesTest {
   }
 
   @Property(tries = 30)
-  void tables_anyNodeDies_isToldByAllOthersInTimeAndNobodyElseIs(
+  void tables_anyNodeDies_allOthersReportOnlyThatNodeInTime(
       @ForAll Random random, @ForAll @IntRange(min = 2, max = 6) int size) {
     VirtualNetwork network = new VirtualNetwork(random.nextLong());
     List<InetSocketAddress> nodes = meet(network, size);

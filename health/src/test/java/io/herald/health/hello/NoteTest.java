@@ -15,7 +15,7 @@ import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Notes on the wire, and between two tables that have met. */
+/** Tests the encoding of notes, and their exchange between two tables that know each other. */
 class NoteTest {
   private static final InetSocketAddress A = at("192.168.1.1");
   private static final InetSocketAddress B = at("192.168.1.2");
@@ -65,12 +65,12 @@ class NoteTest {
   }
 
   @Test
-  void noteFor_processThatIsNotKnown_isNone() {
+  void noteFor_unknownProcess_isEmpty() {
     assertThat(a.noteFor(at("192.168.1.9"), CONTENT, 200_000)).isEqualTo(Optional.empty());
   }
 
   @Test
-  void received_fromAProcessThatIsKnown_isTold() {
+  void received_fromAKnownProcess_isDelivered() {
     assertThat(b.received(A, note())).isInstanceOf(Note.class);
 
     assertThat(toldToB).containsExactly(new Observation.Noted(A, CONTENT));
@@ -101,7 +101,7 @@ class NoteTest {
   }
 
   @Test
-  void received_beforeTheHelloOfAPeerHeldToBeDead_isRefused() {
+  void received_beforeTheHelloOfAPeerConsideredDead_isRefused() {
     for (long now = 50_000_000; now < 3_000_000_000L; now += 50_000_000) {
       b.wake(now);
     }

@@ -11,7 +11,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Each row of the machine: what happens, when, and what is told. Times in ms. */
+/**
+ * Tests each transition of the state machine: the event, its time, and what is reported. Times are
+ * in ms.
+ */
 class PeerStateTest {
   private static final InetSocketAddress PEER = at("192.168.1.12");
   private static final ClusterIdentity OURS = new ClusterIdentity(1, 1);
@@ -58,7 +61,7 @@ class PeerStateTest {
   }
 
   @Test
-  void received_echoOfTheFuture_provesNothing() {
+  void received_echoOfAFutureNumber_provesNothing() {
     watch(0);
     hello(5000, FIRST, 1).echo(ME, 6_000_000).arrives();
 
@@ -83,7 +86,7 @@ class PeerStateTest {
   }
 
   @Test
-  void tick_withinDeadline_saysNothing() {
+  void tick_withinDeadline_reportsNothing() {
     meet();
     step(TICK, 509);
 
@@ -111,7 +114,8 @@ class PeerStateTest {
       }
     }
 
-    // The last three intervals before the deadline, and twice as often as ticks really come.
+    // The node is probed in the last three intervals before the deadline, at up to twice the rate
+    // of real ticks.
     assertThat(probes).startsWith(280L).hasSize(5);
   }
 
@@ -128,7 +132,7 @@ class PeerStateTest {
   }
 
   @Test
-  void hostAnswers_againAndAgain_suspectsAStalledProcessAfterTheLongDeadline() {
+  void hostAnswers_repeatedly_suspectsAStalledProcessAfterTheLongDeadline() {
     meet();
     for (long at = 360; at < 1510; at += 50) {
       step(TICK, at);
@@ -155,7 +159,7 @@ class PeerStateTest {
   }
 
   @Test
-  void hostAnswers_isAskedTwiceADeadline_sinceNobodyEmptiesItsQueue() {
+  void hostAnswers_isProbedTwicePerDeadline_becauseItsQueueIsNotDrained() {
     int probes = 0;
     meet();
     for (long at = 10; at < 1510; at += 50) {
@@ -171,7 +175,7 @@ class PeerStateTest {
   }
 
   @Test
-  void hostAnswers_processSpeaksAgain_countsAnew() {
+  void hostAnswers_processSendsAHelloAgain_restartsTheDeadline() {
     meet();
     step(TICK, 500);
     step(HOST_ANSWERED, 501);
@@ -185,7 +189,7 @@ class PeerStateTest {
   }
 
   @Test
-  void hostAnswers_processIsGone_isDeadAtOnceAllTheSame() {
+  void hostAnswers_processIsGone_isStillDeadAtOnce() {
     meet();
     step(TICK, 400);
     step(HOST_ANSWERED, 401);
@@ -196,7 +200,7 @@ class PeerStateTest {
   }
 
   @Test
-  void hostAnswers_nobodyAsked_changesNothing() {
+  void hostAnswers_withoutAProbe_changesNothing() {
     meet();
     step(HOST_ANSWERED, 100);
 
@@ -204,7 +208,7 @@ class PeerStateTest {
   }
 
   @Test
-  void ownStall_afterTheNodeAnswered_asksItAnew() {
+  void ownStall_afterTheNodeAnswered_probesItAgain() {
     meet();
     step(TICK, 400);
     step(HOST_ANSWERED, 401);
@@ -214,7 +218,7 @@ class PeerStateTest {
   }
 
   @Test
-  void tick_peerWithLongInterval_waitsForFiveOfThem() {
+  void tick_peerWithLongInterval_waitsForFiveIntervals() {
     watch(0);
     hello(10, FIRST, 1).interval(200).arrives();
     step(TICK, 700);
@@ -247,7 +251,7 @@ class PeerStateTest {
   }
 
   @Test
-  void received_replayAfterDeath_doesNotRaiseTheDead() {
+  void received_replayAfterDeath_doesNotReviveThePeer() {
     meet();
     hello(60, FIRST, 2).arrives();
     step(TICK, 500);
@@ -261,7 +265,7 @@ class PeerStateTest {
   }
 
   @Test
-  void received_knownProcessThatEchoesAnother_isAskedAndNotBelieved() {
+  void received_knownProcessThatEchoesAnother_isChallengedAndNotTrusted() {
     meet();
     hello(400, FIRST, 2).echo(ME + 1, 399_000).arrives();
     assertThat(sent).isTrue();
@@ -273,7 +277,7 @@ class PeerStateTest {
   }
 
   @Test
-  void received_knownProcessThatForgotUs_isBelievedOnceItEchoesUsAgain() {
+  void received_knownProcessThatForgotUs_isTrustedOnceItEchoesUsAgain() {
     meet();
     hello(400, FIRST, 2).echo(0, 0).arrives();
     hello(401, FIRST, 3).arrives();
@@ -303,7 +307,7 @@ class PeerStateTest {
   }
 
   @Test
-  void unreachable_onceAndNoWordSince_isDead() {
+  void unreachable_onceAndNoHelloSince_isDead() {
     meet();
     step(PORT_UNREACHABLE, 60);
     step(TICK, 79);
@@ -325,7 +329,7 @@ class PeerStateTest {
   }
 
   @Test
-  void ownStall_aliveAndRefused_getsFreshGrace() {
+  void ownStall_aliveAndRefused_getsANewGracePeriod() {
     meet();
     step(PORT_UNREACHABLE, 60);
     stall(2400, 3000);
@@ -390,7 +394,7 @@ class PeerStateTest {
   }
 
   @Test
-  void received_newIncarnationUnproven_isOnlyAsked() {
+  void received_newIncarnationUnproven_isOnlyChallenged() {
     meet();
     hello(100, SECOND, 1).echo(0, 0).arrives();
 
@@ -412,7 +416,7 @@ class PeerStateTest {
   }
 
   @Test
-  void received_retiredIncarnation_isNeverBelievedAgain() {
+  void received_retiredIncarnation_isNeverTrustedAgain() {
     meet();
     hello(100, SECOND, 1).arrives();
     told.clear();
@@ -435,7 +439,7 @@ class PeerStateTest {
   }
 
   @Test
-  void received_leaving_isToldOnceAndCanBeTakenBack() {
+  void received_leaving_isReportedOnceAndCanBeRevoked() {
     meet();
     hello(60, FIRST, 2).leaving().arrives();
     hello(110, FIRST, 3).leaving().arrives();
@@ -455,7 +459,7 @@ class PeerStateTest {
   }
 
   @Test
-  void received_foreignCluster_isToldOncePerIdentity() {
+  void received_foreignCluster_isReportedOncePerIdentity() {
     meet();
     hello(60, FIRST, 2).cluster(THEIRS).arrives();
     hello(110, FIRST, 3).cluster(THEIRS).arrives();
@@ -468,7 +472,7 @@ class PeerStateTest {
   }
 
   @Test
-  void received_otherWithTheKey_isUnknown() {
+  void received_unlistedPeerWithTheKey_isUnknown() {
     state = PeerState.initial(PEER, false);
     hello(10, FIRST, 1).cluster(THEIRS).arrives();
 
@@ -489,7 +493,7 @@ class PeerStateTest {
   }
 
   @Test
-  void tick_unwatched_isForgottenAndTold() {
+  void tick_unwatched_isForgottenAndReported() {
     step(new PeerEvent.Watch(false), 0);
     hello(10, FIRST, 1).arrives();
     step(TICK, 6_510);
@@ -501,7 +505,7 @@ class PeerStateTest {
   }
 
   @Test
-  void watch_peerHeardLongAgo_beginsWithFreshGrace() {
+  void watch_peerHeardLongAgo_beginsWithANewGracePeriod() {
     step(new PeerEvent.Watch(false), 0);
     hello(10, FIRST, 1).arrives();
     watch(2000);
@@ -535,7 +539,7 @@ class PeerStateTest {
     return new Observation.Suspected(PEER, incarnation, reason);
   }
 
-  /** A hello that proves itself unless told otherwise. */
+  /** Returns a hello that carries a valid proof unless the test overrides it. */
   private Arriving hello(long atMillis, long incarnation, long sequence) {
     return new Arriving(atMillis, incarnation, sequence);
   }

@@ -35,7 +35,7 @@ class PeerTableTest {
   }
 
   @Test
-  void steadyState_threeNodes_saysNothingAndSendsOneHelloPerLinkAndInterval() {
+  void steadyState_threeNodes_reportsNothingAndSendsOneHelloPerLinkAndInterval() {
     long before = network.sent(A);
     network.run(10_000);
 
@@ -43,9 +43,9 @@ class PeerTableTest {
     assertThat(network.sent(A) - before).isBetween(398L, 402L);
   }
 
-  /** Each then wakes once an interval, and not once for every peer. */
+  /** Each node then wakes once per interval, not once per peer. */
   @Test
-  void steadyState_startedAtAnyMoment_allSpeakTogether() {
+  void steadyState_startedAtAnyMoment_allSendAtTheSameTime() {
     for (int phase = 1; phase < 50; phase += 6) {
       VirtualNetwork lan = new VirtualNetwork(phase);
       lan.start(A, HelloSettings.DEFAULTS);
@@ -72,13 +72,16 @@ class PeerTableTest {
     }
   }
 
-  /** When a node said its last hello, in microseconds: what it counts by is its clock. */
+  /**
+   * Returns when a node sent its last hello, in microseconds. The node numbers its hellos by its
+   * clock.
+   */
   private static long spokeAt(VirtualNetwork lan, InetSocketAddress node, InetSocketAddress peer) {
     return lan.lastHello(node, peer).sequence() + (lan.now(A) - lan.now(node)) / 1000;
   }
 
   @Test
-  void killed_processGoneNodeAlive_isToldWithinAnInterval() {
+  void killed_processGoneNodeAlive_isReportedWithinAnInterval() {
     network.kill(B);
     network.run(55);
 
@@ -87,7 +90,7 @@ class PeerTableTest {
   }
 
   @Test
-  void powerOff_nothingAnswers_isToldWithinDeadlineAndInterval() {
+  void powerOff_nothingAnswers_isReportedWithinDeadlineAndInterval() {
     network.powerOff(B);
     network.run(365);
     assertThat(network.told(A)).isEmpty();
@@ -97,7 +100,7 @@ class PeerTableTest {
   }
 
   @Test
-  void powerOff_atAnyMomentBetweenTwoTicks_isToldByTheDeadline() {
+  void powerOff_atAnyMomentBetweenTwoTicks_isReportedByTheDeadline() {
     for (int phase = 0; phase < 50; phase += 5) {
       VirtualNetwork lan = new VirtualNetwork(phase);
       lan.start(A, HelloSettings.DEFAULTS);
@@ -116,7 +119,7 @@ class PeerTableTest {
   }
 
   @Test
-  void restarted_atOnce_isToldWithinMilliseconds() {
+  void restarted_atOnce_isReportedWithinMilliseconds() {
     network.powerOff(B);
     network.start(B, Hellos.SETTINGS);
     network.table(B).peersChanged(PeerSet.watchAll(Set.of(A, C)), network.now(B));
@@ -138,7 +141,7 @@ class PeerTableTest {
   }
 
   @Test
-  void paused_twoSeconds_isSuspectedOnceAndJudgesNobodyWhenItWakes() {
+  void paused_twoSeconds_isSuspectedOnceAndSuspectsNoPeerWhenItResumes() {
     network.pause(B, 2000);
     network.run(1560);
     assertThat(network.told(A)).containsExactly(new Observation.Suspected(B, 2, Suspicion.STALLED));
@@ -151,7 +154,7 @@ class PeerTableTest {
   }
 
   @Test
-  void powerOff_whilePaused_isToldWithinADeadline() {
+  void powerOff_whilePaused_isReportedWithinADeadline() {
     network.pause(B, 2000);
     network.run(800);
     network.powerOff(B);
@@ -162,7 +165,7 @@ class PeerTableTest {
 
   @ParameterizedTest(name = "paused for {0} ms in every {1}")
   @CsvSource({"130, 250, 3", "200, 350, 3", "300, 350, 6", "340, 350, 9", "1000, 1100, 4"})
-  void powerOff_survivorsAreStarved_isToldLater(int pause, int period, int periods) {
+  void powerOff_survivorsAreStarved_isReportedLater(int pause, int period, int periods) {
     for (int phase = 0; phase < 50; phase += 7) {
       VirtualNetwork lan = new VirtualNetwork(phase);
       List<InetSocketAddress> all = List.of(A, B, C);
@@ -196,7 +199,7 @@ class PeerTableTest {
   }
 
   @Test
-  void leaving_isToldAtOnce() {
+  void leaving_isReportedAtOnce() {
     network.table(B).setLeaving(true, network.now(B));
     network.run(2);
 
@@ -218,7 +221,7 @@ class PeerTableTest {
   }
 
   @Test
-  void unlinked_listedPeers_areGreetedAndTwoClustersFindEachOther() {
+  void unlinked_listedPeers_getHellosAndTwoClustersFindEachOther() {
     network.powerOff(C);
     network.table(A).peersChanged(new PeerSet(Set.of(B), Set.of()), network.now(A));
     network.table(B).peersChanged(new PeerSet(Set.of(A), Set.of()), network.now(B));
@@ -287,7 +290,7 @@ class PeerTableTest {
   }
 
   @Test
-  void received_recordedOnItsWayToAnother_doesNotKeepTheDeadAlive() {
+  void received_replayOfAHelloForAnotherNode_doesNotKeepADeadPeerAlive() {
     Hello recorded = network.lastHello(B, C);
     assertThat(recorded.sequence()).isGreaterThan(network.lastHello(B, A).sequence());
     network.powerOff(B);
@@ -299,7 +302,7 @@ class PeerTableTest {
   }
 
   @Test
-  void peersChanged_listedAgain_meetWithinMillisecondsAndTheOtherNoticesNothing() {
+  void peersChanged_listedAgain_reconnectWithinMillisecondsAndThePeerNoticesNothing() {
     network.table(B).peersChanged(PeerSet.EMPTY, network.now(B));
     network.table(B).peersChanged(PeerSet.watchAll(Set.of(A, C)), network.now(B));
     network.run(10);

@@ -9,8 +9,8 @@ import java.util.PriorityQueue;
 import java.util.Random;
 
 /**
- * Tables that exchange hellos in virtual time: datagrams take 0.1 to 1 ms, a live node without a
- * process answers with ICMP, a paused process reads its queue when it goes on. Times in ms.
+ * Tables that exchange hellos in virtual time. Datagrams take 0.1 to 1 ms, a live node without a
+ * process answers with ICMP, and a paused process reads its queue when it resumes. Times are in ms.
  */
 final class VirtualNetwork {
   private static final long MS = 1_000_000;
@@ -23,7 +23,7 @@ final class VirtualNetwork {
   private long order;
   private long now;
 
-  /** Whether a datagram from one to the other arrives. */
+  /** Decides whether a datagram from one node to another arrives. */
   interface Links {
     boolean deliver(InetSocketAddress from, InetSocketAddress to);
   }
@@ -92,8 +92,8 @@ final class VirtualNetwork {
   }
 
   /**
-   * A datagram, or without a hello the ICMP error that {@code from} has no process, or the {@code
-   * answer} of its node to a probe.
+   * A datagram in transit. Without a hello, it is the ICMP error that {@code from} has no process,
+   * or the {@code answer} of that node to a probe.
    */
   private record Flight(
       long at,
@@ -122,7 +122,7 @@ final class VirtualNetwork {
     told.putIfAbsent(address, new ArrayList<>());
   }
 
-  /** The process is gone, its node answers with ICMP. */
+  /** Kills the process. Its node then answers with ICMP. */
   void kill(InetSocketAddress address) {
     nodes.get(address).running = false;
   }

@@ -15,7 +15,7 @@ class WatchPlanTest {
   private static final WatchPlan PLAN = WatchPlan.DEFAULTS;
 
   @Test
-  void peersOf_smallCluster_watchesEveryoneElse() {
+  void peersOf_smallCluster_watchesAllOthers() {
     assertThat(PLAN.peersOf(node(1), nodes(12), Set.of(), List.of()).watched())
         .hasSize(11)
         .doesNotContain(node(1));
@@ -30,7 +30,7 @@ class WatchPlanTest {
   }
 
   @Test
-  void peersOf_largeCluster_watchesThoseBeforeItAndTwoSuccessors() {
+  void peersOf_largeCluster_watchesItsPredecessorsAndTwoSuccessors() {
     List<List<InetSocketAddress>> candidates =
         List.of(
             List.of(node(20), node(10), node(30)), // first standby: the owner
@@ -43,7 +43,7 @@ class WatchPlanTest {
   }
 
   @Test
-  void peersOf_candidateThatIsNoMember_isNotWatched() {
+  void peersOf_candidateThatIsNotAMember_isNotWatched() {
     assertThat(
             PLAN.peersOf(node(10), nodes(50), Set.of(), List.of(List.of(node(99), node(10))))
                 .watched())
@@ -51,7 +51,7 @@ class WatchPlanTest {
   }
 
   @Test
-  void peersOf_largeCluster_ringLeavesNobodyUnwatched() {
+  void peersOf_largeCluster_ringLeavesNoNodeUnwatched() {
     Set<InetSocketAddress> watched = new HashSet<>();
     for (InetSocketAddress self : nodes(100)) {
       watched.addAll(PLAN.peersOf(self, nodes(100), Set.of(), List.of()).watched());

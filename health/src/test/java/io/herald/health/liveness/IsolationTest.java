@@ -11,10 +11,10 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Whether silence speaks against the others or against this node. */
+/** Tests whether silence indicates a failure of the other nodes or of this node. */
 class IsolationTest {
 
-  /** Of the nodes that are watched, some are long dead and some fall silent now, one by one. */
+  /** Some of the watched nodes have long been dead, and others now become silent one by one. */
   @ParameterizedTest(name = "{0} watched, {1} long dead, {2} fall silent: together {3}")
   @CsvSource({
     "1, 0, 1, false",
@@ -28,12 +28,12 @@ class IsolationTest {
     "99, 0, 49, false",
     "99, 0, 50, true"
   })
-  void isolated_mostOfThoseWatched_atLeastTwo(
+  void isolated_requiresMostWatchedNodesSilent_andAtLeastTwo(
       int watched, int longDead, int silent, boolean together) {
     AtomicLong now = new AtomicLong();
     NodeStates states = new NodeStates("self", true, now::get);
     states.watch(nodes(0, watched));
-    // Nodes that are not watched seem alive for seconds, whatever happens.
+    // Nodes that are not watched appear alive for seconds, regardless of what happens.
     nodes(0, 200).forEach(node -> states.hello(node, HelloStatus.HEARD, 0));
     nodes(0, longDead).forEach(node -> states.hello(node, HelloStatus.SILENT, 0));
     states.view();

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What follows from the checks of node "a", as a speaker that also hears "c" sees them. */
+/** Tests what a speaker that also hears "c" concludes from the checks of node "a". */
 class NodeChecksTableTest {
 
   private static final long TICK = Duration.ofMillis(500).toNanos();
@@ -99,7 +99,7 @@ class NodeChecksTableTest {
   }
 
   @Test
-  void powerFailure_isNoFailedCheck() {
+  void powerFailure_isNotAFailedCheck() {
     run(Duration.ofMinutes(1), Kubelet.ANSWERS);
 
     nodes.hello("a", HelloStatus.SILENT, 0);
@@ -124,7 +124,7 @@ class NodeChecksTableTest {
   }
 
   @Test
-  void speakerThatIsCutOff_blamesNobody() {
+  void partitionedSpeaker_blamesNoNode() {
     run(Duration.ofMinutes(1), Kubelet.ANSWERS);
 
     nodes.hello("a", HelloStatus.SILENT, 0);
@@ -163,7 +163,7 @@ class NodeChecksTableTest {
   }
 
   @Test
-  void clustersDetector_countsOnlyForNodesThatWereNeverHeard() {
+  void clusterFailureDetector_countsOnlyForNodesThatWereNeverHeard() {
     nodes.unreachable(Set.of("a", "new"));
     now += Duration.ofSeconds(3).toNanos();
 

@@ -12,7 +12,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** The status of a node, and whether this speaker stands in for it. */
 class NodeStateTest {
 
-  /** The events are values of {@link HelloStatus}, results of ARP probes, and times that pass. */
+  /** The events are values of {@link HelloStatus}, results of ARP probes, and elapsed times. */
   @ParameterizedTest(name = "{0}")
   @CsvSource(
       delimiter = '|',
@@ -58,7 +58,7 @@ class NodeStateTest {
           starts again and again, in vain    | HEARD NO_PROCESS 200s RESTARTED 50s NO_PROCESS 50s   | NODE_DOWN    | true
           away for good, a new process       | HEARD NO_PROCESS 300s RESTARTED                      | RESTARTED    | true
           """)
-  void node_afterWhatHappened_isTakenFor(
+  void node_afterEvents_hasTheExpectedStatusAndStandIn(
       String what, String events, NodeStatus status, boolean standsIn) {
     AtomicLong now = new AtomicLong();
     NodeStates states = new NodeStates("self", true, now::get);

@@ -33,7 +33,7 @@ class ClaimNotesTest {
   }
 
   @Test
-  void write_nothing_isNoNote() {
+  void write_noClaims_givesNoNote() {
     assertThat(ClaimNotes.write(List.of(), NOTE)).isEmpty();
   }
 
@@ -52,11 +52,11 @@ class ClaimNotesTest {
   }
 
   @Test
-  void read_cutShort_isRefused() {
+  void read_truncated_isRefused() {
     byte[] note = ClaimNotes.write(List.of(claim("192.0.2.10", 1, false)), NOTE).get(0);
     for (int length = 0; length < note.length; length++) {
       byte[] cut = Arrays.copyOf(note, length);
-      // A note may end after the name: no claims.
+      // A note that ends after the name is valid and has no claims.
       if (length != 8) {
         assertThatIllegalArgumentException().isThrownBy(() -> ClaimNotes.read(cut));
       }

@@ -113,7 +113,7 @@ class TcpProbeTest {
     try (SSLServerSocket server =
         (SSLServerSocket)
             selfSigned(directory).getServerSocketFactory().createServerSocket(0, 5, LOCAL)) {
-      // As the kubelet does.
+      // The kubelet also requests a client certificate.
       server.setWantClientAuth(true);
       Future<?> served =
           serve(

@@ -27,8 +27,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * HTTPS with every way to say who we are, without the dependencies of the client library that are
- * left out (BouncyCastle, Jackson, protobuf and others).
+ * Tests HTTPS with every authentication method, without the excluded dependencies of the client
+ * library (BouncyCastle, Jackson, protobuf and others).
  */
 @Tag("io")
 public class ApiConnectionTlsTest {
@@ -200,7 +200,7 @@ public class ApiConnectionTlsTest {
   }
 
   @Test
-  void kubeconfig_missingOrNoYaml_errorNamesFile() throws Exception {
+  void kubeconfig_missingOrNotYaml_errorNamesFile() throws Exception {
     Path missing = directory.resolve("missing");
     assertThatThrownBy(() -> ApiConnection.open(Kubeconfig.at(missing)))
         .isInstanceOf(IOException.class)

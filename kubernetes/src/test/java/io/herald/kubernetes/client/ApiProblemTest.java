@@ -39,7 +39,7 @@ class ApiProblemTest {
     "503, UNREACHABLE, true",
     "504, UNREACHABLE, true"
   })
-  void of_everyStatus_saysWhatToDo(int code, ApiProblem.Kind kind, boolean passing) {
+  void of_everyStatus_explainsWhatToDo(int code, ApiProblem.Kind kind, boolean passing) {
     ApiProblem problem =
         ApiProblem.of(new ApiException(code, Map.of(), "{\"message\":\"because\"}"));
     assertThat(problem.kind()).isEqualTo(kind);
@@ -83,7 +83,7 @@ class ApiProblemTest {
 
   @ParameterizedTest
   @MethodSource("failures")
-  void unreachable_isSaidWithoutJavasWords(Throwable thrown, String words) {
+  void unreachable_isDescribedWithoutJavaTerms(Throwable thrown, String words) {
     assertThat(ApiProblem.unreachable(thrown).message()).isEqualTo(words);
   }
 
@@ -95,7 +95,7 @@ class ApiProblemTest {
   }
 
   @Test
-  void of_proxysPage_isShortened() {
+  void of_proxyErrorPage_isShortened() {
     String page = "<html>" + "x".repeat(5000);
     assertThat(ApiProblem.of(new ApiException(502, Map.of(), page)).message().length())
         .isLessThan(300);

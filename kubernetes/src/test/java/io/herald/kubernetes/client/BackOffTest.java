@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 class BackOffTest {
 
   @Property
-  void next_afterAnyNumberOfFailures_staysBetweenHalfAndWhole(
+  void next_afterAnyNumberOfFailures_staysBetweenHalfAndFullDelay(
       @ForAll @IntRange(min = 1, max = 200) int failures, @ForAll long seed) {
     BackOff backOff = new BackOff(Duration.ofMillis(100), Duration.ofSeconds(5), new Random(seed));
     Duration last = Duration.ZERO;

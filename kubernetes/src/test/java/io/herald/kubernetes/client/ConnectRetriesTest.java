@@ -51,7 +51,7 @@ class ConnectRetriesTest {
   }
 
   @Test
-  void deadAndStoppedServers_areLeftAtOnce() throws IOException {
+  void deadAndStoppedServers_areSkippedAtOnce() throws IOException {
     firstTargets.addAll(List.of(silentServer(), stoppedServer()));
     live.enqueue(new MockResponse.Builder().build());
 
@@ -69,7 +69,7 @@ class ConnectRetriesTest {
   }
 
   @Test
-  void requestWithoutAnAnswer_isNotSentAgain() {
+  void requestWithoutAResponse_isNotSentAgain() {
     assertThatThrownBy(this::post).isInstanceOf(SocketTimeoutException.class);
     assertThat(timeouts).hasSize(1);
   }
@@ -106,7 +106,7 @@ class ConnectRetriesTest {
     throw new AssertionError("the backlog does not fill up");
   }
 
-  /** A port that is taken, and on which nothing listens. */
+  /** Returns a port that is bound, but on which nothing listens. */
   private SocketAddress stoppedServer() throws IOException {
     var socket = new Socket();
     opened.add(socket);

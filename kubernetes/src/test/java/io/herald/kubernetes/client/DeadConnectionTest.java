@@ -32,13 +32,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * One of several API servers loses power while the allocator's connection goes there: over HTTP/2,
- * as API servers speak it, every further request would go the same way.
+ * One of several API servers loses power while the allocator is connected to it. API servers use
+ * HTTP/2, so every further request would use the same dead connection.
  */
 @Tag("io")
 class DeadConnectionTest {
 
-  /** Answers as a server with one Lease does, and counts the renewals. */
+  /** Responds like a server with one Lease, and counts the renewals. */
   private static final class Leases extends Dispatcher {
     final AtomicInteger renewals = new AtomicInteger();
     private JsonObject lease;
@@ -108,9 +108,9 @@ class DeadConnectionTest {
     server.close();
   }
 
-  /** A ping takes longer there and back than a speaker waits for it at first. */
+  /** The round trip of a ping takes longer than a speaker's initial ping timeout. */
   @Test
-  void slowLine_costsACommandNothing_andASpeakerOneRequest() throws Exception {
+  void slowLink_failsNoRequestOfACommand_andOneRequestOfASpeaker() throws Exception {
     wires.delay(Duration.ofMillis(600));
     server.setDispatcher(
         new Dispatcher() {

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Ways to a cluster that kubectl knows and the client library does not. */
+/** Tests the ways to access a cluster that kubectl supports and the client library does not. */
 @Tag("io")
 class KubeconfigAccessTest {
   private static final String VERSION = "client.authentication.k8s.io/v1";
@@ -39,7 +39,7 @@ class KubeconfigAccessTest {
   private volatile String accepted = "";
   private HttpServer server;
 
-  /** An API server that takes one token, and stands behind a proxy as well. */
+  /** Starts an API server that accepts one token and is also reachable through a proxy. */
   @BeforeEach
   void start() throws IOException {
     server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
@@ -95,7 +95,10 @@ class KubeconfigAccessTest {
         .formatted(VERSION, program);
   }
 
-  /** Answers in the version that it is asked for, as kubelogin does; each time another token. */
+  /**
+   * The program responds in the requested API version, as kubelogin does, with a new token each
+   * time.
+   */
   private String countingProgram(String expires) throws IOException {
     return program(
         """
@@ -109,7 +112,7 @@ class KubeconfigAccessTest {
   }
 
   @Test
-  void proxyUrl_isAskedForAServerThatOnlyItKnows() throws Exception {
+  void proxyUrl_isUsedForAServerThatOnlyTheProxyKnows() throws Exception {
     try (ApiConnection connection =
         open("server: 'http://api.inner', proxy-url: '" + url() + "'", "token: t")) {
       ask(connection);
@@ -118,7 +121,7 @@ class KubeconfigAccessTest {
   }
 
   @Test
-  void socksProxy_getsTheLoginOfItsUrl() throws Exception {
+  void socksProxy_getsTheCredentialsFromItsUrl() throws Exception {
     try (var proxy = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
       proxy.setSoTimeout(20_000);
       var login = new FutureTask<>(() -> socksLogin(proxy));
@@ -134,7 +137,7 @@ class KubeconfigAccessTest {
     }
   }
 
-  /** Asks for a login as in RFC 1929, and hangs up. */
+  /** Requests credentials as in RFC 1929, and closes the connection. */
   private static String socksLogin(ServerSocket proxy) throws IOException {
     try (proxy;
         var socket = proxy.accept()) {
@@ -178,7 +181,7 @@ class KubeconfigAccessTest {
   }
 
   @Test
-  void as_isSentWithEveryRequest() throws Exception {
+  void impersonation_isSentWithEveryRequest() throws Exception {
     try (ApiConnection connection =
         open(
             "server: '" + url() + "'",
@@ -196,7 +199,7 @@ class KubeconfigAccessTest {
   }
 
   @Test
-  void loginProgram_isToldTheVersionAndAskedOnce() throws Exception {
+  void loginProgram_getsTheVersionAndIsRunOnce() throws Exception {
     accepted = "t1";
     String user = countingProgram("2999-01-01T00:00:00Z");
     for (int i = 0; i < 2; i++) {
@@ -208,7 +211,7 @@ class KubeconfigAccessTest {
   }
 
   @Test
-  void loginProgram_whoseTokenHasExpiredOrIsRefused_isAskedAgain() throws Exception {
+  void loginProgram_whoseTokenHasExpiredOrIsRefused_isRunAgain() throws Exception {
     accepted = "t2";
     try (ApiConnection connection =
         open("server: '" + url() + "'", countingProgram("2999-01-01T00:00:00+01:00"))) {
@@ -226,7 +229,7 @@ class KubeconfigAccessTest {
   }
 
   @Test
-  void loginProgram_thatFails_saysWhy() throws IOException {
+  void loginProgram_thatFails_reportsWhy() throws IOException {
     String fails = program("exit 3\n");
     assertThatThrownBy(() -> open("server: '" + url() + "'", fails))
         .isInstanceOf(IOException.class)

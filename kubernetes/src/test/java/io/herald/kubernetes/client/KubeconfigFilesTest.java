@@ -43,7 +43,7 @@ class KubeconfigFilesTest {
   }
 
   @Test
-  void severalFiles_areOne_andTheFirstToNameSomethingWins() throws IOException {
+  void severalFiles_areMerged_andTheFirstDefinitionWins() throws IOException {
     Path home = file("a/home", whole("home", "https://10.0.0.1"));
     Path work = file("b/work", whole("work", "https://10.0.0.2"));
     Path later = file("c/home", whole("home", "https://10.0.0.3"));
@@ -58,9 +58,9 @@ class KubeconfigFilesTest {
     assertThat(other.getClientCertificateFile()).isEqualTo(folder.resolve("b/work.crt").toString());
   }
 
-  /** As tools write them that keep the choice apart from the credentials. */
+  /** Some tools store the selected context separately from the credentials. */
   @Test
-  void partsInSeparateFiles_fitTogether() throws IOException {
+  void partsInSeparateFiles_areCombined() throws IOException {
     Path choice = file("choice", "current-context: work\n");
     Path empty = file("empty", "");
     Path work = file("work", whole("work", "https://10.0.0.2"));
@@ -69,7 +69,7 @@ class KubeconfigFilesTest {
     assertThat(together.getServer()).isEqualTo("https://10.0.0.2");
   }
 
-  /** As {@code kubectl config set-context} writes it for {@code kubectl proxy}. */
+  /** {@code kubectl config set-context} writes such a context for {@code kubectl proxy}. */
   @ParameterizedTest
   @ValueSource(strings = {"cluster: p", "cluster: p, user: ''", "cluster: p, user: "})
   void contextWithoutUser_isAnonymous(String context) throws IOException {
@@ -100,7 +100,7 @@ class KubeconfigFilesTest {
   }
 
   @Test
-  void contextThatIsNotThere_errorNamesThoseThatAre() throws IOException {
+  void unknownContext_errorListsTheExistingOnes() throws IOException {
     Path file = file("config", whole("work", "https://10.0.0.2"));
     assertThatThrownBy(() -> KubeconfigFiles.read(List.of(file), Optional.of("wrok")))
         .hasMessage("kubeconfig %s has no context \"wrok\"; it has: work", file);

@@ -7,7 +7,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class PageSizeTest {
 
-  /** Objects in the last page, and the length of each in characters. */
+  /** Each row has the number of objects in the last page, and the length of each in characters. */
   @ParameterizedTest
   @CsvSource({
     "100, 1500, 500",

@@ -19,7 +19,7 @@ class ReachabilityTest {
   }
 
   @Test
-  void outage_ofManyFailures_isTwoLinesAndTwoCalls() {
+  void outage_ofManyFailures_logsTwoLinesAndNotifiesTwice() {
     Reachability reachability = new Reachability("https://api");
     List<Boolean> told = new ArrayList<>();
     reachability.onChange(told::add);

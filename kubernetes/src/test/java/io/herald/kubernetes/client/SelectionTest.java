@@ -35,14 +35,13 @@ class SelectionTest {
         "{'b':null,'d':'text','l':{}}            | {'b':null,'d':'text','l':{}}",
         "{}                                      | {}"
       })
-  void read_keepsTheFieldsOfTheSelectionWhereverTheyStand(String json, String kept)
-      throws IOException {
+  void read_keepsTheSelectedFieldsWhereverTheyAppear(String json, String kept) throws IOException {
     assertThat(read(SOME, json)).isEqualTo(kept);
     assertThat(read(Selection.ALL, json)).isEqualTo(json.strip());
   }
 
   @Test
-  void read_textThatEnds_isABrokenConnection() {
+  void read_truncatedText_isABrokenConnection() {
     assertThatThrownBy(() -> read(SOME, "{'z':{'a':[")).isInstanceOf(EOFException.class);
   }
 }

@@ -18,8 +18,8 @@ class ServerProxyTest {
     "socks5://proxy, SOCKS, proxy:1080",
     "socks5h://proxy:9999, SOCKS, proxy:9999"
   })
-  void proxyUrl_ofTheKubeconfig_comesBeforeAllVariables(String url, String type, String address)
-      throws IOException {
+  void proxyUrl_ofTheKubeconfig_takesPrecedenceOverAllVariables(
+      String url, String type, String address) throws IOException {
     assertThat(
             ServerProxy.to(
                 "https://api.inner:6443",
@@ -43,7 +43,7 @@ class ServerProxyTest {
     "https://127.0.0.1:6443, HTTPS_PROXY, false",
     "https://[::1]:6443, HTTPS_PROXY, false"
   })
-  void variable_ofTheScheme_countsButNotForThisMachine(
+  void variable_ofTheScheme_appliesExceptForThisMachine(
       String server, String variable, boolean counts) throws IOException {
     assertThat(ServerProxy.to(server, "", Map.of(variable, "proxy:3128")).isPresent())
         .isEqualTo(counts);
@@ -64,7 +64,7 @@ class ServerProxyTest {
     "https://10.1.2.3:6443, 10.1.2.3, true",
     "https://[fd00::1]:6443, fd00::/64, true"
   })
-  void noProxy_namesWhatIsAskedDirectly(String server, String exceptions, boolean direct)
+  void noProxy_listsTheHostsThatAreReachedDirectly(String server, String exceptions, boolean direct)
       throws IOException {
     assertThat(
             ServerProxy.to(server, "", Map.of("HTTPS_PROXY", "http://p:1", "no_proxy", exceptions))
@@ -73,7 +73,7 @@ class ServerProxyTest {
   }
 
   @Test
-  void proxyThatCannotBeUsed_isNamedWithoutItsPassword() {
+  void unusableProxy_isReportedWithoutItsPassword() {
     assertThatThrownBy(() -> ServerProxy.to("https://api", "https://me:secret@proxy:1", Map.of()))
         .isInstanceOf(IOException.class)
         .hasMessageContaining("https://proxy:1", "use http://")

@@ -26,7 +26,7 @@ class VanishedPeerTest {
 
   @ParameterizedTest
   @EnumSource(Proxy.Type.class)
-  void serverOrProxyThatOnlyAccepts_isLeft(Proxy.Type type) throws IOException {
+  void serverOrProxyThatOnlyAccepts_timesOut(Proxy.Type type) throws IOException {
     try (var hung = new ServerSocket(0, 5, InetAddress.getLoopbackAddress())) {
       Call call =
           new OkHttpClient.Builder()
@@ -50,7 +50,7 @@ class VanishedPeerTest {
   }
 
   @Test
-  void loginProgramThatHangs_isEnded() {
+  void loginProgramThatHangs_isTerminated() {
     var exec = Map.of("command", "sleep", "args", List.of("60"), "interactiveMode", "Never");
 
     assertThatIOException()

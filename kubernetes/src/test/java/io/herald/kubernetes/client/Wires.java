@@ -10,9 +10,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/**
- * Forwards connections to a port of this machine, until one is cut: then nothing tells its ends.
- */
+/** Forwards connections to a local port. When a connection is cut, neither end is notified. */
 final class Wires implements AutoCloseable {
 
   private static final class Wire {
@@ -40,17 +38,17 @@ final class Wires implements AutoCloseable {
     return listener.getLocalPort();
   }
 
-  /** How many there have been. */
+  /** Returns the number of connections so far. */
   int connections() {
     return wires.size();
   }
 
-  /** Whatever is sent on the present ones from now on is lost; new ones work. */
+  /** Drops all further data on the existing connections. New connections work. */
   void cut() {
     wires.forEach(wire -> wire.cut = true);
   }
 
-  /** Whatever is sent from now on takes that long. */
+  /** Delays all further data by this time. */
   void delay(Duration time) {
     delay = time;
   }
@@ -73,7 +71,7 @@ final class Wires implements AutoCloseable {
         begin(() -> copy(wire, wire.far, wire.near));
       }
     } catch (IOException e) {
-      // Closed.
+      // The socket was closed.
     }
   }
 
@@ -93,7 +91,7 @@ final class Wires implements AutoCloseable {
         to.close();
       }
     } catch (IOException | InterruptedException e) {
-      // One end has closed it.
+      // One end has closed the connection.
     }
   }
 

@@ -45,7 +45,7 @@ class WriteHealthTest {
   }
 
   @Test
-  void serverThatDoesNotAnswerAtAll_isNotAProblemOfWrites() {
+  void serverThatDoesNotAnswerAtAll_isNotAWriteProblem() {
     write("a", 504, 6000);
     write("a", 504, 6000);
     reachable = false;

@@ -55,7 +55,7 @@ class ActiveConfigurationTest {
   }
 
   @Test
-  void nothingAtAll_isAProblemAndNothingIsInForce() {
+  void noConfiguration_isAProblemAndNothingIsActive() {
     state.onInput(input(null, List.of(), List.of()));
     assertThat(state.active()).isEmpty();
     assertThat(state.problems().toString())
@@ -64,7 +64,7 @@ class ActiveConfigurationTest {
   }
 
   @Test
-  void nothingAtAll_afterCustomResources_meansThatTheLastPoolWasDeleted() {
+  void noConfiguration_afterCustomResources_meansThatTheLastPoolWasDeleted() {
     List<Boolean> sources = new ArrayList<>();
     ActiveConfiguration next =
         new ActiveConfiguration(EXPECTED, () -> now, true, () -> false, sources::add);
@@ -80,7 +80,7 @@ class ActiveConfigurationTest {
   }
 
   @Test
-  void nothingAtAll_withNewDefinitions_isNobodysWish() {
+  void noConfiguration_withNewDefinitions_isNotTreatedAsADeletion() {
     List<Boolean> sources = new ArrayList<>();
     ActiveConfiguration next =
         new ActiveConfiguration(EXPECTED, () -> now, true, () -> true, sources::add);
@@ -92,7 +92,7 @@ class ActiveConfigurationTest {
   }
 
   @Test
-  void poolsThatComeAfterAll_afterCustomResources_areInForceAndNothingWasLost() {
+  void poolsThatArriveLate_afterCustomResources_areActiveAndNothingIsLost() {
     ActiveConfiguration next =
         new ActiveConfiguration(EXPECTED, () -> now, true, () -> false, unused -> {});
     next.onInput(input(null, List.of(), List.of()));
@@ -117,7 +117,7 @@ class ActiveConfigurationTest {
   }
 
   @Test
-  void source_isToldWithEachConfiguration() {
+  void source_isReportedWithEachConfiguration() {
     List<Boolean> sources = new ArrayList<>();
     ActiveConfiguration next =
         new ActiveConfiguration(EXPECTED, () -> now, false, () -> false, sources::add);
@@ -131,14 +131,14 @@ class ActiveConfigurationTest {
   }
 
   @Test
-  void firstConfiguration_countsAtOnce() {
+  void firstConfiguration_appliesAtOnce() {
     state.onInput(input(LAYER2, List.of(), List.of()));
     assertThat(pools()).containsExactly("old");
     assertThat(state.problems()).isEmpty();
   }
 
   @Test
-  void invalidConfiguration_changesNothingAndHealsByItself() {
+  void invalidConfiguration_changesNothingAndRecoversAutomatically() {
     state.onInput(input(LAYER2, List.of(), List.of()));
     state.onInput(input("nonsense: 1", List.of(), List.of()));
     pass(Duration.ofMinutes(1));
@@ -149,7 +149,7 @@ class ActiveConfigurationTest {
   }
 
   @Test
-  void growth_countsAtOnceAndShrinkingWhenTheSourcesAreQuiet() {
+  void growth_appliesAtOnceAndShrinkingWhenTheSourcesAreQuiet() {
     state.onInput(input(null, List.of(pool("a", "10.0.0.0/24")), List.of(announcesAll())));
     state.onInput(
         input(
@@ -166,7 +166,7 @@ class ActiveConfigurationTest {
   }
 
   @Test
-  void poolBeforeItsAdvertisement_countsWithIt_orWhenTheSourcesAreQuiet() {
+  void poolBeforeItsAdvertisement_appliesWithIt_orWhenTheSourcesAreQuiet() {
     state.onInput(input(null, List.of(pool("a", "10.0.0.0/24")), List.of()));
     assertThat(state.active()).isEmpty();
     state.onInput(input(null, List.of(pool("a", "10.0.0.0/24")), List.of(announcesAll())));
@@ -199,7 +199,7 @@ class ActiveConfigurationTest {
   }
 
   @Test
-  void sourcesThatAreNeverQuiet_cannotPutItOffForEver() {
+  void sourcesThatAreNeverQuiet_cannotDelayAChangeForever() {
     state.onInput(input(null, List.of(pool("a", "10.0.0.0/24")), List.of()));
     for (int i = 0; i < 100; i++) {
       pass(Duration.ofMillis(100));
@@ -209,7 +209,7 @@ class ActiveConfigurationTest {
   }
 
   @Test
-  void bothSources_resourcesWinAndItIsSaid() {
+  void bothSources_resourcesWinAndThatIsReported() {
     state.onInput(input(LAYER2, List.of(pool("cr", "10.5.0.0/24")), List.of(announcesAll())));
     assertThat(pools()).containsExactly("cr");
     assertThat(state.problems()).as("not while files are being applied").isEmpty();
@@ -227,7 +227,7 @@ class ActiveConfigurationTest {
   }
 
   @Test
-  void bothSources_whateverTheConfigMapSays_doesNotHarm() {
+  void bothSources_anyConfigMapContent_isHarmless() {
     state.onInput(
         input("nonsense: [", List.of(pool("cr", "10.5.0.0/24")), List.of(announcesAll())));
     assertThat(pools()).containsExactly("cr");
@@ -235,7 +235,7 @@ class ActiveConfigurationTest {
   }
 
   @Test
-  void advertisementsWithoutPools_besideAConfigMap_areIgnoredAndItIsSaid() {
+  void advertisementsWithoutPools_besideAConfigMap_areIgnoredAndReported() {
     state.onInput(input(LAYER2, List.of(), List.of(announcesAll())));
     assertThat(pools()).containsExactly("old");
     pass(ActiveConfiguration.DEBOUNCE);
@@ -245,7 +245,7 @@ class ActiveConfigurationTest {
         .contains("the custom resources are ignored");
   }
 
-  // ---- what is not in force
+  // ---- configuration that is not active
 
   private List<String> ranges(Optional<Configuration> configuration) {
     return configuration.orElseThrow().pools().stream()
@@ -255,7 +255,7 @@ class ActiveConfigurationTest {
   }
 
   @Test
-  void rangeThatMoves_isKnownWhileItWaits() {
+  void rangeThatMoves_isExposedWhileItIsPending() {
     state.onInput(input(null, List.of(pool("a", "10.0.0.0/31")), List.of(announcesAll())));
     assertThat(state.pending()).isEqualTo(PendingConfiguration.NONE);
     state.onInput(input(null, List.of(pool("a", "10.0.1.0/31")), List.of(announcesAll())));
@@ -269,9 +269,9 @@ class ActiveConfigurationTest {
     assertThat(state.pending()).isEqualTo(PendingConfiguration.NONE);
   }
 
-  /** Its addresses stay where they are, and nobody gets one any more. */
+  /** The assigned addresses are kept, but no new ones are assigned. */
   @Test
-  void configMapDeleted_itsPoolsServeNobodyNew() {
+  void configMapDeleted_itsPoolsServeNoNewServices() {
     state.onInput(input(LAYER2, List.of(), List.of()));
     state.onInput(input(null, List.of(), List.of()));
     pass(Duration.ofMinutes(1));
@@ -281,7 +281,7 @@ class ActiveConfigurationTest {
   }
 
   @Test
-  void poolDeleted_besideOneWithAMistake_servesNobodyNew() {
+  void poolDeleted_besideAnInvalidOne_servesNoNewServices() {
     state.onInput(
         input(
             null,
@@ -295,7 +295,7 @@ class ActiveConfigurationTest {
   }
 
   @Test
-  void refusedPools_areKnown() {
+  void rejectedPools_areExposed() {
     state.onInput(input(null, List.of(pool("a", "10.0.0.0/31")), List.of()));
     state.onInput(
         input(
@@ -320,14 +320,14 @@ class ActiveConfigurationTest {
     return CustomResourceReaderTest.advertisement(name, spec);
   }
 
-  /** What is announced over BGP needs a profile that is not there. */
+  /** Returns a BGP peer that references a profile that does not exist. */
   private static ResourceSource badPeer() {
     return CustomResourceReaderTest.source(
         "BGPPeer", "bad", "{'myASN':1,'peerASN':2,'peerAddress':'10.9.0.1','bfdProfile':'gone'}");
   }
 
   @Test
-  void badPeer_newPoolAndAdvertisementCountAllTheSame() {
+  void badPeer_newPoolAndAdvertisementStillApply() {
     ResourceSource a = pool("a", "10.0.0.0/24");
     given(a);
     given(a, badPeer(), pool("b", "10.0.1.0/24"), announcesAll());
@@ -357,7 +357,7 @@ class ActiveConfigurationTest {
   }
 
   @Test
-  void badAdvertisement_newPoolCountsAndTheOldAdvertisementsStay() {
+  void badAdvertisement_newPoolAppliesAndTheOldAdvertisementsStay() {
     ResourceSource a = pool("a", "10.0.0.0/24");
     given(a, announcesAll());
     given(a, pool("b", "10.0.1.0/24"), advertisement("all", "{'interfaces':'eth0'}"));
@@ -368,7 +368,7 @@ class ActiveConfigurationTest {
   }
 
   @Test
-  void badPool_newAdvertisementCountsAndTheOldPoolsStay() {
+  void badPool_newAdvertisementAppliesAndTheOldPoolsStay() {
     given(pool("a", "10.0.0.0/24"));
     given(pool("a", "10.0.0.0/24"), pool("b", "10.0.0.0/25"), announcesAll());
     assertThat(pools()).containsExactly("a");
@@ -376,7 +376,7 @@ class ActiveConfigurationTest {
   }
 
   @Test
-  void renamedPool_withAMistakeInItsAdvertisement_goesOnBeingAnnounced() {
+  void renamedPool_withAMistakeInItsAdvertisement_isStillAnnounced() {
     given(pool("old", "10.0.0.0/24"), advertisement("ad", "{'ipAddressPools':['old']}"));
     given(
         pool("new", "10.0.0.0/24"),
@@ -387,7 +387,7 @@ class ActiveConfigurationTest {
   }
 
   @Test
-  void badAdvertisement_fromTheStart_putsNothingInForce() {
+  void badAdvertisement_fromTheStart_activatesNothing() {
     given(pool("a", "10.0.0.0/24"), advertisement("all", "{'interfaces':'eth0'}"));
     assertThat(state.active()).as("it would withdraw what is announced").isEmpty();
   }
@@ -414,7 +414,7 @@ class ActiveConfigurationTest {
   }
 
   @Test
-  void lastPoolDeleted_isMeantAndCounts() {
+  void lastPoolDeleted_isIntentionalAndApplies() {
     state.onInput(input(null, List.of(pool("a", "10.0.0.0/24")), List.of(announcesAll())));
     state.onInput(input(null, List.of(), List.of()));
     pass(ActiveConfiguration.MAX_DEBOUNCE);
@@ -487,7 +487,7 @@ class ActiveConfigurationTest {
     assertThat(state.active().orElseThrow().bgp().advertisements()).as("deleted").isEmpty();
   }
 
-  /** Definitions of an older release lack some. */
+  /** An older release lacks some of the definitions. */
   @Test
   void definitionThatWasNeverThere_isNotWaitedFor() {
     ResourceSource a = pool("a", "10.0.0.0/24");

@@ -12,7 +12,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Every rule of validation with a ConfigMap that breaks it: {@code bad-config-maps.yaml}. */
+/**
+ * Tests every validation rule with a ConfigMap from {@code bad-config-maps.yaml} that violates it.
+ */
 class BadConfigMapsTest {
 
   private static final String GOOD =
@@ -73,7 +75,7 @@ class BadConfigMapsTest {
 
   @ParameterizedTest
   @MethodSource("cases")
-  void badConfigMap_leavesTheConfigurationInForceAndHealsWhenItIsMended(Case bad) {
+  void badConfigMap_keepsTheActiveConfigurationAndRecoversWhenItIsFixed(Case bad) {
     ActiveConfiguration state = new ActiveConfiguration(ConfigMapReaderTest.REF, () -> now);
     state.onInput(input(GOOD));
     Configuration before = state.active().orElseThrow();

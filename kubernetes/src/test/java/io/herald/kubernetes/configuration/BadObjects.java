@@ -25,11 +25,11 @@ final class BadObjects {
 
   private BadObjects() {}
 
-  /** One line of it. */
+  /** One row of the table. */
   record Case(
       ResourceSource bad, List<ResourceSource> beside, String field, String says, int number) {
 
-    /** The good configuration with this in it. */
+    /** Returns the valid configuration with this case applied. */
     List<ResourceSource> resources() {
       List<ResourceSource> all = new ArrayList<>(GOOD);
       all.addAll(beside);

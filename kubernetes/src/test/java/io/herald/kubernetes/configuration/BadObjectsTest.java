@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Every rule of validation with an object that breaks it. */
+/** Tests every validation rule with an object that violates it. */
 class BadObjectsTest {
 
   private static final ObjectRef CONFIG_MAP =
@@ -58,7 +58,7 @@ class BadObjectsTest {
 
   @ParameterizedTest
   @MethodSource("cases")
-  void badObject_leavesTheConfigurationInForceAndHealsWhenItGoes(Case bad) {
+  void badObject_keepsTheActiveConfigurationAndRecoversWhenItIsRemoved(Case bad) {
     ActiveConfiguration state = new ActiveConfiguration(CONFIG_MAP, () -> now);
     state.onInput(input(BadObjects.GOOD));
     Configuration before = state.active().orElseThrow();

@@ -26,7 +26,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The custom resources about BGP, and the rules among them. */
+/** Tests the BGP custom resources, and the rules that span them. */
 class BgpResourcesTest {
 
   private final List<ResourceSource> resources = new ArrayList<>(BadObjects.GOOD);
@@ -60,7 +60,7 @@ class BgpResourcesTest {
   }
 
   @Test
-  void peer_withDefaults_leavesTheTimesToTheSpeaker() {
+  void peer_withDefaults_leavesTheTimersToTheSpeaker() {
     BgpPeer peer = peer("{'myASN':64512,'peerASN':64513,'peerAddress':'10.9.0.1'}");
     assertThat(peer.myAsn()).isEqualTo(64512);
     assertThat(peer.remoteAs()).isEqualTo(new RemoteAs.Fixed(64513));
@@ -114,7 +114,7 @@ class BgpResourcesTest {
         "'holdTime':'0s', 0, 0",
         "'holdTime':'900ms', 0, 0"
       })
-  void peer_oneOfTwoTimes_bringsTheOther(String given, long hold, long keepalive) {
+  void peer_oneOfTwoTimersIsSet_derivesTheOther(String given, long hold, long keepalive) {
     BgpPeer peer = peer("{'myASN':1,'peerASN':2,'peerAddress':'10.9.0.1'," + given + "}");
     assertThat(peer.holdTime()).contains(Duration.ofSeconds(hold));
     assertThat(peer.keepaliveTime()).contains(Duration.ofSeconds(keepalive));
@@ -141,7 +141,7 @@ class BgpResourcesTest {
   }
 
   @Test
-  void unknownField_asWritten_isAnErrorAndInTheServerNot() {
+  void unknownField_isAnErrorInAFileButNotFromTheServer() {
     String spec = "{'myASN':1,'peerASN':2,'peerAddress':'10.9.0.1','holdTimer':'90s'}";
     assertThat(peer(spec).holdTime()).isEmpty();
     assertThat(written("metallb.io/v1beta2", spec).errors())
@@ -201,7 +201,7 @@ class BgpResourcesTest {
   }
 
   @Test
-  void community_nameLikeAValue_countsBeforeTheValue() {
+  void community_nameThatLooksLikeAValue_isResolvedAsAName() {
     with(
         "Community/names",
         "{'communities':[{'name':'1:1','value':'2:2'},{'name':'a:b','value':'3:3'}]}");
@@ -255,7 +255,7 @@ class BgpResourcesTest {
   // ---- references
 
   @Test
-  void missingPoolsAndPeers_areWarnedOfAndTheRestHolds() {
+  void missingPoolsAndPeers_areWarningsAndTheRestApplies() {
     with("BGPAdvertisement/a", "{'ipAddressPools':['good','gone'],'peers':['nobody']}");
     with("L2Advertisement/l", "{'ipAddressPools':['gone']}");
     assertThat(valid().advertisements()).hasSize(1);
@@ -282,7 +282,7 @@ class BgpResourcesTest {
   }
 
   @Test
-  void poolThatNobodyAdvertises_isWarnedOf() {
+  void unadvertisedPool_isAWarning() {
     resources.remove(1);
     assertThat(read().warnings())
         .singleElement()
@@ -292,7 +292,7 @@ class BgpResourcesTest {
   }
 
   @Test
-  void poolThatOnlyBgpAdvertises_isWarnedOfWhileThereIsNoPeer() {
+  void poolThatOnlyBgpAdvertises_isAWarningWhileThereIsNoPeer() {
     resources.remove(1);
     with("BGPAdvertisement/a", "{}");
     assertThat(read().warnings())
@@ -304,10 +304,10 @@ class BgpResourcesTest {
     assertThat(read().problems()).isEmpty();
   }
 
-  // ---- rules among objects
+  // ---- rules that span objects
 
   @Test
-  void sessions_onDifferentNodes_areNoDuplicates() {
+  void sessions_onDifferentNodes_areNotDuplicates() {
     String one = "'myASN':1,'peerASN':2,'peerAddress':'10.9.0.1'";
     with("BGPPeer/a", "{" + one + ",'nodeSelectors':[{'matchLabels':{'rack':'1'}}]}");
     with("BGPPeer/b", "{" + one + ",'nodeSelectors':[{'matchLabels':{'rack':'2'}}]}");
@@ -327,7 +327,7 @@ class BgpResourcesTest {
         "'myASN':1,'peerASN':2,'vrf':'red'",
         "'myASN':1,'peerASN':2,'peerPort':1179"
       })
-  void sessions_thatDifferAtTheNodesEnd_areNoDuplicates(String fields) {
+  void sessions_thatDifferAtTheLocalEnd_areNotDuplicates(String fields) {
     with("BGPPeer/a", "{'myASN':1,'peerASN':2,'peerAddress':'10.9.0.1'}");
     with("BGPPeer/b", "{'peerAddress':'10.9.0.1'," + fields + "}");
     assertThat(valid().peers()).hasSize(2);
@@ -342,7 +342,7 @@ class BgpResourcesTest {
         "'serviceSelectors':[{'matchLabels':{'app':'x'}}]",
         "'ipAddressPools':['other']"
       })
-  void localPrefs_thatNeverMeet_doNotConflict(String fields) {
+  void localPrefs_thatNeverOverlap_doNotConflict(String fields) {
     nodes = Map.of("n1", Map.of("rack", "1"), "n2", Map.of("rack", "2"));
     with("IPAddressPool/other", "{'addresses':['10.7.0.0/24']}");
     with("BGPPeer/a", "{'myASN':1,'peerASN':2,'peerAddress':'10.9.0.1'}");
@@ -356,14 +356,14 @@ class BgpResourcesTest {
   }
 
   @Test
-  void localPrefs_ofTheSameLengthInOneFamilyAlone_conflict() {
+  void localPrefs_withTheSameLengthInOnlyOneFamily_conflict() {
     with("BGPAdvertisement/first", "{'localPref':1,'aggregationLength':24}");
     with("BGPAdvertisement/second", "{'localPref':2,'aggregationLength':25}");
     assertThat(read().errors()).as("both announce the same IPv6 prefixes").hasSize(1);
   }
 
   @Test
-  void advertisements_thatSayTheSame_areWarnedOf() {
+  void identicalAdvertisements_areAWarning() {
     with("BGPAdvertisement/first", "{'localPref':1}");
     with("BGPAdvertisement/second", "{'localPref':1}");
     assertThat(valid().advertisements()).hasSize(2);

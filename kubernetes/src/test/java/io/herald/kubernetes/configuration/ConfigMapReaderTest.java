@@ -31,7 +31,7 @@ class ConfigMapReaderTest {
   }
 
   @Test
-  void read_articlesConfigMap_isOnePoolAnnouncedAtLayer2() {
+  void read_introductorySampleConfigMap_isOnePoolAnnouncedAtLayer2() {
     Configuration configuration =
         valid(
             """
@@ -51,7 +51,7 @@ class ConfigMapReaderTest {
   }
 
   @Test
-  void read_everyKeyOfTheEra_isUnderstood() {
+  void read_everyLegacyKey_isUnderstood() {
     Configuration configuration =
         valid(
             """
@@ -109,7 +109,7 @@ class ConfigMapReaderTest {
         .anyMatch(ad -> ad.covers(configuration.pool("local").orElseThrow()));
   }
 
-  /** As a program writes it that leaves no field out. */
+  /** A program that omits no fields writes the ConfigMap this way. */
   @Test
   void read_fieldsWithoutAValue_haveTheirDefaults() {
     Configuration configuration =
@@ -151,10 +151,13 @@ class ConfigMapReaderTest {
             });
   }
 
-  /** YAML takes each for something else than a text; MetalLB's parser gave it as it stands. */
+  /**
+   * YAML parses each name as something other than a string, but MetalLB's parser kept it as
+   * written.
+   */
   @ParameterizedTest
   @ValueSource(strings = {"no", "on", "Yes", "off", "TRUE", "007", "1_000", "0x1F", "1e3", "1.50"})
-  void read_nameThatYamlTakesForSomethingElse_staysAsWritten(String name) {
+  void read_nameThatYamlParsesAsAnotherType_staysAsWritten(String name) {
     Configuration configuration =
         valid(
             """
@@ -172,7 +175,7 @@ class ConfigMapReaderTest {
         .isTrue();
   }
 
-  /** Word processors and web pages make it of a hyphen. */
+  /** Word processors and web pages turn a hyphen into a dash. */
   @ParameterizedTest
   @CsvSource({
     "10.0.0.1\u20132, U+2013",
@@ -191,7 +194,7 @@ class ConfigMapReaderTest {
   }
 
   @Test
-  void read_poolsOfProtocolBgpWithoutPeers_areWarnedOf_andHideNoError() {
+  void read_poolsOfProtocolBgpWithoutPeers_areAWarning_andHideNoError() {
     StringBuilder text = new StringBuilder("address-pools:\n");
     for (int i = 0; i <= Problems.MAX_PROBLEMS; i++) {
       text.append("- {name: p%d, protocol: bgp, addresses: [10.0.%d.0/24]}\n".formatted(i, i));
@@ -219,7 +222,7 @@ class ConfigMapReaderTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"---\n", "---\n---\n", "...\n", "---\n# the end\n", "--- ~\n"})
-  void read_nothingBehindTheFirstDocument_isNoMatter(String end) {
+  void read_emptyContentAfterTheFirstDocument_isIgnored(String end) {
     assertThat(read(POOL + end).problems()).isEmpty();
     assertThat(valid(POOL + end).pools()).hasSize(1);
     assertThat(valid("# mine\n---\n---\n" + POOL + end).pools()).hasSize(1);
@@ -241,12 +244,12 @@ class ConfigMapReaderTest {
     "'a: 1\nb: \u0007', 'line 2, column 4: the character U+0007 is not allowed'",
     "'address-pools:\n\u00a0\u00a0- name: a\n- b', there is a space U+00A0: replace"
   })
-  void read_textThatIsNoYaml_isInvalidAndSaysWhere(String text, String says) {
+  void read_textThatIsNotYaml_isInvalidAndReportsThePosition(String text, String says) {
     assertThat(read(text).errors()).first().asString().contains(says);
   }
 
   @Test
-  void read_withoutTheDataKey_saysSo() {
+  void read_withoutTheDataKey_reportsIt() {
     ParseResult reading = ConfigMapReader.read(new ConfigMapSource(REF, Optional.empty()));
     assertThat(reading.problems().toString()).contains("data.config");
   }
@@ -272,7 +275,7 @@ class ConfigMapReaderTest {
   }
 
   @Test
-  void read_hugePools_costNothing() {
+  void read_hugePools_areCheap() {
     Configuration configuration =
         valid(
             """

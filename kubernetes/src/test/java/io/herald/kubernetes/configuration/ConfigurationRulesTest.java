@@ -97,7 +97,7 @@ class ConfigurationRulesTest {
   }
 
   @Test
-  void losesSomething_sameAddressesCutDifferently_isFalse() {
+  void losesSomething_sameAddressesSplitDifferently_isFalse() {
     Configuration before = configuration(List.of(pool("a", "10.0.0.0/24")));
     Configuration after =
         configuration(List.of(pool("b", "10.0.0.128/25"), pool("c", "10.0.0.0/25")));
@@ -147,7 +147,7 @@ class ConfigurationRulesTest {
   }
 
   @Test
-  void losesSomething_wholeAddressSpace_isNoOverflow() {
+  void losesSomething_wholeAddressSpace_doesNotOverflow() {
     Configuration all = configuration(List.of(pool("a", "::/0", "0.0.0.0/0")));
     assertThat(ConfigurationRules.losesSomething(all, all)).isFalse();
   }

@@ -23,7 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What the converter writes, read back. */
+/** Reads back the resources that the converter writes. */
 class ConvertedResourcesTest {
 
   private static Configuration legacy(String text) {
@@ -33,7 +33,7 @@ class ConvertedResourcesTest {
         .orElseThrow();
   }
 
-  /** What a cluster makes of the output, by the way of its YAML. */
+  /** Returns the configuration that a cluster reads from the converter's YAML output. */
   private static Configuration readBack(String text) throws Exception {
     Documents documents = Documents.of(DocumentReader.read("converted", yaml(text)));
     assertThat(DocumentProblems.of(documents, "herald-system", "config")).isEmpty();
@@ -86,7 +86,7 @@ class ConvertedResourcesTest {
   }
 
   @Test
-  void renamedPool_isWarnedOf() {
+  void renamedPool_isAWarning() {
     Conversion conversion =
         convert(
             """
@@ -103,7 +103,7 @@ class ConvertedResourcesTest {
   }
 
   @Test
-  void profileNames_thatBecomeTheSame_stayApartForTheirPeers() throws Exception {
+  void profileNames_thatCollide_stayDistinctForTheirPeers() throws Exception {
     Configuration converted =
         readBack(
             """
@@ -151,7 +151,7 @@ class ConvertedResourcesTest {
         "peer-port: 16385 | BGPPeer herald-system/peer1: spec.peerPort: 16385 is out of range",
         "bfd-profile: e   | has echoMode, which supports only IPv4"
       })
-  void whatNoResourceCanSay_isAnErrorAndNoOutput(String key, String message) {
+  void settingThatNoResourceCanExpress_isAnErrorWithoutOutput(String key, String message) {
     Conversion conversion =
         convert(
             """

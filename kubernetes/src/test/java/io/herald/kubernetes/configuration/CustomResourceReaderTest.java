@@ -79,7 +79,7 @@ class CustomResourceReaderTest {
     "ff02::/16, multicast",
     "fe80::/64, link-local"
   })
-  void pool_entryThatNoHostCanHave_isRefusedAndTheOthersCount(String entry, String why) {
+  void pool_unusableEntry_isRefusedAndTheOthersApply(String entry, String why) {
     ParseResult reading = read(List.of(pool("p", "{'addresses':['10.0.0.0/24','" + entry + "']}")));
 
     assertThat(reading.errors())
@@ -101,7 +101,7 @@ class CustomResourceReaderTest {
         "240.0.0.0/8",
         "0.1.0.0/16"
       })
-  void pool_oddEntry_countsWithAWarning(String entry) {
+  void pool_unusualEntry_appliesWithAWarning(String entry) {
     ParseResult reading =
         read(List.of(pool("p", "{'addresses':['" + entry + "']}"), advertisement("a", null)));
 
@@ -113,9 +113,9 @@ class CustomResourceReaderTest {
     assertThat(reading.pools().orElseThrow().get(0).ranges()).containsExactly(IpRange.parse(entry));
   }
 
-  /** Some allow every address on request. */
+  /** Some users allow Services to request any address. */
   @Test
-  void pool_ofEveryAddress_leavesOutWhatNoHostCanHave() {
+  void pool_ofEveryAddress_omitsUnusableAddresses() {
     ParseResult reading =
         read(
             List.of(
@@ -283,7 +283,7 @@ class CustomResourceReaderTest {
   }
 
   @Test
-  void selector_valueOrExpressionThatStandsTwice_countsOnce() {
+  void selector_duplicateValueOrExpression_countsOnce() {
     String in = "{'key':'a','operator':'In','values':['b','c','b']}";
     L2Advertisement ad =
         validAdvertisement("{'nodeSelectors':[{'matchExpressions':[" + in + "," + in + "]}]}");

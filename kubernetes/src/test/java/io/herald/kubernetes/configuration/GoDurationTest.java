@@ -23,7 +23,7 @@ class GoDurationTest {
     "1.s, 1000",
     "+3s, 3000"
   })
-  void parse_whatGoWrites_isRead(String text, long millis) {
+  void parse_goDurationFormat_isRead(String text, long millis) {
     assertThat(GoDuration.parse(text).orElseThrow().toMillis()).isEqualTo(millis);
   }
 

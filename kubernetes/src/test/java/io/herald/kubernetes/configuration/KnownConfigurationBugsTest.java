@@ -21,8 +21,8 @@ import net.jqwik.api.Provide;
 import org.junit.jupiter.api.Test;
 
 /**
- * Classes of bugs about configuration that users of this kind of software met again and again, each
- * with the MetalLB release or issue that names it.
+ * Tests classes of configuration bugs that are common in this kind of software, each with the
+ * MetalLB release or issue that describes it.
  */
 class KnownConfigurationBugsTest {
 
@@ -64,7 +64,7 @@ class KnownConfigurationBugsTest {
     return all;
   }
 
-  // The order in which files are applied decides (0.13: TransientError).
+  // The result depended on the order in which files were applied (0.13: TransientError).
 
   @Property(tries = 100)
   void bug013_applyOrder_anyOrder_endsInTheSameConfiguration(
@@ -90,7 +90,7 @@ class KnownConfigurationBugsTest {
   // FRR was reloaded, and sessions flapped, when nothing about BGP had changed (#1715, #1990).
 
   @Test
-  void bug1715_1990_changeBesideBgp_leavesItsPartAsItWas() {
+  void bug1715_1990_changeUnrelatedToBgp_leavesTheBgpPartUnchanged() {
     List<ResourceSource> resources = everything();
     state.onInput(input(resources));
     Configuration before = state.active().orElseThrow();
@@ -102,10 +102,10 @@ class KnownConfigurationBugsTest {
     assertThat(state.active().orElseThrow().bgp()).isEqualTo(before.bgp());
   }
 
-  // Services stay on an old configuration and nobody knows (#462, #2245, #2449, #2887).
+  // Services stayed on an old configuration without any indication (#462, #2245, #2449, #2887).
 
   @Test
-  void bug2449_staleConfiguration_staysSaidUntilItIsMended() {
+  void bug2449_staleConfiguration_isReportedUntilItIsFixed() {
     state.onInput(input(everything()));
     Configuration before = state.active().orElseThrow();
     List<ResourceSource> broken = new ArrayList<>(everything());
@@ -124,10 +124,10 @@ class KnownConfigurationBugsTest {
     assertThat(state.problems()).isEmpty();
   }
 
-  // One invalid object is overlooked, or takes others with it (0.13.9 #1431).
+  // One invalid object was overlooked, or invalidated other objects (0.13.9 #1431).
 
   @Test
-  void bug1431_severalInvalidObjects_areAllNamedAtOnce() {
+  void bug1431_severalInvalidObjects_areAllReportedAtOnce() {
     List<ResourceSource> broken = new ArrayList<>(BadObjects.GOOD);
     broken.add(source("IPAddressPool/x", Map.of("addresses", List.of("nonsense"))));
     broken.add(source("L2Advertisement/y", Map.of("interfaces", "eth0")));
@@ -137,7 +137,7 @@ class KnownConfigurationBugsTest {
         .contains("x", "y", "z");
   }
 
-  // Needless reprocessing: the same configuration again (#1770, #2889 where reading changed it).
+  // An unchanged configuration was processed again (#1770, and #2889, where reading it changed it).
 
   @Test
   void bug2889_sameObjectsAgainInAnotherOrder_areTheSameConfiguration() {
@@ -153,10 +153,10 @@ class KnownConfigurationBugsTest {
     assertThat(resources).as("reading leaves its input alone").isEqualTo(copy);
   }
 
-  // Secrets in logs (#1721, #1692).
+  // Secrets appeared in logs (#1721, #1692).
 
   @Test
-  void bug1721_password_isInNoProblemAndNoText() {
+  void bug1721_password_neverAppearsInProblemsOrText() {
     List<ResourceSource> resources = everything();
     resources.add(
         source(
@@ -180,10 +180,11 @@ class KnownConfigurationBugsTest {
         .contains("spec.myASN", "spec.peerASN", "spec.peerAddress");
   }
 
-  // A webhook refused the deletion of a profile in use, and with it that of the namespace.
+  // A webhook refused the deletion of a profile in use, and thereby blocked the deletion of the
+  // namespace.
 
   @Test
-  void bfdProfile_deletedWhileInUse_isSaidAndThePeersStayAsTheyWere() {
+  void bfdProfile_deletedWhileInUse_isReportedAndThePeersAreUnchanged() {
     state.onInput(input(everything()));
     List<ResourceSource> rest = everything();
     rest.remove(PROFILE);
@@ -211,10 +212,10 @@ class KnownConfigurationBugsTest {
     assertThat(state.active().orElseThrow().bgp().bfdProfiles()).isEmpty();
   }
 
-  // All pools deleted: every Service was cleared, or the deletion was ignored (#462).
+  // When all pools were deleted, every Service was cleared, or the deletion was ignored (#462).
 
   @Test
-  void bug462_lastPoolDeleted_countsAfterAWhileAndKindRemovedNever() {
+  void bug462_lastPoolDeleted_appliesAfterADelay_butARemovedKindNeverDoes() {
     state.onInput(input(BadObjects.GOOD));
     state.onInput(
         new ConfigurationInput(Optional.empty(), List.of(), Map.of(), Set.of("IPAddressPool")));
@@ -226,10 +227,10 @@ class KnownConfigurationBugsTest {
     assertThat(state.active().orElseThrow().pools()).isEmpty();
   }
 
-  // A node that joins changes what may meet; its heartbeat does not.
+  // A node that joins changes which objects can overlap, but a node's heartbeat does not.
 
   @Test
-  void nodesChange_sameLabels_changeNothingInForce() {
+  void nodesChange_sameLabels_keepTheActiveConfiguration() {
     state.onInput(input(everything()));
     Configuration first = state.active().orElseThrow();
     state.onInput(

@@ -11,7 +11,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The rules by which MetalLB 0.13's own converter went, and what it left to chance. */
+/**
+ * Tests the rules that the converter of MetalLB 0.13 followed, and the cases that it left
+ * undefined.
+ */
 class LegacyConverterTest {
 
   static Conversion convert(String text) {
@@ -68,7 +71,7 @@ class LegacyConverterTest {
       """;
 
   @Test
-  void everyKey_hasItsFieldInTheOrderOfTheEraOfResources() {
+  void everyKey_isConvertedToItsResourceFieldInOrder() {
     assertThat(yaml(EVERY_KEY))
         .isEqualTo(
             """
@@ -216,17 +219,17 @@ class LegacyConverterTest {
     "a.b, a.b",
     "a._b, a-b"
   })
-  void poolName_isMadeFitForKubernetes(String given, String expected) {
+  void poolName_isMadeValidForKubernetes(String given, String expected) {
     assertThat(LegacyConverter.resourceName(given, "pool")).isEqualTo(expected);
   }
 
   @Test
-  void poolName_tooLong_isCut() {
+  void poolName_tooLong_isTruncated() {
     assertThat(LegacyConverter.resourceName("a".repeat(80), "pool")).hasSize(63);
   }
 
   @Test
-  void poolNames_thatBecomeTheSame_stayApart() {
+  void poolNames_thatCollide_stayDistinct() {
     String yaml =
         yaml(
             """

@@ -32,7 +32,7 @@ import net.jqwik.api.constraints.StringLength;
 import net.jqwik.api.statistics.Statistics;
 import net.jqwik.api.statistics.StatisticsReport;
 
-/** Whatever is in the sources, reading them neither throws nor takes long. */
+/** Reading the sources neither throws nor takes long, regardless of their content. */
 class ReaderFuzzTest {
 
   private static final String SEED_TEXT =
@@ -79,7 +79,10 @@ class ReaderFuzzTest {
     check(ConfigMapReaderTest.read(mutated(SEED_TEXT, seed, 6, 30)));
   }
 
-  /** The text with up to {@code most} changes, each of one character or a cut. */
+  /**
+   * Returns the text with up to {@code most} mutations, each of which changes one character or cuts
+   * the text.
+   */
   private static String mutated(String good, long seed, int most, int longestCut) {
     Random random = new Random(seed);
     StringBuilder text = new StringBuilder(good);
@@ -95,7 +98,10 @@ class ReaderFuzzTest {
     return text.toString();
   }
 
-  /** Escapes of every kind, complete and not, in quotes: the parser fails at some by itself. */
+  /**
+   * Tries complete and incomplete escape sequences of every kind in quotes. The parser itself fails
+   * on some of them.
+   */
   @Property(tries = 2000)
   void configMap_anyEscape(
       @ForAll @CharRange(from = '0', to = 'F') @StringLength(max = 9) String digits,
@@ -119,7 +125,10 @@ class ReaderFuzzTest {
     seenBoth(reading.pools().isPresent());
   }
 
-  /** A good selector with a few changes, wherever an L2Advertisement may have one. */
+  /**
+   * Tries a valid selector with a few mutations, in every place where an L2Advertisement allows a
+   * selector.
+   */
   @Property(tries = 2000)
   @StatisticsReport(StatisticsReport.StatisticsReportMode.OFF)
   void selector_mutated(@ForAll long seed) {
@@ -145,7 +154,7 @@ class ReaderFuzzTest {
     return spec;
   }
 
-  /** What is tried is close to valid: some is, and some is not, whatever the seed. */
+  /** Checks that the inputs are close to valid: with any seed, some are valid and some are not. */
   private static void seenBoth(boolean valid) {
     Statistics.collect(valid);
     Statistics.coverage(
@@ -221,7 +230,10 @@ class ReaderFuzzTest {
     check(read(source("BGPAdvertisement", listing("communities", new JsonPrimitive(text)))));
   }
 
-  /** Many objects that all meet: the rules among them neither hang nor flood. */
+  /**
+   * With many objects that all overlap, the rules that span them neither hang nor report a flood of
+   * problems.
+   */
   @Example
   @CpuLimit(seconds = 15)
   void rules_amongManyObjects_areQuickAndReportFew() {
@@ -289,7 +301,10 @@ class ReaderFuzzTest {
         false);
   }
 
-  /** Two ends, each an address or nearly one, joined as in a range or a CIDR, or nearly so. */
+  /**
+   * Generates two valid or almost valid addresses, joined exactly or almost as in a range or a
+   * CIDR.
+   */
   @Provide
   Arbitrary<String> almostRanges() {
     Arbitrary<String> almost =

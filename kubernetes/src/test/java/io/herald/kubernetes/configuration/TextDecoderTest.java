@@ -23,7 +23,7 @@ class TextDecoderTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE", "UTF-32LE", "UTF-32BE"})
-  void unicode_withAndWithoutAMark_isReadAlike(String charset) throws Exception {
+  void unicode_withAndWithoutAByteOrderMark_isReadAlike(String charset) throws Exception {
     assertThat(TextDecoder.decode(saved(TEXT, charset))).isEqualTo(TEXT);
     assertThat(TextDecoder.decode(saved("\uFEFF" + TEXT, charset))).isEqualTo(TEXT);
     assertThat(TextDecoder.decode(saved("\uFEFF", charset))).isEmpty();
@@ -36,15 +36,15 @@ class TextDecoderTest {
     assertThat(TextDecoder.decode(saved("a", "UTF-16LE"))).isEqualTo("a");
   }
 
-  /** As {@code cat} makes of files that each begin with one. */
+  /** {@code cat} produces such text from files that each begin with a byte order mark. */
   @Test
-  void marksWithinTheText_atTheBeginningOfALine_areNone() throws Exception {
+  void byteOrderMarksWithinTheText_atTheBeginningOfALine_areRemoved() throws Exception {
     assertThat(TextDecoder.decode(saved("\uFEFFa: 1\n---\n\uFEFFb: 2\n", "UTF-8")))
         .isEqualTo("a: 1\n---\nb: 2\n");
   }
 
   @Test
-  void legacyCodePage_isRefusedWithThePlace() {
+  void legacyCodePage_isRefusedWithThePosition() {
     assertThatThrownBy(() -> TextDecoder.decode(saved("a: 1\r\nname: Büro\r\n", "windows-1252")))
         .isInstanceOf(NoTextException.class)
         .hasMessage("line 2: is not UTF-8 text: there is a byte 0xFC in column 8");
@@ -52,7 +52,9 @@ class TextDecoderTest {
         .hasMessage("line 1: is not UTF-8 text: there is a byte 0xFC in column 1");
   }
 
-  /** Where {@code kubectl create configmap --from-file} puts what is not UTF-8. */
+  /**
+   * {@code kubectl create configmap --from-file} stores content that is not UTF-8 as binary data.
+   */
   @Test
   void binaryDataOfAConfigMap_isReadWhenItIsText() {
     ObjectRef ref = ConfigMapReaderTest.REF;

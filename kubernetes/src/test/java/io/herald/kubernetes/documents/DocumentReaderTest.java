@@ -19,7 +19,7 @@ class DocumentReaderTest {
   }
 
   @Test
-  void read_escapeWithoutACharacter_isAnErrorOfTheText() {
+  void read_escapeWithoutACharacter_isASyntaxError() {
     assertThatThrownBy(() -> DocumentReader.read("f.yaml", "a: \"\\UFFFFFFFF\""))
         .isInstanceOf(DocumentException.class)
         .hasMessageContaining("f.yaml")
@@ -27,7 +27,7 @@ class DocumentReaderTest {
   }
 
   @Test
-  void severalDocumentsAndLists_areTakenApart() throws Exception {
+  void severalDocumentsAndLists_areSplit() throws Exception {
     List<Document> documents =
         read(
             """
@@ -51,7 +51,7 @@ class DocumentReaderTest {
   }
 
   @Test
-  void position_ofAField_isItsLineOrThatOfTheNearestAround() throws Exception {
+  void position_ofAField_isItsLineOrThatOfTheNearestParent() throws Exception {
     Document document =
         read("""
                 apiVersion: metallb.io/v1beta1
@@ -92,7 +92,7 @@ class DocumentReaderTest {
   }
 
   @Test
-  void brokenYaml_isNamedWithFileAndLine() {
+  void brokenYaml_isReportedWithFileAndLine() {
     assertThatThrownBy(() -> read("kind: A\nmetadata: [\n"))
         .isInstanceOf(DocumentException.class)
         .hasMessageStartingWith("pools.yaml:3: is not YAML");
@@ -113,7 +113,7 @@ class DocumentReaderTest {
     assertThatThrownBy(() -> read(text.toString())).isInstanceOf(DocumentException.class);
   }
 
-  /** Of a short text a program must not need the memory of a large one. */
+  /** A short text must not need as much memory as a large one. */
   @ParameterizedTest
   @ValueSource(strings = {"[%s]", "{kind: List, items: [%s]}"})
   void aliasesInAShortText_costLittleMemory(String form) {

@@ -40,7 +40,7 @@ class LiveClusterTest {
   }
 
   @Test
-  void read_resourcesOfOtherNamespaces_areThereToBeNamed() throws Exception {
+  void read_resourcesOfOtherNamespaces_areIncludedForReporting() throws Exception {
     LiveCluster.Listing listing = LiveCluster.read(kubeconfig, Objects.NAMESPACE, "config");
 
     assertThat(listing.notes()).isEmpty();
@@ -59,7 +59,7 @@ class LiveClusterTest {
   }
 
   @Test
-  void read_mayListItsOwnNamespaceOnly_readsThatAndSaysSo() throws Exception {
+  void read_mayListItsOwnNamespaceOnly_readsItAndReportsTheLimit() throws Exception {
     server.interceptor =
         request ->
             request.path().matches("/apis/metallb.io/v1beta\\d/[a-z]+")

@@ -73,7 +73,7 @@ class ResourceLimitsTest {
     List<ConfigurationProblem> problems =
         new ArrayList<>(DocumentProblems.of(documents, NAMESPACE, "config"));
     if (problems.isEmpty()) {
-      // No value of this length is valid for the readers either. They name a list, not its item.
+      // The readers also reject every value of this length. They report the list, not its item.
       problems.addAll(
           new ClusterReading(NAMESPACE, "config").read(documents).snapshot().problems());
       assertThat(path)

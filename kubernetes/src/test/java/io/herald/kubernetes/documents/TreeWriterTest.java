@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 class TreeWriterTest {
 
   @Test
-  void textsThatLookLikeSomethingElse_areQuoted() {
+  void stringsThatLookLikeOtherTypes_areQuoted() {
     List<String> texts = List.of("y", "1e3", "65535:65281", "true", "0x10", "", "null");
 
     assertThat(TreeWriter.yaml(texts).lines())
@@ -20,8 +20,8 @@ class TreeWriterTest {
   }
 
   @Property(tries = 300)
-  void everyText_comesBackAsItWas(@ForAll String text) throws Exception {
-    // Half a letter is none.
+  void everyString_survivesARoundTrip(@ForAll String text) throws Exception {
+    // An unpaired surrogate is not a valid character.
     String clean = text.replaceAll("[\\ud800-\\udfff]", "");
     String yaml = TreeWriter.yaml(Map.of("kind", "A", "metadata", Map.of("name", clean)));
 

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.io.TempDir;
 class ApiPodWithdrawalTest {
 
   @Test
-  void withdraw_withoutCredentials_saysWhyInWords(@TempDir Path folder) {
+  void withdraw_withoutCredentials_explainsWhy(@TempDir Path folder) {
     var settings =
         KubernetesSettings.of("metallb-system", "node-1").withKubeconfig(folder.resolve("missing"));
 

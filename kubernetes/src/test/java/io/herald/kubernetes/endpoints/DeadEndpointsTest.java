@@ -68,7 +68,7 @@ class DeadEndpointsTest {
     server.close();
   }
 
-  /** The policy refuses the trial; what else is written gets this answer. */
+  /** The policy refuses the dry run. All other writes get this response. */
   private void answer(Function<Request, Answer> writes) {
     server.interceptor =
         request ->
@@ -84,7 +84,7 @@ class DeadEndpointsTest {
   }
 
   @Test
-  void withdraw_declaresEachPodNotReady_butForLastOnes() throws Exception {
+  void withdraw_marksEachPodNotReady_exceptTheLastEndpoints() throws Exception {
     answer(request -> OK);
     Outcome outcome =
         endpoints.survey().withdraw(SILENT, Set.of(new ServiceKey("default", "web")), List.of());
@@ -132,7 +132,7 @@ class DeadEndpointsTest {
   }
 
   @Test
-  void withdraw_withoutTheRight_saysSo() throws Exception {
+  void withdraw_withoutThePermission_reportsIt() throws Exception {
     server.interceptor =
         request ->
             request.method().equals("PATCH")
@@ -144,7 +144,7 @@ class DeadEndpointsTest {
   }
 
   @Test
-  void withdraw_podThatIsGoneOrSaysSoAlready_isNoProblem() throws Exception {
+  void withdraw_podThatIsGoneOrAlreadyNotReady_isNotAProblem() throws Exception {
     answer(request -> request.path().contains("/a/") ? Answer.status(404, "not found") : REFUSED);
     assertThat(endpoints.survey().withdraw(SILENT, Set.of(), List.of()))
         .isEqualTo(new Outcome(List.of(), 1, "", false));
@@ -159,7 +159,7 @@ class DeadEndpointsTest {
         "403 | admission webhook \"pods.example.com\" denied the request",
         "422 | ValidatingAdmissionPolicy 'other' with binding 'other' denied request"
       })
-  void withdraw_trialRefusedBySomethingElse_doesNotProveThePolicy(int code, String message)
+  void withdraw_dryRunRefusedBySomethingElse_doesNotProveThePolicy(int code, String message)
       throws Exception {
     server.interceptor =
         request -> request.query().containsKey("dryRun") ? Answer.status(code, message) : null;
@@ -179,7 +179,7 @@ class DeadEndpointsTest {
   }
 
   @Test
-  void withdraw_podThatWasReplaced_isNoProblem() throws Exception {
+  void withdraw_podThatWasReplaced_isNotAProblem() throws Exception {
     answer(request -> Answer.status(422, "Pod is invalid: metadata.uid: field is immutable"));
     assertThat(endpoints.survey().withdraw(SILENT, Set.of(), List.of()).problem()).isEmpty();
   }
@@ -217,7 +217,7 @@ class DeadEndpointsTest {
   }
 
   @Test
-  void withdraw_serverThatFails_mayBeTriedAgain() throws Exception {
+  void withdraw_serverThatFails_mayBeRetried() throws Exception {
     answer(request -> request.path().contains("/a/") ? Answer.status(503, "later") : OK);
     Outcome outcome = endpoints.survey().withdraw(SILENT, Set.of(), List.of());
     assertThat(outcome.withdrawn()).hasSize(1);
@@ -226,7 +226,7 @@ class DeadEndpointsTest {
   }
 
   @Test
-  void withdraw_podThatIsReadyAgain_showsThatTheNodeLives() throws Exception {
+  void withdraw_podThatIsReadyAgain_showsThatTheNodeIsAlive() throws Exception {
     answer(request -> OK);
     List<ObjectRef> before = endpoints.survey().withdraw(SILENT, Set.of(), List.of()).withdrawn();
     server.requests.clear();
@@ -236,7 +236,7 @@ class DeadEndpointsTest {
   }
 
   @Test
-  void survey_withoutAnAnswer_says() {
+  void survey_serverIsUnavailable_failsWithTheStatus() {
     server.interceptor = request -> Answer.status(503, "starting");
     assertThatIOException()
         .isThrownBy(endpoints::survey)
@@ -244,7 +244,7 @@ class DeadEndpointsTest {
   }
 
   @Test
-  void revertMarks_countsWhatThePolicyLetsPass() throws Exception {
+  void revertMarks_countsTheWritesThatThePolicyAllows() throws Exception {
     put("web", "a@dead-", "e@dead-", "b@one");
     answer(request -> request.path().contains("/a/") ? OK : REFUSED);
     assertThat(endpoints.revertMarks()).isEqualTo(1);
@@ -252,7 +252,7 @@ class DeadEndpointsTest {
   }
 
   @Test
-  void release_takesBackTheGivenPods_althoughTheSlicesDoNotShowTheMarksYet() throws Exception {
+  void release_restoresTheGivenPods_althoughTheSlicesDoNotShowTheMarksYet() throws Exception {
     answer(request -> OK);
     List<ObjectRef> marked = endpoints.survey().withdraw(SILENT, Set.of(), List.of()).withdrawn();
     server.requests.clear();

@@ -16,7 +16,9 @@ class EndpointSurveyTest {
 
   private static final String DEAD = "dead";
 
-  /** An endpoint {@code POD@NODE}; "-" behind it for one that takes no connections. */
+  /**
+   * An endpoint written as {@code POD@NODE}. A trailing "-" marks one that accepts no connections.
+   */
   private static String endpoint(String text) {
     boolean ready = !text.endsWith("-");
     String[] parts = text.replace("-", "").split("@", -1);
@@ -52,19 +54,20 @@ class EndpointSurveyTest {
 
   @ParameterizedTest
   @CsvSource({
-    // endpoints of Service web, other silent nodes, pods that may go
+    // Columns: endpoints of Service web, other silent nodes, pods that may be withdrawn.
     "a@dead b@one, '', a",
     "a@dead c@dead b@one, '', a c",
-    // The last ones stay, however many there are.
+    // The last endpoints stay, however many there are.
     "a@dead, '', ''",
     "a@dead c@dead, '', ''",
-    // Who is silent, too, or takes no connections, is nobody to leave a Service to.
+    // An endpoint that is also on a silent node, or accepts no connections, does not count as a
+    // remaining endpoint.
     "a@dead b@one, one, ''",
     "a@dead b@one c@two, one, a",
     "a@dead b@one-, '', ''",
-    // Kubernetes has said it already.
+    // Kubernetes has already marked the endpoint as not ready.
     "a@dead- b@one, '', ''",
-    // An endpoint without a node, as people write them by hand, lives for all we know.
+    // An endpoint without a node, as in manually written slices, is assumed to be alive.
     "a@dead b@, '', a"
   })
   void expendable_leavesEachServiceAnEndpoint(String endpoints, String silent, String expected) {
@@ -83,7 +86,8 @@ class EndpointSurveyTest {
 
   @ParameterizedTest
   @CsvSource({
-    // the pod's own DNS name, its other Service, whether it goes, whether it counts at all
+    // Columns: the pod's own DNS name, its other Service, whether it is withdrawn, whether it is
+    // counted at all.
     "'', '', false, 0",
     "etcd-0, '', false, 0",
     // Monitoring adds headless Services for pods such as CoreDNS.
@@ -121,7 +125,7 @@ class EndpointSurveyTest {
   }
 
   @Test
-  void add_whatIsNoPodOrHasNoService_isPassedOver() {
+  void add_endpointWithoutAPodOrService_isSkipped() {
     EndpointSurvey survey =
         survey(
             "{\"metadata\": {\"namespace\": \"default\"}, \"endpoints\": []}",

@@ -25,7 +25,7 @@ class ReleasedDeadNodeLeaseTest {
   private static final Instant WRITTEN = Instant.parse("2026-09-01T12:00:00.123456Z");
 
   @Test
-  void entry_isWrittenAsTheReleaseDid_andCounts(@TempDir Path folder) throws Exception {
+  void entry_isWrittenAsTheReleaseDid_andIsHonored(@TempDir Path folder) throws Exception {
     Path file = Path.of("src/test/resources/releases/91a824d9/dead-nodes-lease.json");
     JsonObject stored = Json.parse(Files.readString(file));
     try (FakeApiServer server = new FakeApiServer();

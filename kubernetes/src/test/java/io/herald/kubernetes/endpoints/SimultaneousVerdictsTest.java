@@ -180,7 +180,7 @@ class SimultaneousVerdictsTest {
   }
 
   @Test
-  void roleOfAnEarlierRelease_podsAreStillMarked() throws Exception {
+  void roleFromAnEarlierRelease_podsAreStillMarked() throws Exception {
     leaseAnswer = Optional.of(Answer.status(403, "forbidden"));
     judge("one", "two");
     assertThat(marked).containsExactly("b");

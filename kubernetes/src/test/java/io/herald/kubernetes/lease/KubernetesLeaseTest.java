@@ -37,7 +37,10 @@ class KubernetesLeaseTest {
   private static final String PATH =
       "/apis/coordination.k8s.io/v1/namespaces/herald-system/leases/herald-allocator";
 
-  /** For the tests in which a Lease expires. In the others no pause of this machine may end it. */
+  /**
+   * The duration for tests in which a Lease expires. In the other tests, a pause of this machine
+   * must not let it expire.
+   */
   private static final Duration SHORT = Duration.ofSeconds(1);
 
   private static final Duration LONG_ENOUGH = Duration.ofHours(1);
@@ -81,7 +84,7 @@ class KubernetesLeaseTest {
     return listener;
   }
 
-  /** The listener is told a moment after the Lease counts as held. */
+  /** The listener is notified shortly after the Lease counts as held. */
   private static void awaitTerm(RecordingLeaseListener listener, long term) {
     await().until(() -> !listener.terms.isEmpty());
     assertThat(listener.terms).containsExactly(term);
@@ -151,7 +154,7 @@ class KubernetesLeaseTest {
   }
 
   @Test
-  void writesRefused_leaseIsUncontestedAndNoProblem_untilAnotherRenewsIt() throws Exception {
+  void writesRefused_leaseIsUncontestedAndNotAProblem_untilAnotherRenewsIt() throws Exception {
     duration = SHORT;
     putHeldBy("dead", 7, "2026-11-23T10:00:00.000000Z");
     refuseWrites();
@@ -192,10 +195,13 @@ class KubernetesLeaseTest {
         request -> request.method().equals("GET") ? null : Answer.status(400, "denied by policy");
   }
 
-  /** Somebody may write any number there; the greatest has no successor that the API would take. */
+  /**
+   * Any number can be written to the Lease, and the API server would reject the successor of the
+   * largest one.
+   */
   @ParameterizedTest
   @CsvSource({"2147483647, 1", "1073741824, 1", "1073741823, 1073741824", "7, 8"})
-  void numberOfTheLease_howeverGreat_hasANextOne(int transitions, long term) throws Exception {
+  void leaseTransitions_howeverLarge_haveANextTerm(int transitions, long term) throws Exception {
     putHeldBy("", transitions, "2026-11-23T10:00:00.000000Z");
     KubernetesLease lease = lease("node-a");
     RecordingLeaseListener listener = contend(lease);
@@ -224,7 +230,8 @@ class KubernetesLeaseTest {
   }
 
   @Test
-  void deadHolder_whoseClockIsFarAhead_isSucceededAfterAFullDurationByOurs() throws Exception {
+  void deadHolder_whoseClockIsFarAhead_isReplacedAfterAFullDurationOnTheLocalClock()
+      throws Exception {
     duration = SHORT;
     putHeldBy("dead", 7, "2099-01-01T00:00:00.000000Z");
     long start = System.nanoTime();
@@ -236,10 +243,10 @@ class KubernetesLeaseTest {
   }
 
   @Test
-  void livingHolder_whoseClockIsFarBehind_isNeverSucceeded() throws Exception {
+  void liveHolder_whoseClockIsFarBehind_isNeverReplaced() throws Exception {
     duration = SHORT;
     AtomicInteger looks = new AtomicInteger();
-    // The holder renews before each look, so that no pause of this test lets the Lease expire.
+    // The holder renews before each read, so that no pause of this test lets the Lease expire.
     server.interceptor =
         request -> {
           putHeldBy("slow", 3, "2001-01-01T00:00:00.%06dZ".formatted(looks.incrementAndGet()));
@@ -254,7 +261,7 @@ class KubernetesLeaseTest {
   }
 
   @Test
-  void ownIdentity_leftFromFormerLife_isTakenAtOnceWithANewTerm() throws Exception {
+  void ownIdentity_leftByAnEarlierProcess_isTakenAtOnceWithANewTerm() throws Exception {
     putHeldBy("node-a", 4, "2026-11-23T10:00:00.000000Z");
     KubernetesLease lease = lease("node-a");
     RecordingLeaseListener listener = contend(lease);
@@ -262,7 +269,7 @@ class KubernetesLeaseTest {
   }
 
   @Test
-  void frozenServer_holderStopsBeforeTheEndAndGoesOnWhereNobodyElseHadIt() throws Exception {
+  void frozenServer_holderStopsBeforeExpiryAndResumesIfNoOtherTookTheLease() throws Exception {
     duration = SHORT;
     KubernetesLease lease = lease("node-a");
     RecordingLeaseListener listener = contend(lease);
@@ -334,7 +341,7 @@ class KubernetesLeaseTest {
   }
 
   @Test
-  void twinWithOurIdentity_tookItWithANewTerm_isNotTakenForOurs() throws Exception {
+  void processWithTheSameIdentity_takesItWithANewTerm_leaseIsLost() throws Exception {
     KubernetesLease lease = lease("node-a");
     RecordingLeaseListener listener = contend(lease);
     awaitTerm(listener, 1L);
@@ -347,7 +354,7 @@ class KubernetesLeaseTest {
   }
 
   @Test
-  void operatorsLabel_onTheLease_isKeptAndCostsNothing() throws Exception {
+  void labelSetByAnOperator_onTheLease_isKeptAndHarmless() throws Exception {
     KubernetesLease lease = lease("node-a");
     RecordingLeaseListener listener = contend(lease);
     awaitTerm(listener, 1L);
@@ -364,7 +371,7 @@ class KubernetesLeaseTest {
   }
 
   @Test
-  void deletedLease_isLostAndMadeAnewByTheSuccessor() throws Exception {
+  void deletedLease_isLostAndRecreatedByTheSuccessor() throws Exception {
     KubernetesLease lease = lease("node-a");
     RecordingLeaseListener listener = contend(lease);
     awaitTerm(listener, 1L);
@@ -379,11 +386,12 @@ class KubernetesLeaseTest {
   }
 
   @Test
-  void answerToARenewalGetsLost_tenureGoesOn() throws Exception {
+  void responseToARenewalIsLost_leaseIsStillHeld() throws Exception {
     KubernetesLease lease = lease("node-a");
     RecordingLeaseListener listener = contend(lease);
     awaitTerm(listener, 1L);
-    // The server renews, but a proxy swallows the answer: our resource version is old now.
+    // The server renews the Lease, but a proxy drops the response, so the holder's resource version
+    // is now stale.
     server.interceptor =
         request -> {
           if (request.method().equals("PUT")) {
@@ -400,7 +408,7 @@ class KubernetesLeaseTest {
   }
 
   @Test
-  void refusedAndUnreachable_areToldApartInTheLog() throws Exception {
+  void refusedAndUnreachable_areDistinguishedInTheLog() throws Exception {
     server.interceptor = request -> Answer.status(403, "leases are forbidden");
     try (Logs logs = new Logs()) {
       KubernetesLease lease = lease("node-a");
@@ -445,7 +453,7 @@ class KubernetesLeaseTest {
           contenders.put(node, listeners.get(listeners.size() - 1));
         }
       }
-      // Counting takes no time compared with the margin.
+      // The time that counting takes is negligible compared with the margin.
       assertThat(all.stream().filter(KubernetesLease::isHeld).count()).isLessThanOrEqualTo(1);
       java.util.concurrent.locks.LockSupport.parkNanos(2_000_000);
     }

@@ -11,25 +11,29 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** In virtual time, milliseconds. */
+/** These tests run in virtual time, in milliseconds. */
 class LeaseViewTest {
   private static final Duration OWN = Duration.ofSeconds(5);
 
-  /** Looked at at 1000, changed or not at 2000; how long to wait at {@code now}. */
+  /**
+   * The Lease is read at 1000 and again at 2000, changed or not. The result is how long to wait at
+   * {@code now}.
+   */
   @ParameterizedTest(name = "{0} for {1} s, then {2} renewed {3}: at {4} wait {5}")
   @CsvSource({
-    // Unchanged: counts from the first look, whatever the holder wrote.
+    // If the Lease is unchanged, the wait counts from the first read, regardless of what the holder
+    // wrote.
     "a, 5, a, 1, 2000, 4000",
     "a, 5, a, 1, 5999, 1",
     "a, 5, a, 1, 6000, 0",
     "a, 5, a, 1, 9000, -3000",
-    // Renewed, or in other hands: counts from the second look.
+    // If the Lease was renewed or has another holder, the wait counts from the second read.
     "a, 5, a, 2, 2000, 5000",
     "a, 5, b, 1, 6000, 1000",
-    // The longer of what was promised and what we would promise.
+    // The longer of the holder's duration and the local duration applies.
     "a, 8, a, 1, 6000, 3000",
     "a, 2, a, 1, 5000, 1000",
-    // Given back, or ours from a former life.
+    // The Lease was released, or was held by an earlier process with the same identity.
     "a, 5, '', 1, 2000, 0",
     "a, 5, me, 1, 2000, 0",
   })
@@ -52,18 +56,18 @@ class LeaseViewTest {
   }
 
   @Test
-  void nanosToWait_neverLooked_isAWholeDuration() {
+  void nanosToWait_neverRead_isAWholeDuration() {
     assertThat(LeaseView.NONE.nanosToWait("me", OWN, ns(77))).isEqualTo(OWN.toNanos());
   }
 
   /**
-   * A holder renews until it dies or is paused, and believes in its Lease until a margin before the
-   * duration has passed since it sent the last renewal. Whoever observed it from any moment on, by
-   * looks at any moments, never wants it while the holder believes.
+   * A holder renews until it dies or is paused. It considers the Lease held until the duration,
+   * minus a margin, has passed since it sent the last renewal. An observer never tries to acquire
+   * the Lease during that time, regardless of when it starts observing and when it reads the Lease.
    */
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
-  void observer_anyHistory_neverWantsItWhileTheHolderBelieves(long seed) {
+  void observer_anyHistory_neverAcquiresWhileTheHolderConsidersItHeld(long seed) {
     Random random = new Random(seed);
     for (int history = 0; history < 2000; history++) {
       long died = 2000 + random.nextInt(10_000);
@@ -80,7 +84,7 @@ class LeaseViewTest {
           nextRenewal = now + 800 + random.nextInt(3000);
         }
         if (now == nextLook) {
-          // The answer takes a while; what it shows is as old as that.
+          // The response is delayed, so its content is stale by that delay.
           long answered = now + random.nextInt(200);
           view = view.observe(lease("a", 5, renewal), ns(answered));
           nextLook = answered + 1 + random.nextInt(1000);

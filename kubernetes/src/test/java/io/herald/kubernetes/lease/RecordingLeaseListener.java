@@ -4,7 +4,7 @@ import io.herald.actors.api.AllocatorLease;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/** Remembers gains and losses in order. */
+/** Records the acquisitions and losses of the Lease in order. */
 final class RecordingLeaseListener implements AllocatorLease.Listener {
 
   final List<Long> terms = new CopyOnWriteArrayList<>();

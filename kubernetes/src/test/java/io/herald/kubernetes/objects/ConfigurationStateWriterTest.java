@@ -103,7 +103,7 @@ class ConfigurationStateWriterTest {
   }
 
   @Test
-  void validConfiguration_isSaidOnceForTheAllocatorAndEachSpeaker() {
+  void validConfiguration_isReportedOnceForTheAllocatorAndEachSpeaker() {
     writer.report(report());
     await().until(() -> result("controller").equals("Valid"));
     await().until(() -> result("speaker-n2").equals("Valid"));
@@ -160,7 +160,7 @@ class ConfigurationStateWriterTest {
   }
 
   @Test
-  void problem_namesBothObjectsAndGoesWhenMended() {
+  void problem_namesBothObjectsAndIsRemovedWhenFixed() {
     writer.report(report(OVERLAP));
     await().until(() -> result("speaker-n2").equals("Invalid"));
     JsonObject status = state("controller").getAsJsonObject("status");
@@ -188,14 +188,14 @@ class ConfigurationStateWriterTest {
   }
 
   @Test
-  void deletedOrEdited_isMendedWhenLookedAtAgain() {
+  void deletedOrEdited_isRestoredAtTheNextList() {
     writer.report(report());
     await().until(() -> result("speaker-n2").equals("Valid"));
     server.delete(STATES + "controller");
     JsonObject edited = state("speaker-n1").deepCopy();
     edited.getAsJsonObject("status").addProperty("result", "Unknown");
     server.put(STATES + "speaker-n1", edited.toString());
-    // A later allocator, or this one a minute later, lists them anew.
+    // A later allocator, or this one a minute later, lists the objects again.
     try (var later = new ConfigurationStateWriter(connection, "herald-system", "n1", () -> left)) {
       later.report(report());
       await().until(() -> result("speaker-n1").equals("Valid"));
@@ -203,7 +203,7 @@ class ConfigurationStateWriterTest {
     }
   }
 
-  // Status objects fought over by two speakers (0.15.0 #2712, 0.16.0 #2938).
+  // Two speakers kept overwriting each other's status objects (0.15.0 #2712, 0.16.0 #2938).
 
   @Test
   void bug2712_secondWriterWithTheSameReport_writesNothing() {
@@ -219,14 +219,14 @@ class ConfigurationStateWriterTest {
   }
 
   @Test
-  void sameReportAgain_asksTheServerNothing() {
+  void sameReportAgain_sendsNoRequest() {
     writer.report(report());
     await().until(() -> result("speaker-n2").equals("Valid"));
     writer.report(new ConfigurationReport(Set.of("n1"), Set.of("n1", "n2"), List.of(OVERLAP)));
     await().until(() -> result("speaker-n1").equals("Invalid"));
     await().until(() -> server.count("GET", "ipaddresspools") == 2);
     int before = server.requests.size();
-    // Reported while the last write ends and well after it.
+    // The report is repeated while the last write finishes and well after it.
     await()
         .pollInterval(Duration.ofMillis(5))
         .during(Duration.ofMillis(300))
@@ -243,9 +243,12 @@ class ConfigurationStateWriterTest {
         .isEqualTo("Valid");
   }
 
-  /** A policy may let no other node write, so it is said before anything else is written. */
+  /**
+   * A policy may forbid writes from other nodes, so a new allocator records its node before it
+   * writes anything else.
+   */
   @Test
-  void anotherAllocator_saysSoAtOnce_andLeavesTheRest() {
+  void anotherAllocator_recordsItsNodeAtOnce_andLeavesTheRestUnchanged() {
     writer.report(report(OVERLAP));
     await().until(() -> result("controller").equals("Invalid"));
     assertThat(text(condition("controller", 2), "type")).isEqualTo("allocating");
@@ -265,7 +268,7 @@ class ConfigurationStateWriterTest {
   }
 
   @Test
-  void nodeGone_itsObjectGoes() {
+  void nodeRemoved_itsObjectIsDeleted() {
     writer.report(report());
     await().until(() -> result("speaker-n2").equals("Valid"));
     writer.report(new ConfigurationReport(Set.of("n1"), Set.of("n1"), List.of()));
@@ -298,7 +301,7 @@ class ConfigurationStateWriterTest {
   }
 
   @Test
-  void transitionTime_changesWithTheStatusAlone() {
+  void transitionTime_changesOnlyWithTheStatus() {
     Instant first = Instant.parse("2026-11-23T10:00:00Z");
     JsonObject object = new JsonObject();
     object.add("metadata", com.google.gson.JsonParser.parseString("{\"name\":\"controller\"}"));

@@ -56,7 +56,7 @@ class EventWriterTest {
   }
 
   @Test
-  void publish_aboutService_isWhatDescribeLooksFor() {
+  void publish_aboutService_hasTheFieldsThatKubectlDescribeNeeds() {
     writer.publish(event(NGINX, "no available IPs"));
     await().until(() -> events().size() == 1);
     JsonObject event = events().get(0);
@@ -98,7 +98,7 @@ class EventWriterTest {
   }
 
   @Test
-  void publish_aboutClusterScopedObject_livesInDefault() {
+  void publish_aboutClusterScopedObject_usesTheDefaultNamespace() {
     writer.publish(event(new ObjectRef("v1", "Node", "", "node-a", ""), "m"));
     await().until(() -> events().size() == 1);
     assertThat(events().get(0).getAsJsonObject("involvedObject").has("namespace")).isFalse();
@@ -127,7 +127,7 @@ class EventWriterTest {
   }
 
   @Test
-  void publish_forbidden_isOneLogLineWithTheGrant() {
+  void publish_forbidden_logsOneLineWithTheRequiredPermission() {
     server.interceptor = request -> Answer.status(403, "no events for you");
     try (Logs logs = new Logs()) {
       for (int i = 0; i < 10; i++) {
@@ -142,7 +142,7 @@ class EventWriterTest {
   }
 
   @Test
-  void publish_longMessageAndName_areShortenedToWhatTheServerTakes() {
+  void publish_longMessageAndName_areTruncatedToTheServerLimits() {
     ObjectRef longName = new ObjectRef("v1", "Service", "default", "n".repeat(253), "");
     writer.publish(event(longName, "x".repeat(5000)));
     await().until(() -> events().size() == 1);

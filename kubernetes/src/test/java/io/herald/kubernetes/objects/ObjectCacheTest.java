@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
-/** On pools, whose status is a number that tells what was read when. */
+/** The tests use pools, whose status is a number that identifies which version was read. */
 class ObjectCacheTest {
   private final AtomicInteger changes = new AtomicInteger();
   private final ObjectCache<PoolStatus> cache = new ObjectCache<>(changes::incrementAndGet);
@@ -49,7 +49,7 @@ class ObjectCacheTest {
   }
 
   @Test
-  void put_ownWrite_isNoChange() {
+  void put_ownWrite_isNotAChange() {
     cache.replaceAll(List.of(event(1, 0)));
     int before = changes.get();
 
@@ -61,7 +61,7 @@ class ObjectCacheTest {
   }
 
   @Test
-  void put_olderThanTheOwnWrite_isPassedOver() {
+  void put_olderThanOwnWrite_isIgnored() {
     cache.replaceAll(List.of(event(1, 0)));
     int before = changes.get();
     cache.wrote(status(5), answer(3, 5));
@@ -73,7 +73,7 @@ class ObjectCacheTest {
   }
 
   @Test
-  void put_editedByHandAfterTheOwnWrite_isAChange() {
+  void put_editedManuallyAfterOwnWrite_isAChange() {
     cache.replaceAll(List.of(event(1, 0)));
     cache.wrote(status(5), answer(2, 5));
     cache.put(event(2, 5));
@@ -97,7 +97,7 @@ class ObjectCacheTest {
   }
 
   @Test
-  void remove_deletedByHand_isAChange() {
+  void remove_deletedManually_isAChange() {
     cache.replaceAll(List.of(event(1, 0)));
     int before = changes.get();
 
@@ -108,7 +108,7 @@ class ObjectCacheTest {
   }
 
   @Test
-  void wrote_goneBeforeTheAnswerCame_staysGone() {
+  void wrote_deletedBeforeTheResponseArrived_staysDeleted() {
     cache.replaceAll(List.of(withUid(event(1, 0))));
     cache.remove(withUid(event(1, 0)));
 

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The condition of objects that are wrong. */
+/** Tests the status condition of invalid objects. */
 @Tag("io")
 class ObjectConditionsTest {
 
@@ -93,9 +93,12 @@ class ObjectConditionsTest {
         : Json.text(state.getAsJsonObject("status"), "result");
   }
 
-  /** As where a rule has come into the definition after the object. */
+  /**
+   * The server can reject an object when a validation rule was added to the CRD after the object
+   * was created.
+   */
   @Test
-  void objectThatTheServerRefuses_isNamedOnceAndTheOthersGetTheirs() throws Exception {
+  void objectRejectedByServer_isLoggedOnceAndOthersGetTheirConditions() throws Exception {
     server.interceptor =
         request ->
             request.method().equals("PATCH") && request.path().endsWith("/ipaddresspools/a/status")
@@ -129,7 +132,7 @@ class ObjectConditionsTest {
   }
 
   @Test
-  void errorAboutTwoPools_isInTheStatusOfTheOneThatIsWrong_untilItIsMended() {
+  void errorAboutTwoPools_isInStatusOfInvalidPool_untilFixed() {
     try (ConfigurationStateWriter writer = writer()) {
       writer.report(report(overlap("b")));
       await().until(() -> !conditions("b").isEmpty());
@@ -148,7 +151,7 @@ class ObjectConditionsTest {
   }
 
   @Test
-  void nameOfWhatDoesNotExist_isInTheStatusOfWhoGivesIt_untilThatExists() {
+  void referenceToMissingObject_isInStatusOfReferrer_untilObjectExists() {
     server.put(Objects.ADVERTISEMENTS + "ad", Objects.advertisement("ad"));
     ConfigurationProblem missing =
         ConfigurationProblem.warning(
@@ -180,7 +183,7 @@ class ObjectConditionsTest {
   }
 
   @Test
-  void earlierAllocatorsCondition_goesWhenItsObjectIsFine_andStaysWhenItIsNot() {
+  void previousAllocatorsCondition_isRemovedIfObjectIsValid_andKeptOtherwise() {
     try (ConfigurationStateWriter earlier = writer()) {
       earlier.report(report(overlap("a"), overlap("b")));
       await().until(() -> !conditions("a").isEmpty() && !conditions("b").isEmpty());
@@ -195,7 +198,7 @@ class ObjectConditionsTest {
   }
 
   @Test
-  void rolesWithoutTheRight_leaveTheRestAsItIs() {
+  void missingPatchPermission_isNotRetried_andResultIsStillWritten() {
     server.interceptor =
         request ->
             request.method().equals("PATCH") && request.path().contains("ipaddresspools")
@@ -218,7 +221,7 @@ class ObjectConditionsTest {
   }
 
   @Test
-  void patches_leaveTheConditionsOfOthersAndTheTimeOfTheTransition() {
+  void patches_preserveOtherConditionsAndLastTransitionTime() {
     JsonObject pool =
         JsonParser.parseString(
                 """

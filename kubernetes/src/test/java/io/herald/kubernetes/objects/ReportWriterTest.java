@@ -93,7 +93,7 @@ class ReportWriterTest {
   }
 
   @Test
-  void oneObjectRefused_othersAreWrittenAndItIsSaidOnce() {
+  void oneObjectRejected_othersAreWrittenAndErrorIsLoggedOnce() {
     putStatusOf("l2-a", "first");
     putStatusOf("l2-b", "second");
     server.put(Objects.POOLS + "pool", Objects.pool("pool", "10.0.0.0/24"));
@@ -118,7 +118,7 @@ class ReportWriterTest {
   }
 
   @Test
-  void fenceOpensAgain_whatWasReportedIsWritten() {
+  void fenceReopens_pendingReportIsWritten() {
     putStatusOf("l2-a", "first");
     left = Duration.ZERO;
     report(announcement("first", "eth0"));

@@ -40,13 +40,13 @@ class ServiceStatusChangeTest {
   }
 
   @Test
-  void between_nothingThere_createsEach() {
+  void between_noExistingObjects_createsEach() {
     assertThat(ServiceStatusChange.between(Set.of(ON_N1), Map.of()))
         .containsExactly(new Create(ON_N1));
   }
 
   @Test
-  void between_allSaidAlready_changesNothing() {
+  void between_allUpToDate_changesNothing() {
     assertThat(ServiceStatusChange.between(Set.of(ON_N1), Map.of("l2-x", saying(ON_N1)))).isEmpty();
     ServiceStatus everywhere = status("web", "n1");
     assertThat(ServiceStatusChange.between(Set.of(everywhere), Map.of("l2-x", saying(everywhere))))
@@ -54,12 +54,12 @@ class ServiceStatusChangeTest {
   }
 
   @Test
-  void between_serviceMoved_theNewOneComesBeforeTheOldOneGoes() {
+  void between_serviceMoved_createsNewObjectBeforeDeletingOld() {
     assertThat(ServiceStatusChange.between(Set.of(ON_N2), Map.of("l2-x", saying(ON_N1))))
         .containsExactly(new Create(ON_N2), new Delete("l2-x"));
   }
 
-  // A status cannot change its node: patching another node's is refused again and again.
+  // The node of a status is immutable, so every patch of another node's object is rejected.
 
   @Test
   void bug2712_2938_objectOfAnotherNode_isReplacedAndNeverPatched() {
@@ -76,14 +76,14 @@ class ServiceStatusChangeTest {
   }
 
   @Test
-  void between_createdButNotYetSaid_patchesInsteadOfCreatingAnother() {
+  void between_createdWithoutStatusYet_patchesInsteadOfCreatingAnother() {
     assertThat(
             ServiceStatusChange.between(Set.of(ON_N1), Map.of("l2-x", object("{" + LABELS + "}"))))
         .containsExactly(new Patch("l2-x", ON_N1));
   }
 
   @Test
-  void between_twoThatSayTheSame_keepsOneAndAlwaysTheSameOne() {
+  void between_duplicateObjects_alwaysKeepsTheSameOne() {
     assertThat(
             ServiceStatusChange.between(
                 Set.of(ON_N1), Map.of("l2-b", saying(ON_N1), "l2-a", saying(ON_N1))))
@@ -97,7 +97,7 @@ class ServiceStatusChangeTest {
   }
 
   @Test
-  void between_objectThatIsNobodys_isLeftAlone() {
+  void between_unrelatedObject_isLeftAlone() {
     assertThat(
             ServiceStatusChange.between(
                 Set.of(), Map.of("mine", object("{\"metadata\":{\"name\":\"mine\"}}"))))
@@ -105,7 +105,7 @@ class ServiceStatusChangeTest {
   }
 
   @Test
-  void create_longNodeName_isNoLabelSinceTheServerWouldRefuseIt() {
+  void create_nodeNameTooLongForLabel_omitsLabel() {
     var created =
         ServiceStatusObject.create(
                 ServiceStatusKind.L2, status("web", "n".repeat(64)).subject(), "herald-system")
@@ -114,7 +114,7 @@ class ServiceStatusChangeTest {
   }
 
   @Test
-  void bgp_patchOfItsStatus_isReadAsTheSame() {
+  void bgp_statusPatch_isReadBackUnchanged() {
     ServiceStatus toBoth = status("web", "n1", "router-a", "router-b");
     String patch = ServiceStatusObject.patch(ServiceStatusKind.BGP, toBoth).toString();
 

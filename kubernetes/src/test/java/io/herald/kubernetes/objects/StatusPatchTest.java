@@ -94,7 +94,7 @@ class StatusPatchTest {
   }
 
   @Test
-  void of_nothingToSayAboutAnnotations_sendsNoEmptyCollection() {
+  void of_noAnnotationChanges_sendsNoEmptyCollection() {
     var patch = StatusPatch.of(update(Map.of(), List.of(ADDRESS), List.of(), null), NOW);
     assertThat(patch.toString()).doesNotContain("{}").doesNotContain("[]");
   }
@@ -178,7 +178,7 @@ class StatusPatchTest {
   }
 
   @Test
-  void of_sameStatusForAnotherReason_keepsTheTimeOfTheTransition() {
+  void of_sameStatusWithAnotherReason_keepsLastTransitionTime() {
     var other = new ServiceCondition("Announced", false, "NoEndpoints", "why not");
     StatusUpdate update =
         new StatusUpdate(

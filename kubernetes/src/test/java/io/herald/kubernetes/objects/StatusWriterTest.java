@@ -105,7 +105,7 @@ class StatusWriterTest {
   }
 
   @Test
-  void write_serverBusyForAMoment_isTriedAgain() throws Exception {
+  void write_serverBrieflyBusy_isRetried() throws Exception {
     server.put(PATH, Objects.service("nginx"));
     AtomicInteger failures = new AtomicInteger();
     server.interceptor =
@@ -114,7 +114,7 @@ class StatusWriterTest {
   }
 
   @Test
-  void write_serverRefuses_failsWithItsWordsAndTheFix() throws Exception {
+  void write_serverRejects_failsWithServerMessageAndFix() throws Exception {
     server.interceptor = request -> Answer.status(403, "cannot patch");
     assertThat(write(update("1")))
         .isInstanceOfSatisfying(
@@ -132,7 +132,7 @@ class StatusWriterTest {
   }
 
   @Test
-  void write_serverDown_failsAfterFewAttemptsAndThenAtOnce() throws Exception {
+  void write_serverDown_failsAfterFewAttemptsAndThenImmediately() throws Exception {
     server.close();
     assertThat(write(update("1"))).isInstanceOf(StatusResult.Failed.class);
     long start = System.nanoTime();
@@ -155,7 +155,7 @@ class StatusWriterTest {
   }
 
   @Test
-  void write_serverSilent_isWaitedForNoLongerThanTheLeaseIsOurs() throws Exception {
+  void write_serverUnresponsive_waitsOnlyWhileLeaseIsHeld() throws Exception {
     server.put(PATH, Objects.service("nginx"));
     StatusUpdate update = update(version());
     left = Duration.ofSeconds(2);
@@ -196,7 +196,7 @@ class StatusWriterTest {
   }
 
   @Test
-  void write_slowServer_isAskedForSeveralAtOnce() {
+  void write_slowServer_sendsRequestsConcurrently() {
     server.freeze();
     for (int i = 0; i < 100; i++) {
       writer.write(update(String.valueOf(i)));

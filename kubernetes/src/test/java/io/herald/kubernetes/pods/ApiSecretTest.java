@@ -58,7 +58,7 @@ class ApiSecretTest {
   }
 
   @Test
-  void readQuickly_asksOnce() {
+  void readQuickly_doesNotRetry() {
     server.interceptor = request -> Answer.throttled(0);
 
     assertThatIOException().isThrownBy(secret::readQuickly);

@@ -17,10 +17,12 @@ class ServerClockTest {
   private final AtomicLong nanos = new AtomicLong(-5);
   private final ServerClock clock = new ServerClock(own::get, nanos::get);
 
-  /** A key that is in use since yesterday must not become the next one, nor the last one again. */
+  /**
+   * A key that has been in use since yesterday must not be treated as the next or the previous key.
+   */
   @ParameterizedTest
   @ValueSource(longs = {-9000, -1, 1, 400})
-  void now_ownClockIsSetByDays_isStillTheServersTime(long days) {
+  void now_localClockJumpsByDays_returnsServerTime(long days) {
     own.set(TIME.minusSeconds(300));
     clock.set(TIME);
 
@@ -31,7 +33,7 @@ class ServerClockTest {
   }
 
   @Test
-  void now_serverHasNotAnswered_isTheOwnTime() {
+  void now_serverHasNotAnswered_returnsLocalTime() {
     assertThat(clock.now()).isEqualTo(TIME);
   }
 }

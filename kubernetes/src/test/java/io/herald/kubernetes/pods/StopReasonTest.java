@@ -6,7 +6,7 @@ import io.herald.actors.json.Json;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What a speaker makes of a SIGTERM; the first row that applies counts. */
+/** Tests how a speaker interprets a SIGTERM. The first matching row applies. */
 class StopReasonTest {
 
   @ParameterizedTest(name = "{0}")
@@ -25,7 +25,7 @@ class StopReasonTest {
           the kubelet's doing  | [{"spec": {}}]                    | [{"metadata": {}}]                             | NODE_SHUTDOWN
           no pod of a speaker  | [{}]                              | []                                             | NODE_SHUTDOWN
           """)
-  void reason_byWhatTheApiSaysOfNodeAndPods(
+  void reason_dependsOnNodeAndPodsInApi(
       String what, String nodes, String pods, StopReason expected) {
     assertThat(
             StopReason.of(

@@ -44,7 +44,7 @@ class ExtrasReaderTest {
   }
 
   @Test
-  void configMap_isReadByMetalLbsKey_andInNoText() throws Exception {
+  void configMap_isReadByMetalLbKey_andOmittedFromToString() throws Exception {
     ExtrasAnswer answer = read(configMap("{'extras': 'ip prefix-list a permit any'}"));
     assertThat(answer.text()).contains("ip prefix-list a permit any");
     assertThat(answer.problem()).isEmpty();
@@ -70,7 +70,7 @@ class ExtrasReaderTest {
   }
 
   @Test
-  void configMap_withoutTheKey_saysSo() throws Exception {
+  void configMap_withoutTheKey_reportsProblem() throws Exception {
     ExtrasAnswer answer = read(configMap("{'frr.conf': 'x'}"));
     assertThat(answer.text()).contains("");
     assertThat(answer.problem().map(ConfigurationProblem::message).orElseThrow())
@@ -79,7 +79,7 @@ class ExtrasReaderTest {
 
   @ParameterizedTest
   @CsvSource({"404, true, ''", "403, false, Herald may not read it", "503, false, ''"})
-  void server_thatRefuses_isAReason_andNothingIsKnownUnlessThereIsNone(
+  void serverError_isProblemOnlyIfForbidden_andTextIsKnownOnlyIfNotFound(
       int status, boolean known, String reason) throws Exception {
     ExtrasAnswer answer = read(Answer.status(status, "no"));
     assertThat(answer.text().isPresent()).isEqualTo(known);

@@ -27,7 +27,7 @@ class PasswordReaderTest {
   }
 
   @Test
-  void secret_ofTheRightType_isDecoded_andInNoText() {
+  void secret_ofTheRightType_isDecoded_andNeverPrinted() {
     PasswordAnswer answer =
         read("{'type': 'kubernetes.io/basic-auth', 'data': {'password': 'c2VjcmV0'}}");
     assertThat(answer.password()).contains("secret");
@@ -42,16 +42,19 @@ class PasswordReaderTest {
         .isEqualTo("Secret \"login\" has no key \"password\"");
   }
 
-  /** Of {@code echo secret | base64}, {@code --from-file} with Windows' line ends, and others. */
+  /**
+   * The line breaks come from {@code echo secret | base64}, {@code --from-file} with Windows line
+   * endings, and similar sources.
+   */
   @ParameterizedTest
   @ValueSource(strings = {"secret\n", "secret\r\n", " secret \n\n"})
-  void password_withALineBreakAtItsEnd_isThePasswordWithoutIt(String text) {
+  void password_withTrailingLineBreak_isReadWithoutLineBreak(String text) {
     assertThat(read(text, "kubernetes.io/basic-auth").password()).contains("secret");
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"\n", "two words", "se\ncret", "s\u00e9cret", "secret\0"})
-  void password_thatNoSessionCanHave_isRefused_withoutBeingSaid(String text) {
+  void password_invalidForSessions_isRejectedWithoutBeingRevealed(String text) {
     assertThat(read(text, "kubernetes.io/basic-auth"))
         .isEqualTo(
             PasswordAnswer.refused(
@@ -66,7 +69,7 @@ class PasswordReaderTest {
 
   @ParameterizedTest
   @CsvSource({"404, there is no Secret", "403, Herald may not read Secret", "503, ''"})
-  void server_thatRefuses_isAReason_andOneThatIsBusyIsNone(
+  void serverError_isProblemIfRejected_butNotIfServerIsBusy(
       int status, String reason, @TempDir Path folder) throws Exception {
     try (FakeApiServer server = new FakeApiServer()) {
       server.interceptor = request -> Answer.status(status, "no");

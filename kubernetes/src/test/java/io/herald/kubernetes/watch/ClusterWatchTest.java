@@ -33,7 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The watches against a server that misbehaves in every way known. */
+/** Tests the watches against a server that misbehaves in every known way. */
 @Tag("io")
 class ClusterWatchTest {
 
@@ -84,7 +84,7 @@ class ClusterWatchTest {
   }
 
   @Test
-  void everyKind_withFieldsNobodyKnows_isReadFromListAndWatch() throws Exception {
+  void everyKind_withUnknownFields_isReadFromListAndWatch() throws Exception {
     server.put(Objects.SERVICES + "nginx", Objects.service("nginx"));
     server.put(Objects.SLICES + "nginx-1", Objects.slice("nginx-1", "nginx", "node-a"));
     server.put(Objects.NODES + "node-a", Objects.node("node-a"));
@@ -92,7 +92,7 @@ class ClusterWatchTest {
     server.put(Objects.POOLS + "pool", Objects.pool("pool", "10.9.0.0/24"));
     server.put(Objects.ADVERTISEMENTS + "ad", Objects.advertisement("ad"));
     watch(quick());
-    // A Service that wants an address may come a moment after the first snapshot.
+    // A Service that needs an address may arrive shortly after the first snapshot.
     ClusterSnapshot listed = listener.await(s -> !s.services().isEmpty());
     assertThat(listed.services()).containsOnlyKeys(NGINX);
     assertThat(listed.endpointsOf(NGINX).servingNodes()).containsExactly("node-a");
@@ -137,7 +137,7 @@ class ClusterWatchTest {
   }
 
   @Test
-  void forbidden_isLoggedWithTheGrantToMake() throws Exception {
+  void forbidden_isLoggedWithPermissionToGrant() throws Exception {
     server.interceptor =
         request -> request.path().endsWith("/ipaddresspools") ? Answer.status(403, "denied") : null;
     try (Logs logs = new Logs()) {
@@ -149,9 +149,9 @@ class ClusterWatchTest {
     assertThat(listener.snapshots).as("not knowing the pools is not having none").isEmpty();
   }
 
-  /** What the YAML parser itself fails at once ended the thread that hands out snapshots. */
+  /** A failure in the YAML parser itself must not end the thread that delivers snapshots. */
   @Test
-  void configMap_escapeWithoutACharacter_isAProblemOfThatObjectAlone() throws Exception {
+  void configMap_invalidEscape_isProblemOfThatObjectOnly() throws Exception {
     server.put(Objects.CONFIG_MAPS + "config", Objects.configMap("address-pools: \"\\UFFFFFFFF\""));
     watch(quick());
     ClusterSnapshot refused = listener.await(s -> true);
@@ -169,9 +169,9 @@ class ClusterWatchTest {
     assertThat(connection.problem()).isEmpty();
   }
 
-  /** Whoever listens may fail; the same state is delivered again. */
+  /** A listener may fail. The same state is then delivered again. */
   @Test
-  void listener_throwsAnError_hearsTheSameAgain() throws Exception {
+  void listener_throwsAnError_receivesSameStateAgain() throws Exception {
     server.put(Objects.SERVICES + "nginx", Objects.service("nginx"));
     AtomicInteger calls = new AtomicInteger();
     connection =
@@ -198,10 +198,10 @@ class ClusterWatchTest {
     return server.requests.stream().filter(r -> r.path().endsWith("/services")).toList();
   }
 
-  /** An API server that sheds load must not be answered by lists of everything. */
+  /** The client must not relist everything when the API server sheds load. */
   @ParameterizedTest
   @ValueSource(ints = {429, 500})
-  void watchRefusedForNow_isResumedFromTheSameVersionAfterTheTimeAskedFor(int code)
+  void watchTemporarilyRejected_resumesFromSameVersionAfterRequestedDelay(int code)
       throws Exception {
     server.put(Objects.SERVICES + "nginx", Objects.service("nginx"));
     watch(quick());
@@ -253,7 +253,7 @@ class ClusterWatchTest {
     return snapshot.configuration().filter(c -> !c.l2Advertisements().isEmpty()).isPresent();
   }
 
-  /** The watches of this kind wait for their first answer until the latch is open. */
+  /** Delays the first response to watches of this kind until the latch is released. */
   private void holdUpWatches(String plural, CountDownLatch latch) {
     server.interceptor =
         request -> {
@@ -270,9 +270,9 @@ class ClusterWatchTest {
     Awaitility.await().until(() -> server.openWatches() == KINDS - 1);
   }
 
-  /** Each kind has a watch of its own, and nothing keeps the two in order. */
+  /** Each kind has its own watch, and events are not ordered across watches. */
   @Test
-  void serviceThatComesBeforeThePoolChangedWithIt_waitsForThePool() throws Exception {
+  void serviceArrivingBeforeRelatedPoolChange_waitsForThePool() throws Exception {
     putPoolAndAdvertisement();
     server.put(Objects.NAMESPACES + "default", Objects.namespace("default"));
     watch(quick());
@@ -310,7 +310,7 @@ class ClusterWatchTest {
   }
 
   @Test
-  void watchesThatEndAtOnce_areResumedMoreAndMoreSlowly() throws Exception {
+  void watchesThatEndImmediately_areResumedWithBackoff() throws Exception {
     server.interceptor =
         request ->
             request.path().endsWith("/services") && request.query().containsKey("watch")
@@ -328,7 +328,7 @@ class ClusterWatchTest {
   }
 
   @Test
-  void kindThatVanishes_leavesWhatItSaidInForce_alsoWhenItComesBackEmpty() throws Exception {
+  void removedKind_keepsItsConfigurationInEffect_evenIfItReturnsEmpty() throws Exception {
     putPoolAndAdvertisement();
     watch(quick());
     listener.await(ClusterWatchTest::isAdvertised);
@@ -339,7 +339,7 @@ class ClusterWatchTest {
               request.path().endsWith("/l2advertisements") ? Answer.status(404, "gone") : null;
       long looks = server.count("GET", "/l2advertisements");
       server.breakWatches();
-      // Longer than what is taken away waits for quiet.
+      // This waits longer than the quiet period that precedes a removal.
       long start = System.nanoTime();
       Awaitility.await()
           .until(
@@ -368,9 +368,9 @@ class ClusterWatchTest {
     listener.await(s -> !isAdvertised(s));
   }
 
-  /** Somebody has removed the definitions by mistake; what was read of them is in force. */
+  /** The CRDs were deleted by mistake. The configuration that was last read stays in effect. */
   @Test
-  void poolsThatVanish_doNotHoldUpNewServices() throws Exception {
+  void removedPools_doNotDelayNewServices() throws Exception {
     putPoolAndAdvertisement();
     watch(quick());
     listener.await(ClusterWatchTest::isAdvertised);
@@ -384,7 +384,7 @@ class ClusterWatchTest {
   }
 
   @Test
-  void kindUnknownAtFirstLook_whileItsSiblingIsKnown_isLookedForAgainFirst() throws Exception {
+  void kindMissingAtFirstCheck_whileSiblingExists_isCheckedAgainBeforeSnapshot() throws Exception {
     putPoolAndAdvertisement();
     server.interceptor =
         request ->
@@ -399,7 +399,7 @@ class ClusterWatchTest {
   }
 
   @Test
-  void kindUnknownAtEveryLook_isTakenForAbsent() throws Exception {
+  void kindMissingAtEveryCheck_isTreatedAsAbsent() throws Exception {
     putPoolAndAdvertisement();
     server.interceptor =
         request -> request.path().endsWith("/l2advertisements") ? Answer.status(404, "no") : null;
@@ -428,7 +428,7 @@ class ClusterWatchTest {
   }
 
   @Test
-  void forgottenVersion_listsAgainAndFindsWhatWasDeletedMeanwhile() throws Exception {
+  void expiredVersion_relistsAndDetectsDeletions() throws Exception {
     server.put(Objects.SERVICES + "nginx", Objects.service("nginx"));
     server.put(Objects.SERVICES + "stays", Objects.service("stays"));
     watch(quick());
@@ -447,7 +447,7 @@ class ClusterWatchTest {
   }
 
   @Test
-  void outage_ofTheWholeServer_isTwoLogLinesAndBackOff() throws Exception {
+  void serverOutage_logsTwoLinesAndBacksOff() throws Exception {
     server.put(Objects.SERVICES + "nginx", Objects.service("nginx"));
     watch(quick());
     listener.await(s -> s.services().containsKey(NGINX));
@@ -469,7 +469,7 @@ class ClusterWatchTest {
   }
 
   @Test
-  void halfOpenConnection_overHttp11_isNoticedBySilence() throws Exception {
+  void halfOpenConnection_overHttp11_isDetectedByInactivity() throws Exception {
     WatchSettings impatient =
         new WatchSettings(
             Duration.ofSeconds(50),
@@ -523,7 +523,7 @@ class ClusterWatchTest {
   }
 
   @Test
-  void burst_of1000Services_isFewSnapshotsAndTheFirstOneIsQuick() throws Exception {
+  void burst_of1000Services_producesFewSnapshotsAndTheFirstQuickly() throws Exception {
     watch(quick());
     listener.await(s -> true);
     awaitAllWatching();
@@ -556,7 +556,7 @@ class ClusterWatchTest {
   }
 
   @Test
-  void configMap_isAskedForByName() throws Exception {
+  void configMap_isRequestedByName() throws Exception {
     server.put(
         Objects.CONFIG_MAPS + "kube-root-ca.crt",
         Objects.configMap("other: stuff").replace("\"name\":\"config\"", "\"name\":\"x\""));
@@ -570,7 +570,7 @@ class ClusterWatchTest {
   }
 
   @Test
-  void invalidConfiguration_leavesTheLastValidInForce() throws Exception {
+  void invalidConfiguration_leavesLastValidOneInEffect() throws Exception {
     watch(quick());
     listener.await(s -> s.configuration().isPresent());
     awaitAllWatching();
@@ -585,7 +585,7 @@ class ClusterWatchTest {
   }
 
   @Test
-  void bothSources_resourcesWinAndAProblemSaysSo() throws Exception {
+  void bothSources_resourcesWinAndProblemIsReported() throws Exception {
     server.put(Objects.POOLS + "pool", Objects.pool("pool", "10.9.0.0/24"));
     watch(quick());
     ClusterSnapshot snapshot = listener.await(s -> s.configuration().isPresent());

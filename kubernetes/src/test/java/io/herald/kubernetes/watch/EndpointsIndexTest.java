@@ -38,7 +38,7 @@ class EndpointsIndexTest {
   }
 
   @Test
-  void view_twoSlices_areOneServicesEndpoints() {
+  void view_twoSlices_areMergedForOneService() {
     index.onChange(ONE, null, slice(WEB, "a"));
     index.onChange(TWO, null, slice(WEB, "b"));
     assertThat(index.view().get(WEB).servingNodes()).containsExactly("a", "b");
@@ -99,14 +99,16 @@ class EndpointsIndexTest {
   }
 
   @Test
-  void view_withoutAChange_isTheSame() {
+  void view_withoutAChange_isUnchanged() {
     index.onChange(ONE, null, slice(WEB, "a"));
     assertThat(index.view()).isSameAs(index.view());
   }
 
-  /** Whoever writes a slice by hand may name anything; a Node may also be heard of later. */
+  /**
+   * A manually written slice may name any node, and a Node may also be observed after its slice.
+   */
   @Test
-  void view_nodeThatDoesNotExist_countsFromWhenItDoes() {
+  void view_unknownNode_countsOnceItExists() {
     index.onChange(ONE, null, slice(WEB, "a", "c"));
     assertThat(index.view().get(WEB).servingNodes()).containsExactly("a");
     index.onNode("c", true);
@@ -120,7 +122,7 @@ class EndpointsIndexTest {
     return new Slice(Optional.of(WEB), serving, none, none, none, Optional.empty());
   }
 
-  /** So it is with Cilium's gateways, and with most slices that are made by hand. */
+  /** This applies to Cilium gateways and to most manually created slices. */
   @Test
   void view_noServingEndpointNamesANode_everyNodeServes() {
     index.onChange(ONE, null, withoutNode(true));
@@ -137,7 +139,7 @@ class EndpointsIndexTest {
     assertThat(index.view().get(WEB).servingNodes()).containsExactly("b");
   }
 
-  /** A pod of a Node that was deleted is not everywhere. */
+  /** A pod on a deleted Node must not count as serving on every node. */
   @Test
   void view_onlyNodesThatDoNotExist_noNodeServes() {
     index.onChange(ONE, null, withoutNode(true));

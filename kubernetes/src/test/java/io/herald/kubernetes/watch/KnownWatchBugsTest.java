@@ -14,8 +14,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * Classes of bugs about watching that users of this kind of software met again and again, each with
- * the MetalLB release or issue that names it.
+ * Tests recurring classes of watch bugs in this kind of software, each with the MetalLB release or
+ * issue that describes it.
  */
 class KnownWatchBugsTest {
 
@@ -50,7 +50,7 @@ class KnownWatchBugsTest {
   }
 
   @Test
-  void kindRemoved_itsObjectsFirst_isAChangeOfTheInputEachTime() throws Exception {
+  void kindRemoved_afterItsObjects_changesInputAtEachStep() throws Exception {
     var pools = store.resources.get(ResourceKind.POOLS);
     var pool = read(POOL, Objects.pool("p", "10.9.0.0/24"));
     pools.put(pool);
@@ -95,7 +95,7 @@ class KnownWatchBugsTest {
   }
 
   @Test
-  void bug1639_serviceChangesInWhatDoesNotMatter_isSeenOnceForItsVersion() throws Exception {
+  void bug1639_irrelevantServiceChange_isSeenOncePerVersion() throws Exception {
     var service = read(Kind.SERVICES, Objects.service("s"));
     store.services.put(service);
     assertThat(somethingChanged()).isTrue();
@@ -141,7 +141,7 @@ class KnownWatchBugsTest {
     assertThat(store.take().inputChanged()).isTrue();
   }
 
-  // Nodes that do not reckon with the same endpoints.
+  // Nodes that disagree about the endpoints.
 
   @Test
   void bug474_readyInOneSliceAndNotInAnother_isServingOnItsNode() {
@@ -154,7 +154,7 @@ class KnownWatchBugsTest {
   }
 
   @Test
-  void bug2337_readySaysMoreThanServing_andServingCountsForWhatIsGoing() {
+  void bug2337_readyOverridesServing_andServingCountsWhenNotReady() {
     String slice = Objects.slice("s-x", "s", "n1");
     store.services.put(read(Kind.SERVICES, Objects.service("s")));
     store.slices.put(
@@ -178,7 +178,7 @@ class KnownWatchBugsTest {
     return store.take().endpoints().values().iterator().next().servingNodes();
   }
 
-  // Withdrawing from cordoned nodes came with 0.14.9 and went with 0.15.0.
+  // MetalLB withdraws from cordoned nodes in 0.14.9, but no longer in 0.15.0.
 
   @Test
   void cordonedNode_isNoChange() throws Exception {
@@ -196,7 +196,7 @@ class KnownWatchBugsTest {
   // Memory leaks (0.13.5 #1570, 0.13.6 #1581).
 
   @Test
-  void bug1570_objectsThatAreGone_leaveNothingBehind() {
+  void bug1570_deletedObjects_leaveNothingBehind() {
     for (int i = 0; i < 100; i++) {
       var service = read(Kind.SERVICES, Objects.service("s" + i));
       var slice = read(Kind.ENDPOINT_SLICES, Objects.slice("s" + i + "-x", "s" + i, "n1"));
@@ -214,7 +214,7 @@ class KnownWatchBugsTest {
   // A Service whose Endpoints object is missing counted as deleted (0.9).
 
   @Test
-  void serviceWithoutSlices_isThere() {
+  void serviceWithoutSlices_isPresent() {
     store.services.put(read(Kind.SERVICES, Objects.service("s")));
     assertThat(store.take().services()).hasSize(1);
   }

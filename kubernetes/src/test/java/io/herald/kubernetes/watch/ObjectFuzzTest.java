@@ -20,8 +20,8 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 
 /**
- * Whatever stands in any field of any object that is watched, the object is read as something, the
- * others are read as before, and there is a snapshot.
+ * Tests that a watched object with any value in any field is still read, the other objects are
+ * unaffected, and a snapshot is produced.
  */
 class ObjectFuzzTest {
 
@@ -40,7 +40,7 @@ class ObjectFuzzTest {
         "conditions":[{"type":"Allocated","status":"True","reason":"r","message":"m"}]}}
       """;
 
-  /** An object of each kind, and the kind. */
+  /** A valid object of each kind, paired with its kind. */
   private static final List<Map.Entry<Kind<?>, String>> GOOD =
       List.of(
           Map.entry(Kind.SERVICES, SERVICE),
@@ -85,7 +85,7 @@ class ObjectFuzzTest {
           "fe80::1%eth0",
           "1.2.3.4/33");
 
-  /** A value that nobody expects. */
+  /** Returns an unexpected value. */
   private static JsonElement odd(Random random, int depth) {
     return switch (random.nextInt(depth > 3 ? 5 : 7)) {
       case 0 -> JsonNull.INSTANCE;
@@ -110,7 +110,7 @@ class ObjectFuzzTest {
     };
   }
 
-  /** Replaces one value, however deep, but for the object's name. */
+  /** Replaces one value at any depth, except the object's name. */
   private static void spoil(JsonObject object, Random random) {
     List<Runnable> places = new ArrayList<>();
     collect(object, "", places, random);
@@ -137,7 +137,7 @@ class ObjectFuzzTest {
   }
 
   @Property(tries = 5000)
-  void anyKind_anyFieldSpoilt_isReadUnderItsName(@ForAll long seed) {
+  void anyKind_anyFieldCorrupted_isReadUnderItsName(@ForAll long seed) {
     Random random = new Random(seed);
     var good = GOOD.get(random.nextInt(GOOD.size()));
     JsonObject object = JsonParser.parseString(good.getValue()).getAsJsonObject();
@@ -151,9 +151,12 @@ class ObjectFuzzTest {
             Stored.class, stored -> assertThat(stored.key().toString()).endsWith(name));
   }
 
-  /** One object of each kind, one of them spoilt: the others are in the snapshot as ever. */
+  /**
+   * The cluster has one object of each kind, and one of them is corrupted. The others appear in the
+   * snapshot unchanged.
+   */
   @Property(tries = 1000)
-  void cluster_oneObjectSpoilt_hasTheOthersInItsSnapshot(@ForAll long seed) {
+  void cluster_oneObjectCorrupted_hasTheOthersInItsSnapshot(@ForAll long seed) {
     Random random = new Random(seed);
     ClusterStore store = new ClusterStore(false);
     JsonObject service = JsonParser.parseString(SERVICE).getAsJsonObject();

@@ -31,7 +31,7 @@ class ObjectReaderTest {
     "{'ready':false;'serving':false;'terminating':true}, false, false",
     "{'serving':false}, true, true"
   })
-  void slice_conditions_readyBeforeServing(String conditions, boolean serves, boolean ready) {
+  void slice_conditions_readyOverridesServing(String conditions, boolean serves, boolean ready) {
     String json =
         "{'metadata':{'name':'s-1','namespace':'n','labels':{'kubernetes.io/service-name':'s'}},"
             + "'endpoints':[{'nodeName':'node-a','conditions':"
@@ -45,7 +45,7 @@ class ObjectReaderTest {
   }
 
   @Test
-  void slice_endpointWithoutNode_servesNowhereInParticular() {
+  void slice_endpointWithoutNode_servesOnNoSpecificNode() {
     var slice =
         ObjectReader.slice(
             parse(
@@ -56,7 +56,7 @@ class ObjectReaderTest {
   }
 
   @Test
-  void slice_ofNoService_countsForNone() {
+  void slice_withoutService_countsForNoService() {
     var slice = ObjectReader.slice(parse("{'metadata':{'name':'x','namespace':'n'}}"));
     assertThat(slice.service()).isEmpty();
   }
@@ -110,7 +110,8 @@ class ObjectReaderTest {
   }
 
   /**
-   * Tools that describe hardware put hundreds of labels on a node; what is more counts for none.
+   * Hardware discovery tools put hundreds of labels on a node. Beyond the limit, all ordinary
+   * labels are ignored.
    */
   @ParameterizedTest
   @CsvSource({"900, 902", "12000, 3"})

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Which changes of a Service have to wait for the configuration. */
+/** Tests which changes to a Service have to wait for the configuration. */
 class ServiceGateTest {
 
   private static Service service(String path, String value) {
@@ -43,19 +43,19 @@ class ServiceGateTest {
   @CsvSource(
       delimiter = ';',
       value = {
-        // What its author says about its address.
+        // The fields in which the author requests an address.
         "spec|loadBalancerIP; 192.168.1.9; true",
         "spec|loadBalancerClass; other; true",
         "spec|ipFamilies; [IPv6]; true",
         "metadata|labels; {tier: web}; true",
         "metadata|annotations; {\"metallb.io/address-pool\": b}; true",
-        // What Herald writes, and what has nothing to do with addresses.
+        // The fields that Herald writes, and fields unrelated to addresses.
         "metadata|annotations; {\"metallb.io/ip-allocated-from-pool\": b}; false",
         "status|loadBalancer; {ingress: [{ip: 192.168.1.3}]}; false",
         "spec|externalTrafficPolicy; Local; false",
         "spec|selector; {app: other}; false",
       })
-  void changedService_waitsWhenItsWishesChanged(String path, String value, boolean waits) {
+  void changedService_waitsWhenItsAddressRequestChanged(String path, String value, boolean waits) {
     Service known = service(null, null);
     assertThat(ServiceGate.mustWait(known, service(path, value))).isEqualTo(waits);
   }
@@ -67,7 +67,10 @@ class ServiceGateTest {
     assertThat(ServiceGate.mustWait(service(null, null), known)).isFalse();
   }
 
-  /** Of those that came one by one, the allocator would not see who asks for an address. */
+  /**
+   * If the Services arrived one by one, the allocator could not see which of them request an
+   * address.
+   */
   @Test
   void servicesThatHaveWaited_areSeenTogether() {
     ClusterStore store = new ClusterStore(false);

@@ -70,9 +70,9 @@ class ServiceReaderTest {
     assertThat(service.foreignIngress()).isFalse();
   }
 
-  /** What only kube-proxy acts on decides nothing here, and so is no change. */
+  /** Fields that only kube-proxy acts on do not affect Herald, so they do not count as a change. */
   @Test
-  void service_fieldsOfKubeProxy_areNotLookedAt() {
+  void service_kubeProxyFields_areIgnored() {
     String service =
         "{'metadata':{'name':'web','namespace':'shop'},'spec':{'type':'LoadBalancer',%s"
             + "'clusterIP':'10.96.0.1','ports':[{'port':80%s}]}}";
@@ -131,7 +131,7 @@ class ServiceReaderTest {
     return Arguments.of(name, write);
   }
 
-  /** Each fills a Service nearly up to the size that an API server lets it have. */
+  /** Each case fills a Service almost to the API server's size limit. */
   private static Stream<Arguments> floods() {
     return Stream.of(
         flood("labels", service -> service.getAsJsonObject("metadata").add("labels", many(12_000))),
@@ -164,10 +164,12 @@ class ServiceReaderTest {
                     .addProperty("loadBalancerIP", "1".repeat(1 << 20))));
   }
 
-  /** Whoever may write Services can make thousands, each as large as the API server lets it be. */
+  /**
+   * Any user who can write Services can create thousands, each as large as the API server allows.
+   */
   @ParameterizedTest(name = "{0}")
   @MethodSource("floods")
-  void service_whateverItsAuthorWrites_keepsLittle(String name, Consumer<JsonObject> write) {
+  void service_withAnyContent_retainsLittleMemory(String name, Consumer<JsonObject> write) {
     JsonObject service =
         parse(
             "{'metadata':{'name':'a','namespace':'b',"
@@ -180,7 +182,7 @@ class ServiceReaderTest {
   }
 
   @Test
-  void service_tooManyLabelsOrPorts_saysSo() {
+  void service_tooManyLabelsOrPorts_isReported() {
     JsonObject service =
         parse(
             "{'metadata':{'name':'a','namespace':'b',"
@@ -195,7 +197,7 @@ class ServiceReaderTest {
     assertThat(read.ports()).containsExactly(ServicePort.UNREAD);
   }
 
-  /** Selectors are only compared: long ones that differ stay different. */
+  /** Selectors are only compared, so long selectors that differ must stay different. */
   @Test
   void service_longSelectors_stayDifferent() {
     String service =
@@ -206,7 +208,7 @@ class ServiceReaderTest {
     assertThat(one.selector()).isNotEqualTo(service(service.formatted(many(501))).selector());
   }
 
-  /** Ports and selector count among those who share an address, and for nobody else. */
+  /** Ports and the selector matter only for Services that share an address. */
   @Test
   void service_thatSharesNothing_keepsNoPorts() {
     Service alone =
@@ -217,10 +219,10 @@ class ServiceReaderTest {
     assertThat(alone.selector()).isEmpty();
   }
 
-  /** Everybody else's are nobody's business here, and no change. */
+  /** The external IPs of all other Services are ignored and do not count as a change. */
   @ParameterizedTest
   @CsvSource({"true, 2", "True, 2", "false, 0", "'', 0"})
-  void externalIps_countWhereTheyAreToBeAnnounced(String wish, int read) {
+  void externalIps_areReadOnlyIfAnnouncementIsRequested(String wish, int read) {
     Service service =
         service(
             "{'metadata':{'name':'a','namespace':'b','labels':{'a':'b'},'annotations':"
@@ -231,7 +233,7 @@ class ServiceReaderTest {
     assertThat(service.labels()).as("pools select by them").hasSize(read / 2);
   }
 
-  /** The others are about zones, which kube-proxy alone looks at. */
+  /** The other values concern zones, which only kube-proxy uses. */
   @ParameterizedTest
   @CsvSource({
     "PreferSameNode, true",
@@ -270,7 +272,7 @@ class ServiceReaderTest {
 
   @ParameterizedTest
   @CsvSource({"default, kubernetes, 443", "default, web, 0", "tenant, kubernetes, 0"})
-  void clusterIpService_hasAProbePortOnlyIfItIsTheApiServers(
+  void clusterIpService_hasProbePortOnlyIfItIsApiServerService(
       String namespace, String name, int port) {
     String json = "{'metadata':{'namespace':'%s','name':'%s'},'spec':{'ports':[{'port':443}]}}";
 

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 class SlowCheckTest {
 
   @Test
-  void slowCheck_doesNotDelayTheNextServiceByAMultiple() throws InterruptedException {
+  void slowCheck_doesNotMultiplyDelayOfNextService() throws InterruptedException {
     Semaphore checks = new Semaphore(0);
     ServiceGate.Check slow =
         namespaces -> {

@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  * kind that is served. Thread-safe.
  */
 public final class ApiServer implements AutoCloseable {
-  /** So many changes back a watch can begin. */
+  /** The number of past changes from which a watch can start. */
   private static final int HISTORY = 50_000;
 
   private static final List<String> NAMESPACES =
@@ -76,9 +76,9 @@ public final class ApiServer implements AutoCloseable {
   }
 
   /**
-   * Starts a server and writes its credentials; it answers when this returns.
+   * Starts a server and writes its credentials. The server is ready when this returns.
    *
-   * @throws IOException if it cannot listen where it should, or not write the credentials
+   * @throws IOException if it cannot listen on its address or write the credentials
    */
   public static ApiServer start(ApiServerOptions options) throws IOException {
     ObjectStore store = new ObjectStore(HISTORY);
@@ -143,7 +143,7 @@ public final class ApiServer implements AutoCloseable {
     return name.contains(":") ? "[" + name + "]" : name;
   }
 
-  /** Where it answers, as {@code https://127.0.0.1:6443}. */
+  /** The server's URL, such as {@code https://127.0.0.1:6443}. */
   public String url() {
     return url;
   }
@@ -153,7 +153,7 @@ public final class ApiServer implements AutoCloseable {
     return certificates.authorityPem();
   }
 
-  /** A kubeconfig for it. */
+  /** A kubeconfig for this server. */
   public Path kubeconfig() {
     return options.folder().resolve("kubeconfig");
   }
@@ -168,14 +168,14 @@ public final class ApiServer implements AutoCloseable {
     return calls;
   }
 
-  /** What it can be told to do wrong. */
+  /** The faults that can be injected into the server. */
   public Faults faults() {
     return faults;
   }
 
   /**
-   * The store itself, past all rules: a test can put in what no client may, as a field that only a
-   * later version of Kubernetes knows.
+   * The store itself, bypassing all validation. A test can write what no client may, such as a
+   * field from a later version of Kubernetes.
    */
   public ObjectStore store() {
     return resources.store();
@@ -200,7 +200,10 @@ public final class ApiServer implements AutoCloseable {
     Json.readAll(yaml).forEach(this::apply);
   }
 
-  /** The object of that name; {@code apiVersion} as {@code v1}, {@code namespace} may be empty. */
+  /**
+   * Returns the object with that name. {@code apiVersion} is for example {@code v1}, and {@code
+   * namespace} may be empty.
+   */
   public Optional<ObjectNode> get(String apiVersion, String kind, String namespace, String name) {
     ResourceType type = type(apiVersion, kind);
     @Nullable ObjectNode stored = resources.store().get(type.collection(), namespace, name);
@@ -208,7 +211,8 @@ public final class ApiServer implements AutoCloseable {
   }
 
   /**
-   * Every object of a kind, of one namespace or, if that is empty, of all: the caller's own copies.
+   * Returns copies of all objects of a kind in one namespace, or in all namespaces if the namespace
+   * is empty.
    */
   public List<ObjectNode> list(String apiVersion, String kind, String namespace) {
     ResourceType type = type(apiVersion, kind);
@@ -229,8 +233,8 @@ public final class ApiServer implements AutoCloseable {
   }
 
   /**
-   * Has the listener called for every later change of a kind, in order and inside the write, so it
-   * must be quick and must not wait for anything.
+   * Registers a listener for every later change of a kind. It is called in order and inside the
+   * write, so it must be fast and must not block.
    */
   public void watch(String apiVersion, String kind, Consumer<Change> listener) {
     String collection = type(apiVersion, kind).collection();
@@ -251,7 +255,7 @@ public final class ApiServer implements AutoCloseable {
         .orElseThrow(() -> new IllegalArgumentException("not served: " + apiVersion + " " + kind));
   }
 
-  /** Stops answering and forgets all objects; the credentials stay. */
+  /** Stops the server and discards all objects. The credentials are kept. */
   @Override
   public void close() throws IOException {
     for (Relay relay : relays) {

@@ -5,12 +5,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a server is to run.
+ * The options of a server.
  *
  * @param bindAddress the IP address to listen on
  * @param port the TCP port, 0 for a free one
- * @param names host names and IP addresses in the certificate, beside the bind address and the
- *     loopback ones; the first is the one in the kubeconfig
+ * @param names host names and IP addresses in the certificate, in addition to the bind address and
+ *     the loopback addresses; the first is used in the kubeconfig
  * @param folder where credentials are written: {@code kubeconfig}, {@code ca.crt}, {@code token},
  *     {@code namespace}
  * @param socket a Unix-domain socket to listen on as well, or null
@@ -24,18 +24,21 @@ public record ApiServerOptions(
     @Nullable Path socket,
     List<String> clusterIps) {
 
-  /** On the loopback interface and a free port, dual-stack, with credentials in the folder. */
+  /**
+   * Returns options for a dual-stack server on a free port of the loopback interface, with
+   * credentials in the folder.
+   */
   public static ApiServerOptions local(Path folder) {
     return new ApiServerOptions(
         "127.0.0.1", 0, List.of(), folder, null, List.of("10.96.0.0/16", "fd00:10:96::/112"));
   }
 
-  /** The same with other names in the certificate. */
+  /** Returns a copy with other names in the certificate. */
   public ApiServerOptions named(List<String> hosts) {
     return new ApiServerOptions(bindAddress, port, List.copyOf(hosts), folder, socket, clusterIps);
   }
 
-  /** The same with a Unix-domain socket beside it. */
+  /** Returns a copy that also listens on a Unix-domain socket. */
   public ApiServerOptions withSocket(Path path) {
     return new ApiServerOptions(bindAddress, port, names, folder, path, clusterIps);
   }

@@ -17,7 +17,10 @@ public final class Autogrouping {
 
   private Autogrouping() {}
 
-  /** Turns it off until this process ends, if the kernel has it and this user may. */
+  /**
+   * Disables autogrouping until this process ends, if the kernel supports it and the user has
+   * permission.
+   */
   public static void offWhileRunning() {
     if (!Files.isWritable(SWITCH)) {
       return;

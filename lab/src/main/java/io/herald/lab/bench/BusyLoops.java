@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Four loops that take all the processor time they get, on the nodes in turn. All the nodes of a
- * lab share the machine's processors. Thread-safe.
+ * Four busy loops that use all available processor time, distributed round-robin over the nodes.
+ * All nodes of a lab share the machine's processors. Thread-safe.
  */
 public final class BusyLoops implements AutoCloseable {
   private static final int LOOPS = 4;
@@ -18,7 +18,7 @@ public final class BusyLoops implements AutoCloseable {
 
   private BusyLoops() {}
 
-  /** Starts them. */
+  /** Starts the loops. */
   public static BusyLoops start(List<Node> nodes) {
     var loops = new BusyLoops();
     for (int i = 0; i < LOOPS; i++) {

@@ -18,14 +18,14 @@ public final class ClassArchive {
 
   private ClassArchive() {}
 
-  /** Whether there is one. */
+  /** Whether the archive exists. */
   public static boolean exists() {
     return Files.exists(ARCHIVE);
   }
 
   /**
-   * Makes it, unless there is one that is newer than the program. Every build makes the old one
-   * invalid.
+   * Creates the archive, unless one exists that is newer than the program. Every build invalidates
+   * the old archive.
    */
   public static void make() {
     try {
@@ -71,7 +71,7 @@ public final class ClassArchive {
     return newest;
   }
 
-  /** Removes it, to see what it is worth. */
+  /** Removes the archive, to measure its benefit. */
   public static void remove() {
     try {
       Files.deleteIfExists(ARCHIVE);

@@ -6,11 +6,11 @@ import java.util.Collection;
 /**
  * The distribution of measured values, in their unit.
  *
- * @param count how many values; with none, all the others are 0
- * @param best the least
- * @param median the value in the middle, or the mean of both
- * @param p95 the 95th percentile: a value that was measured, at or above 95 % of them
- * @param worst the greatest
+ * @param count the number of values; if it is 0, all other components are 0
+ * @param best the minimum
+ * @param median the middle value, or the mean of the two middle values
+ * @param p95 the 95th percentile: a measured value that is at or above 95 % of the values
+ * @param worst the maximum
  */
 public record Distribution(int count, double best, double median, double p95, double worst) {
 
@@ -27,7 +27,7 @@ public record Distribution(int count, double best, double median, double p95, do
     return new Distribution(n, sorted[0], median, sorted[rank - 1], sorted[n - 1]);
   }
 
-  /** As {@link #of(double...)}. */
+  /** See {@link #of(double...)}. */
   public static Distribution of(Collection<? extends Number> values) {
     return of(values.stream().mapToDouble(Number::doubleValue).toArray());
   }

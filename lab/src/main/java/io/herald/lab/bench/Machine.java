@@ -37,7 +37,7 @@ public record Machine(
     return Double.parseDouble(word("/proc/loadavg", 0));
   }
 
-  /** In one line. */
+  /** Returns a one-line description. */
   @Override
   public String toString() {
     return String.format(

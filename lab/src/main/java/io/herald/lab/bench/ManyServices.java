@@ -29,7 +29,7 @@ public final class ManyServices {
   private int made;
 
   /**
-   * @param waitTimeout how long anything is waited for
+   * @param waitTimeout the timeout of each wait
    */
   public ManyServices(Lab lab, Workload workload, Duration waitTimeout) {
     this.lab = lab;
@@ -38,10 +38,10 @@ public final class ManyServices {
   }
 
   /**
-   * Makes Services until there are that many. It makes a thousand at a time and waits until they
-   * are announced.
+   * Creates Services until there are that many. It creates a thousand at a time and waits until
+   * they are announced.
    *
-   * @param seenBy whose plan to read
+   * @param seenBy the node whose plan is read
    * @return the owner's name by address
    */
   public Map<String, String> grow(int number, Node seenBy) {
@@ -57,7 +57,7 @@ public final class ManyServices {
   /**
    * Waits until every Service has an address in the plan and each address is announced.
    *
-   * @param seenBy whose plan to read
+   * @param seenBy the node whose plan is read
    * @return the owner's name by address
    */
   public Map<String, String> awaitAnnounced(Node seenBy) {
@@ -97,7 +97,10 @@ public final class ManyServices {
     return lastMillis(claims, since);
   }
 
-  /** The first claim of each of these addresses since a moment, by another MAC than one. */
+  /**
+   * Returns the first claim of each address since a given time, ignoring claims from one MAC
+   * address.
+   */
   public Map<String, Claim> claims(Collection<String> addresses, long since, String notBy) {
     var wanted = Set.copyOf(addresses);
     return lab.client().firstClaims(since).stream()
@@ -105,15 +108,15 @@ public final class ManyServices {
         .collect(Collectors.toMap(Claim::address, c -> c, (a, b) -> a.at() <= b.at() ? a : b));
   }
 
-  /** From a moment to the latest of some claims, in milliseconds. */
+  /** The time from a given moment to the latest of the claims, in milliseconds. */
   public static double lastMillis(Map<String, Claim> claims, long since) {
     long last = claims.values().stream().mapToLong(Claim::at).max().orElse(since);
     return (last - since) / 1e6;
   }
 
   /**
-   * The owner of each address by the plan that a speaker obeys; without addresses while it does not
-   * answer.
+   * Returns the owner of each address according to a speaker's current plan. The result is empty
+   * while the speaker does not respond.
    */
   private Map<String, String> plannedOwners(Node seenBy) {
     var state = SpeakerExpectations.ask(seenBy, "/state");
@@ -128,7 +131,7 @@ public final class ManyServices {
     return owners;
   }
 
-  /** The addresses that a node has by the plan. */
+  /** The addresses that the plan assigns to a node. */
   public static Set<String> addressesOf(Node node, Map<String, String> owners) {
     return owners.entrySet().stream()
         .filter(entry -> entry.getValue().equals(node.name()))
@@ -136,7 +139,7 @@ public final class ManyServices {
         .collect(Collectors.toSet());
   }
 
-  /** The node with the most addresses, another one than the allocator's. */
+  /** The node with the most addresses, excluding the allocator's node. */
   public Node mostLoaded(Map<String, String> owners, Node allocator) {
     return lab.nodes().stream()
         .filter(node -> node != allocator)

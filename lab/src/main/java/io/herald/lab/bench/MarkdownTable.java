@@ -24,7 +24,7 @@ public final class MarkdownTable {
   /**
    * Adds a row.
    *
-   * @throws IllegalArgumentException when it has not as many cells as there are columns
+   * @throws IllegalArgumentException if the number of cells differs from the number of columns
    */
   public MarkdownTable row(Object... cells) {
     if (cells.length != header.size()) {
@@ -39,7 +39,7 @@ public final class MarkdownTable {
     return String.valueOf(value).replace("|", "\\|").replace("\n", "<br>");
   }
 
-  /** The table, each line ended. */
+  /** Returns the table, with a line break after each line. */
   @Override
   public String toString() {
     var text = new StringBuilder(line(header));

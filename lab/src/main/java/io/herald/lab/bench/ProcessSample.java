@@ -8,9 +8,9 @@ import java.nio.file.Path;
 /**
  * The memory and the processor time of a process at one moment.
  *
- * @param privateBytes memory that no file backs, which counts as the container's
+ * @param privateBytes memory that is not backed by a file, which is charged to the container
  * @param cpuNanos processor time since the process started
- * @param at when the sample was taken, by {@link System#nanoTime()}
+ * @param at when the sample was taken, as {@link System#nanoTime()}
  */
 public record ProcessSample(long privateBytes, long cpuNanos, long at) {
 

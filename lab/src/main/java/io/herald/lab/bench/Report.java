@@ -13,16 +13,16 @@ import java.util.Optional;
 /**
  * The result of a benchmark, written as {@code target/bench/NAME.md} and {@code NAME.json}.
  *
- * @param name the benchmark, as {@code latency}
+ * @param name the benchmark, such as {@code latency}
  * @param machine where it was measured
  * @param loadAfter the load average at the end
- * @param markdown the page for people, without the line about the machine
- * @param data everything that was measured, anything that becomes a JSON object
+ * @param markdown the human-readable page, without the line about the machine
+ * @param data all measurements, as any value that serializes to a JSON object
  */
 public record Report(String name, Machine machine, double loadAfter, String markdown, Object data) {
   private static final Path FOLDER = Path.of("target", "bench");
 
-  /** A report of what began on {@code machine} and has just ended. */
+  /** Creates the report of a benchmark that started on {@code machine} and has just ended. */
   public static Report of(String name, Machine machine, String markdown, Object data) {
     return new Report(name, machine, Machine.currentLoad(), markdown, data);
   }
@@ -30,7 +30,7 @@ public record Report(String name, Machine machine, double loadAfter, String mark
   /**
    * Writes both files.
    *
-   * @return the page for people
+   * @return the human-readable page
    */
   public String write() {
     var page =
@@ -54,9 +54,9 @@ public record Report(String name, Machine machine, double loadAfter, String mark
   }
 
   /**
-   * What an earlier report of this name measured, if there is one.
+   * Returns the data of an earlier report with this name, if there is one.
    *
-   * @throws UncheckedIOException when it cannot be read
+   * @throws UncheckedIOException if it cannot be read
    */
   public static Optional<JsonNode> dataOf(String name) {
     var file = folder().resolve(name + ".json");

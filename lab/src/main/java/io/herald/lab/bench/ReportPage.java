@@ -2,7 +2,7 @@ package io.herald.lab.bench;
 
 /** The content of a benchmark's report. */
 public interface ReportPage {
-  /** The page for people. */
+  /** The human-readable page. */
   String markdown();
 
   /** Everything that was measured, as an object that can be written as JSON. */

@@ -26,14 +26,14 @@ public record SpeakerLog(List<Line> lines) {
   /**
    * One decision.
    *
-   * @param at when it was logged, {@link System#nanoTime()}
-   * @param message its words
-   * @param address what it is about; empty for no address
-   * @param provisional whether it says that the plan does not know of it
+   * @param at when it was logged, as {@link System#nanoTime()}
+   * @param message the log message
+   * @param address the address that it concerns; empty if there is none
+   * @param provisional whether the decision is marked as not yet in the plan
    */
   public record Line(long at, String message, String address, boolean provisional) {}
 
-  /** What some log files hold now; lines that are not JSON are left out. */
+  /** Reads the current content of log files, skipping lines that are not JSON. */
   public static SpeakerLog read(Collection<Path> files) {
     long offset = wallMinusMonotonic();
     return new SpeakerLog(
@@ -48,8 +48,8 @@ public record SpeakerLog(List<Line> lines) {
   /**
    * When a decision about an address was first logged.
    *
-   * @param since lines before this do not count
-   * @param decision the message, as {@code announcing}
+   * @param since earlier lines are ignored
+   * @param decision the message, such as {@code announcing}
    */
   public OptionalLong first(String decision, String address, long since) {
     return lines.stream()
@@ -59,14 +59,14 @@ public record SpeakerLog(List<Line> lines) {
         .findFirst();
   }
 
-  /** How many lines begin with some words. */
+  /** The number of lines that start with a prefix. */
   public long count(String start, long since) {
     return lines.stream()
         .filter(line -> line.at() >= since && line.message().startsWith(start))
         .count();
   }
 
-  /** How many times a speaker took an address over from one that it held for dead. */
+  /** How many times a speaker took over an address from a speaker that it considered dead. */
   public long takeovers(long since) {
     return lines.stream()
         .filter(line -> line.at() >= since && line.message().equals("announcing"))

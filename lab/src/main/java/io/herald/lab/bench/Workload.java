@@ -34,12 +34,15 @@ public final class Workload {
 
   private final Lab lab;
 
-  /** For a lab that has none of these objects yet. */
+  /** Creates a workload for a lab that has none of these objects yet. */
   public Workload(Lab lab) {
     this.lab = lab;
   }
 
-  /** Makes the only pool, as {@code 192.168.1.210-192.168.1.229}, by the article's ConfigMap. */
+  /**
+   * Creates the only pool, such as {@code 192.168.1.210-192.168.1.229}, with the introductory
+   * sample's ConfigMap.
+   */
   public void pool(String range) {
     var map = object("v1", "ConfigMap", HERALD_NAMESPACE, "config");
     Json.child(map, "data")
@@ -144,22 +147,25 @@ public final class Workload {
     return pod;
   }
 
-  /** Makes a Service in front of all pods. */
+  /** Creates a Service that selects all pods. */
   public void service(String name) {
     lab.api().apply(serviceObject(name, EVERYWHERE));
   }
 
-  /** Makes or changes a Service so that only the pods on this node serve it. */
+  /** Creates or updates a Service so that only the pods on this node serve it. */
   public void serviceOf(String name, Node node) {
     lab.api().apply(serviceObject(name, Map.of(NODE_LABEL, node.name())));
   }
 
-  /** Makes a Service of one port that only the pod on this node serves: light for kube-proxy. */
+  /**
+   * Creates a single-port Service that only the pod on this node serves, which keeps the load on
+   * kube-proxy low.
+   */
   public void lightService(String name, Node node) {
     lightService(name, node.name());
   }
 
-  /** Creates the spare pod, which is in no Service but those of {@link #spareService}. */
+  /** Creates the spare pod, which only the Services from {@link #spareService} select. */
   public void sparePod(Node node) {
     var pod = pod(node);
     Json.child(pod, "metadata").put("name", SPARE).putObject("labels").put(NODE_LABEL, SPARE);
@@ -193,7 +199,7 @@ public final class Workload {
     lab.api().delete("v1", "Service", NAMESPACE, name);
   }
 
-  /** Writes a manifest of a Service in front of all pods, for kubectl. */
+  /** Writes a manifest for kubectl with a Service that selects all pods. */
   public Path manifest(String name) {
     try {
       var file = lab.folder().resolve(name + ".json");
@@ -233,7 +239,7 @@ public final class Workload {
   /**
    * The node whose allocator holds the Lease.
    *
-   * @throws LabException when nobody takes it in time
+   * @throws LabException if no allocator acquires it in time
    */
   public Node awaitAllocator(Duration waitTimeout) {
     return Lab.poll(

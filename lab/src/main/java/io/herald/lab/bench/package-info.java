@@ -1,9 +1,9 @@
 /**
- * {@code bin/bench}: what Herald costs and how quick it is, measured in the lab.
+ * {@code bin/bench}: measures Herald's resource usage and speed in the lab.
  *
- * <p>Each subcommand has a package of its own and ends with a {@link io.herald.lab.bench.Report}: a
- * Markdown page for people and the same as JSON, both under {@code target/bench/}. A report names
- * the machine and its load, because figures from a busy machine say little.
+ * <p>Each subcommand has its own package and ends with a {@link io.herald.lab.bench.Report}: a
+ * Markdown page and the same data as JSON, both under {@code target/bench/}. A report names the
+ * machine and its load, because figures from a busy machine are unreliable.
  */
 @NullMarked
 package io.herald.lab.bench;

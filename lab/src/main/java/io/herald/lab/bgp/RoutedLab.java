@@ -18,16 +18,19 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * A lab with an FRR on each node and two routers: one that runs FRR, with an address on none of the
- * nodes' subnets, and one beside them that runs BIRD. The client reaches the pools' networks
- * through the first of them.
+ * A lab with FRR on each node and two routers. The first router runs FRR, with an address outside
+ * the nodes' subnets. The second is adjacent to the nodes and runs BIRD. The client reaches the
+ * pools' networks through the first router.
  */
 public final class RoutedLab implements AutoCloseable {
 
-  /** What Services get over IPv4. It is on no LAN: without a route nobody gets there. */
+  /**
+   * The network of the Services' IPv4 addresses. It is not on any LAN, so it is reachable only
+   * through a route.
+   */
   public static final String NETWORK4 = "10.99.0.0/24";
 
-  /** The same over IPv6. */
+  /** The network of the Services' IPv6 addresses. */
   public static final String NETWORK6 = "fd99::/64";
 
   private static final String CONFIGURATION =
@@ -94,7 +97,7 @@ public final class RoutedLab implements AutoCloseable {
     return PEER.formatted(name, BgpRouter.NODES_ASN, BgpRouter.ASN, address, distant);
   }
 
-  /** Brings one up, with everything configured and the sessions on their way. */
+  /** Starts a fully configured lab. The BGP sessions may not be established yet. */
   public static RoutedLab start(LabOptions options) {
     var lab = Lab.start(options.withFrr());
     try {
@@ -110,13 +113,13 @@ public final class RoutedLab implements AutoCloseable {
     return lab;
   }
 
-  /** What the FRR of a node has in its configuration for BGP. */
+  /** The BGP configuration of a node's FRR. */
   public String configuration(Node node) {
     return Frr.ask(
         node.host(), lab.folder().resolve("frr").resolve(node.name()), "show running-config");
   }
 
-  /** The router that runs FRR, by which the client goes. */
+  /** The router that runs FRR. The client's traffic passes through it. */
   public BgpRouter frr() {
     return frr;
   }
@@ -127,9 +130,9 @@ public final class RoutedLab implements AutoCloseable {
   }
 
   /**
-   * Waits until a router forwards an address to these nodes and no others.
+   * Waits until a router forwards an address to exactly these nodes.
    *
-   * @return when that was seen, {@link System#nanoTime()}
+   * @return when that was observed, as {@link System#nanoTime()}
    */
   public long awaitNextHops(
       BgpRouter router, String address, Collection<Node> nodes, Duration limit) {
@@ -143,7 +146,7 @@ public final class RoutedLab implements AutoCloseable {
   }
 
   /**
-   * Waits until BFD watches every session, which takes some seconds. If a node dies earlier, the
+   * Waits until BFD monitors every session, which takes a few seconds. If a node fails earlier, the
    * routers notice only after the hold time.
    */
   public void awaitBfd(Duration limit) {
@@ -169,7 +172,7 @@ public final class RoutedLab implements AutoCloseable {
     return true;
   }
 
-  /** What is no node's address stays as it is. */
+  /** Replaces node addresses with node names, and leaves other addresses unchanged. */
   private Set<String> names(Set<String> nextHops) {
     var names = new HashMap<String, String>();
     for (var node : lab.nodes()) {
@@ -181,7 +184,7 @@ public final class RoutedLab implements AutoCloseable {
     return nextHops.stream().map(hop -> names.getOrDefault(hop, hop)).collect(Collectors.toSet());
   }
 
-  /** The same with some of the lab's nodes. */
+  /** Waits until a router forwards an address to exactly the given nodes of the lab. */
   public long awaitNextHops(BgpRouter router, String address, Duration limit, Node... nodes) {
     return awaitNextHops(router, address, List.copyOf(Arrays.asList(nodes)), limit);
   }

@@ -1,4 +1,6 @@
-/** A lab whose Services are reached through routers: for the tests, the demo and the benchmark. */
+/**
+ * A lab whose Services are reached through routers. The tests, the demo and the benchmark use it.
+ */
 @NullMarked
 package io.herald.lab.bgp;
 

@@ -16,7 +16,7 @@ public final class ApiCommand implements Callable<Integer> {
   @Parameters(paramLabel = "stop|start", description = "what to do")
   private Order order = Order.stop;
 
-  /** The orders, spelled as on the command line. */
+  /** The commands, spelled as on the command line. */
   enum Order {
     stop,
     start

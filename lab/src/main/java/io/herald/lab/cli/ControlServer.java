@@ -15,8 +15,9 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * Takes the orders of {@code bin/lab}'s subcommands: one JSON array of words per connection, one
- * {@link Reply} back. The socket lies in the lab's folder, which only root can enter.
+ * Accepts commands from the subcommands of {@code bin/lab}. Each connection carries one JSON array
+ * of words and gets one {@link Reply}. The socket is in the lab's folder, which only root can
+ * access.
  */
 public final class ControlServer implements AutoCloseable {
   static final ObjectMapper JSON = new ObjectMapper();
@@ -25,10 +26,10 @@ public final class ControlServer implements AutoCloseable {
   private final ServerSocketChannel listener;
 
   /**
-   * What became of an order.
+   * The result of a command.
    *
-   * @param done whether it was carried out
-   * @param text what to tell the user
+   * @param done whether the command was executed
+   * @param text the message for the user
    */
   record Reply(boolean done, String text) {}
 
@@ -41,7 +42,7 @@ public final class ControlServer implements AutoCloseable {
    * Starts listening.
    *
    * @param folder the lab's folder
-   * @param orders who carries them out
+   * @param orders the handler that executes the commands
    */
   public static ControlServer start(Path folder, Orders orders) {
     try {
@@ -57,7 +58,7 @@ public final class ControlServer implements AutoCloseable {
     }
   }
 
-  /** Where the lab in a folder takes its orders. */
+  /** The control socket of the lab in the given folder. */
   static Path socket(Path folder) {
     return folder.resolve("control.sock");
   }
@@ -67,7 +68,7 @@ public final class ControlServer implements AutoCloseable {
       try (var connection = listener.accept()) {
         answer(connection);
       } catch (IOException e) {
-        // The caller went away, or the lab is being taken down.
+        // The caller has disconnected, or the lab is shutting down.
       }
     }
   }

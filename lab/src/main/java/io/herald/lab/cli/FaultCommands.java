@@ -11,11 +11,11 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** The subcommands that {@link FaultOrders} carries out. */
+/** The subcommands that {@link FaultOrders} executes. */
 public final class FaultCommands {
   private FaultCommands() {}
 
-  /** What they share: the nodes, after the first parameter. */
+  /** The base class of these subcommands. The node names follow the first parameter. */
   abstract static class OnNodes implements Callable<Integer> {
     @Mixin private RunningLab lab = new RunningLab();
 
@@ -91,7 +91,7 @@ public final class FaultCommands {
     }
   }
 
-  /** Repairs every fault of a node by a reset. */
+  /** Resets a node, which repairs all of its faults. */
   @Command(
       name = "reset",
       mixinStandardHelpOptions = true,
@@ -115,7 +115,7 @@ public final class FaultCommands {
     }
   }
 
-  /** Restarts one of Kubernetes' programs. */
+  /** Restarts a Kubernetes component. */
   @Command(
       name = "restart",
       mixinStandardHelpOptions = true,

@@ -10,8 +10,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Carries out {@code fault}, {@code repair}, {@code reset} and {@code restart} on either rig, and
- * passes all other orders on. Not thread-safe.
+ * Executes {@code fault}, {@code repair}, {@code reset} and {@code restart} on the lab or the real
+ * cluster, and delegates all other commands. Not thread-safe.
  */
 public final class FaultOrders implements Orders {
   private static final Set<String> OWN = Set.of("fault", "repair", "reset", "restart");
@@ -23,7 +23,7 @@ public final class FaultOrders implements Orders {
   private record Injected(Fault fault, Node node) {}
 
   /**
-   * @param others who carries out the other orders
+   * @param others the handler for all other commands
    */
   public FaultOrders(Rig rig, Orders others) {
     this.rig = rig;
@@ -57,7 +57,8 @@ public final class FaultOrders implements Orders {
       }
     }
     for (var node : nodes) {
-      // A power cycle may have ended it, so an earlier one is replaced and not refused.
+      // A power cycle may have ended an earlier injection of this fault, so a repeated injection
+      // replaces it instead of being rejected.
       var earlier = undo.remove(new Injected(fault, node));
       if (earlier != null) {
         earlier.run();

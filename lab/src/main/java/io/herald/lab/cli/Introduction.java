@@ -3,7 +3,7 @@ package io.herald.lab.cli;
 import io.herald.lab.Lab;
 import java.io.PrintStream;
 
-/** What a user needs to know about a lab that has just come up. */
+/** The information that is shown to the user when a lab has started. */
 final class Introduction {
   private Introduction() {}
 

@@ -123,7 +123,7 @@ public final class LabCommand implements Callable<Integer> {
     System.exit(commandLine(new LabCommand()).execute(arguments));
   }
 
-  /** A command line that prints the message of a lab's error, and no stack trace. */
+  /** Creates a command line that prints the message of a lab error without a stack trace. */
   public static CommandLine commandLine(Object command) {
     return new CommandLine(command)
         .setExecutionExceptionHandler(

@@ -4,7 +4,7 @@ import io.herald.lab.Lab;
 import io.herald.lab.network.LabException;
 import java.util.List;
 
-/** What {@code bin/lab}'s subcommands can ask of a lab. */
+/** The commands that the subcommands of {@code bin/lab} can send to a lab. */
 record LabOrders(Lab lab) implements Orders {
 
   @Override

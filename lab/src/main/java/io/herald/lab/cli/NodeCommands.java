@@ -7,11 +7,11 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** The subcommands that do one thing to one node. */
+/** The subcommands that perform one action on one node. */
 public final class NodeCommands {
   private NodeCommands() {}
 
-  /** What they share. */
+  /** The base class of these subcommands. */
   public abstract static class OnNode implements Callable<Integer> {
     @Mixin private RunningLab lab = new RunningLab();
 
@@ -21,7 +21,7 @@ public final class NodeCommands {
         description = "the node's name, as k8s-node; several at once")
     private List<String> nodes = List.of();
 
-    /** The order to give. */
+    /** The command to send. */
     protected abstract String order();
 
     @Override
@@ -31,7 +31,7 @@ public final class NodeCommands {
     }
   }
 
-  /** Power off. */
+  /** Powers the node off. */
   @Command(
       name = "power-off",
       mixinStandardHelpOptions = true,
@@ -43,7 +43,7 @@ public final class NodeCommands {
     }
   }
 
-  /** Power on. */
+  /** Powers the node on. */
   @Command(
       name = "power-on",
       mixinStandardHelpOptions = true,
@@ -55,7 +55,7 @@ public final class NodeCommands {
     }
   }
 
-  /** Cut the link. */
+  /** Disconnects the node's link. */
   @Command(
       name = "cut",
       mixinStandardHelpOptions = true,
@@ -72,7 +72,7 @@ public final class NodeCommands {
     }
   }
 
-  /** Cut the link between the speakers. */
+  /** Blocks the traffic between the node's speaker and the other speakers. */
   @Command(
       name = "cut-speakers",
       mixinStandardHelpOptions = true,
@@ -86,7 +86,7 @@ public final class NodeCommands {
     }
   }
 
-  /** Restore the link. */
+  /** Restores the node's link. */
   @Command(
       name = "restore",
       mixinStandardHelpOptions = true,
@@ -98,7 +98,7 @@ public final class NodeCommands {
     }
   }
 
-  /** SIGSTOP. */
+  /** Sends SIGSTOP to the node's processes. */
   @Command(
       name = "pause",
       mixinStandardHelpOptions = true,
@@ -110,7 +110,7 @@ public final class NodeCommands {
     }
   }
 
-  /** SIGSTOP of the speaker. */
+  /** Sends SIGSTOP to the speaker. */
   @Command(
       name = "pause-speaker",
       mixinStandardHelpOptions = true,
@@ -122,7 +122,7 @@ public final class NodeCommands {
     }
   }
 
-  /** SIGCONT. */
+  /** Sends SIGCONT to the node's processes. */
   @Command(
       name = "continue",
       mixinStandardHelpOptions = true,
@@ -134,7 +134,7 @@ public final class NodeCommands {
     }
   }
 
-  /** SIGKILL of the speaker. */
+  /** Sends SIGKILL to the speaker. */
   @Command(
       name = "kill-speaker",
       mixinStandardHelpOptions = true,
@@ -146,7 +146,7 @@ public final class NodeCommands {
     }
   }
 
-  /** Start the speaker. */
+  /** Starts the speaker. */
   @Command(
       name = "start-speaker",
       mixinStandardHelpOptions = true,

@@ -8,38 +8,38 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Carries out what the subcommands ask of something that runs. */
+/** Executes the commands that the subcommands send to a running lab or cluster. */
 @FunctionalInterface
 public interface Orders {
-  /** Where speakers hear each other, by TCP and UDP. */
+  /** The TCP and UDP port on which speakers communicate. */
   int SPEAKERS_PORT = 7946;
 
   /**
-   * Carries out one order.
+   * Executes one command.
    *
-   * @param words the order and its subject, as {@code power-off k8s-node}
-   * @return what to tell the user
-   * @throws RuntimeException when it cannot; the message says why
+   * @param words the command and its target, such as {@code power-off k8s-node}
+   * @return the message for the user
+   * @throws RuntimeException if the command fails; the message gives the reason
    */
   String carryOut(List<String> words);
 
-  /** Does something and tells that it is done. */
+  /** Runs an action and returns the text that confirms it. */
   static String said(Runnable action, String text) {
     action.run();
     return text;
   }
 
-  /** Keeps a node's speaker and the others from hearing each other. */
+  /** Blocks the traffic between a node's speaker and the other speakers. */
   static void cutSpeakers(Lan lan, List<Node> nodes, Node node) {
     var others = nodes.stream().filter(other -> other != node).map(Node::host).toList();
     lan.block(SPEAKERS_PORT, List.of(node.host()), others);
   }
 
   /**
-   * The answer to {@code inside HOST}: the words before a command that is to run there.
+   * The reply to {@code inside HOST}: the prefix that runs a command on that host.
    *
-   * @param prefix the words
-   * @param kubeconfig the one that works on that host
+   * @param prefix the words of the prefix
+   * @param kubeconfig the kubeconfig that works on that host
    */
   static String commandLine(List<String> prefix, Path kubeconfig) {
     var line = new ArrayList<>(prefix);

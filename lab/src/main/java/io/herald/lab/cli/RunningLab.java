@@ -15,7 +15,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The lab that a subcommand means. */
+/** The running lab that a subcommand targets. */
 public final class RunningLab {
   @Option(
       names = "--lab",
@@ -23,9 +23,9 @@ public final class RunningLab {
       description = "which one, if several run: the four digits that it began with")
   private @Nullable String id;
 
-  /** Its folder. */
+  /** The lab's folder. */
   Path folder() {
-    // A demo's or a test's lab takes no orders.
+    // The lab of a demo or a test does not accept commands.
     var running =
         LabDirectory.running().stream()
             .filter(folder -> Files.exists(ControlServer.socket(folder)))
@@ -46,10 +46,10 @@ public final class RunningLab {
   }
 
   /**
-   * Sends it an order.
+   * Sends a command to the lab.
    *
-   * @return what it says
-   * @throws LabException when it refuses; the message says why
+   * @return the lab's reply
+   * @throws LabException if the lab rejects the command; the message gives the reason
    */
   public String order(String... words) {
     var folder = folder();

@@ -6,16 +6,16 @@ import java.util.concurrent.CountDownLatch;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/** Runs something until Ctrl-C, and removes it before the process ends. */
+/** Runs a resource until Ctrl-C, and closes it before the process exits. */
 public final class UntilInterrupted {
   private UntilInterrupted() {}
 
   /**
-   * Starts something, waits for Ctrl-C, and removes it.
+   * Starts a resource, waits for Ctrl-C, and closes the resource.
    *
-   * @param start starts it
-   * @param server starts what takes orders for it
-   * @param introduce tells the user that it runs
+   * @param start starts the resource
+   * @param server starts the server that accepts commands for it
+   * @param introduce tells the user that it is running
    */
   public static <T extends AutoCloseable> void run(
       Callable<T> start, Function<T, ? extends AutoCloseable> server, Consumer<T> introduce)
@@ -33,10 +33,13 @@ public final class UntilInterrupted {
     }
   }
 
-  /** Ctrl-C: lets {@link #run} take it down, and holds the JVM's end until that is done. */
+  /**
+   * Handles Ctrl-C: lets {@link #run} close the resource, and delays the JVM's exit until that is
+   * done.
+   */
   private static void awaitQuietly(CountDownLatch done, CountDownLatch closed) {
     done.countDown();
-    // What is left then is removed by its watchdog.
+    // If this wait times out, the watchdog removes what is left.
     Patience.await(closed);
   }
 }

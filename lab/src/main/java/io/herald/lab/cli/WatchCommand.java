@@ -33,7 +33,7 @@ public final class WatchCommand implements Callable<Integer> {
   private static final Duration BEFORE = Duration.ofSeconds(3);
   private static final double INTERVAL_MILLIS = 20;
 
-  /** Only questions who has an address are asked in its name. */
+  /** A placeholder. Only ARP and NDP probes use the observer. */
   private static final Observer NOBODY = new Observer("00:00:00:00:00:00", "0.0.0.0", "::");
 
   @Mixin private RunningLab lab = new RunningLab();

@@ -21,8 +21,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * All controllers of the lab, on one thread. Changes that arrive during a round are handled
- * together in the next one, which waits the longer the more there was to do: the lab is to leave
- * the machine to those that are tried in it. Thread-safe.
+ * together in the next round, whose delay grows with the amount of work in the previous one. This
+ * leaves the CPU to the programs under test. Thread-safe.
  */
 public final class Controllers implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(Controllers.class);
@@ -33,7 +33,7 @@ public final class Controllers implements AutoCloseable {
           new String[] {"apps/v1", "Deployment"},
           new String[] {"discovery.k8s.io/v1", "EndpointSlice"});
 
-  /** How often a kubelet looks whether its Pods' status is still what it wrote. */
+  /** How often a kubelet checks that the status of its Pods still matches what it wrote. */
   private static final Duration KUBELETS_COMPARE = Duration.ofSeconds(10);
 
   private final ApiServer api;
@@ -45,7 +45,10 @@ public final class Controllers implements AutoCloseable {
   private final EndpointSlices slices;
   private final Set<String> ready = ConcurrentHashMap.newKeySet();
 
-  /** The nodes without a working kubelet, each with the {@link System#nanoTime()} it stopped. */
+  /**
+   * The nodes without a working kubelet, each with the {@link System#nanoTime()} at which the
+   * kubelet stopped.
+   */
   private final Map<Node, Long> silentSince = new ConcurrentHashMap<>();
 
   private final AtomicBoolean dirty = new AtomicBoolean();
@@ -82,7 +85,9 @@ public final class Controllers implements AutoCloseable {
     worker.scheduleWithFixedDelay(this::compare, pause, pause, TimeUnit.MILLISECONDS);
   }
 
-  /** A node's kubelet has stopped working. The cluster notices after the grace period. */
+  /**
+   * Records that a node's kubelet has stopped working. The cluster notices after the grace period.
+   */
   public void nodeIsSilent(Node node) {
     Long since = silentSince.computeIfAbsent(node, key -> System.nanoTime());
     worker.schedule(
@@ -98,7 +103,7 @@ public final class Controllers implements AutoCloseable {
         TimeUnit.MILLISECONDS);
   }
 
-  /** A node is up, its daemons started. */
+  /** Records that a node is up and that its daemons have started. */
   public void nodeIsBack(Node node) {
     silentSince.remove(node);
     worker.execute(
@@ -115,7 +120,7 @@ public final class Controllers implements AutoCloseable {
       try {
         worker.schedule(this::round, restUntil - System.nanoTime(), TimeUnit.NANOSECONDS);
       } catch (RejectedExecutionException e) {
-        // The lab is being taken down.
+        // The lab is shutting down.
       }
     }
   }

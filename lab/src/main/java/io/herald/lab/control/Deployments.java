@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Makes and removes the Pods of Deployments, and gives every Pod a node: the ready one that has the
- * fewest. A Pod keeps its node and its template until it is deleted.
+ * Creates and deletes the Pods of Deployments, and schedules each Pod on the ready node with the
+ * fewest Pods. A Pod keeps its node and its template until it is deleted.
  */
 final class Deployments {
   private static final String LABEL = "herald-lab/deployment";
@@ -23,7 +23,7 @@ final class Deployments {
     this.api = api;
   }
 
-  /** Makes the number of Pods of each Deployment what it should be. */
+  /** Scales each Deployment to its desired number of Pods. */
   void scale() {
     for (var deployment : api.list("apps/v1", "Deployment", "")) {
       var namespace = Objects.namespace(deployment);
@@ -43,7 +43,7 @@ final class Deployments {
     removeOrphans();
   }
 
-  /** Gives a node to each Pod that has none. */
+  /** Assigns a node to each unscheduled Pod. */
   void schedule(List<Node> ready) {
     Map<String, Integer> load = new HashMap<>();
     var pods = api.list("v1", "Pod", "");

@@ -10,7 +10,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 
-/** One EndpointSlice for each family of each Service with a selector. */
+/** Maintains one EndpointSlice for each IP family of each Service with a selector. */
 final class EndpointSlices {
   private static final String API = "discovery.k8s.io/v1";
   private static final String MANAGER = "herald-lab";
@@ -22,7 +22,7 @@ final class EndpointSlices {
     this.api = api;
   }
 
-  /** Makes the slices what the Services and Pods say. */
+  /** Reconciles the slices with the Services and Pods. */
   void sync() {
     var existing = new HashMap<String, ObjectNode>();
     api.list(API, "EndpointSlice", "").forEach(slice -> existing.put(Objects.key(slice), slice));

@@ -19,11 +19,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Runs each Pod's process on its node and writes the Pod's status. A Pod serves HTTP on the TCP
- * ports of its containers, or on port 80 if they name none, and echoes on their UDP ports. The
- * image makes no difference. Pods on the host network have no process and count as ready.
+ * ports of its containers, or on port 80 if they declare none, and echoes on their UDP ports. The
+ * image is ignored. Pods on the host network have no process and count as ready.
  *
- * <p>As in Kubernetes, a kubelet writes changes on its node at once, and corrects what others wrote
- * at its next comparison.
+ * <p>As in Kubernetes, a kubelet reports changes on its node immediately, and corrects a status
+ * that another client wrote at its next periodic comparison.
  */
 final class Kubelets {
   private final ApiServer api;
@@ -31,10 +31,10 @@ final class Kubelets {
   private final Predicate<Node> reports;
   private final Map<String, Node> nodes = new HashMap<>();
 
-  /** By the Pod's uid, as what follows. */
+  /** Keyed by the Pod's UID, like the next map. */
   private final Map<String, Running> running = new HashMap<>();
 
-  /** Whether the kubelet has last said that the Pod is ready. */
+  /** Whether the kubelet last reported the Pod as ready. */
   private final Map<String, Boolean> said = new HashMap<>();
 
   private record Running(Node node, int place, @Nullable PodServer server) {
@@ -59,7 +59,7 @@ final class Kubelets {
     nodes.forEach(node -> this.nodes.put(node.name(), node));
   }
 
-  /** A node has booted: its kubelet knows nothing of what it said before. */
+  /** Records that a node has booted, so its kubelet has no record of what it reported before. */
   void begin(Node node) {
     running.forEach(
         (uid, process) -> {
@@ -74,7 +74,9 @@ final class Kubelets {
     sync(false);
   }
 
-  /** The same, and corrects every status that differs from what the kubelets know. */
+  /**
+   * Works like {@link #sync}, and also corrects every status that differs from the kubelets' state.
+   */
   void compare() {
     sync(true);
   }
@@ -144,7 +146,7 @@ final class Kubelets {
     return !any && protocol.equals("TCP") ? List.of(80) : ports;
   }
 
-  /** Puts what the kubelet knows into a Pod's status. Returns whether the status changed. */
+  /** Writes the kubelet's state into a Pod's status. Returns whether the status changed. */
   private static boolean report(ObjectNode pod, Running process) {
     var status = Json.child(pod, "status");
     var before = status.toString();

@@ -11,9 +11,9 @@ final class Nodes {
   private Nodes() {}
 
   /**
-   * Writes that a node is ready, or that its status is unknown.
+   * Sets a node's status to ready or unknown.
    *
-   * @param ready whether its kubelet reports
+   * @param ready whether the node's kubelet is reporting
    */
   static void write(ApiServer api, Node node, boolean ready) {
     var object = api.get("v1", "Node", "", node.name()).orElseGet(() -> fresh(node));
@@ -24,7 +24,7 @@ final class Nodes {
     api.apply(object);
   }
 
-  /** Writes that a node's Pods are not ready, as the node controller does when it misses a node. */
+  /** Marks a node's Pods as not ready, as the node controller does when a node stops reporting. */
   static void markPodsNotReady(ApiServer api, Node node) {
     for (var pod : api.list("v1", "Pod", "")) {
       if (Json.text(pod, "spec", "nodeName").equals(node.name())

@@ -8,7 +8,7 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Reads and writes Kubernetes objects as trees. */
+/** Reads and writes Kubernetes objects as JSON trees. */
 final class Objects {
   private Objects() {}
 
@@ -32,9 +32,7 @@ final class Objects {
     return Instant.now().truncatedTo(ChronoUnit.SECONDS).toString();
   }
 
-  /**
-   * Whether every label of the selector stands on the object; an empty selector matches nothing.
-   */
+  /** Whether the object has every label of the selector. An empty selector matches nothing. */
   static boolean matches(JsonNode selector, JsonNode object) {
     if (selector.isEmpty()) {
       return false;
@@ -49,9 +47,9 @@ final class Objects {
   }
 
   /**
-   * Writes an object unless it is stored like that.
+   * Writes an object unless the stored one already matches.
    *
-   * @param stored the stored object of that kind, namespace and name, null for none
+   * @param stored the stored object with that kind, namespace and name, or null if there is none
    */
   static void apply(ApiServer api, ObjectNode object, @Nullable ObjectNode stored) {
     if (stored == null || !contains(stored, object)) {
@@ -59,7 +57,7 @@ final class Objects {
     }
   }
 
-  /** Whether everything that {@code part} says stands in {@code whole} as well. */
+  /** Whether {@code whole} contains everything in {@code part}. */
   private static boolean contains(JsonNode whole, JsonNode part) {
     if (part.isObject()) {
       for (var entry : Json.fields(part)) {

@@ -12,7 +12,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** What kube-proxy reads: Services and EndpointSlices as its records. */
+/** Converts Services and EndpointSlices into the records that kube-proxy reads. */
 final class ServicePorts {
   private ServicePorts() {}
 

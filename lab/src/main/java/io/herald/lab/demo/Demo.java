@@ -16,19 +16,24 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
-/** The steps of the demo. A step that fails ends it with an error. */
+/** The steps of the demo. If a step fails, the demo ends with an error. */
 final class Demo {
   private static final String SAMPLES = "manifests/samples/article/";
   private static final Duration WAIT_TIMEOUT = Duration.ofMinutes(3);
   private static final int PORT = 8080;
 
-  /** Longest outage that still counts as a success: far above the target, far below any peer's. */
+  /**
+   * The longest outage that still counts as a success. It is far above the target, and far below
+   * the outage of any comparable product.
+   */
   private static final double OUTAGE_LIMIT_MILLIS = 3000;
 
-  /** So long clients go on after the power went. Kubernetes alone would take 50 s. */
+  /**
+   * How long clients keep sending requests after the power-off. Kubernetes alone would take 50 s.
+   */
   private static final Duration AFTERWARDS = Duration.ofSeconds(8);
 
-  /** From then on every request has to arrive. */
+  /** Every request that is sent later than this after the power-off must succeed. */
   private static final double USERS_LIMIT_MILLIS = 5000;
 
   private final Lab lab;
@@ -179,7 +184,10 @@ final class Demo {
     expect.awaitPage(address, PORT);
   }
 
-  /** After a node's return: both pods serve again and nobody else answers for the address. */
+  /**
+   * Waits, after a node has returned, until both pods serve again and only the new owner answers
+   * for the address.
+   */
   private void awaitSettled(String address, Node newOwner) {
     Lab.poll(
         "two ready pods",

@@ -8,7 +8,7 @@ import java.io.PrintStream;
 import java.util.List;
 import java.util.Locale;
 
-/** Prints what an operator would type and see, and does it. */
+/** Runs commands, and prints what an operator would type and see. */
 final class Narrator {
   private final PrintStream out;
   private final long start = System.nanoTime();
@@ -26,23 +26,23 @@ final class Narrator {
     out.flush();
   }
 
-  /** The number of the step that runs. */
+  /** The number of the current step. */
   int current() {
     return step;
   }
 
-  /** A remark. */
+  /** Prints a remark. */
   void say(String format, Object... arguments) {
     out.printf(Locale.ROOT, format + "%n", arguments);
     out.flush();
   }
 
-  /** A kubectl command with its output. */
+  /** Runs a kubectl command, and prints it with its output. */
   String kubectl(Lab lab, String... arguments) {
     return show("$ kubectl " + String.join(" ", arguments), lab.kubectl(arguments));
   }
 
-  /** A command on a host with its output. */
+  /** Runs a command on a host, and prints it with its output. */
   String on(Host host, String... command) {
     return show(host.name() + "# " + String.join(" ", command), host.namespace().run(command));
   }
@@ -54,7 +54,7 @@ final class Narrator {
     return result.orThrow(command);
   }
 
-  /** Fails the demo unless a text holds every part. */
+  /** Fails the demo unless the text contains every part. */
   void expect(String text, List<String> parts) {
     for (var part : parts) {
       if (!text.contains(part)) {

@@ -9,7 +9,7 @@ import io.herald.lab.probe.ProbeSpec;
 import java.time.Duration;
 import java.util.List;
 
-/** The demo of a Service behind routers. A step that fails ends it with an error. */
+/** The demo of a Service behind routers. If a step fails, the demo ends with an error. */
 final class RoutedDemo {
   private static final String SAMPLES = "manifests/samples/article/";
   private static final Duration WAIT_TIMEOUT = Duration.ofSeconds(60);

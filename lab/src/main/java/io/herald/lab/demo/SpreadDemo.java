@@ -18,7 +18,8 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * The demo of an address that is spread over three nodes. A step that fails ends it with an error.
+ * The demo of an address that is spread over three nodes. If a step fails, the demo ends with an
+ * error.
  */
 final class SpreadDemo {
   static final LabOptions OPTIONS =

@@ -10,8 +10,8 @@ import java.util.Locale;
 import java.util.stream.Stream;
 
 /**
- * A condition of a node that lasts until it is undone. After the first five the node cannot serve
- * its addresses. The others only look like a failure to somebody who probes it.
+ * A condition of a node that lasts until it is undone. With any of the first five, the node cannot
+ * serve its addresses. The others only look like a failure to a probe.
  */
 public enum Fault {
   STOPPED("Kubernetes is stopped: all processes killed, kube-proxy's rules removed"),
@@ -33,9 +33,9 @@ public enum Fault {
   }
 
   /**
-   * A fault by the name that the command line uses, as {@code no-rules}.
+   * Returns the fault with the given command-line name, such as {@code no-rules}.
    *
-   * @throws LabException when there is none
+   * @throws LabException if there is no such fault
    */
   public static Fault named(String name) {
     return Stream.of(values())
@@ -51,9 +51,9 @@ public enum Fault {
   }
 
   /**
-   * Injects it into a node.
+   * Injects the fault into a node.
    *
-   * @return what undoes it
+   * @return an action that undoes the fault
    */
   public Runnable inject(Rig rig, Node node) {
     var software = rig.software(node);
@@ -77,9 +77,9 @@ public enum Fault {
   }
 
   /**
-   * Injects it into several nodes at once.
+   * Injects the fault into several nodes at once.
    *
-   * @return what undoes it on all of them
+   * @return an action that undoes the fault on all of them
    */
   public Runnable inject(Rig rig, List<Node> nodes) {
     var undo = nodes.parallelStream().map(node -> inject(rig, node)).toList();

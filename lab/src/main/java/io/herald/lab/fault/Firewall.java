@@ -8,14 +8,20 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Packet filters on a node, each in a table of its own. Every method returns what removes it. */
+/**
+ * Packet filters on a node, each in its own table. Every method returns an action that removes the
+ * filter.
+ */
 final class Firewall {
-  /** Before destination NAT, so that a rule sees the Service's address. */
+  /** A priority before destination NAT, so that a rule sees the Service's address. */
   private static final int BEFORE_NAT = -300;
 
   private static final int AFTER_NAT = 0;
 
-  /** Herald's source ports. Masqueraded clients get these too, but their packets go to pods. */
+  /**
+   * Matches Herald's source ports. Masqueraded clients also get these ports, but their packets go
+   * to pods.
+   */
   private static final String SERVICE_PROBES =
       """
       ip saddr $nodes4 ip daddr != $pods4 tcp sport 61000-64999 drop
@@ -73,7 +79,7 @@ final class Firewall {
                 priority,
                 rules);
     node.namespace().runWithInput(text, "nft", "-f", "-").orThrow("a firewall on " + node);
-    // After a power cycle the table is gone already.
+    // After a power cycle, the table no longer exists.
     return () -> node.namespace().run("nft", "delete", "table", "inet", table);
   }
 

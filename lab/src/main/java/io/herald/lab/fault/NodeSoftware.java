@@ -1,6 +1,6 @@
 package io.herald.lab.fault;
 
-/** Kubernetes on one node. Nothing here affects the node's kernel or its links. */
+/** The Kubernetes software on one node. No method affects the node's kernel or its links. */
 public interface NodeSoftware {
   String KUBELET = "kubelet";
   String KUBE_PROXY = "kube-proxy";
@@ -9,22 +9,22 @@ public interface NodeSoftware {
   /** Kills every process, pods included, and removes kube-proxy's rules. */
   void stopAll();
 
-  /** Ends {@link #stopAll}. */
+  /** Undoes {@link #stopAll}. */
   void startAll();
 
   /** Sends SIGSTOP to every process, pods included. */
   void freezeAll();
 
-  /** Ends {@link #freezeAll}. */
+  /** Undoes {@link #freezeAll}. */
   void thawAll();
 
   /** Freezes kube-proxy and removes its rules, until it is {@linkplain #restart restarted}. */
   void breakProxy();
 
-  /** Kills one program, and keeps it from starting. Containers and rules stay. */
+  /** Kills one program and prevents it from restarting. Containers and rules remain. */
   void stop(String program);
 
-  /** Ends {@link #stop}. */
+  /** Undoes {@link #stop}. */
   void start(String program);
 
   /** Kills one program, which is started again within a second or so. */

@@ -7,12 +7,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/** What a {@link Fault} needs of the lab or the real cluster. */
+/** The operations that a {@link Fault} needs from the lab or the real cluster. */
 public interface Rig {
   /** All nodes, in order. */
   List<Node> nodes();
 
-  /** A node by its name. */
+  /** Returns the node with the given name. */
   Node node(String name);
 
   /** The switches. */
@@ -39,16 +39,15 @@ public interface Rig {
   }
 
   /**
-   * Powers nodes off and on again. No FIN or RST leaves them, so their peers keep every connection
-   * that has nothing in flight. Undo a node's {@link Fault} afterwards, to end its parts outside
-   * the node.
+   * Powers nodes off and on again. They send no FIN or RST, so their peers keep every idle
+   * connection. Undo a node's {@link Fault} afterwards to remove its effects outside the node.
    *
-   * @return when they began to boot, {@link System#nanoTime()}
+   * @return when the nodes began to boot, as {@link System#nanoTime()}
    */
   default long reset(List<Node> nodes) {
     nodes.parallelStream().forEach(this::powerOff);
     nodes.forEach(Node::killProcesses);
-    // Pods in other network namespaces end a moment after their node.
+    // Pods in other network namespaces exit shortly after their node goes down.
     Sleep.during(Duration.ofSeconds(1));
     long boot = System.nanoTime();
     nodes.parallelStream().forEach(this::powerOn);

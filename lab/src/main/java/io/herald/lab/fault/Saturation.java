@@ -7,7 +7,9 @@ import io.herald.lab.node.PerlScripts;
 import java.time.Duration;
 import java.util.Map;
 
-/** Limits a node's LAN link, and fills it in both directions with TCP streams to the switch. */
+/**
+ * Throttles a node's LAN link, and saturates it in both directions with TCP streams to the switch.
+ */
 final class Saturation {
   private static final String SCRIPT = "bulk.pl";
   private static final int FIRST_PORT = 5200;
@@ -15,7 +17,7 @@ final class Saturation {
 
   private Saturation() {}
 
-  /** Returns what ends it. */
+  /** Returns an action that ends the saturation. */
   static Runnable start(Lan lan, Node node) {
     var address = lan.router().ipv4();
     var port = Integer.toString(FIRST_PORT + node.number());

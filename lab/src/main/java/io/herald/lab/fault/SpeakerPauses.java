@@ -8,7 +8,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 
-/** Pauses a node's speaker again and again, as a node that is short of CPU time does. */
+/** Pauses a node's speaker repeatedly, as happens on a node that is short of CPU time. */
 final class SpeakerPauses {
   private static final Duration PAUSED = Duration.ofMillis(200);
   private static final Duration RUNNING = Duration.ofMillis(150);
@@ -23,7 +23,7 @@ final class SpeakerPauses {
     this.node = node;
   }
 
-  /** Returns what ends it, and leaves the speaker running. */
+  /** Returns an action that ends the pauses and leaves the speaker running. */
   static Runnable start(Rig rig, Node node) {
     var pauses = new SpeakerPauses(rig, node);
     var thread = new Thread(pauses::run, "speaker-pauses-" + node);
@@ -36,7 +36,7 @@ final class SpeakerPauses {
     try {
       Optional<ProcessHandle> speaker = Optional.empty();
       while (!ending) {
-        // Finding the process takes long enough to distort the rhythm.
+        // Finding the process takes long enough to distort the timing of the pauses.
         speaker = speaker.filter(ProcessHandle::isAlive).or(this::find);
         speaker.ifPresent(this::pause);
         Sleep.during(RUNNING);
@@ -50,7 +50,7 @@ final class SpeakerPauses {
     try {
       return rig.speakerProcess(node);
     } catch (LabException e) {
-      // A node has no network namespace for a moment while it is powered on.
+      // A node briefly has no network namespace while it is being powered on.
       return Optional.empty();
     }
   }

@@ -25,7 +25,7 @@ public final class ImageTrial {
   /** The image, in the form of {@code docker save}. */
   private static final Path ARCHIVE = Checkout.file("cluster-bootstrap/target/herald-image.tar");
 
-  /** What the image was put together in, which the next build removes. */
+  /** The directory in which the image was assembled. The next build removes it. */
   private static final Path BUILD = Checkout.file("commands/target/image");
 
   private static final Path ARCHIVED_CLASSES = Checkout.file("commands/image/classes.lst");
@@ -33,9 +33,9 @@ public final class ImageTrial {
   private static final Duration WAIT_TIMEOUT = Duration.ofSeconds(60);
 
   /**
-   * Mounts into the image ($1) what the DaemonSet's container has, with the service account ($2)
-   * and the Pod's memory ($3), makes the rest read-only, and runs a command. {@code ip netns exec}
-   * has given the process its own mounts.
+   * Creates the mounts of the DaemonSet's container in the image ($1), including the service
+   * account ($2) and the Pod's in-memory volume ($3), makes the rest read-only, and runs a command.
+   * {@code ip netns exec} has given the process its own mount namespace.
    */
   private static final String MOUNTED =
       """
@@ -65,10 +65,10 @@ public final class ImageTrial {
   }
 
   /**
-   * Tries the image.
+   * Tests the image.
    *
    * @return the address that the Service got
-   * @throws LabException that says what is wrong with the image
+   * @throws LabException if the image is faulty; the message describes the problem
    */
   public static String run() throws IOException, InterruptedException {
     try (var lab =
@@ -116,7 +116,7 @@ public final class ImageTrial {
     var command = new ArrayList<>(List.of("sh", "-euc", MOUNTED, "sh", image.root().toString()));
     command.add(account.toString());
     command.add(node.memory().toString());
-    // No privileges but for raw sockets; changing the root takes one more.
+    // The only capabilities are the one for raw sockets and the one that chroot needs.
     command.addAll(List.of("setpriv", "--no-new-privs"));
     command.addAll(List.of("--bounding-set=-all,+net_raw,+sys_chroot", "env", "-i"));
     environment.forEach((name, value) -> command.add(name + "=" + value));

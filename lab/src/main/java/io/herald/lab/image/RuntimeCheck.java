@@ -7,7 +7,8 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
- * Reads the output of the image's Java and finds faults that a speaker survives for a long time.
+ * Reads the output of the image's Java runtime, and finds defects that would not make a speaker
+ * fail for a long time.
  */
 final class RuntimeCheck {
   private static final Pattern MODULES = Pattern.compile("(?m)^MODULES=\"(.*)\"$");
@@ -16,10 +17,10 @@ final class RuntimeCheck {
   private RuntimeCheck() {}
 
   /**
-   * What a runtime lacks, one sentence for each module.
+   * Returns one message for each module that the runtime lacks.
    *
-   * @param release the runtime's file of that name
-   * @param needed lines "MODULE WHO NEEDS IT"
+   * @param release the content of the runtime's release file
+   * @param needed lines with a module name, a space, and the code that needs the module
    */
   static List<String> missingModules(String release, Collection<String> needed) {
     var modules = MODULES.matcher(release);
@@ -32,11 +33,11 @@ final class RuntimeCheck {
   }
 
   /**
-   * Classes of Herald that the archive of preloaded classes should have provided and did not. Java
-   * ignores an archive that does not fit without a message.
+   * Returns the Herald classes that should have been loaded from the archive of preloaded classes
+   * but were not. Java silently ignores an incompatible archive.
    *
-   * @param listed the list that the archive is made from
-   * @param log the JVM's log of the classes it loaded
+   * @param listed the class list from which the archive is built
+   * @param log the JVM's class loading log
    */
   static Set<String> notFromArchive(Collection<String> listed, Collection<String> log) {
     var archived = new HashSet<String>();

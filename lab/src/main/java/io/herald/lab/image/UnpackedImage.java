@@ -11,12 +11,12 @@ import java.util.List;
 /**
  * A container image as a runtime sees it.
  *
- * @param root the folder with its files
- * @param configuration its entry point, variables, platform and the like
+ * @param root the folder with the image's files
+ * @param configuration the entry point, environment variables, platform and other settings
  */
 public record UnpackedImage(Path root, JsonNode configuration) {
 
-  /** Unpacks what {@code docker save} writes. */
+  /** Unpacks an archive that {@code docker save} wrote. */
   public static UnpackedImage of(Path archive, Path folder)
       throws IOException, InterruptedException {
     var parts = Files.createDirectories(folder.resolve("parts"));
@@ -35,14 +35,14 @@ public record UnpackedImage(Path root, JsonNode configuration) {
     return Json.texts(Json.at(configuration, "config", "Env"));
   }
 
-  /** What a container runs. */
+  /** The command that a container runs. */
   public List<String> command() {
     var command = new ArrayList<>(Json.texts(Json.at(configuration, "config", "Entrypoint")));
     command.addAll(Json.texts(Json.at(configuration, "config", "Cmd")));
     return command;
   }
 
-  /** Where it runs that. */
+  /** The working directory of the command. */
   public String workingDirectory() {
     return Json.text(configuration, "config", "WorkingDir");
   }

@@ -1,4 +1,7 @@
-/** {@code bin/image} tries the container image: speakers run from it as the DaemonSet runs them. */
+/**
+ * {@code bin/image} tests the container image by running speakers from it in the same way as the
+ * DaemonSet.
+ */
 @NullMarked
 package io.herald.lab.image;
 

@@ -1,12 +1,12 @@
 package io.herald.lab.kubeproxy;
 
 /**
- * One place that serves a Service's port.
+ * One backend of a Service's port.
  *
  * @param address the pod's IPv4 or IPv6 address
- * @param port the port there
- * @param node the name of the node that holds the pod
- * @param ready whether it may get new connections
- * @param serving whether it still answers although it is terminating
+ * @param port the pod's port
+ * @param node the name of the pod's node
+ * @param ready whether the pod may receive new connections
+ * @param serving whether the pod still responds although it is terminating
  */
 public record Endpoint(String address, int port, String node, boolean ready, boolean serving) {}

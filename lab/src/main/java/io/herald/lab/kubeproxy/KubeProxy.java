@@ -25,10 +25,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Programs every node of a lab. A single change is on the nodes at once; those of a burst are
- * joined, as by the real kube-proxy, which programs a node once a second at most. Each node gets
- * the differences alone, with one {@code nft -f}. So one more Service costs the same among ten as
- * among thousands. Thread-safe.
+ * Programs every node of a lab. A single change is applied immediately. The changes of a burst are
+ * batched, as in the real kube-proxy, which programs a node at most once per second. Each node
+ * receives only the differences, in one {@code nft -f} call, so adding a Service costs the same
+ * with ten Services as with thousands. Thread-safe.
  */
 public final class KubeProxy implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(KubeProxy.class);
@@ -45,14 +45,14 @@ public final class KubeProxy implements AutoCloseable {
       Executors.newSingleThreadScheduledExecutor(KubeProxy::daemon);
 
   /**
-   * @param nodes the nodes to program; each is programmed anew when it boots
+   * @param nodes the nodes to program; each is programmed again when it boots
    */
   public KubeProxy(Collection<Node> nodes) {
     this.nodes = List.copyOf(nodes);
     this.nodes.forEach(node -> node.onBoot(() -> resume(node)));
   }
 
-  /** Says what the Services are now; returns at once. */
+  /** Sets the current Services, and returns immediately. */
   public void update(List<ServicePort> services) {
     if (!services.equals(wanted.getAndSet(List.copyOf(services))) && !due.getAndSet(true)) {
       worker.schedule(this::sync, restUntil - System.nanoTime(), TimeUnit.NANOSECONDS);
@@ -64,12 +64,12 @@ public final class KubeProxy implements AutoCloseable {
     await(worker.submit(this::sync));
   }
 
-  /** Leaves a node's rules as they are, until {@link #resume} or its next boot. */
+  /** Stops updating a node's rules until {@link #resume} or the node's next boot. */
   public void suspend(Node node) {
     await(worker.submit(() -> suspended.add(node)));
   }
 
-  /** As {@link #suspend}, and removes the node's rules for all Services. */
+  /** Works like {@link #suspend}, and also removes the node's rules for all Services. */
   public void removeRules(Node node) {
     await(
         worker.submit(
@@ -79,7 +79,7 @@ public final class KubeProxy implements AutoCloseable {
             }));
   }
 
-  /** Programs a node anew, and keeps it current. */
+  /** Programs a node again, and keeps it up to date. */
   public void resume(Node node) {
     await(worker.submit(() -> reload(node)));
   }
@@ -106,7 +106,7 @@ public final class KubeProxy implements AutoCloseable {
       programAll(services);
       forgetConnections(services);
     } catch (LabException e) {
-      // Interrupted in the middle: the lab is being taken down.
+      // An interruption here means that the lab is shutting down.
       if (!worker.isShutdown()) {
         throw e;
       }
@@ -117,7 +117,7 @@ public final class KubeProxy implements AutoCloseable {
     }
   }
 
-  /** Real nodes program themselves, so none waits for the others. */
+  /** Programs the nodes concurrently, because real nodes do not wait for each other. */
   private void programAll(List<ServicePort> services) {
     var programmed =
         nodes.stream()
@@ -152,7 +152,7 @@ public final class KubeProxy implements AutoCloseable {
       node.namespace().runWithInput(commands, "nft", "-f", "-").orThrow("nft on " + node.name());
       loaded.put(node.name(), table);
     } catch (LabException e) {
-      // What the node holds is not known any more: it gets the whole table the next time.
+      // The node's rules are now unknown, so it gets the whole table next time.
       loaded.remove(node.name());
       // A node that is powered off is programmed when it boots.
       if (node.host().powered() && !worker.isShutdown()) {
@@ -161,7 +161,7 @@ public final class KubeProxy implements AutoCloseable {
     }
   }
 
-  /** UDP has no end of connection: without this a flow would stick to an endpoint that is gone. */
+  /** UDP has no connection teardown, so without this a flow would stick to a removed endpoint. */
   private void forgetConnections(List<ServicePort> services) {
     var now =
         services.stream()

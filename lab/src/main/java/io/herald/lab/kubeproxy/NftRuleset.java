@@ -8,15 +8,15 @@ import java.util.Objects;
 import java.util.UUID;
 
 /**
- * Turns Services into the nftables table of one node: verdict maps from (address, protocol, port)
- * to a chain that picks an endpoint at random and translates the destination to it. Services with
+ * Converts Services into the nftables table of one node. Verdict maps lead from (address, protocol,
+ * port) to a chain that picks a random endpoint and translates the destination to it. Services with
  * the same endpoints share a chain.
  *
  * <p>Incoming traffic for a cluster IP or under policy Cluster is marked and masqueraded, so that
- * an endpoint on another node answers through this one. Under policy Local only this node's
- * endpoints count, the client's address stays, and a packet that finds none is dropped. An address
- * without any endpoint is rejected, as kube-proxy does. Traffic that starts on the node itself
- * always reaches any endpoint.
+ * an endpoint on another node replies through this node. Under policy Local, only this node's
+ * endpoints are used, the client's address is preserved, and a packet is dropped if there is no
+ * local endpoint. Traffic to an address without any endpoint is rejected, as in kube-proxy. Traffic
+ * that originates on the node itself can always reach any endpoint.
  */
 final class NftRuleset {
   private final String node;
@@ -29,12 +29,12 @@ final class NftRuleset {
   }
 
   /**
-   * The table of a node.
+   * Builds the table of a node.
    *
    * @param node the node's name
-   * @param nodeAddresses its own addresses, for node ports
-   * @param services all ports of all Services; where two claim the same address, protocol and port,
-   *     the first has it
+   * @param nodeAddresses the node's own addresses, for node ports
+   * @param services all ports of all Services; if two have the same address, protocol and port, the
+   *     first one wins
    */
   static NftTable of(
       String node, Collection<String> nodeAddresses, Collection<ServicePort> services) {

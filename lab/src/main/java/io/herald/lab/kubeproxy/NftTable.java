@@ -9,18 +9,18 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * What the nftables table of a node holds, and how it is written for {@code nft -f}.
+ * The content of a node's nftables table, and its text form for {@code nft -f}.
  *
  * <p>A chain is named after its rules and never changes. A Service whose endpoints change gets
- * another chain. So {@link #changesFrom} only has to compare names.
+ * another chain, so {@link #changesFrom} only has to compare names.
  *
- * @param chains the rules of each chain of endpoints, by its name
- * @param verdicts for each verdict map, by its name without the family, what happens to which
- *     address, protocol and port
+ * @param chains the rules of each endpoint chain, by chain name
+ * @param verdicts the verdict for each address, protocol and port, by the name of the verdict map
+ *     without the family
  */
 record NftTable(
     SortedMap<String, List<String>> chains, SortedMap<String, Map<String, String>> verdicts) {
-  /** The verdict maps: from outside, from the node itself, and what is refused. */
+  /** The verdict maps for incoming, locally generated and rejected traffic. */
   static final List<String> MAPS = List.of("incoming", "outgoing", "rejected");
 
   /** The mark of packets whose source is to be translated. */
@@ -28,14 +28,14 @@ record NftTable(
 
   private static final String TABLE = "inet kube-proxy";
 
-  /** A table for no Service. */
+  /** A table without Services. */
   static NftTable empty() {
     var verdicts = new TreeMap<String, Map<String, String>>();
     MAPS.forEach(map -> verdicts.put(map, new LinkedHashMap<>()));
     return new NftTable(new TreeMap<>(), verdicts);
   }
 
-  /** The commands that replace whatever table there is by this one, in one transaction. */
+  /** The commands that replace any existing table with this one, in one transaction. */
   String whole() {
     var text = new StringBuilder();
     text.append("table %1$s\ndelete table %1$s\ntable %1$s {\n".formatted(TABLE));
@@ -55,7 +55,10 @@ record NftTable(
     return text.append("}\n").append(changesFrom(empty())).toString();
   }
 
-  /** The commands that make this table of an earlier one; empty when they are equal. */
+  /**
+   * The commands that turn an earlier table into this one. The result is empty if the tables are
+   * equal.
+   */
   String changesFrom(NftTable before) {
     var text = new StringBuilder();
     var added = without(chains, before.chains);

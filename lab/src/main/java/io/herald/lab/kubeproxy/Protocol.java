@@ -2,14 +2,14 @@ package io.herald.lab.kubeproxy;
 
 import java.util.Locale;
 
-/** The transport protocols that a Service's port can have here. */
+/** The transport protocols that the lab supports for a Service's port. */
 public enum Protocol {
   /** TCP. */
   TCP,
   /** UDP. */
   UDP;
 
-  /** As nftables writes it. */
+  /** The nftables keyword for the protocol. */
   String keyword() {
     return name().toLowerCase(Locale.ROOT);
   }

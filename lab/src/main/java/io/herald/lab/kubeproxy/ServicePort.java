@@ -6,15 +6,16 @@ import java.util.function.Predicate;
 /**
  * One port of a Service.
  *
- * @param service namespace and name, for people
- * @param protocol its protocol
+ * @param service the namespace and name, for display
+ * @param protocol the port's protocol
  * @param port the port on the Service's addresses
  * @param clusterAddresses the cluster IPs
  * @param externalAddresses the load balancer's ingress addresses and the external IPs
- * @param nodePort the port on every node's own address, 0 for none
+ * @param nodePort the port on every node's own address, or 0 for none
  * @param local whether the external traffic policy is Local
- * @param sameNode whether a node with a ready endpoint uses no other ({@code PreferSameNode})
- * @param endpoints where it is served, of both families
+ * @param sameNode whether a node with a ready endpoint uses only its own endpoints ({@code
+ *     PreferSameNode})
+ * @param endpoints the endpoints of both IP families
  */
 public record ServicePort(
     String service,

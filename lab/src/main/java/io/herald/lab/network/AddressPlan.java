@@ -5,14 +5,14 @@ import java.net.InetAddress;
 import java.net.UnknownHostException;
 
 /**
- * Who has which address on the lab's LAN: host number 1 is the router (the switch itself), 2 the
- * API server, 3 the client, 4 another host, 6 to 9 routers that speak BGP, 10 the floating address,
- * and 11 onwards the nodes. The same number stands in the IPv4 address, in the IPv6 address (its
- * digits read as hexadecimal, so that {@code 192.168.1.11} is {@code fd00:…::11}) and in the MAC
- * address ({@code 02:00:00:00:00:11}).
+ * The address assignment on the lab's LAN. Host number 1 is the router (the switch itself), 2 the
+ * API server, 3 the client, 4 another host, 6 to 9 the BGP routers, 10 the floating address, and 11
+ * onwards the nodes. The same number appears in the IPv4 address, in the IPv6 address (with its
+ * digits read as hexadecimal, so that {@code 192.168.1.11} corresponds to {@code fd00:…::11}) and
+ * in the MAC address ({@code 02:00:00:00:00:11}).
  *
- * <p>Pods live in {@code 10.244.N.0/24} and {@code fd00:10:244:N::/64} of the node with number N,
- * as kubeadm with its usual pod network would have it.
+ * <p>The pods of node number N are in {@code 10.244.N.0/24} and {@code fd00:10:244:N::/64}, as with
+ * kubeadm and its usual pod network.
  */
 public final class AddressPlan {
   private static final int ROUTER = 1;
@@ -39,9 +39,11 @@ public final class AddressPlan {
   }
 
   /**
-   * @param subnet4 the LAN's IPv4 network, as {@code 192.168.1.0/24}; at most a /24
-   * @param subnet6 the LAN's IPv6 network, as {@code fd00:192:168:1::/64}; at most a /112
-   * @throws LabException when one of them is no such network
+   * @param subnet4 the LAN's IPv4 network, such as {@code 192.168.1.0/24}; the prefix length is at
+   *     most 24
+   * @param subnet6 the LAN's IPv6 network, such as {@code fd00:192:168:1::/64}; the prefix length
+   *     is at most 112
+   * @throws LabException if either is not such a network
    */
   public static AddressPlan of(String subnet4, String subnet6) {
     int prefix4 = prefixLength(subnet4, 24);
@@ -49,7 +51,10 @@ public final class AddressPlan {
     return new AddressPlan(network(subnet4, 4), prefix4, network(subnet6, 16), prefix6, 0);
   }
 
-  /** The plan of the separate cluster network: the same host numbers, other MAC addresses. */
+  /**
+   * The plan of the separate cluster network, with the same host numbers but different MAC
+   * addresses.
+   */
   public static AddressPlan clusterNetwork() {
     return new AddressPlan(
         Addresses.parse("10.20.0.0"), 24, Addresses.parse("fd00:10:20::"), 64, 1);
@@ -109,7 +114,7 @@ public final class AddressPlan {
     return host(FIRST_NODE + number - 1);
   }
 
-  /** The address of a pod: the {@code pod}-th of the node with this number, both from 1. */
+  /** The addresses of pod number {@code pod} on the given node. Both numbers start at 1. */
   public static PodAddresses pod(int node, int pod) {
     return new PodAddresses(
         "10.244." + node + "." + (pod + 1), "fd00:10:244:" + node + "::" + (pod + 1));
@@ -149,7 +154,7 @@ public final class AddressPlan {
         return length;
       }
     } catch (NumberFormatException e) {
-      // Said below.
+      // The error is reported below.
     }
     throw new LabException(
         "subnet " + subnet + ": must be ADDRESS/LENGTH with a length from 8 to " + longest);

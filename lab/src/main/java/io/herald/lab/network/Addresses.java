@@ -4,16 +4,16 @@ import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.regex.Pattern;
 
-/** IP addresses to and from text, never by name resolution. */
+/** Converts IP addresses to and from text, without name resolution. */
 public final class Addresses {
   private static final Pattern LITERAL = Pattern.compile("[0-9.]+|[0-9a-fA-F:.]*:[0-9a-fA-F:.]*");
 
   private Addresses() {}
 
   /**
-   * The address that a literal names.
+   * Parses an address literal.
    *
-   * @throws LabException when it is no IPv4 or IPv6 literal
+   * @throws LabException if the text is not an IPv4 or IPv6 literal
    */
   public static InetAddress parse(String literal) {
     try {
@@ -21,7 +21,7 @@ public final class Addresses {
         return InetAddress.getByName(literal);
       }
     } catch (UnknownHostException e) {
-      // Said below.
+      // The error is reported below.
     }
     throw new LabException("not an IP address: " + literal);
   }
@@ -50,7 +50,7 @@ public final class Addresses {
     return text(address.getAddress());
   }
 
-  /** An address as it stands in a URL: IPv6 in brackets. */
+  /** Formats an address for a URL, with IPv6 in brackets. */
   public static String inUrl(String literal) {
     return isIpv6(literal) ? "[" + literal + "]" : literal;
   }

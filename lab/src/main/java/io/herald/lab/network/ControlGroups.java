@@ -6,8 +6,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * The control groups of containers that died with their node. The kernel keeps empty ones, and a
- * kubelet that finds some takes a quarter of a minute to understand that nothing runs in them.
+ * The control groups of containers that were killed with their node. The kernel keeps the empty
+ * groups, and a kubelet that finds them takes 15 seconds to detect that nothing runs in them.
  */
 public final class ControlGroups {
   private static final Path ROOT = Path.of("/sys/fs/cgroup");
@@ -15,9 +15,9 @@ public final class ControlGroups {
   private ControlGroups() {}
 
   /**
-   * Removes those of a node without power.
+   * Removes the control groups of a powered-off node.
    *
-   * @param disk the node's {@code /var}, on which containerd has noted its containers
+   * @param disk the node's {@code /var}, where containerd has recorded its containers
    */
   public static void remove(Path disk) {
     try (var containers =
@@ -28,17 +28,20 @@ public final class ControlGroups {
         }
       }
     } catch (IOException e) {
-      // The disk of a node that never ran a container.
+      // The node never ran a container.
     }
   }
 
-  /** In the one hierarchy of today's kernels, or in that of each controller. */
+  /**
+   * Removes a group from the unified hierarchy (cgroup v2) or from each controller's hierarchy
+   * (cgroup v1).
+   */
   private static void remove(String group) {
     delete(ROOT.resolve(group));
     try (DirectoryStream<Path> controllers = Files.newDirectoryStream(ROOT, Files::isDirectory)) {
       controllers.forEach(controller -> delete(controller.resolve(group)));
     } catch (IOException e) {
-      // A machine without control groups.
+      // The machine has no control groups.
     }
   }
 
@@ -46,7 +49,7 @@ public final class ControlGroups {
     try {
       Files.deleteIfExists(group);
     } catch (IOException e) {
-      // Something runs in it after all.
+      // A process still runs in the group.
     }
   }
 }

@@ -15,8 +15,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A program that runs on a host until it is stopped, as a unit of systemd would: it can be started
- * again, killed, paused. What it prints goes to its log file. Thread-safe.
+ * A program that runs on a host until it is stopped, like a systemd unit. It can be restarted,
+ * killed and paused. Its output goes to its log file. Thread-safe.
  */
 public final class Daemon {
   private final String name;
@@ -27,11 +27,11 @@ public final class Daemon {
   private @Nullable Process process;
 
   /**
-   * @param name what it is called in messages
-   * @param where the namespace to start it in, asked at each start
+   * @param name the name that is used in messages
+   * @param where supplies the namespace at each start
    * @param command the program and its arguments
-   * @param environment added to the lab's own environment
-   * @param log the file that what it prints is appended to
+   * @param environment the variables to add to the lab's own environment
+   * @param log the file to which the output is appended
    */
   public Daemon(
       String name,
@@ -46,17 +46,17 @@ public final class Daemon {
     this.log = log;
   }
 
-  /** Its name. */
+  /** The daemon's name. */
   public String name() {
     return name;
   }
 
-  /** The file that holds what it printed. */
+  /** The file that contains the daemon's output. */
   public Path log() {
     return log;
   }
 
-  /** Starts it, unless it runs. */
+  /** Starts the daemon, unless it is already running. */
   public synchronized void start() {
     if (alive()) {
       return;
@@ -76,29 +76,29 @@ public final class Daemon {
     }
   }
 
-  /** Whether it runs (also when it is paused). */
+  /** Whether the daemon is running. A paused daemon counts as running. */
   public synchronized boolean alive() {
     return process != null && process.isAlive();
   }
 
   /**
-   * Its process id.
+   * The daemon's process ID.
    *
-   * @throws LabException when it does not run
+   * @throws LabException if the daemon is not running
    */
   public synchronized long pid() {
     return running().pid();
   }
 
-  /** Its process, if it runs. */
+  /** The daemon's process, if it is running. */
   public synchronized Optional<ProcessHandle> process() {
     return Optional.ofNullable(process).filter(Process::isAlive).map(Process::toHandle);
   }
 
   /**
-   * SIGKILL.
+   * Sends SIGKILL.
    *
-   * @return when, {@link System#nanoTime()}
+   * @return the time of the signal, as {@link System#nanoTime()}
    */
   public synchronized long kill() {
     var victim = running();
@@ -109,9 +109,9 @@ public final class Daemon {
   }
 
   /**
-   * SIGTERM, and SIGKILL when that does not help in time.
+   * Sends SIGTERM, and then SIGKILL if the daemon does not exit in time.
    *
-   * @return whether it ended by itself
+   * @return whether it exited without SIGKILL
    */
   public synchronized boolean terminate(Duration waitTimeout) {
     if (!alive()) {
@@ -126,12 +126,12 @@ public final class Daemon {
     return false;
   }
 
-  /** SIGSTOP. */
+  /** Sends SIGSTOP. */
   public synchronized void pause() {
     signal(Libc.SIGSTOP);
   }
 
-  /** SIGCONT. */
+  /** Sends SIGCONT. */
   public synchronized void resume() {
     signal(Libc.SIGCONT);
   }

@@ -27,12 +27,12 @@ public final class Host {
     this.namespace = namespace;
   }
 
-  /** Its name, as {@code k8s-master}. */
+  /** The host's name, such as {@code k8s-master}. */
   public String name() {
     return name;
   }
 
-  /** Its addresses on the LAN. */
+  /** The host's addresses on the LAN. */
   public HostAddresses addresses() {
     return addresses;
   }
@@ -43,12 +43,12 @@ public final class Host {
     return separate == null ? addresses : separate;
   }
 
-  /** Whether it has a second interface, on a separate cluster network. */
+  /** Whether the host has a second interface, on a separate cluster network. */
   public boolean hasClusterNetwork() {
     return clusterAddresses != null;
   }
 
-  /** Gives other addresses to a host without power, like a reinstalled machine. */
+  /** Assigns different addresses to a powered-off host, as if the machine had been reinstalled. */
   public synchronized void readdress(HostAddresses other) {
     if (powered) {
       throw new LabException(name + " is powered: its addresses cannot change");
@@ -56,12 +56,12 @@ public final class Host {
     addresses = other;
   }
 
-  /** Its namespace; another one after each {@link #powerOn()}. */
+  /** The host's namespace. Each {@link #powerOn()} creates a new one. */
   public Namespace namespace() {
     return namespace;
   }
 
-  /** Whether it is powered. */
+  /** Whether the host is powered on. */
   public boolean powered() {
     return powered;
   }
@@ -81,9 +81,9 @@ public final class Host {
   }
 
   /**
-   * Powers the host on with nothing running. It gets a fresh namespace: connections, neighbor
-   * entries and packet filters of its earlier life are gone. It returns when duplicate address
-   * detection has ended.
+   * Powers the host on with nothing running. The host gets a new namespace, so its earlier
+   * connections, neighbor entries and packet filters are gone. Returns when duplicate address
+   * detection has finished.
    */
   public synchronized void powerOn() {
     if (powered) {
@@ -121,7 +121,7 @@ public final class Host {
     duplicateAddressDetection().awaitChecks();
   }
 
-  /** The addresses that it cannot use because duplicate address detection has failed. */
+  /** The addresses that the host cannot use because duplicate address detection has failed. */
   public synchronized List<String> failedAddresses() {
     return powered ? duplicateAddressDetection().failed() : List.of();
   }
@@ -135,9 +135,9 @@ public final class Host {
   }
 
   /**
-   * Cuts the link, and the host loses its carrier.
+   * Disconnects the link, so that the host loses its carrier.
    *
-   * @return when, {@link System#nanoTime()}
+   * @return the time of the disconnection, as {@link System#nanoTime()}
    */
   public long unplug() {
     lan.namespace().ip("link set dev " + port() + " down");
@@ -150,17 +150,17 @@ public final class Host {
   }
 
   /**
-   * Cuts the network behind the host's link. Frames are lost in both directions, but the host keeps
-   * its carrier.
+   * Disconnects the network beyond the host's link. Frames are lost in both directions, but the
+   * host keeps its carrier.
    *
-   * @return when, {@link System#nanoTime()}
+   * @return the time of the disconnection, as {@link System#nanoTime()}
    */
   public long isolate() {
     portState(BR_STATE_DISABLED);
     return System.nanoTime();
   }
 
-  /** Ends {@link #isolate()}. */
+  /** Undoes {@link #isolate()}. */
   public void join() {
     portState(BR_STATE_FORWARDING);
   }
@@ -178,7 +178,7 @@ public final class Host {
     lan.namespace().ip("link set dev " + clusterPort() + " down");
   }
 
-  /** Ends {@link #unplugClusterNetwork()}. */
+  /** Undoes {@link #unplugClusterNetwork()}. */
   public void plugInClusterNetwork() {
     lan.namespace().ip("link set dev " + clusterPort() + " up");
   }
@@ -189,7 +189,7 @@ public final class Host {
     configure(Lan.CLUSTER_INTERFACE, own, List.of());
   }
 
-  /** The names of its ports on the switches. */
+  /** The names of the host's ports on the switches. */
   List<String> ports() {
     return hasClusterNetwork() ? List.of(port(), clusterPort()) : List.of(port());
   }
@@ -245,7 +245,7 @@ public final class Host {
   }
 
   private String port() {
-    // Interface names end at 15 characters.
+    // Interface names are limited to 15 characters.
     return name;
   }
 

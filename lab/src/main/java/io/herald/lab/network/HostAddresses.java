@@ -13,7 +13,7 @@ import java.util.HexFormat;
  */
 public record HostAddresses(String ipv4, int prefix4, String ipv6, int prefix6, String mac) {
 
-  /** The link-local address that Linux makes from the MAC address (RFC 4291, appendix A). */
+  /** The link-local address that Linux derives from the MAC address (RFC 4291, appendix A). */
   public String linkLocal() {
     var octets = HexFormat.ofDelimiter(":").parseHex(mac);
     return Addresses.text(

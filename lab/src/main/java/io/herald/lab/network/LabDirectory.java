@@ -19,13 +19,14 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The folder of one lab below {@code /run/herald-lab}: its kubeconfig, logs, control socket, and a
- * lock that the kernel gives up when the lab's process ends. If the lock is free, the lab is dead.
+ * The folder of one lab under {@code /run/herald-lab}. It contains the kubeconfig, the logs, the
+ * control socket, and a lock that the kernel releases when the lab's process exits. If the lock is
+ * free, the lab is dead.
  */
 public final class LabDirectory implements AutoCloseable {
   private static final Path BASE = Path.of("/run/herald-lab");
 
-  /** For what is too large for memory. */
+  /** The location for data that is too large for memory. */
   private static final Path DISKS = Path.of("/var/tmp/herald-lab");
 
   private static final String LOCK = "lock";
@@ -46,7 +47,7 @@ public final class LabDirectory implements AutoCloseable {
     this.reaper = Reaper.start(prefix(id), path(), disk(id));
   }
 
-  /** Makes a folder for a new lab and starts its watchdog. */
+  /** Creates a folder for a new lab and starts the lab's watchdog. */
   public static synchronized LabDirectory create() {
     try (var all = lockAll()) {
       String id;
@@ -75,7 +76,7 @@ public final class LabDirectory implements AutoCloseable {
     return BASE.resolve(id);
   }
 
-  /** A folder on the disk that goes with the lab; made at the first use. */
+  /** A folder on disk that is created on first use and removed with the lab. */
   public Path disk() {
     try {
       return Files.createDirectories(disk(id));
@@ -88,16 +89,16 @@ public final class LabDirectory implements AutoCloseable {
     return DISKS.resolve(id);
   }
 
-  /** What the names of this lab's namespaces start with. */
+  /** The name prefix of this lab's namespaces. */
   public String prefix() {
     return prefix(id);
   }
 
   /**
-   * Removes the folder when all namespaces of the lab are gone.
+   * Removes the folder if all namespaces of the lab have been removed.
    *
-   * @throws LabException when one is left: then the folder stays for the next {@link #sweep}, and
-   *     the watchdog for the end of this process
+   * @throws LabException if a namespace remains; the folder is then kept for the next {@link
+   *     #sweep}, and the watchdog runs until this process exits
    */
   @Override
   public void close() {
@@ -125,15 +126,15 @@ public final class LabDirectory implements AutoCloseable {
     }
   }
 
-  /** The folders of the labs that are running now, this process's included. */
+  /** The folders of the running labs, including those of this process. */
   public static synchronized List<Path> running() {
     return folders().stream().filter(LabDirectory::isLocked).toList();
   }
 
   /**
-   * Removes what dead labs left: processes, namespaces, folders.
+   * Removes the processes, namespaces and folders that dead labs left behind.
    *
-   * @return the ids of the labs that were removed
+   * @return the IDs of the labs that were removed
    */
   public static synchronized List<String> sweep() {
     var removed = new ArrayList<String>();
@@ -184,7 +185,10 @@ public final class LabDirectory implements AutoCloseable {
     }
   }
 
-  /** The channel of a dead lab's lock, to be closed; null when the lab lives. */
+  /**
+   * Returns the channel of a dead lab's lock, which the caller must close, or null if the lab is
+   * running.
+   */
   private static @Nullable FileChannel lock(Path folder) {
     if (OWN.contains(folder.getFileName().toString())) {
       return null;
@@ -212,7 +216,7 @@ public final class LabDirectory implements AutoCloseable {
     deleteTree(BASE.resolve(id));
   }
 
-  /** Deletes a folder with all that is in it, if it is there. */
+  /** Deletes a folder recursively, if it exists. */
   public static void deleteTree(Path folder) {
     for (int attempts = 5; Files.exists(folder); attempts--) {
       try (var files = Files.walk(folder)) {
@@ -220,7 +224,7 @@ public final class LabDirectory implements AutoCloseable {
           Files.deleteIfExists(file);
         }
       } catch (DirectoryNotEmptyException e) {
-        // A program that is just ending has written its last words.
+        // A program that is exiting has just written another file.
         if (attempts == 0) {
           throw new UncheckedIOException("cannot remove " + folder, e);
         }

@@ -1,6 +1,6 @@
 package io.herald.lab.network;
 
-/** The lab could not do what it was asked to; the message says what, and what to do about it. */
+/** A lab operation failed. The message describes the failure and how to fix it. */
 public class LabException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 

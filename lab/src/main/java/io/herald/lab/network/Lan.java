@@ -8,13 +8,13 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 /**
- * The switch and the hosts plugged into it. The switch is a bridge in a namespace of its own; the
- * port of host X is {@code X} there and {@code eth0} in the host.
+ * The switch and the hosts that are connected to it. The switch is a bridge in its own namespace.
+ * The link of host X is named {@code X} on the switch and {@code eth0} on the host.
  *
- * <p>Not thread-safe for plugging in and out; {@link Host} is thread-safe.
+ * <p>Adding and removing hosts is not thread-safe; {@link Host} is thread-safe.
  */
 public final class Lan {
-  /** The interface by which every host stands on the LAN. */
+  /** The interface that connects each host to the LAN. */
   public static final String INTERFACE = "eth0";
 
   /** The interface of a host on the separate cluster network, if there is one. */
@@ -41,7 +41,7 @@ public final class Lan {
    *     effect
    */
   public record Multicast(boolean snooping, boolean querier) {
-    /** A switch that takes multicast snooping seriously. */
+    /** A switch with multicast snooping and a querier. */
     public static final Multicast STRICT = new Multicast(true, true);
 
     /** A switch that floods multicast. */
@@ -49,10 +49,10 @@ public final class Lan {
   }
 
   /**
-   * Makes the switch and plugs the hosts in.
+   * Creates the switch and connects the hosts.
    *
-   * @param router the addresses of the switch itself, every host's default gateway
-   * @param hosts the names, in order, with their addresses
+   * @param router the addresses of the switch itself, which is every host's default gateway
+   * @param hosts the host names, in order, with their addresses
    */
   public static Lan create(
       Namespaces namespaces,
@@ -79,9 +79,9 @@ public final class Lan {
   }
 
   /**
-   * A host by its name.
+   * Returns the host with the given name.
    *
-   * @throws LabException when there is none; the message lists those there are
+   * @throws LabException if there is no such host; the message lists the existing hosts
    */
   public Host host(String name) {
     var host = hosts.get(name);
@@ -91,7 +91,7 @@ public final class Lan {
     return host;
   }
 
-  /** Plugs one more host in. */
+  /** Connects another host. */
   public Host plug(String name, HostAddresses addresses) {
     var host = new Host(this, name, addresses, namespaces.create(name));
     lan.ip(host.portCommands());
@@ -127,8 +127,8 @@ public final class Lan {
   }
 
   /**
-   * The same for one TCP and UDP port only. It stands for the failure of a separate network that
-   * carries this port.
+   * Partitions the switch for one TCP and UDP port only. This simulates the failure of a separate
+   * network that carries this port.
    */
   public void block(int port, Collection<Host> some, Collection<Host> others) {
     split(some, others, "meta l4proto { tcp, udp } th dport " + port);
@@ -153,7 +153,7 @@ public final class Lan {
         .orThrow("splitting the LAN");
   }
 
-  /** Frames that a host sends, or those that it is sent. */
+  /** The direction of frames: from a host or to it. */
   public enum Way {
     FROM("iifname"),
     TO("oifname");
@@ -165,7 +165,10 @@ public final class Lan {
     }
   }
 
-  /** Loses so many of a hundred frames between a host and all others. Replaces an earlier loss. */
+  /**
+   * Drops the given percentage of the frames between a host and all other hosts. Replaces an
+   * earlier loss setting.
+   */
   public void lose(Host host, Way way, int percent) {
     loseNothing();
     lan.runWithInput(
@@ -187,14 +190,14 @@ public final class Lan {
         .orThrow("losing frames");
   }
 
-  /** Ends {@link #lose}. */
+  /** Undoes {@link #lose}. */
   public void loseNothing() {
     lan.run("nft", "delete", "table", "bridge", "loss");
   }
 
   /**
-   * Lets a host's link carry little, both ways: frames wait in a queue for up to half a second, and
-   * are lost when it is full.
+   * Limits a host's link to a low rate in both directions. Frames are queued for up to half a
+   * second, and are dropped when the queue is full.
    */
   public void congest(Host host) {
     shape(host, "rate 100kbit burst 3kb latency 500ms");
@@ -211,7 +214,7 @@ public final class Lan {
     queue(host.namespace(), INTERFACE, "replace", slow).orThrow("congesting a link");
   }
 
-  /** Ends {@link #congest} or {@link #throttle}; a power-off has ended it as well. */
+  /** Undoes {@link #congest} or {@link #throttle}. A power-off also undoes them. */
   public void decongest(Host host) {
     queue(lan, host.name(), "delete");
     if (host.powered()) {
@@ -226,7 +229,7 @@ public final class Lan {
     return where.run(command.toArray(String[]::new));
   }
 
-  /** Ends {@link #partition} or {@link #block}. */
+  /** Undoes {@link #partition} or {@link #block}. */
   public void heal() {
     lan.run("nft", "delete", "table", "bridge", "partition");
   }

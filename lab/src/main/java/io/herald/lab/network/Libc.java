@@ -4,7 +4,7 @@ import com.sun.jna.LastErrorException;
 import com.sun.jna.Library;
 import com.sun.jna.Native;
 
-/** The few calls of the C library that the JDK has no means for. */
+/** The few C library calls that have no equivalent in the JDK. */
 interface Libc extends Library {
   Libc INSTANCE = Native.load("c", Libc.class);
 
@@ -19,7 +19,7 @@ interface Libc extends Library {
 
   int close(int fd) throws LastErrorException;
 
-  /** Moves the calling thread, and it alone, into a namespace: {@code setns(2)}. */
+  /** Moves only the calling thread into a namespace. See {@code setns(2)}. */
   int setns(int fd, int nstype) throws LastErrorException;
 
   int kill(int pid, int signal) throws LastErrorException;

@@ -13,8 +13,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 
 /**
- * One network namespace that this lab made, and the only way to do something in it. Made by {@link
- * Namespaces#create}. Thread-safe.
+ * A network namespace that this lab created, and the only way to operate in it. Instances come from
+ * {@link Namespaces#create}. Thread-safe.
  *
  * <p>Every method first checks that the namespace exists, belongs to this lab, and is not the
  * machine's own.
@@ -28,14 +28,14 @@ public final class Namespace {
     this.name = name;
   }
 
-  /** Its name as {@code ip netns} shows it. */
+  /** The name that {@code ip netns} shows. */
   public String name() {
     return name;
   }
 
   /**
-   * Runs a program in the namespace to its end, with {@code /sys} showing this namespace's
-   * interfaces.
+   * Runs a program in the namespace and waits for it to exit. Its {@code /sys} shows this
+   * namespace's interfaces.
    */
   public ProgramResult run(String... command) {
     return runWithInput("", command);
@@ -64,7 +64,10 @@ public final class Namespace {
     ip(List.of(commands));
   }
 
-  /** The command line that runs a program in this namespace; the process id is the program's. */
+  /**
+   * The command line that runs a program in this namespace. The started process has the program's
+   * process ID.
+   */
   public List<String> inside(List<String> command) {
     guard.check(name);
     var line = new ArrayList<>(List.of("ip", "netns", "exec", name));
@@ -99,7 +102,7 @@ public final class Namespace {
     }
   }
 
-  /** Sets kernel parameters, keys as paths below {@code /proc/sys/net}. */
+  /** Sets kernel parameters. The keys are paths relative to {@code /proc/sys/net}. */
   public void sysctl(String... keysAndValues) {
     call(
         () -> {
@@ -110,7 +113,7 @@ public final class Namespace {
         });
   }
 
-  /** The processes whose main thread stands in this namespace. */
+  /** The processes whose main thread is in this namespace. */
   public List<ProcessHandle> processes() {
     return NamespaceProcesses.in(guard.check(name));
   }
@@ -120,22 +123,22 @@ public final class Namespace {
     NamespaceProcesses.kill(guard.check(name));
   }
 
-  /** SIGSTOP to every process of the namespace. */
+  /** Sends SIGSTOP to every process in the namespace. */
   public void pause() {
     signal(Libc.SIGSTOP);
   }
 
-  /** SIGSTOP to one of its {@link #processes()}. */
+  /** Sends SIGSTOP to one of the {@link #processes()}. */
   public void pause(ProcessHandle process) {
     NamespaceProcesses.signal(process.pid(), Libc.SIGSTOP);
   }
 
-  /** SIGCONT to every process of the namespace. */
+  /** Sends SIGCONT to every process in the namespace. */
   public void resume() {
     signal(Libc.SIGCONT);
   }
 
-  /** SIGCONT to one of its {@link #processes()}. */
+  /** Sends SIGCONT to one of the {@link #processes()}. */
   public void resume(ProcessHandle process) {
     NamespaceProcesses.signal(process.pid(), Libc.SIGCONT);
   }

@@ -12,7 +12,7 @@ import java.util.List;
  * is quick.
  */
 final class NamespaceProcesses {
-  /** The kernel takes its time to give a gigabyte back where others have the processor. */
+  /** On a busy machine, the kernel needs a long time to free a gigabyte of memory. */
   private static final Duration EXIT_TIMEOUT = Duration.ofSeconds(30);
 
   private static final long PAUSE_MILLIS = 5;
@@ -25,7 +25,7 @@ final class NamespaceProcesses {
     return ProcessHandle.allProcesses().filter(p -> wanted.equals(namespaceOf(p.pid()))).toList();
   }
 
-  /** Returns when they have ended, including those that were started meanwhile. */
+  /** Returns when all processes have exited, including those that started in the meantime. */
   static void kill(long inode) {
     long start = System.nanoTime();
     var left = in(inode);
@@ -52,7 +52,7 @@ final class NamespaceProcesses {
     try {
       Libc.INSTANCE.kill(Math.toIntExact(pid), signal);
     } catch (LastErrorException e) {
-      // It ended meanwhile.
+      // The process has exited in the meantime.
     }
   }
 

@@ -12,10 +12,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 
 /**
- * The namespaces of one lab, and the guard before them. Thread-safe.
+ * The namespaces of one lab, and the check that guards access to them. Thread-safe.
  *
- * <p>All names carry the lab's prefix. A namespace is remembered by its inode when it is made; a
- * namespace of that name which somebody else made later is refused, as is any other.
+ * <p>All names have the lab's prefix. The inode of a namespace is recorded at creation. Any other
+ * namespace is rejected, even one with the same name that another process created later.
  */
 public final class Namespaces implements AutoCloseable {
   private static final Path DIRECTORY = Path.of("/run/netns");
@@ -24,13 +24,13 @@ public final class Namespaces implements AutoCloseable {
   private final Map<String, Long> made = new ConcurrentHashMap<>();
 
   /**
-   * @param prefix what every name starts with; it belongs to this lab alone
+   * @param prefix the prefix of every name, which is unique to this lab
    */
   public Namespaces(String prefix) {
     this.prefix = prefix;
   }
 
-  /** Makes a namespace for each host. */
+  /** Creates a namespace for each host. */
   public List<Namespace> create(Collection<String> hosts) {
     var names = hosts.stream().map(host -> prefix + host).toList();
     Programs.run(
@@ -41,12 +41,12 @@ public final class Namespaces implements AutoCloseable {
     return names.stream().map(name -> new Namespace(this, name)).toList();
   }
 
-  /** Makes one namespace. */
+  /** Creates one namespace. */
   public Namespace create(String host) {
     return create(List.of(host)).get(0);
   }
 
-  /** Kills what runs in a namespace and removes it. */
+  /** Kills the processes in a namespace and removes it. */
   public void delete(Namespace namespace) {
     check(namespace.name());
     remove(namespace.name());
@@ -54,11 +54,11 @@ public final class Namespaces implements AutoCloseable {
   }
 
   /**
-   * The guard.
+   * Checks that a namespace belongs to this lab.
    *
    * @return the namespace's inode
-   * @throws LabException when this lab did not make a namespace of this name, or it is not there
-   *     any more
+   * @throws LabException if this lab did not create a namespace with this name, or it no longer
+   *     exists
    */
   long check(String name) {
     var inode = made.get(name);
@@ -72,9 +72,9 @@ public final class Namespaces implements AutoCloseable {
   }
 
   /**
-   * Kills everything in the lab's namespaces and removes them.
+   * Kills all processes in the lab's namespaces and removes the namespaces.
    *
-   * @throws LabException when some cannot be removed, after all others are
+   * @throws LabException if some cannot be removed; all others are removed first
    */
   @Override
   public void close() {
@@ -86,7 +86,10 @@ public final class Namespaces implements AutoCloseable {
     return DIRECTORY.resolve(name);
   }
 
-  /** The names that start with {@code prefix} and are there, whoever made them. */
+  /**
+   * The names of the existing namespaces that start with {@code prefix}, regardless of which
+   * process created them.
+   */
   static List<String> left(String prefix) {
     if (!Files.isDirectory(DIRECTORY)) {
       return List.of();
@@ -99,9 +102,10 @@ public final class Namespaces implements AutoCloseable {
   }
 
   /**
-   * Removes every namespace whose name starts with {@code prefix}, whoever made it.
+   * Removes every namespace whose name starts with {@code prefix}, regardless of which process
+   * created it.
    *
-   * @throws LabException when some cannot be removed, after all others are
+   * @throws LabException if some cannot be removed; all others are removed first
    */
   static void removeAll(String prefix) {
     removeEach(left(prefix));
@@ -129,7 +133,7 @@ public final class Namespaces implements AutoCloseable {
     try {
       NamespaceProcesses.kill(Namespace.inodeOf(file(name)));
     } catch (UncheckedIOException e) {
-      // A leftover file that is no namespace: ip netns del removes it too.
+      // This is a leftover file and not a namespace. "ip netns del" removes it too.
     }
     Programs.run(List.of("ip", "netns", "del", name), "").orThrow("removing namespace " + name);
   }

@@ -6,17 +6,17 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 
-/** Gets pages by HTTP as from one of the lab's hosts, without a helper process. */
+/** Fetches pages over HTTP from within one of the lab's hosts, without a helper process. */
 public final class Pages {
   private Pages() {}
 
   /**
-   * Gets a page on a connection of its own.
+   * Fetches a page on a new connection.
    *
-   * @param from where to ask from
-   * @param url where to, with a literal address
-   * @param limit to connect, and again for each piece of the answer
-   * @return the page; empty when there is none in time or the status is no success
+   * @param from the namespace from which the request is sent
+   * @param url the URL, with a literal address
+   * @param limit the timeout for connecting and for each read
+   * @return the page, or an empty string after a timeout or an unsuccessful status
    */
   public static String get(Namespace from, String url, Duration limit) {
     return from.call(() -> get(url, Math.toIntExact(limit.toMillis())));
@@ -24,7 +24,7 @@ public final class Pages {
 
   private static String get(String url, int limitMillis) throws IOException {
     var connection = (HttpURLConnection) URI.create(url).toURL().openConnection();
-    // A connection that is kept could be used from another namespace later.
+    // A keep-alive connection could later be reused from another namespace.
     connection.setRequestProperty("Connection", "close");
     connection.setConnectTimeout(limitMillis);
     connection.setReadTimeout(limitMillis);

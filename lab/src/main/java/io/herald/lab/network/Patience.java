@@ -8,12 +8,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * Waits with a time limit for what should take a moment, so that a lab that hangs does not block
- * its user.
+ * Waits with a timeout for operations that should be quick, so that a hung lab does not block its
+ * user.
  */
 public final class Patience {
 
-  /** More than a busy machine makes of some seconds. */
+  /** Long enough for an operation of a few seconds, even on a busy machine. */
   private static final Duration LIMIT = Duration.ofMinutes(3);
 
   private Patience() {}
@@ -21,7 +21,7 @@ public final class Patience {
   /**
    * Waits for a thread to end.
    *
-   * @throws LabException when it does not
+   * @throws LabException if it does not end in time
    */
   public static void join(Thread thread) throws InterruptedException {
     thread.join(LIMIT.toMillis());
@@ -33,8 +33,8 @@ public final class Patience {
   /**
    * Waits for a result, even if the thread is interrupted, because a lab is removed after Ctrl-C.
    *
-   * @param what what it is of, for the error's message
-   * @throws LabException when there is none in time
+   * @param what a description of the operation, for the error message
+   * @throws LabException if there is no result in time
    */
   public static <T> T get(Future<T> result, String what) throws ExecutionException {
     long deadline = System.nanoTime() + LIMIT.toNanos();
@@ -57,9 +57,9 @@ public final class Patience {
   }
 
   /**
-   * Waits for something to be over.
+   * Waits for a latch.
    *
-   * @return whether it is
+   * @return whether it was released in time
    */
   public static boolean await(CountDownLatch over) {
     try {
@@ -71,10 +71,10 @@ public final class Patience {
   }
 
   /**
-   * Waits for a program to end, and kills it when it does not.
+   * Waits for a program to exit, and kills it after the timeout.
    *
-   * @return its exit status
-   * @throws LabException when it had to be killed
+   * @return the exit status
+   * @throws LabException if the program had to be killed
    */
   public static int waitFor(Process process, String name) throws InterruptedException {
     if (process.waitFor(LIMIT.toMillis(), TimeUnit.MILLISECONDS)) {
@@ -85,9 +85,9 @@ public final class Patience {
   }
 
   /**
-   * Kills a program after its time limit, even while its output is being read.
+   * Kills a program after its timeout, even while its output is being read.
    *
-   * @return to be interrupted when the program is done
+   * @return a thread that the caller must interrupt when the program has finished
    */
   public static Thread killAfter(Process process, Duration limit) {
     var watchdog =

@@ -13,10 +13,10 @@ public record ProgramResult(int exit, String output) {
   }
 
   /**
-   * Its output, if it succeeded.
+   * Returns the output if the program succeeded.
    *
-   * @param what what was tried, for the message of the error
-   * @throws LabException when the exit status is not 0; the message carries the program's output
+   * @param what a description of the operation, for the error message
+   * @throws LabException if the exit status is not 0; the message includes the program's output
    */
   public String orThrow(String what) {
     if (!succeeded()) {

@@ -7,10 +7,10 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * Runs short programs to their end.
+ * Runs short programs to completion.
  *
- * <p>Package-private on purpose: whoever wants to run something goes through {@link Namespace}, so
- * that nothing can reach the machine's own network.
+ * <p>The class is deliberately package-private: callers must use {@link Namespace}, so that nothing
+ * can reach the machine's own network.
  */
 final class Programs {
   private static final Duration TIME_LIMIT = Duration.ofSeconds(30);
@@ -30,7 +30,7 @@ final class Programs {
       try (var stdin = process.outputWriter(StandardCharsets.UTF_8)) {
         stdin.write(input);
       } catch (IOException e) {
-        // The program ended without reading all of it: its exit status says why.
+        // The program exited without reading all of its input. Its exit status gives the reason.
       }
       var output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
       int exit = process.waitFor();

@@ -7,9 +7,9 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * A shell that removes what is left of a lab when the lab's process has ended. It notices the end
- * by the pipe between them, which the kernel closes even after {@code kill -9}. It has its own
- * session, so that Ctrl-C does not reach it.
+ * A shell that removes the remains of a lab after the lab's process has exited. It detects the exit
+ * through a pipe, which the kernel closes even after {@code kill -9}. It has its own session, so
+ * that Ctrl-C does not reach it.
  */
 final class Reaper {
   private static final String SCRIPT =
@@ -55,7 +55,7 @@ final class Reaper {
     }
   }
 
-  /** The lab cleaned up by itself: nothing is left to do. */
+  /** Dismisses the shell after the lab has cleaned up by itself. */
   void dismiss() {
     process.destroyForcibly();
   }

@@ -18,12 +18,12 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /**
- * A node: a host that forwards, with a pod network and routes to the other nodes' pods. What is
- * started on it by {@link #daemon} comes back by itself after {@link #powerOn()}, as after a boot.
- * Thread-safe.
+ * A node: a host that forwards packets, with a pod network and routes to the other nodes' pods.
+ * Programs that are defined with {@link #daemon} restart automatically after {@link #powerOn()}, as
+ * after a boot. Thread-safe.
  */
 public final class Node {
-  /** The bridge that holds the pods' addresses; by its name Herald never announces on it. */
+  /** The bridge that has the pods' addresses. Because of its name, Herald never announces on it. */
   private static final String POD_BRIDGE = "cni0";
 
   private final Host host;
@@ -37,9 +37,10 @@ public final class Node {
   private volatile boolean paused;
 
   /**
-   * @param host the host that is to be a node
-   * @param number its number, from 1, which decides its pod network
-   * @param logs the folder for what its daemons print; beside it is one for {@link #memory()}
+   * @param host the host that becomes a node
+   * @param number the node's number, from 1, which determines its pod network
+   * @param logs the folder for the output of its daemons; the folder for {@link #memory()} is next
+   *     to it
    */
   public Node(Host host, int number, Path logs) {
     this.host = host;
@@ -58,45 +59,48 @@ public final class Node {
     configure();
   }
 
-  /** Its name. */
+  /** The node's name. */
   public String name() {
     return host.name();
   }
 
-  /** Its number, from 1. */
+  /** The node's number, from 1. */
   public int number() {
     return number;
   }
 
-  /** Its place on the LAN. */
+  /** The node's host on the LAN. */
   public Host host() {
     return host;
   }
 
-  /** Its namespace of now. */
+  /** The node's current namespace. */
   public Namespace namespace() {
     return host.namespace();
   }
 
-  /** The folder with what its daemons print. */
+  /** The folder with the output of the node's daemons. */
   public Path logs() {
     return logs;
   }
 
   /**
-   * A folder in its memory, as the kubelet gives to a Pod for as long as that is there: a program
-   * that is started again finds its files, and after a power-on there are none.
+   * An in-memory folder, like the volume that the kubelet provides for the lifetime of a Pod. Its
+   * files survive a restart of a program, but not a power cycle.
    */
   public Path memory() {
     return memory;
   }
 
-  /** Called after each power-on, when the network is up, before the daemons start. */
+  /**
+   * Registers a hook that runs after each power-on, when the network is up and before the daemons
+   * start.
+   */
   public void onBoot(Runnable hook) {
     bootHooks.add(hook);
   }
 
-  /** Called after each power-off. */
+  /** Registers a hook that runs after each power-off. */
   void onPowerOff(Runnable hook) {
     powerOffHooks.add(hook);
   }
@@ -117,12 +121,12 @@ public final class Node {
     return daemon;
   }
 
-  /** Forgets a program, which must have been stopped. */
+  /** Unregisters a program, which must have been stopped. */
   public void forget(Daemon daemon) {
     daemons.remove(daemon);
   }
 
-  /** Gives a pod's addresses to this node. */
+  /** Adds a pod's addresses to this node. */
   public void addAddresses(String... addresses) {
     namespace()
         .ip(
@@ -131,7 +135,7 @@ public final class Node {
                 .toList());
   }
 
-  /** Takes a pod's addresses away again. */
+  /** Removes a pod's addresses from this node. */
   public void removeAddresses(String... addresses) {
     for (var address : addresses) {
       namespace().run("ip", "addr", "del", address + hostPrefix(address), "dev", POD_BRIDGE);
@@ -171,37 +175,37 @@ public final class Node {
   /** Kills everything that runs on the node and empties its memory. Kernel and links stay up. */
   public void killProcesses() {
     namespace().kill();
-    // A daemon whose end has not been noticed yet would not be started again.
+    // A daemon whose exit has not been detected yet would not be restarted.
     daemons.forEach(daemon -> daemon.terminate(Duration.ofSeconds(5)));
     paused = false;
     clearMemory();
   }
 
-  /** Starts those of its daemons that do not run. */
+  /** Starts the node's daemons that are not running. */
   public void startProcesses() {
     daemons.forEach(Daemon::start);
   }
 
-  /** SIGSTOP to everything that runs on the node. The kernel continues to run. */
+  /** Sends SIGSTOP to every process on the node. The kernel continues to run. */
   public void pause() {
     paused = true;
     namespace().pause();
   }
 
-  /** SIGCONT to everything that runs on the node. */
+  /** Sends SIGCONT to every process on the node. */
   public void resume() {
     namespace().resume();
     paused = false;
   }
 
-  /** Whether it is powered and its processes are not stopped. */
+  /** Whether the node is powered on and its processes are not stopped. */
   public boolean runs() {
     return host.powered() && !paused;
   }
 
   private void configure() {
     clearMemory();
-    // Redirects would use up the allowance for ICMP errors, and a rejected connection would hang.
+    // Redirects would use up the rate limit for ICMP errors, and a rejected connection would hang.
     namespace()
         .sysctl(
             "ipv4/conf/all/send_redirects", "0",
@@ -213,9 +217,8 @@ public final class Node {
             "ipv4/conf/eth0/rp_filter", "1");
     var own = AddressPlan.podNetwork(number);
     var commands = new ArrayList<String>();
-    // Network plug-ins fix the bridge's MAC address too. Otherwise it would follow its ports, and
-    // pods
-    // would lose their IPv6 gateway whenever another pod starts or ends.
+    // Network plugins also pin the bridge's MAC address. Otherwise it would change with the
+    // bridge's ports, and pods would lose their IPv6 gateway whenever another pod starts or stops.
     commands.add(
         "link add %s address 02:00:00:c0:%02x:%02x type bridge"
             .formatted(POD_BRIDGE, number >> 8, number & 0xff));

@@ -38,9 +38,9 @@ public final class PodServer {
    * Starts a pod on a node and waits until it listens.
    *
    * @param name the pod's name
-   * @param addresses its addresses
-   * @param tcpPorts where it serves HTTP
-   * @param udpPorts where it echoes
+   * @param addresses the pod's addresses
+   * @param tcpPorts the ports on which it serves HTTP
+   * @param udpPorts the ports on which it echoes datagrams
    */
   public static PodServer start(
       Node node,
@@ -69,17 +69,17 @@ public final class PodServer {
     return pod;
   }
 
-  /** Its addresses. */
+  /** The pod's addresses. */
   public PodAddresses addresses() {
     return addresses;
   }
 
-  /** Whether its process runs. */
+  /** Whether the pod's process is running. */
   public boolean alive() {
     return daemon.alive();
   }
 
-  /** Ends the process and removes its addresses. */
+  /** Stops the process and removes the pod's addresses. */
   public void stop() {
     node.forget(daemon);
     daemon.terminate(Duration.ofSeconds(2));

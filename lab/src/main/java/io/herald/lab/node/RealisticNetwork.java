@@ -26,7 +26,7 @@ public final class RealisticNetwork {
       List.of(
           "link add name " + VXLAN + " up type vxlan external dstport 8472",
           "link add name " + BRIDGE + " up type bridge",
-          // A port gives the bridge its carrier. The other end stands for a container, so it must
+          // A port gives the bridge its carrier. The other end represents a container, so it must
           // not answer for the node's addresses.
           "link add name " + BRIDGE_PORT + " type veth peer name " + CONTAINER_PORT,
           "link set dev " + CONTAINER_PORT + " arp off up",

@@ -1,7 +1,7 @@
 /**
- * The nodes of the lab's cluster: what a Kubernetes node is to the network (forwarding, a pod
- * network, routes to the other nodes' pods) and the pods on it, each a real process with a
- * listening server on an address of its own.
+ * The nodes of the lab's cluster and their pods. A node has the networking of a Kubernetes node:
+ * forwarding, a pod network, and routes to the other nodes' pods. Each pod is a real server process
+ * that listens on its own address.
  */
 @NullMarked
 package io.herald.lab.node;

@@ -3,23 +3,23 @@ package io.herald.lab.probe;
 import java.util.List;
 
 /**
- * Who answered for an address in some time, by the frames.
+ * The hosts that answered for an address during a period, according to the captured frames.
  *
- * @param stretches who answered from when to when, in order of beginning
- * @param moves how often the answerer changed
- * @param doubleAnsweredMillis how long two or more answered
- * @param announcements gratuitous frames and unsolicited advertisements seen
+ * @param stretches the periods in which each host answered, ordered by start time
+ * @param moves how often the answering host changed
+ * @param doubleAnsweredMillis how long two or more hosts answered at the same time
+ * @param announcements the gratuitous frames and unsolicited advertisements that were seen
  */
 public record AnswerReport(
     List<Stretch> stretches, int moves, double doubleAnsweredMillis, int announcements) {
 
   /**
-   * A time in which one MAC answered without a pause.
+   * A period in which one MAC address answered without a pause.
    *
-   * @param mac who
-   * @param from its first answer, {@link System#nanoTime()}
-   * @param to its last answer
-   * @param answers how many
+   * @param mac the MAC address
+   * @param from the time of its first answer, as {@link System#nanoTime()}
+   * @param to the time of its last answer
+   * @param answers the number of answers
    */
   public record Stretch(String mac, long from, long to, int answers) {}
 

@@ -7,16 +7,16 @@ import java.util.LinkedHashMap;
 import java.util.List;
 
 /**
- * Turns the claims of one address into a report. Two answers of the same MAC belong to one stretch
- * when no more than a pause lies between them; two answer at once while their stretches overlap. So
- * the address must be asked for more often than the pause.
+ * Converts the claims of one address into a report. Two answers from the same MAC address belong to
+ * one stretch if they are at most one pause apart. Two hosts answer at the same time while their
+ * stretches overlap. The address must therefore be queried at intervals shorter than the pause.
  */
 final class AnswerTimeline {
   private AnswerTimeline() {}
 
   /**
-   * @param claims of one address, in order of time
-   * @param pauseNanos a longer time without an answer ends a stretch
+   * @param claims the claims of one address, in chronological order
+   * @param pauseNanos the longest time without an answer that does not end a stretch
    */
   static AnswerReport report(List<Claim> claims, long pauseNanos) {
     var stretches = stretches(claims, pauseNanos);

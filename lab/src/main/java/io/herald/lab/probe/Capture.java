@@ -18,7 +18,7 @@ import org.pcap4j.core.RawPacketListener;
 /**
  * Records every claim that arrives at the client. Thread-safe.
  *
- * <p>The times are the kernel's, so a pause of this process does not change them.
+ * <p>The timestamps come from the kernel, so a pause of this process does not affect them.
  */
 final class Capture implements AutoCloseable {
   private static final String FILTER = "arp or (icmp6 and ip6[40] == 136)";
@@ -47,7 +47,7 @@ final class Capture implements AutoCloseable {
     thread.start();
   }
 
-  /** Every claim to come is told to this listener, on the capture's thread. */
+  /** Registers a listener that receives every later claim, on the capture thread. */
   void listen(Consumer<Claim> listener) {
     listeners.add(listener);
   }
@@ -60,7 +60,7 @@ final class Capture implements AutoCloseable {
     handle.sendPacket(frame);
   }
 
-  /** The claims of an address since a moment. */
+  /** The claims of an address since the given time. */
   List<Claim> of(String address, long sinceNanos) {
     var all = claims.get(address);
     if (all == null) {
@@ -71,7 +71,7 @@ final class Capture implements AutoCloseable {
     }
   }
 
-  /** The first claim of each address by each MAC since a moment. */
+  /** The first claim of each address by each MAC address since the given time. */
   List<Claim> firstSince(long sinceNanos) {
     var first = new ArrayList<Claim>();
     for (var all : claims.values()) {
@@ -89,9 +89,9 @@ final class Capture implements AutoCloseable {
     try {
       handle.loop(-1, (RawPacketListener) this::frame);
     } catch (PcapNativeException | NotOpenException e) {
-      // The interface is gone: the lab is being taken down.
+      // The interface was removed because the lab is shutting down.
     } catch (InterruptedException e) {
-      // close()
+      // close() has interrupted the capture.
     }
   }
 
@@ -109,7 +109,10 @@ final class Capture implements AutoCloseable {
     listeners.forEach(listener -> listener.accept(claim));
   }
 
-  /** The kernel stamps frames by the wall clock; everything else here is by the monotonic one. */
+  /**
+   * The kernel timestamps frames with the wall clock, but everything else here uses the monotonic
+   * clock.
+   */
   private static long monotonic(Timestamp timestamp) {
     long now = System.nanoTime();
     var wall = Instant.now();

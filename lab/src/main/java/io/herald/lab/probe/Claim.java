@@ -1,19 +1,19 @@
 package io.herald.lab.probe;
 
 /**
- * A frame by which a MAC address claimed an IP address.
+ * A frame in which a MAC address claimed an IP address.
  *
- * @param at when it arrived, {@link System#nanoTime()}
+ * @param at the arrival time, as {@link System#nanoTime()}
  * @param address the IP address
- * @param mac who claimed it, lower case with colons
- * @param kind what kind of frame
+ * @param mac the claiming MAC address, in lower case with colons
+ * @param kind the kind of frame
  */
 public record Claim(long at, String address, String mac, Kind kind) {
   /** The kinds of claim. */
   public enum Kind {
-    /** The answer to a question: an ARP reply to somebody, a solicited advertisement. */
+    /** A reply to a query: an ARP reply to a host, or a solicited advertisement. */
     ANSWER,
-    /** Unasked: gratuitous ARP in either form, an unsolicited advertisement. */
+    /** An unsolicited frame: gratuitous ARP in either form, or an unsolicited advertisement. */
     ANNOUNCEMENT
   }
 }

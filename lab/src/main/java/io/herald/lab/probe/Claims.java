@@ -8,18 +8,18 @@ import org.pcap4j.packet.IllegalRawDataException;
 import org.pcap4j.packet.namednumber.ArpOperation;
 import org.pcap4j.packet.namednumber.EtherType;
 
-/** Reads claims out of frames. */
+/** Extracts claims from frames. */
 final class Claims {
   /** Length of an Ethernet header. */
   private static final int HEADER = 14;
 
-  /** Where ICMPv6 begins when no extension header comes before it, as in neighbor discovery. */
+  /** The offset of ICMPv6 if no extension header precedes it, as in neighbor discovery. */
   private static final int ICMP = HEADER + 40;
 
-  /** Where an advertisement's options begin; it has one at most. */
+  /** The offset of an advertisement's options. There is at most one option. */
   private static final int OPTIONS = ICMP + 24;
 
-  /** Where an Ethernet header has the sender's address. */
+  /** The offset of the source address in an Ethernet header. */
   private static final int SOURCE = 6;
 
   /** ICMPv6 type, RFC 4861 section 4.4. */
@@ -62,7 +62,10 @@ final class Claims {
     return null;
   }
 
-  /** A speaker may answer in another node's name: the option says whose, not the frame's source. */
+  /**
+   * A speaker may answer on behalf of another node, so the MAC address is taken from the option and
+   * not from the frame's source.
+   */
   private static Claim ofAdvertisement(byte[] frame, long at) throws IllegalRawDataException {
     int body = ICMP + 4;
     var header =

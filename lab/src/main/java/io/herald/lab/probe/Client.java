@@ -34,7 +34,7 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client on the LAN with its stopwatch: the near end of the probe process. Thread-safe.
+ * A client on the LAN with its stopwatch. This is the interface to the probe process. Thread-safe.
  *
  * <pre>{@code
  * var probe = client.start(ProbeSpec.udp("192.168.1.210", 7));
@@ -47,7 +47,7 @@ public final class Client implements AutoCloseable {
   private static final Duration START_LIMIT = Duration.ofMinutes(2);
   private static final Duration REPLY_LIMIT = Duration.ofSeconds(60);
 
-  /** Answers further apart belong to different stretches unless told otherwise. */
+  /** By default, answers that are further apart than this belong to different stretches. */
   private static final Duration PAUSE = Duration.ofMillis(100);
 
   private final Process process;
@@ -66,29 +66,29 @@ public final class Client implements AutoCloseable {
   }
 
   /**
-   * Starts the probe process on a host of the lab and waits until it is warm.
+   * Starts the probe process on a host of the lab and waits until it has warmed up.
    *
    * @param host the client
-   * @param observer who asks for addresses, see {@link Observer}
-   * @param logs the folder for what the process says on standard error
+   * @param observer the sender of ARP and NDP queries, see {@link Observer}
+   * @param logs the folder for the standard error output of the process
    */
   public static Client start(Host host, Observer observer, Path logs) {
     return start(host.namespace()::inside, Lan.INTERFACE, observer, logs);
   }
 
   /**
-   * The same on this machine.
+   * Starts the probe process on this machine.
    *
-   * @param networkInterface the one on the LAN
+   * @param networkInterface the interface on the LAN
    */
   public static Client startHere(String networkInterface, Observer observer, Path logs) {
     return start(command -> command, networkInterface, observer, logs);
   }
 
   /**
-   * The same wherever a command line leads.
+   * Starts the probe process through a wrapper command.
    *
-   * @param inside makes of a command the one that runs it there
+   * @param inside wraps a command so that it runs on the client's host
    */
   public static Client start(
       UnaryOperator<List<String>> inside, String networkInterface, Observer observer, Path logs) {
@@ -128,10 +128,10 @@ public final class Client implements AutoCloseable {
   }
 
   /**
-   * Who answered for an address, according to the frames that reached the client. This needs
-   * somebody who asks, so run a {@link ProbeSpec#neighbor} at the same time.
+   * Returns the hosts that answered for an address, according to the frames that reached the
+   * client. Answers require queries, so run a {@link ProbeSpec#neighbor} at the same time.
    *
-   * @param sinceNanos from when on, {@link System#nanoTime()}
+   * @param sinceNanos the start of the period, as {@link System#nanoTime()}
    */
   public AnswerReport answers(String address, long sinceNanos) {
     var period = new Period(address, sinceNanos, PAUSE.toMillis());
@@ -139,19 +139,20 @@ public final class Client implements AutoCloseable {
   }
 
   /**
-   * The first frame by which each MAC claimed each address since a moment, asked for or not.
+   * The first frame, solicited or not, in which each MAC address claimed each address since the
+   * given time.
    *
-   * @param sinceNanos from when on, {@link System#nanoTime()}
+   * @param sinceNanos the start of the period, as {@link System#nanoTime()}
    */
   public List<Claim> firstClaims(long sinceNanos) {
     return List.of(ask(Operation.FIRST_CLAIMS, sinceNanos, REPLY_LIMIT).result(Claim[].class));
   }
 
   /**
-   * Asks for many addresses until each was answered.
+   * Queries many addresses until each has been answered.
    *
-   * @return when each was first answered, {@link System#nanoTime()}; those that were not in time
-   *     are left out
+   * @return the time of the first answer for each address, as {@link System#nanoTime()}; addresses
+   *     that were not answered in time are omitted
    */
   public Map<String, Long> hold(RollCall rollCall) {
     var limit = REPLY_LIMIT.plusMillis(rollCall.limitMillis());
@@ -164,9 +165,9 @@ public final class Client implements AutoCloseable {
   }
 
   /**
-   * Asks who has an address for some time, and returns who answered.
+   * Sends ARP or NDP queries for an address, and returns the hosts that answered.
    *
-   * @param duration how long to ask, every 5 ms
+   * @param duration how long to send queries, one every 5 ms
    */
   public AnswerReport whoHas(String address, Duration duration) {
     return Objects.requireNonNull(whoHas(List.of(address), duration).get(address));
@@ -195,8 +196,8 @@ public final class Client implements AutoCloseable {
     /**
      * Waits for an answer.
      *
-     * @param sinceNanos only one at this moment or later counts, {@link System#nanoTime()}
-     * @return when the first of them came, if one does in time
+     * @param sinceNanos the earliest time at which an answer counts, as {@link System#nanoTime()}
+     * @return the time of the first such answer, or empty after the timeout
      */
     public OptionalLong awaitAnswer(long sinceNanos, Duration limit) {
       var awaited = new Awaited(id, sinceNanos, limit.toMillis());
@@ -205,10 +206,10 @@ public final class Client implements AutoCloseable {
     }
 
     /**
-     * Whether a request that was sent at this moment or later is lost. One counts when its timeout
-     * is over.
+     * Whether a request that was sent at or after the given time is lost. A request counts as lost
+     * when its timeout has expired.
      *
-     * @param sinceNanos {@link System#nanoTime()}
+     * @param sinceNanos the time, as {@link System#nanoTime()}
      */
     public boolean lostSince(long sinceNanos) {
       long at = ask(Operation.LAST_LOST, id, REPLY_LIMIT).result(Long.class);
@@ -216,8 +217,8 @@ public final class Client implements AutoCloseable {
     }
 
     /**
-     * Stops it, waits for the last answers, and returns the result. Later calls return the same
-     * result.
+     * Stops the probe, waits for the last answers, and returns the result. Later calls return the
+     * same result.
      */
     public synchronized ProbeResult stop() {
       if (result == null) {

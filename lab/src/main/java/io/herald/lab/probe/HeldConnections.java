@@ -12,9 +12,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
-/**
- * Connections of a client that are open while something happens. Each has half a request under way.
- */
+/** Client connections that are held open during an event. Each has sent half of a request. */
 public final class HeldConnections implements AutoCloseable {
   private static final int NUMBER = 40;
 
@@ -30,7 +28,7 @@ public final class HeldConnections implements AutoCloseable {
 
   private HeldConnections() {}
 
-  /** Opens them at a web server, from {@code client}. */
+  /** Opens the connections from {@code client} to a web server. */
   public static HeldConnections open(Host client, String address, int port) {
     HeldConnections held = new HeldConnections();
     client
@@ -57,7 +55,7 @@ public final class HeldConnections implements AutoCloseable {
       try {
         send(socket, "Keep-Waiting: yes\r\n");
       } catch (IOException e) {
-        // The connection is cut, which cut() reports.
+        // The connection is broken, which cut() reports.
       }
     }
   }
@@ -66,7 +64,7 @@ public final class HeldConnections implements AutoCloseable {
     socket.getOutputStream().write(text.getBytes(StandardCharsets.US_ASCII));
   }
 
-  /** Completes the requests; how many are not answered. */
+  /** Completes the requests, and returns the number that are not answered. */
   public synchronized long cut() {
     sender.shutdown();
     return sockets.stream().filter(socket -> !isAnswered(socket)).count();

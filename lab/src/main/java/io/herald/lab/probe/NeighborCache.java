@@ -7,8 +7,8 @@ import java.lang.ProcessBuilder.Redirect;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Empties the client's neighbor cache for one address, many times a second: one {@code ip} process
- * reads the commands as they come, instead of a process for each.
+ * Clears the client's neighbor cache entry for one address, many times per second. A single {@code
+ * ip} process reads all commands, which avoids starting a process for each.
  */
 final class NeighborCache implements AutoCloseable {
   private final String command;
@@ -16,7 +16,7 @@ final class NeighborCache implements AutoCloseable {
   private final BufferedWriter commands;
 
   NeighborCache(String address, String networkInterface) throws IOException {
-    // "neigh del" and "neigh flush" end the process when the entry is not there any more.
+    // "neigh del" and "neigh flush" make the process exit if the entry no longer exists.
     command = "neigh replace " + address + " dev " + networkInterface + " nud failed\n";
     process =
         new ProcessBuilder("ip", "-force", "-batch", "-")
@@ -26,7 +26,10 @@ final class NeighborCache implements AutoCloseable {
     commands = process.outputWriter(StandardCharsets.US_ASCII);
   }
 
-  /** Forgets the address; done within a fraction of a millisecond after return. */
+  /**
+   * Clears the entry. This takes effect within a fraction of a millisecond after the method
+   * returns.
+   */
   void forget() {
     try {
       commands.write(command);

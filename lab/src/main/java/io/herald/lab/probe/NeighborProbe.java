@@ -5,7 +5,7 @@ import java.util.function.Consumer;
 import org.pcap4j.core.NotOpenException;
 import org.pcap4j.core.PcapNativeException;
 
-/** Asks who has an address, as a host with an empty neighbor cache would, again and again. */
+/** Repeatedly sends ARP or NDP queries for an address, like a host with an empty neighbor cache. */
 final class NeighborProbe implements Probe {
   private final Stopwatch stopwatch;
   private final Capture capture;
@@ -33,7 +33,7 @@ final class NeighborProbe implements Probe {
     try {
       capture.send(question);
     } catch (PcapNativeException | NotOpenException e) {
-      // The client's own link is down: nobody answers.
+      // The client's own link is down, so the query is unanswered.
     }
   }
 

@@ -12,9 +12,9 @@ import org.pcap4j.core.PcapNetworkInterface.PromiscuousMode;
 import org.pcap4j.core.RawPacketListener;
 
 /**
- * The hardware addresses that the client's connections send frames to. A second one during a
- * connection means that the address has moved to another node. That node's kube-proxy does not know
- * the connection, so the connection breaks. Thread-safe.
+ * The MAC addresses to which the client's connections send frames. A second MAC address during a
+ * connection means that the IP address has moved to another node. That node's kube-proxy does not
+ * know the connection, so the connection breaks. Thread-safe.
  */
 final class NextHops implements AutoCloseable {
   private static final int ETHERNET_HEADER = 14;
@@ -22,7 +22,7 @@ final class NextHops implements AutoCloseable {
   private static final int FLAGS = 13;
   private static final int SYN = 2;
 
-  /** Up to the flags of TCP behind the longest IPv4 header. */
+  /** Enough to capture the TCP flags after the longest IPv4 header. */
   private static final int SNAP_LENGTH = ETHERNET_HEADER + 60 + FLAGS + 1;
 
   private static final int TIMEOUT_MILLIS = 50;
@@ -32,7 +32,7 @@ final class NextHops implements AutoCloseable {
   private final ConcurrentHashMap<Integer, Hop> byPort = new ConcurrentHashMap<>();
   private final Thread thread;
 
-  /** Where the frames of one connection go. */
+  /** The next hop of one connection. */
   static final class Hop {
     private long mac;
     private boolean begun;
@@ -48,8 +48,9 @@ final class NextHops implements AutoCloseable {
     }
 
     /**
-     * Whether frames of a connection that had begun went elsewhere than its first. Certain after
-     * {@link NextHops#close()}: frames are captured a little after they were sent.
+     * Whether an open connection sent frames to a different MAC address than its first frame. The
+     * result is final only after {@link NextHops#close()}, because frames are captured shortly
+     * after they are sent.
      */
     boolean changed() {
       return changed;
@@ -57,10 +58,10 @@ final class NextHops implements AutoCloseable {
   }
 
   /**
-   * Reads the frames that leave by an interface to one address and port.
+   * Captures the frames that an interface sends to one address and port.
    *
-   * @param address IPv4 or IPv6
-   * @throws IOException when the interface cannot be read
+   * @param address an IPv4 or IPv6 address
+   * @throws IOException if the interface cannot be read
    */
   NextHops(String networkInterface, String address, int port) throws IOException {
     try {
@@ -83,7 +84,7 @@ final class NextHops implements AutoCloseable {
     thread.start();
   }
 
-  /** Where the frames go of the connection that is about to begin from this port. */
+  /** Tracks the next hop of the connection that is about to be opened from this port. */
   Hop follow(int localPort) {
     var hop = new Hop();
     byPort.put(localPort, hop);
@@ -96,12 +97,13 @@ final class NextHops implements AutoCloseable {
       try {
         handle.loop(-1, listener);
       } catch (InterruptedException e) {
-        // close() breaks the loop in the middle of what is captured: the rest counts too.
+        // close() interrupts the loop while captured frames are still buffered, and those count
+        // too.
         handle.setBlockingMode(BlockingMode.NONBLOCKING);
         handle.dispatch(-1, listener);
       }
     } catch (PcapNativeException | NotOpenException | InterruptedException e) {
-      // The interface is gone: the lab is being taken down.
+      // The interface was removed because the lab is shutting down.
     }
   }
 
@@ -128,7 +130,7 @@ final class NextHops implements AutoCloseable {
     try {
       handle.breakLoop();
     } catch (NotOpenException e) {
-      // The interface is gone.
+      // The interface was removed.
     }
     thread.join(1000);
     handle.close();

@@ -1,8 +1,8 @@
 package io.herald.lab.probe;
 
 /**
- * The host that asks who has an address: it exists only in the frames that the probe sends, so its
- * neighbor cache is always empty and the client's own cache never learns from the answers.
+ * The host that sends ARP and NDP queries. It exists only in the frames that the probe sends, so
+ * its neighbor cache is always empty and the client's own cache never learns from the answers.
  *
  * @param mac its MAC address
  * @param ipv4 its IPv4 address

@@ -1,11 +1,11 @@
 package io.herald.lab.probe;
 
 /**
- * What a client saw of an address whose node lost power.
+ * What a client observed for an address whose node lost power.
  *
  * <p>The gap between answers can understate that outage. While a speaker is down or stalled, and
  * for ten seconds afterwards, other speakers answer with its node's MAC address. After a power-off
- * they continue until they notice it, and those answers lead nowhere.
+ * they continue until they detect it, and those answers point to a dead node.
  *
  * @param outageMillis the longest time without an answer that named a running node; infinite if no
  *     other node answered
@@ -16,7 +16,7 @@ public record PowerOffReport(double outageMillis, double staleMillis) {
    * Evaluates the answers for one address, up to a time before the node's return.
    *
    * @param gapMillis the longest time without any answer
-   * @param off when the power went, as {@link System#nanoTime()}
+   * @param off the time of the power-off, as {@link System#nanoTime()}
    */
   public static PowerOffReport of(
       AnswerReport answers, double gapMillis, String deadMac, long off) {

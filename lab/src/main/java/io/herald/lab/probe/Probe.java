@@ -2,15 +2,15 @@ package io.herald.lab.probe;
 
 import java.io.IOException;
 
-/** A probe that runs. */
+/** A running probe. */
 interface Probe {
-  /** What it has seen so far. */
+  /** The measurements so far. */
   Stopwatch stopwatch();
 
   /**
-   * Stops sending, waits until the last requests are answered or lost, and tells what it saw.
+   * Stops sending, waits until the last requests are answered or lost, and returns the result.
    *
-   * @throws IOException when closing fails
+   * @throws IOException if closing fails
    */
   ProbeResult stop() throws IOException, InterruptedException;
 }

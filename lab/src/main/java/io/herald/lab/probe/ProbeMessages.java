@@ -5,39 +5,42 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import org.jspecify.annotations.Nullable;
 
-/** What the lab and the probe process say to each other, one JSON object per line. */
+/** The messages between the lab and the probe process, one JSON object per line. */
 final class ProbeMessages {
   static final ObjectMapper JSON =
       new ObjectMapper().setSerializationInclusion(JsonInclude.Include.NON_NULL);
 
   private ProbeMessages() {}
 
-  /** What the lab asks, each with its argument. */
+  /** The operations that the lab can request, each with its argument. */
   enum Operation {
-    /** Answers once the process is warm. */
+    /** Replies when the process has warmed up. */
     HELLO,
-    /** Starts a probe, a {@link ProbeSpec}. */
+    /** Starts a probe. The argument is a {@link ProbeSpec}. */
     START,
     /** Stops the probe that the request with this number started. */
     STOP,
-    /** Waits for an answer to a probe, an {@link Awaited}. */
+    /** Waits for an answer to a probe. The argument is an {@link Awaited}. */
     AWAIT,
-    /** When the latest lost request of the probe with this number was sent. */
+    /** Returns the send time of the latest lost request of the probe with this number. */
     LAST_LOST,
-    /** Who answered for an address since a moment, a {@link Period}. */
+    /**
+     * Returns the hosts that answered for an address since a given time. The argument is a {@link
+     * Period}.
+     */
     ANSWERS,
-    /** The first claim of each address by each MAC since this moment. */
+    /** Returns the first claim of each address by each MAC address since the given time. */
     FIRST_CLAIMS,
-    /** Asks for many addresses until each is answered, a {@link RollCall}. */
+    /** Queries many addresses until each is answered. The argument is a {@link RollCall}. */
     ROLL_CALL
   }
 
   /**
    * A request.
    *
-   * @param id its number, which the reply repeats
-   * @param operation what to do
-   * @param argument what the operation needs
+   * @param id the request's number, which the reply repeats
+   * @param operation the operation
+   * @param argument the operation's argument
    */
   record Request(long id, Operation operation, JsonNode argument) {
     <T> T argument(Class<T> type) {
@@ -49,16 +52,16 @@ final class ProbeMessages {
    * An answer to wait for.
    *
    * @param probe the number of the request that started the probe
-   * @param since an earlier answer does not count, {@link System#nanoTime()}
+   * @param since the earliest time at which an answer counts, as {@link System#nanoTime()}
    * @param limitMillis how long to wait
    */
   record Awaited(long probe, long since, long limitMillis) {}
 
   /**
-   * Some time in which an address was asked for.
+   * A period in which an address was queried.
    *
    * @param address the address
-   * @param since its begin, {@link System#nanoTime()}
+   * @param since the start of the period, as {@link System#nanoTime()}
    * @param pauseMillis see {@link AnswerTimeline#report}
    */
   record Period(String address, long since, long pauseMillis) {}
@@ -67,8 +70,8 @@ final class ProbeMessages {
    * A reply.
    *
    * @param id the request's number
-   * @param result what came of it
-   * @param error what went wrong instead
+   * @param result the result, if the request succeeded
+   * @param error the error, if the request failed
    */
   record Reply(long id, @Nullable JsonNode result, @Nullable String error) {
     <T> T result(Class<T> type) {

@@ -17,7 +17,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 
-/** The process in the client's namespace. Ends with its standard input. */
+/** The process in the client's namespace. It exits when its standard input is closed. */
 final class ProbeProcess {
   private final String networkInterface;
   private final Capture capture;
@@ -38,7 +38,7 @@ final class ProbeProcess {
    * @param arguments the interface to the LAN; the observer's MAC, IPv4 and IPv6 address
    */
   public static void main(String[] arguments) throws Exception {
-    // Only replies go to the pipe: whatever else prints is diverted.
+    // Only replies go to the pipe. All other output is redirected.
     var replies = System.out;
     System.setOut(System.err);
     var observer = new Observer(arguments[1], arguments[2], arguments[3]);

@@ -4,25 +4,28 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What a probe saw.
+ * The result of a probe.
  *
- * @param sent requests sent
- * @param answered requests answered within the time limit
- * @param lost requests without an answer in time
- * @param lastLost when the last request that was lost had been sent, {@link System#nanoTime()}; 0
- *     when none was
- * @param cut how many of the lost requests had a connection open while their address moved, by the
- *     frames: it went on at a node that had not seen it begin, which no kube-proxy survives
- * @param failures how many connections were ended by an error, by the words of the kernel; other
- *     requests that were lost just waited
- * @param longestGapMillis the longest time in which no answer arrived, from the first request to
- *     the last: the outage, plus at most one interval
- * @param longestGapStart when that gap began, {@link System#nanoTime()}
+ * @param sent the number of requests sent
+ * @param answered the number of requests answered within the timeout
+ * @param lost the number of requests not answered in time
+ * @param lastLost the send time of the last lost request, as {@link System#nanoTime()}, or 0 if
+ *     none was lost
+ * @param cut the number of lost requests whose connection was open while the address moved,
+ *     according to the captured frames; such a connection continues on a node that did not see it
+ *     start, which no kube-proxy can handle
+ * @param failures the number of connections that ended with an error, by the kernel's error
+ *     message; the other lost requests timed out
+ * @param longestGapMillis the longest time without an answer between the first and the last
+ *     request, which is the outage plus at most one interval
+ * @param longestGapStart the start of that gap, as {@link System#nanoTime()}
  * @param gaps every gap longer than four intervals, in order, at most 1000
- * @param medianLatencyMillis from a request to its answer
- * @param p99LatencyMillis the same, 99th percentile
- * @param maxLatencyMillis the same, the worst; for NEIGHBOR the longest time a question waited
- * @param answeredBy answers by answerer: the pod's name for UDP and TCP, the MAC for NEIGHBOR
+ * @param medianLatencyMillis the median time from a request to its answer
+ * @param p99LatencyMillis the 99th percentile of that time
+ * @param maxLatencyMillis the maximum of that time; for NEIGHBOR, the longest time that a query
+ *     waited
+ * @param answeredBy the number of answers by responder, which is the pod's name for UDP and TCP,
+ *     and the MAC address for NEIGHBOR
  */
 public record ProbeResult(
     int sent,
@@ -40,14 +43,14 @@ public record ProbeResult(
     Map<String, Integer> answeredBy) {
 
   /**
-   * A time without answers.
+   * A period without answers.
    *
-   * @param start when the last answer before it arrived, {@link System#nanoTime()}
-   * @param millis how long until the next
+   * @param start when the last answer before the gap arrived, as {@link System#nanoTime()}
+   * @param millis the time until the next answer
    */
   public record Gap(long start, double millis) {}
 
-  /** Lost requests that no move explains. */
+  /** The number of lost requests that are not explained by a move of the address. */
   public int lostForNoMove() {
     return lost - cut;
   }

@@ -1,14 +1,14 @@
 package io.herald.lab.probe;
 
 /**
- * What to probe.
+ * The parameters of a probe.
  *
- * @param kind how
- * @param address the address to use
- * @param port the port there; unused by ARP and NDP
- * @param intervalMillis time between two requests
- * @param timeoutMillis after this a request without an answer is lost
- * @param emptyCache forget the address's neighbor entry before each request
+ * @param kind the kind of probe
+ * @param address the target address
+ * @param port the target port; unused by ARP and NDP
+ * @param intervalMillis the time between two requests
+ * @param timeoutMillis the time after which an unanswered request is lost
+ * @param emptyCache whether to clear the address's neighbor entry before each request
  */
 public record ProbeSpec(
     Kind kind,
@@ -38,22 +38,22 @@ public record ProbeSpec(
     return new ProbeSpec(Kind.TCP, address, port, 5, 1000, false);
   }
 
-  /** "Who has the address", every 5 ms. */
+  /** An ARP or NDP probe every 5 ms. */
   public static ProbeSpec neighbor(String address) {
     return new ProbeSpec(Kind.NEIGHBOR, address, 0, 5, 1000, false);
   }
 
-  /** The same with another interval. */
+  /** Returns a copy with a different interval. */
   public ProbeSpec every(double millis) {
     return new ProbeSpec(kind, address, port, millis, timeoutMillis, emptyCache);
   }
 
-  /** The same with another time limit for each request. */
+  /** Returns a copy with a different timeout for each request. */
   public ProbeSpec timeout(double millis) {
     return new ProbeSpec(kind, address, port, intervalMillis, millis, emptyCache);
   }
 
-  /** The same with the neighbor entry forgotten before each request. */
+  /** Returns a copy that clears the neighbor entry before each request. */
   public ProbeSpec withEmptyCache() {
     return new ProbeSpec(kind, address, port, intervalMillis, timeoutMillis, true);
   }
@@ -63,7 +63,7 @@ public record ProbeSpec(
     return Math.round(intervalMillis * 1e6);
   }
 
-  /** The time limit in nanoseconds. */
+  /** The timeout in nanoseconds. */
   long timeoutNanos() {
     return Math.round(timeoutMillis * 1e6);
   }

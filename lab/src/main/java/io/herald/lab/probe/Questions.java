@@ -23,7 +23,10 @@ import org.pcap4j.packet.namednumber.IpNumber;
 import org.pcap4j.packet.namednumber.IpVersion;
 import org.pcap4j.util.MacAddress;
 
-/** The frames that ask for an address: an ARP request (RFC 826), a solicitation (RFC 4861, 7.2). */
+/**
+ * The frames that query an address: an ARP request (RFC 826) or a neighbor solicitation (RFC 4861,
+ * 7.2).
+ */
 final class Questions {
   private Questions() {}
 

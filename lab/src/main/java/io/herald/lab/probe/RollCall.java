@@ -13,20 +13,23 @@ import org.pcap4j.core.NotOpenException;
 import org.pcap4j.core.PcapNativeException;
 
 /**
- * "Who has" for many addresses in turn, until each was answered.
+ * ARP or NDP queries for many addresses in turn, until each has been answered.
  *
- * @param addresses whom to ask for
- * @param notBy a hardware address whose answers do not count; empty when all do
- * @param limitMillis when to give up
+ * @param addresses the addresses to query
+ * @param notBy a MAC address whose answers are ignored, or empty to accept all answers
+ * @param limitMillis the timeout
  */
 public record RollCall(Collection<String> addresses, String notBy, long limitMillis) {
-  /** Every node reads each question: more would be a load of its own. */
+  /** Every node processes each query, so a higher rate would add significant load. */
   private static final long BETWEEN_QUESTIONS = TimeUnit.MILLISECONDS.toNanos(1);
 
-  /** Nobody is asked more often than that. */
+  /** No address is queried more often than this. */
   private static final long BETWEEN_ROUNDS = TimeUnit.MILLISECONDS.toNanos(100);
 
-  /** When each address was first answered, {@link System#nanoTime()}; the others are left out. */
+  /**
+   * Returns the time of the first answer for each address, as {@link System#nanoTime()}. Unanswered
+   * addresses are omitted.
+   */
   Map<String, Long> hold(Capture capture, Observer observer)
       throws PcapNativeException, NotOpenException {
     long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(limitMillis);

@@ -8,9 +8,9 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * The ports that this process connects from, one after the other. A node that has sent a request to
- * a dead pod sends whatever comes from that port there for another two minutes, so a port that is
- * used again too soon would count the same loss twice. Thread-safe.
+ * The source ports that this process uses, in sequence. A node that has forwarded a request to a
+ * dead pod keeps forwarding traffic from that source port to the same pod for two minutes, so
+ * reusing a port too soon would count the same loss twice. Thread-safe.
  */
 final class SourcePorts {
   private static final int FIRST = 16_384;
@@ -20,7 +20,7 @@ final class SourcePorts {
 
   private SourcePorts() {}
 
-  /** Gives a connection that is not open yet the next port that nobody has. */
+  /** Binds an unconnected channel to the next free port. */
   static void bind(SocketChannel channel) throws IOException {
     for (int tried = 0; tried < NUMBER; tried++) {
       int port = FIRST + Math.floorMod(NEXT.getAndIncrement(), NUMBER);
@@ -28,7 +28,7 @@ final class SourcePorts {
         channel.bind(new InetSocketAddress(port));
         return;
       } catch (BindException e) {
-        // Somebody has it.
+        // The port is in use.
       }
     }
     throw new BindException("no port is free");

@@ -29,8 +29,8 @@ final class Stopwatch {
   private int cut;
 
   /**
-   * @param intervalNanos time between requests
-   * @param timeoutNanos after which a request is lost
+   * @param intervalNanos the time between requests
+   * @param timeoutNanos the time after which a request is lost
    */
   Stopwatch(long intervalNanos, long timeoutNanos) {
     this.interval = intervalNanos;
@@ -38,9 +38,9 @@ final class Stopwatch {
   }
 
   /**
-   * A request leaves.
+   * Records that a request was sent.
    *
-   * @return its number
+   * @return the request's number
    */
   synchronized int sent(long now) {
     if (sent == sentAt.length) {
@@ -52,7 +52,7 @@ final class Stopwatch {
     return sent++;
   }
 
-  /** The request with this number was answered. A second answer to it does not count. */
+  /** Records the answer to the request with this number. A second answer is ignored. */
   synchronized void answered(int number, long now, String by) {
     if (number < 0 || number >= sent || latency[number] >= 0) {
       return;
@@ -65,7 +65,7 @@ final class Stopwatch {
     }
   }
 
-  /** The request with this number will not be answered, and this is why. */
+  /** Records that the request with this number has failed, and the reason. */
   synchronized void failed(int number, String why) {
     if (latency[number] < 0) {
       failures.merge(why, 1, Integer::sum);
@@ -75,8 +75,8 @@ final class Stopwatch {
   /**
    * Waits for an answer.
    *
-   * @param since only one at this moment or later counts
-   * @return when the first of them came; 0 when none does in time
+   * @param since the earliest time at which an answer counts
+   * @return the time of the first such answer, or 0 after the timeout
    */
   synchronized long awaitAnswer(long since, long limitMillis) throws InterruptedException {
     long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(limitMillis);
@@ -99,12 +99,12 @@ final class Stopwatch {
     return latency[number] >= 0 && latency[number] <= timeout;
   }
 
-  /** So many of the lost requests had a connection open while their address moved. */
+  /** Records how many of the lost requests had a connection open while their address moved. */
   synchronized void cut(int requests) {
     cut = requests;
   }
 
-  /** An answer that names no request answers every open one. */
+  /** Records an answer that does not identify a request. It counts for all pending requests. */
   synchronized void answeredAll(long now, String by) {
     answers.add(now);
     answeredBy.merge(by, 1, Integer::sum);
@@ -124,7 +124,7 @@ final class Stopwatch {
     return false;
   }
 
-  /** When the latest request that is lost by now was sent; 0 when none has. */
+  /** Returns the send time of the latest request that is lost by now, or 0 if there is none. */
   synchronized long lastLost(long now) {
     for (int i = sent - 1; i >= 0; i--) {
       if (now - sentAt[i] > timeout && !isAnswered(i)) {
@@ -134,7 +134,7 @@ final class Stopwatch {
     return 0;
   }
 
-  /** The result, of everything so far. */
+  /** The result so far. */
   synchronized ProbeResult result() {
     var inTime =
         Arrays.stream(latency, 0, sent).filter(l -> l >= 0 && l <= timeout).sorted().toArray();

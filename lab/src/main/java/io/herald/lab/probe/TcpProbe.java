@@ -91,7 +91,7 @@ final class TcpProbe implements Probe {
     if (nanos < MILLISECOND) {
       selector.selectNow(this::ready);
       if (nanos > 0) {
-        // A selector waits whole milliseconds only.
+        // A selector's timeout has only millisecond resolution.
         LockSupport.parkNanos(Math.min(nanos, 200_000));
       }
     } else {
@@ -102,11 +102,11 @@ final class TcpProbe implements Probe {
   private void connect(long now) throws IOException {
     var channel = SocketChannel.open();
     channel.configureBlocking(false);
-    // Ends by a reset: at hundreds of connections a second the pod would keep thousands in
-    // TIME_WAIT, and kube-proxy's masquerading leads new ones of another Service's clients to their
-    // ports.
+    // The connection is closed with a reset. Otherwise, at hundreds of connections per second, the
+    // pod would keep thousands in TIME_WAIT, and kube-proxy's masquerading would map new
+    // connections from another Service's clients to the same ports.
     channel.setOption(StandardSocketOptions.SO_LINGER, 0);
-    // Its port is known before its first frame leaves.
+    // Binding first makes the port known before the first frame is sent.
     SourcePorts.bind(channel);
     var hop = hops.follow(channel.socket().getLocalPort());
     var connection = new Connection(stopwatch.sent(now), now, channel, hop);
@@ -139,7 +139,7 @@ final class TcpProbe implements Probe {
     buffer.clear();
     int length = connection.channel().read(buffer);
     if (length < 0) {
-      // Also the end of a connection that was answered.
+      // A connection that was answered also ends here.
       stopwatch.failed(connection.number(), "closed without an answer");
       close(connection);
       return;
@@ -158,7 +158,8 @@ final class TcpProbe implements Probe {
       close(first);
       open.poll();
       if (!stopwatch.isAnswered(first.number())) {
-        // The frames that broke it may not be captured yet: it is judged in the end.
+        // The frames that broke the connection may not be captured yet, so it is evaluated at the
+        // end.
         lost.add(first.hop());
       }
     }
@@ -173,7 +174,7 @@ final class TcpProbe implements Probe {
     try {
       connection.channel().close();
     } catch (IOException e) {
-      // Nothing depends on it.
+      // A failure to close does not affect the result.
     }
   }
 

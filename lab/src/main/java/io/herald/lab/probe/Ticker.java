@@ -4,11 +4,11 @@ import io.herald.lab.network.Patience;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Calls a task at fixed times on a thread of its own. A late call does not shift the later ones.
- * Calls that a stalled machine missed are left out.
+ * Calls a task at fixed times on a dedicated thread. A late call does not delay the following ones.
+ * Calls that were missed because the machine stalled are skipped.
  */
 final class Ticker {
-  /** What is called; {@code now} is {@link System#nanoTime()}. */
+  /** The task to call. {@code now} is {@link System#nanoTime()}. */
   interface Task {
     void tick(long now);
   }

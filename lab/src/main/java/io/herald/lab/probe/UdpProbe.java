@@ -9,7 +9,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
-/** Datagrams with a number, echoed by a pod that appends its name. */
+/** Sends numbered datagrams, which a pod echoes with its name appended. */
 final class UdpProbe implements Probe {
   private static final int NUMBER_LENGTH = 8;
 
@@ -41,10 +41,10 @@ final class UdpProbe implements Probe {
     try {
       channel.send(request, target);
     } catch (IOException e) {
-      // No route or the like: the request is lost.
+      // The request is lost because of a missing route or a similar error.
     }
     if (cache != null) {
-      // Half an interval before the next request, so that it finds the entry gone.
+      // The entry is cleared half an interval early, so that it is gone before the next request.
       LockSupport.parkNanos(interval / 2);
       cache.forget();
     }
@@ -66,7 +66,7 @@ final class UdpProbe implements Probe {
       } catch (ClosedChannelException e) {
         return;
       } catch (IOException e) {
-        // An ICMP error for some request: it is lost.
+        // An ICMP error arrived for one of the requests, which counts as lost.
       }
     }
   }

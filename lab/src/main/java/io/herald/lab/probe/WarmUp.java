@@ -9,8 +9,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Lets every probe measure a server in its own process for a moment, so that the first real request
- * does not pay for loading classes.
+ * Briefly runs every probe against a server in the same process, so that class loading does not
+ * delay the first real request.
  */
 final class WarmUp {
   private static final long DURATION_NANOS = 150_000_000;
@@ -49,7 +49,7 @@ final class WarmUp {
                   server.serveOne();
                 }
               } catch (IOException e) {
-                // Closed: warm enough.
+                // The socket is closed, so the warm-up is over.
               }
             },
             name);

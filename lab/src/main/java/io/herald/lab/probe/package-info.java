@@ -1,17 +1,17 @@
 /**
- * The stopwatch: a small process in the client's namespace that uses a Service's address all the
- * time and notes when it was answered, and by whom.
+ * The stopwatch: a small process in the client's namespace that continuously sends requests to a
+ * Service's address, and records the time and the sender of each answer.
  *
- * <p>Four kinds of probe, see {@link io.herald.lab.probe.ProbeSpec.Kind}: UDP echo and TCP requests
- * go the whole way to a pod, with a warm or an empty neighbor cache; ARP and NDP probes ask only
- * "who has the address", as a host that never heard of it (an <em>observer</em> with a MAC and
- * addresses of its own, so that its answers do not refresh the client's cache). All the while the
- * process captures who claims which address, so that moves and double answers can be counted from
- * frames.
+ * <p>There are four kinds of probe, see {@link io.herald.lab.probe.ProbeSpec.Kind}. UDP echo and
+ * TCP requests go all the way to a pod, with a warm or an empty neighbor cache. ARP and NDP probes
+ * only resolve the address, like a host that has never seen it. Their sender is an
+ * <em>observer</em> with its own MAC and IP addresses, so that the answers do not refresh the
+ * client's cache. The process also captures which host claims which address, so that moves and
+ * duplicate answers can be counted from the frames.
  *
- * <p>Times are {@link System#nanoTime()}, which on Linux is the same clock for all processes: the
- * lab can compare them with the moment it cut a link. The lab's end is {@link
- * io.herald.lab.probe.Client}; both ends speak one JSON object per line.
+ * <p>Times are {@link System#nanoTime()}, which on Linux is the same clock for all processes, so
+ * the lab can compare them with the time at which it disconnected a link. The lab uses the process
+ * through {@link io.herald.lab.probe.Client}, and the two exchange one JSON object per line.
  */
 @NullMarked
 package io.herald.lab.probe;

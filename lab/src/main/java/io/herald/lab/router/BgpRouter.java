@@ -17,7 +17,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * A router beside the nodes. It accepts BGP sessions from all of them, over IPv4 and IPv6, and
+ * A router adjacent to the nodes. It accepts BGP sessions from all of them, over IPv4 and IPv6, and
  * forwards traffic along their routes. Tests read these routes from its kernel.
  */
 public final class BgpRouter {
@@ -28,13 +28,13 @@ public final class BgpRouter {
   /** The AS number of the routers. */
   public static final long ASN = 64513;
 
-  /** Where a distant router has its sessions. */
+  /** The IPv4 address on which a distant router accepts sessions. */
   public static final String LOOPBACK4 = "172.31.0.1";
 
-  /** The same over IPv6. */
+  /** The IPv6 address on which a distant router accepts sessions. */
   public static final String LOOPBACK6 = "fd31::1";
 
-  /** Should an event be missed. */
+  /** The interval for checking again, in case an event is missed. */
   private static final Duration LOOK_AGAIN = Duration.ofMillis(200);
 
   private static final Pattern NEXT_HOP = Pattern.compile("via (?:inet6 )?([0-9a-f.:]+)");
@@ -54,7 +54,7 @@ public final class BgpRouter {
             "ipv4/conf/eth0/rp_filter", "0",
             "ipv4/conf/all/send_redirects", "0",
             "ipv4/conf/eth0/send_redirects", "0",
-            // By ports as well, so that one client reaches every node.
+            // The hash includes the ports, so that a single client reaches every node.
             "ipv4/fib_multipath_hash_policy", "1",
             "ipv6/fib_multipath_hash_policy", "1");
     events = new RouteEvents(host.namespace());
@@ -62,18 +62,18 @@ public final class BgpRouter {
   }
 
   /**
-   * One that runs FRR.
+   * Creates a router that runs FRR.
    *
-   * @param host where
-   * @param folder for its files
+   * @param host the host to run on
+   * @param folder the folder for the router's files
    */
   public static BgpRouter frr(Host host, Path folder) {
     return frr(host, folder, "");
   }
 
   /**
-   * The same, with sessions at {@link #LOOPBACK4} and {@link #LOOPBACK6}, which are on no subnet of
-   * the nodes.
+   * Creates an FRR router with sessions at {@link #LOOPBACK4} and {@link #LOOPBACK6}, which are
+   * outside the nodes' subnets.
    */
   public static BgpRouter distantFrr(Host host, Path folder) {
     host.namespace().ip("addr add " + LOOPBACK4 + "/32 dev lo");
@@ -113,10 +113,10 @@ public final class BgpRouter {
   }
 
   /**
-   * One that runs BIRD, as a router of another make.
+   * Creates a router that runs BIRD, to represent another vendor.
    *
-   * @param host where
-   * @param folder for its files
+   * @param host the host to run on
+   * @param folder the folder for the router's files
    */
   public static BgpRouter bird(Host host, Path folder) {
     var file = folder.resolve("bird.conf");
@@ -152,7 +152,7 @@ public final class BgpRouter {
             Map.of("bird", List.of("/usr/sbin/bird", "-f", "-c", file.toString(), "-s", control))));
   }
 
-  /** Without the short waits BIRD refuses a node that comes back for a minute. */
+  /** Without the short error wait times, BIRD would reject a returning node for a minute. */
   private static String session(Host host, String range) {
     boolean ipv6 = range.indexOf(':') >= 0;
     return """
@@ -176,7 +176,7 @@ public final class BgpRouter {
             ipv6 ? "ipv6" : "ipv4");
   }
 
-  /** BIRD takes no host bits. */
+  /** BIRD does not accept a prefix with host bits set. */
   private static String network(String range, boolean ipv6) {
     return ipv6 ? range.replaceFirst("::[^/]*", "::") : range.replaceFirst("\\.\\d+/", ".0/");
   }
@@ -194,17 +194,20 @@ public final class BgpRouter {
         .toList();
   }
 
-  /** Its place on the LAN. */
+  /** The router's host on the LAN. */
   public Host host() {
     return host;
   }
 
-  /** Its programs, to stop or kill them. */
+  /** The router's daemons, so that callers can stop or kill them. */
   public List<Daemon> daemons() {
     return daemons;
   }
 
-  /** The next hops of a prefix in its kernel, such as {@code 10.99.0.1}; none without a route. */
+  /**
+   * The next hops in the router's kernel for a prefix such as {@code 10.99.0.1}. The set is empty
+   * if there is no route.
+   */
   public Set<String> nextHops(String prefix) {
     var family = prefix.indexOf(':') < 0 ? "-4" : "-6";
     var routes = host.namespace().run("ip", family, "route", "show", "exact", prefix).output();
@@ -216,21 +219,21 @@ public final class BgpRouter {
     return found;
   }
 
-  /** How often its kernel's routes have changed. */
+  /** The number of route changes in the router's kernel. */
   public long routeChanges() {
     return events.count();
   }
 
-  /** Waits until they have changed more than {@code known} times. */
+  /** Waits until the routes have changed more than {@code known} times. */
   public void awaitRouteChange(long known, Duration limit) {
     events.await(known, limit);
   }
 
   /**
-   * Waits until its kernel forwards a prefix to next hops that suit.
+   * Waits until the router's kernel forwards a prefix to the expected next hops.
    *
-   * @param suits tells whether these are the ones
-   * @return when they were seen, {@link System#nanoTime()}
+   * @param suits tests whether the next hops are the expected ones
+   * @return when they were observed, as {@link System#nanoTime()}
    */
   public long awaitNextHops(
       String what, String prefix, Predicate<Set<String>> suits, Duration limit) {
@@ -247,7 +250,7 @@ public final class BgpRouter {
     }
   }
 
-  /** Has another host reach these networks by way of this router. */
+  /** Routes another host's traffic for these networks through this router. */
   public void leads(Host other, String... networks) {
     other.namespace().sysctl("ipv6/conf/eth0/accept_redirects", "0");
     for (var network : networks) {

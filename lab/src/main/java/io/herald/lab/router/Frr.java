@@ -13,12 +13,15 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** How Debian's FRR is started in a folder of its own, so that many can run on one machine. */
+/**
+ * The command lines that start Debian's FRR in its own folder, so that many instances can run on
+ * one machine.
+ */
 public final class Frr {
   private static final Path PROGRAMS = Path.of("/usr/lib/frr");
   private static final String USER = "frr";
 
-  /** Notices within 300 ms that a neighbor is gone. */
+  /** Detects the loss of a neighbor within 300 ms. */
   private static final String FAST =
       """
       bfd
@@ -31,29 +34,29 @@ public final class Frr {
   private Frr() {}
 
   /**
-   * The FRR of a node, which connects to others and listens to nobody.
+   * The FRR of a node, which opens connections but does not accept any.
    *
-   * @param folder for its sockets and files; made if it is not there
-   * @return the command lines of its daemons by their names, in the order in which to start them
+   * @param folder the folder for its sockets and files, which is created if necessary
+   * @return the command lines of its daemons by name, in start order
    */
   public static Map<String, List<String>> ofNode(Path folder) {
     return in(folder, "", "-p", "0");
   }
 
   /**
-   * The same of a router.
+   * The FRR of a router.
    *
-   * @param configuration bgpd's
+   * @param configuration the configuration of bgpd
    */
   public static Map<String, List<String>> ofRouter(Path folder, String configuration) {
     return in(folder, configuration);
   }
 
   /**
-   * Has the bgpd of a host do one command.
+   * Runs one command in a host's bgpd.
    *
-   * @param folder the one that it was started in
-   * @return its answer
+   * @param folder the folder in which bgpd was started
+   * @return the command's output
    */
   public static String ask(Host host, Path folder, String command) {
     return host.namespace()
@@ -76,7 +79,7 @@ public final class Frr {
     }
     try {
       Files.createDirectories(folder);
-      // The daemons give up root's rights.
+      // The daemons drop root privileges.
       Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwxr-xr-x"));
       Files.setOwner(folder, user(folder));
       write(folder.resolve("zebra.conf"), "");

@@ -9,14 +9,14 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * Reports changes of a kernel's routes, so that nobody has to poll. Each poll would start a process
- * and slow down the programs that make the routes.
+ * Reports changes to a kernel's routes, so that callers do not have to poll. Each poll would start
+ * a process and slow down the programs that install the routes.
  */
 final class RouteEvents {
 
   private long count;
 
-  /** Follows a namespace as long as it exists. */
+  /** Monitors a namespace for as long as it exists. */
   RouteEvents(Namespace namespace) {
     try {
       var command = namespace.inside(List.of("ip", "monitor", "route", "nexthop"));
@@ -38,16 +38,16 @@ final class RouteEvents {
         }
       }
     } catch (IOException e) {
-      // The namespace is gone.
+      // The namespace was removed.
     }
   }
 
-  /** How many there were. */
+  /** The number of changes so far. */
   synchronized long count() {
     return count;
   }
 
-  /** Waits for one beyond {@code known}, but no longer than {@code limit}. */
+  /** Waits until there are more than {@code known} changes, but no longer than {@code limit}. */
   synchronized void await(long known, Duration limit) {
     long deadline = System.nanoTime() + limit.toNanos();
     try {

@@ -1,6 +1,6 @@
 /**
- * BGP on the LAN: the FRR of each node and the routers that it connects to. All are Debian's
- * packages.
+ * BGP on the LAN: the FRR of each node and the routers that it connects to. All programs come from
+ * Debian packages.
  */
 @NullMarked
 package io.herald.lab.router;

@@ -17,7 +17,7 @@ import java.util.Set;
  * @param replacement the address that the Service got instead
  * @param millis the time until a node answered for the replacement
  * @param holder the MAC address of the other host
- * @param questions the client's questions for the contested address
+ * @param questions the client's queries for the contested address
  * @param answers the frames that claimed the contested address
  * @param event the message of the Service's {@code AddressConflict} event
  */
@@ -31,7 +31,7 @@ public record ContestedAddress(
   private static final Duration TIMEOUT = Duration.ofSeconds(90);
 
   /**
-   * Plays the scenario. This works once in each lab, because the other host stays on the LAN.
+   * Runs the scenario. This works only once in each lab, because the other host stays on the LAN.
    *
    * @param service the name of the Service, in the default namespace
    * @param create creates that Service

@@ -33,7 +33,7 @@ public enum OwnerFailure {
       this.repair = repair;
     }
 
-    /** When it began, as {@link System#nanoTime()}. */
+    /** When the failure began, as {@link System#nanoTime()}. */
     public long began() {
       return began;
     }

@@ -1,6 +1,6 @@
 /**
- * The failures that both {@code FailoverIT} and {@code bin/bench failover} play. The callers choose
- * the client's probes, the length of a failure and the time limits.
+ * The failure scenarios that both {@code FailoverIT} and {@code bin/bench failover} run. The
+ * callers choose the client's probes, the duration of a failure and the timeouts.
  */
 @NullMarked
 package io.herald.lab.scenario;

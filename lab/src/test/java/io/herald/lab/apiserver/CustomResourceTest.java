@@ -64,15 +64,15 @@ class CustomResourceTest {
   }
 
   @Test
-  void specification_changed_countsGeneration() {
+  void spec_changed_incrementsGeneration() {
     pool("{addresses: [10.0.0.0/24]}");
     assertThat(pool("{addresses: [10.0.0.0/24]}").at("/metadata/generation").asInt()).isEqualTo(1);
     assertThat(pool("{addresses: [10.0.1.0/24]}").at("/metadata/generation").asInt()).isEqualTo(2);
   }
 
-  /** As in a cluster whose webhook is gone: only the stored version can be read. */
+  /** As in a cluster whose webhook is unavailable, only the stored version can be read. */
   @Test
-  void conversionByWebhook_nobodyAnswers_onlyTheStoredVersionIsRead() {
+  void conversionWebhook_unavailable_onlyTheStoredVersionIsReadable() {
     String hook =
         "{strategy: Webhook, webhook: {clientConfig: {url: 'https://hook.example'},"
             + " conversionReviewVersions: [v1]}}";
@@ -101,7 +101,7 @@ class CustomResourceTest {
   }
 
   @Test
-  void definition_deleted_takesItsObjectsAlong() {
+  void definition_deleted_deletesItsObjects() {
     pool("{addresses: ['1']}");
     server.delete("apiextensions.k8s.io/v1", "CustomResourceDefinition", "", "pools.example.io");
     assertThatThrownBy(() -> pool("{addresses: ['1']}"))

@@ -37,7 +37,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What the official Java client does with the server, when all is well and when it is not. */
+/** Tests the official Java client against the server, in normal operation and during failures. */
 @Tag("actors")
 class InformerTest {
 
@@ -127,7 +127,7 @@ class InformerTest {
   }
 
   @Test
-  void history_expired_informerListsAnew() {
+  void history_expired_informerRelists() {
     informer();
     service("a", "one");
     awaitSeen("add a");
@@ -150,12 +150,11 @@ class InformerTest {
   }
 
   @Test
-  void server_frozen_answersNothingUntilThawed() {
+  void server_frozen_doesNotRespondUntilResumed() {
     informer();
     server.faults().freeze();
     service("a", "one");
-    // The factory sets the client's read timeout to none, so only a limit of the call's own ends
-    // it.
+    // The factory disables the client's read timeout, so only a call timeout can end the call.
     client.setHttpClient(
         client.getHttpClient().newBuilder().callTimeout(Duration.ofSeconds(2)).build());
     assertThatThrownBy(() -> new CoreV1Api(client).listNamespacedService("default").execute())
@@ -219,7 +218,7 @@ class InformerTest {
   }
 
   @Test
-  void requests_toldToFail_failThatOften() {
+  void requests_failuresInjected_failTheConfiguredNumberOfTimes() {
     service("a", "one");
     server.faults().failNext(1);
     assertThat(services().get("default", "a").getHttpStatusCode()).isEqualTo(500);
@@ -227,7 +226,7 @@ class InformerTest {
   }
 
   @Test
-  void list_ofManyServices_comesInPages() throws Exception {
+  void list_manyServices_isPaginated() throws Exception {
     for (int i = 0; i < 25; i++) {
       service("s" + i, "one");
     }

@@ -29,8 +29,8 @@ final class Kubectl {
   }
 
   /**
-   * Those on the path, and further ones that the environment's {@code HERALD_KUBECTL} names,
-   * separated by colons.
+   * The programs on the PATH, and those in the colon-separated environment variable {@code
+   * HERALD_KUBECTL}.
    */
   static Set<Path> installed() {
     List<String> candidates = new ArrayList<>();
@@ -44,34 +44,34 @@ final class Kubectl {
         try {
           found.add(file.toRealPath());
         } catch (IOException e) {
-          // A broken link is no program.
+          // A broken symbolic link is skipped.
         }
       }
     }
     return found;
   }
 
-  /** Runs it and returns what it printed; it must succeed. */
+  /** Runs kubectl and returns its output. The command must succeed. */
   String run(String... arguments) throws Exception {
     Result result = attempt("", arguments);
     assertThat(result.exit()).as("%s: %s", String.join(" ", arguments), result.output()).isZero();
     return result.output();
   }
 
-  /** Runs it with an input; it must succeed. */
+  /** Runs kubectl with the given input. The command must succeed. */
   String pipe(String input, String... arguments) throws Exception {
     Result result = attempt(input, arguments);
     assertThat(result.exit()).as("%s: %s", String.join(" ", arguments), result.output()).isZero();
     return result.output();
   }
 
-  /** Runs it with an input. */
+  /** Runs kubectl with the given input. */
   Result attempt(String input, String... arguments) throws Exception {
     Process process = start(arguments);
     try (var out = process.getOutputStream()) {
       out.write(input.getBytes(StandardCharsets.UTF_8));
     } catch (IOException e) {
-      // It need not read its input.
+      // kubectl may exit without reading its input.
     }
     String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     if (!process.waitFor(SECONDS, TimeUnit.SECONDS)) {
@@ -81,7 +81,7 @@ final class Kubectl {
     return new Result(process.exitValue(), output);
   }
 
-  /** Starts it, with both outputs in one. */
+  /** Starts kubectl, with standard output and standard error merged. */
   Process start(String... arguments) throws IOException {
     List<String> command = new ArrayList<>(List.of(program.toString()));
     command.addAll(List.of(arguments));

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** What somebody types who follows the introductory article, with each kubectl there is. */
+/** Runs the commands that a user of the introductory sample types, with each installed kubectl. */
 @Tag("actors")
 class KubectlTest {
   @TempDir static Path credentials;
@@ -60,7 +60,7 @@ class KubectlTest {
 
   @ParameterizedTest
   @MethodSource("programs")
-  void article_applied_showsWhatARealClusterShows(Path program) throws Exception {
+  void introductorySample_applied_outputMatchesARealCluster(Path program) throws Exception {
     Kubectl kubectl = kubectl(program);
     assertThat(kubectl.pipe(Manifests.SAMPLE, "apply", "-f", "-"))
         .contains("service/nginx created", "configmap/config created", "nginx-abc created");
@@ -143,7 +143,7 @@ class KubectlTest {
 
   @ParameterizedTest
   @MethodSource("programs")
-  void objects_createdByTypedCommands_areThere(Path program) throws Exception {
+  void objects_createdByImperativeCommands_exist(Path program) throws Exception {
     Kubectl kubectl = kubectl(program);
     kubectl.run("create", "deployment", "web", "--image=nginx");
     kubectl.run("expose", "deployment", "web", "--port=80", "--type=LoadBalancer");
@@ -165,7 +165,7 @@ class KubectlTest {
 
   @ParameterizedTest
   @MethodSource("programs")
-  void service_triedOut_isNotThere(Path program) throws Exception {
+  void service_appliedAsDryRun_isNotStored(Path program) throws Exception {
     Kubectl kubectl = kubectl(program);
     assertThat(kubectl.pipe(Manifests.SERVICE, "apply", "--dry-run=server", "-f", "-"))
         .contains("created (server dry run)");

@@ -1,6 +1,6 @@
 package io.herald.lab.apiserver;
 
-/** The introductory article's objects, and a few more that tests share. */
+/** The objects of the introductory sample, and a few more that tests share. */
 final class Manifests {
   static final String SERVICE =
       """

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What clients see on the wire that neither kubectl's nor the Java client's tests show. */
+/** Tests the HTTP behavior that the kubectl and Java client tests do not cover. */
 @Tag("actors")
 class RestTest {
   private static final String SERVICES = "/api/v1/namespaces/default/services";
@@ -78,7 +78,7 @@ class RestTest {
   }
 
   @Test
-  void objectsOfTheServersOwnProcess_changed_areNotTheStoredOnes() {
+  void objectsReadInProcess_modified_doNotAffectTheStoredObjects() {
     server.applyYaml(
         """
         apiVersion: v1
@@ -103,7 +103,7 @@ class RestTest {
     assertThat(Json.text(status, "kind")).isEqualTo("Status");
   }
 
-  /** A client that gives up while it sends must not leave an object without content. */
+  /** A client that aborts while sending must not leave an empty object behind. */
   @Test
   void write_withoutBody_isStatus400_andChangesNothing() throws Exception {
     create("full");
@@ -133,7 +133,7 @@ class RestTest {
   }
 
   @Test
-  void finalizer_present_keepsObjectUntilItGoes() throws Exception {
+  void finalizer_present_keepsObjectUntilItIsRemoved() throws Exception {
     create("kept");
     String patch = "{\"metadata\":{\"finalizers\":[\"example.io/wait\"]}}";
     send("PATCH", SERVICES + "/kept", "application/merge-patch+json", patch);
@@ -167,7 +167,7 @@ class RestTest {
   }
 
   @Test
-  void watch_fromForgottenRevision_saysExpired() throws Exception {
+  void watch_fromCompactedRevision_reportsExpired() throws Exception {
     create("old");
     String revision = json(send("GET", SERVICES, "", "")).at("/metadata/resourceVersion").asText();
     server.faults().expireHistory();
@@ -178,7 +178,7 @@ class RestTest {
   }
 
   @Test
-  void podsStatus_patched_takesOnlyWhatHeraldsPolicyAllows() throws Exception {
+  void podStatus_patched_acceptsOnlyWhatHeraldsPolicyAllows() throws Exception {
     server.applyYaml(
         """
         apiVersion: v1
@@ -232,7 +232,7 @@ class RestTest {
   }
 
   @Test
-  void faults_askedForOverHttp_happen() throws Exception {
+  void faults_requestedOverHttp_areInjected() throws Exception {
     send("POST", "/herald-lab/faults", "application/json", "{\"failNext\":1}");
     assertThat(send("GET", SERVICES, "", "").statusCode()).isEqualTo(500);
     assertThat(send("GET", SERVICES, "", "").statusCode()).isEqualTo(200);

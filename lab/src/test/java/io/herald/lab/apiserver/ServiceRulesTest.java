@@ -67,7 +67,7 @@ class ServiceRulesTest {
   }
 
   @Test
-  void trafficPolicyLocal_givenAndTaken_allocatesHealthCheckPortAndFreesIt() {
+  void trafficPolicyLocal_setAndUnset_allocatesHealthCheckPortAndFreesIt() {
     String local = "{type: LoadBalancer, externalTrafficPolicy: Local, ports: [{port: 80}]}";
     int port = service("a", local).at("/spec/healthCheckNodePort").asInt();
     assertThat(port).isBetween(30000, 32767);
@@ -112,7 +112,7 @@ class ServiceRulesTest {
   }
 
   @Test
-  void type_changed_dropsAndRegainsWhatBelongsToIt() {
+  void type_changed_dropsAndRestoresTypeSpecificFields() {
     int port =
         service("a", "{type: LoadBalancer, ports: [{port: 80}]}")
             .at("/spec/ports/0/nodePort")
@@ -132,7 +132,7 @@ class ServiceRulesTest {
   }
 
   @Test
-  void clusterIp_ofDeletedService_canBeGivenAgain() {
+  void clusterIp_ofDeletedService_canBeReused() {
     String ip = service("a", "{ports: [{port: 80}]}").at("/spec/clusterIP").asText();
     String wish = "{clusterIP: " + ip + ", ports: [{port: 80}]}";
     assertThatThrownBy(() -> service("b", wish)).hasMessageContaining("already allocated");

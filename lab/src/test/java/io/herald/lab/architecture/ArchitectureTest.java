@@ -6,7 +6,10 @@ import com.tngtech.archunit.junit.ArchTag;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.junit.ArchTests;
 
-/** All rules about who may know whom. Together, since reading the classes takes the longest. */
+/**
+ * Runs all dependency rules. They are in one test class, because importing the classes is the
+ * slowest part.
+ */
 @AnalyzeClasses(packages = "io.herald", importOptions = ImportOption.DoNotIncludeTests.class)
 @ArchTag("architecture")
 class ArchitectureTest {

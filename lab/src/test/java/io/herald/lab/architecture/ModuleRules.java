@@ -15,12 +15,18 @@ import io.herald.actors.nodes.NodeFeed;
 import io.herald.actors.nodes.NodeView;
 import io.herald.health.HealthMonitor;
 
-/** The arrows between the modules, and who touches which outside thing. */
+/**
+ * The allowed dependencies between the modules, and from each module to external libraries and
+ * systems.
+ */
 final class ModuleRules {
 
   private ModuleRules() {}
 
-  /** Allocator, announcer and kubernetes do not know each other; nothing points upwards. */
+  /**
+   * The allocator, announcer and kubernetes modules do not depend on each other, and no module
+   * depends on a higher layer.
+   */
   @ArchTest
   static final ArchRule arrows_pointOneWay =
       layeredArchitecture()
@@ -66,7 +72,7 @@ final class ModuleRules {
           .mayOnlyBeAccessedByLayers("lab")
           .ensureAllClassesAreContainedInArchitecture();
 
-  /** The lab is a laboratory: it speaks to everything with whatever fits. */
+  /** The lab is test infrastructure, so it may use any library. */
   private static final String LAB = "io.herald.lab..";
 
   @ArchTest
@@ -78,7 +84,7 @@ final class ModuleRules {
           .dependOnClassesThat()
           .resideInAnyPackage("io.kubernetes..", "okhttp3..");
 
-  /** Gson reads and writes it; Akka brings another library for its own use. */
+  /** Gson reads and writes JSON. Akka includes another JSON library for its own use. */
   @ArchTest
   static final ArchRule json_hasOneLibrary =
       noClasses().should().dependOnClassesThat().resideInAPackage("spray.json..");
@@ -92,7 +98,7 @@ final class ModuleRules {
           .dependOnClassesThat()
           .resideInAPackage("org.pcap4j..");
 
-  /** The frames, the wire and the liveness of peers go on while actor systems come and go. */
+  /** Frame handling, the wire and peer liveness keep running while actor systems stop and start. */
   @ArchTest
   static final ArchRule whatOutlivesActorSystems_knowsNoAkka =
       noClasses()
@@ -105,7 +111,7 @@ final class ModuleRules {
           .dependOnClassesThat()
           .resideInAPackage("akka..");
 
-  /** The Kubernetes side is plain threads and callbacks. */
+  /** The kubernetes module uses only plain threads and callbacks. */
   @ArchTest
   static final ArchRule kubernetes_knowsNoAkka =
       noClasses()

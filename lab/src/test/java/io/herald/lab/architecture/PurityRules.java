@@ -23,7 +23,10 @@ import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.time.Instant;
 
-/** What decides is free of actors, time, threads and I/O; what crosses the network is explicit. */
+/**
+ * Decision logic uses no actors, clocks, threads or I/O, and network messages are serialized
+ * explicitly.
+ */
 final class PurityRules {
 
   private PurityRules() {}
@@ -45,7 +48,10 @@ final class PurityRules {
     "io.herald.datapath.rules..",
   };
 
-  /** All of java.net but the plain values: an address is turned into the JDK's and back. */
+  /**
+   * All of java.net except the plain value types, which are needed to convert addresses to and from
+   * the JDK's types.
+   */
   private static final DescribedPredicate<JavaClass> OPENS_CONNECTIONS =
       resideInAPackage("java.net..")
           .and(not(assignableTo(InetAddress.class)))
@@ -82,7 +88,7 @@ final class PurityRules {
           .dependOnClassesThat()
           .areAssignableTo(Thread.class);
 
-  /** Time comes in as an argument, so that tests choose it. */
+  /** The time is passed as an argument, so that tests can control it. */
   @ArchTest
   static final ArchRule decisions_readNoClock =
       noClasses()
@@ -95,7 +101,7 @@ final class PurityRules {
           .orShould()
           .callMethod(Instant.class, "now");
 
-  /** Only commands speak to a terminal; everything else logs. */
+  /** Only commands write to a terminal. All other code logs. */
   @ArchTest
   static void speaker_writesNothingToStandardStreams(JavaClasses all) {
     NO_CLASSES_SHOULD_ACCESS_STANDARD_STREAMS.check(
@@ -116,7 +122,7 @@ final class PurityRules {
           .dependOnClassesThat()
           .areAssignableTo(ObjectOutputStream.class);
 
-  /** A message that were Serializable could slip past the serializer that is meant for it. */
+  /** A Serializable message could bypass its intended serializer. */
   @ArchTest
   static final ArchRule messages_areNotSerializable =
       classes()

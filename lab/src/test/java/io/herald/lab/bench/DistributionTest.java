@@ -25,7 +25,7 @@ class DistributionTest {
   }
 
   @Test
-  void of_nothing_allZero() {
+  void of_noValues_allZero() {
     assertThat(Distribution.of()).isEqualTo(new Distribution(0, 0, 0, 0, 0));
   }
 }

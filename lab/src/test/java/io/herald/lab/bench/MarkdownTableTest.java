@@ -31,7 +31,7 @@ class MarkdownTableTest {
   }
 
   @Test
-  void rows_none_headOnly() {
+  void rows_none_printsOnlyTheHeader() {
     assertThat(new MarkdownTable("a", "b"))
         .hasToString(
             """

@@ -25,7 +25,7 @@ class SpeakerLogTest {
   }
 
   @Test
-  void first_linesBeforeTheMoment_doNotCount() {
+  void first_linesBeforeTheStartTime_doNotCount() {
     assertThat(LOG.first("announcing", "192.168.1.21", 31)).hasValue(40);
     assertThat(LOG.first("announcing", "192.168.1.21", 41)).isEmpty();
   }
@@ -45,13 +45,13 @@ class SpeakerLogTest {
   }
 
   @Test
-  void parse_whatIsNoLogLine_isLeftOut() {
+  void parse_nonLogLine_isSkipped() {
     assertThat(SpeakerLog.parse("[warning][cds] archive", 0)).isEmpty();
     assertThat(SpeakerLog.parse("{\"msg\":\"x\"}", 0)).isEmpty();
   }
 
   @Test
-  void read_filesOfTwoSpeakers_oneOrderOfTime(@TempDir Path folder) throws Exception {
+  void read_filesOfTwoSpeakers_mergesLinesChronologically(@TempDir Path folder) throws Exception {
     var now = Instant.now();
     var first = Files.writeString(folder.resolve("a"), line(now.plusMillis(5), "later"));
     var second = Files.writeString(folder.resolve("b"), line(now, "earlier") + "noise\n");

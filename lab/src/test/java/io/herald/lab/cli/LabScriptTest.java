@@ -19,7 +19,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** {@code bin/lab} in a made-up checkout, with programs that only say that they were run. */
+/**
+ * Runs {@code bin/lab} in a fake checkout, with stub programs that only print that they were run.
+ */
 @Tag("io")
 class LabScriptTest {
   private static final List<String> PROGRAMS =
@@ -87,8 +89,7 @@ class LabScriptTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"status", "power-off", "shell", "clean"})
-  void subcommand_sourcesChanged_runsWhatARunningLabWasStartedFrom(String subcommand)
-      throws IOException {
+  void subcommand_sourcesChanged_usesTheExistingBuild(String subcommand) throws IOException {
     assertThat(run(subcommand, "k8s-node")).contains("ran java").doesNotContain("ran mvn");
   }
 

@@ -16,7 +16,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The scripts on a Mac without Java, imitated by programs that only say how they were run. */
+/**
+ * Runs the scripts on a simulated Mac without Java, with stub programs that only print how they
+ * were invoked.
+ */
 @Tag("io")
 class OtherWorkstationTest {
 
@@ -34,7 +37,7 @@ class OtherWorkstationTest {
     }
     program("programs/uname", "#!/bin/sh\n[ $1 = -s ] && echo Darwin || echo arm64");
     program("programs/id", "#!/bin/sh\necho 501");
-    // The scripts look for Debian 12 with it.
+    // The scripts use grep to detect Debian 12.
     program("programs/grep", "#!/bin/sh\nexit 1");
   }
 
@@ -46,7 +49,7 @@ class OtherWorkstationTest {
     "podman, test, localhost/herald-source bin/test",
     "docker, test quick, localhost/herald-source bin/test quick"
   })
-  void withAnEngine_theWorkIsDoneInAContainer(String engine, String command, String expected)
+  void withContainerEngine_scriptRunsInAContainer(String engine, String command, String expected)
       throws Exception {
     program("programs/" + engine, "#!/bin/sh\necho \"${0##*/} $*\"; [ $1 != create ]");
 
@@ -55,7 +58,8 @@ class OtherWorkstationTest {
 
   @ParameterizedTest
   @CsvSource({"load --registry registry.invalid", "image", "demo", "test", "test quick"})
-  void withoutAnEngine_itStopsAtOnce_withOneLine(String command) throws Exception {
+  void withoutContainerEngine_scriptStopsImmediately_withOneLineMessage(String command)
+      throws Exception {
     var result = run(command);
 
     assertThat(result.status()).as(result.output()).isIn(69, 77);

@@ -18,11 +18,11 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Lints the shell scripts, and compares what has to be written in more than one place. */
+/** Lints the shell scripts, and checks that values duplicated across files match. */
 @Tag("io")
 class ScriptsTest {
 
-  /** What bash 3.2 or the BSD tools of macOS do not have. */
+  /** Features that bash 3.2 or the BSD tools of macOS lack. */
   private static final Pattern NOT_ON_MACOS =
       Pattern.compile(
           "sed (-E )?-i|mapfile|readarray|declare -A|\\$\\{\\w+(,,|\\^\\^)|&>>|\\|&|grep -P|tar .*--(sort|warning)");

@@ -120,7 +120,7 @@ class TestScriptTest {
   }
 
   @Test
-  void withoutArguments_buildsNoTools_andSaysWhatItLeftOut() throws Exception {
+  void withoutArguments_buildsNoTools_andReportsWhatItSkipped() throws Exception {
     report("surefire", PASSED_AND_SKIPPED, Instant.now().plusSeconds(3600));
 
     var result = run();
@@ -137,7 +137,7 @@ class TestScriptTest {
         .doesNotContain("mvn", "built Helm", "built Kubernetes");
   }
 
-  /** Maven is told to ignore failed tests, so that it goes on to the later modules. */
+  /** Maven is configured to ignore test failures, so that it continues with the later modules. */
   @Test
   void failedTest_failsTheRun_andIsShownWithItsMessage() throws Exception {
     report("surefire", FAILED, Instant.now().plusSeconds(3600));
@@ -165,7 +165,7 @@ class TestScriptTest {
         "[ERROR] Tests run: 9, Failures: 0, Errors: 1, Skipped: 0",
         "[ERROR] There was a timeout in the fork"
       })
-  void failureThatNoReportHolds_failsTheRun(String line) throws Exception {
+  void failureMissingFromTheReports_failsTheRun(String line) throws Exception {
     program("programs/mvn", "echo '" + line + "'");
 
     var result = run();
@@ -175,7 +175,7 @@ class TestScriptTest {
   }
 
   @Test
-  void moduleThatDoesNotCompile_isNamedWithTheError_andSoAreThoseThatNeedIt() throws Exception {
+  void moduleThatDoesNotCompile_isReportedWithTheError_andItsDependents() throws Exception {
     program(
         "programs/mvn",
         """
@@ -238,7 +238,7 @@ class TestScriptTest {
     program("programs/mvn", "echo mvn \"$@\"; exit " + status);
   }
 
-  /** A report from the future counts as written by the run. */
+  /** A report with a future modification time counts as written by the run. */
   private void report(String plugin, String text, Instant written) throws IOException {
     var file = write("lab/target/" + plugin + "-reports/TEST-a.MeshIT.xml", text);
     Files.setLastModifiedTime(file, FileTime.from(written));

@@ -18,7 +18,7 @@ final class ContractTable {
 
   private ContractTable() {}
 
-  /** A row; {@code section} as {@code 1.10}. */
+  /** A row. {@code section} is a number such as {@code 1.10}. */
   record Row(String section, int line, String fact, String verdict, String how, String tests) {
     @Override
     public String toString() {

@@ -11,9 +11,15 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
-/** The table of facts and the tests that show them: whoever renames a test mends the table. */
+/**
+ * Checks the table of facts against the tests that verify them. If you rename a test, update the
+ * table.
+ */
 class ContractTest {
-  /** How many facts each section has. A fact that is added raises its number; none may go. */
+  /**
+   * The number of facts in each section. Increase it when you add a fact. Facts must not be
+   * removed.
+   */
   private static final Map<String, Integer> FACTS = new LinkedHashMap<>();
 
   static {
@@ -48,7 +54,7 @@ class ContractTest {
   }
 
   @Test
-  void row_everyOne_hasAFactAndAVerdict_andExplainsADifference() {
+  void row_each_hasAFactAndAVerdict_andExplainsADifference() {
     for (Row row : ContractTable.rows()) {
       assertThat(row.verdict()).as("%s", row).isIn("kept", "differs");
       assertThat(row.fact()).as("%s", row).isNotEmpty();
@@ -59,7 +65,7 @@ class ContractTest {
   }
 
   @Test
-  void row_everyOne_namesTestsThatRun() {
+  void row_each_namesTestsThatRun() {
     for (Row row : ContractTable.rows()) {
       assertThat(REFERENCE.matcher(row.tests()).replaceAll("").replaceAll("[, ]", ""))
           .as("%s: what stands beside its tests", row)

@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** The reasons on the page {@code docs/status.md} are those that the code gives. */
+/** Checks that the reasons in {@code docs/status.md} match those in the code. */
 class StatusPageTest {
   private static final Pattern ROW = Pattern.compile("(?m)^\\| ([^|]+) \\| `([^`]+)` \\|");
 
@@ -29,7 +29,7 @@ class StatusPageTest {
   }
 
   @Test
-  void reason_everyOne_standsInTheCode() throws IOException {
+  void reason_each_appearsInTheCode() throws IOException {
     var code = new StringBuilder();
     for (var module : List.of("allocator", "kubernetes", "cluster-bootstrap", "commands")) {
       try (Stream<Path> files = Files.walk(Checkout.file(module).resolve("src/main/java"))) {

@@ -28,8 +28,8 @@ import javax.tools.SimpleJavaFileObject;
 import javax.tools.ToolProvider;
 
 /**
- * What stands in the test sources of all modules, read by the compiler's own parser: other modules'
- * test classes are not on this one's class path.
+ * The test sources of all modules, read with the compiler's parser, because the test classes of
+ * other modules are not on this module's class path.
  */
 final class TestSources {
   private static final Set<String> RUN =
@@ -40,7 +40,7 @@ final class TestSources {
   private final Map<String, List<Path>> files = new HashMap<>();
   private final Map<Path, Set<String>> running = new HashMap<>();
 
-  /** Reads them all. */
+  /** Reads all test sources. */
   TestSources() {
     try (Stream<Path> modules = Files.list(Checkout.file("."));
         var manager = COMPILER.getStandardFileManager(null, null, null)) {
@@ -69,9 +69,9 @@ final class TestSources {
   }
 
   /**
-   * The modules that have a class of this name.
+   * The modules that have a class with this name.
    *
-   * @param simpleName as {@code ChainIT}
+   * @param simpleName a name such as {@code ChainIT}
    */
   List<String> modulesOf(String simpleName) {
     return files.getOrDefault(simpleName, List.of()).stream().map(TestSources::module).toList();
@@ -81,7 +81,7 @@ final class TestSources {
     return Checkout.file(".").normalize().relativize(file.normalize()).getName(0).toString();
   }
 
-  /** The methods of the class of that module that run as tests: none that is disabled. */
+  /** The test methods of the given class in the given module, excluding disabled ones. */
   Set<String> testsOf(String module, String simpleName) {
     return files.getOrDefault(simpleName, List.of()).stream()
         .filter(file -> module(file).equals(module))
@@ -89,7 +89,7 @@ final class TestSources {
         .collect(Collectors.toSet());
   }
 
-  /** The same for the text of one source file. */
+  /** The enabled test methods in the text of one source file. */
   static Set<String> testsIn(String source) {
     var file =
         new SimpleJavaFileObject(URI.create("string:///Source.java"), JavaFileObject.Kind.SOURCE) {
@@ -103,7 +103,7 @@ final class TestSources {
         .collect(Collectors.toSet());
   }
 
-  /** All in one go: to set up a compiler takes longer than to read a file. */
+  /** Parses all files at once, because setting up a compiler takes longer than reading a file. */
   private static List<CompilationUnitTree> parse(Iterable<? extends JavaFileObject> sources) {
     var task = (JavacTask) COMPILER.getTask(null, null, null, List.of(), null, sources);
     try {

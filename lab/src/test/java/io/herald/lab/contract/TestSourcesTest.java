@@ -46,19 +46,19 @@ class TestSourcesTest {
       """;
 
   @Test
-  void testsIn_source_areThoseThatRun() {
+  void testsIn_source_returnsTheEnabledTests() {
     assertThat(TestSources.testsIn(SOURCE))
         .containsExactlyInAnyOrder(
             "fact_isTrue_isATest", "rule_field_isATest", "inANestedClass_isATest");
   }
 
   @Test
-  void testsIn_disabledClass_areNone() {
+  void testsIn_disabledClass_returnsNone() {
     assertThat(TestSources.testsIn("@Disabled " + SOURCE)).isEmpty();
   }
 
   @Test
-  void modulesOf_twoClassesOfOneName_areBoth() {
+  void modulesOf_twoClassesWithTheSameName_returnsBothModules() {
     assertThat(new TestSources().modulesOf("ClaimsTest"))
         .containsExactlyInAnyOrder("lab", "announcer");
     assertThat(new TestSources().testsOf("announcer", "ClaimsTest"))

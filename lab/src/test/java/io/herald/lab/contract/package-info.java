@@ -1,4 +1,4 @@
-/** Keeps {@code docs/contract.md} true. */
+/** Checks that {@code docs/contract.md} stays accurate. */
 @NullMarked
 package io.herald.lab.contract;
 

@@ -16,18 +16,18 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
 /**
- * Whatever is wrong is said with object, field and fix, the last valid configuration stays in
- * force, and the Service that worked before goes on working meanwhile.
+ * Every error is reported with the object, the field and a fix. The last valid configuration stays
+ * in effect, and a Service that worked before keeps working.
  */
 @InLab
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class BadInputIT {
-  /** Exit status of a speaker that cannot start where it is (EX_UNAVAILABLE). */
+  /** The exit status of a speaker that cannot start in its environment (EX_UNAVAILABLE). */
   private static final int UNAVAILABLE = 69;
 
   /**
-   * Longest time the Service that works may go without an answer: a scheduling delay on a loaded
-   * machine, and no takeover.
+   * The longest time that the working Service may be unanswered. It allows for a scheduling delay
+   * on a loaded machine, but not for a takeover.
    */
   private static final double QUIET_GAP_MILLIS = 1000;
 
@@ -58,7 +58,7 @@ class BadInputIT {
   }
 
   @Test
-  void configMap_withAnUnknownKey_isNamed_andTheLastValidOneStaysInForce() {
+  void configMap_unknownKey_isReported_andTheLastValidConfigurationStaysInEffect() {
     cluster.configure(
         """
         apiVersion: v1
@@ -80,7 +80,7 @@ class BadInputIT {
   }
 
   @Test
-  void pools_thatOverlap_areBothNamed_andTheLastValidConfigurationStaysInForce() {
+  void pools_overlapping_areBothReported_andTheLastValidConfigurationStaysInEffect() {
     cluster.configure(pool("first", "10.9.0.0/24") + "---\n" + pool("second", "10.9.0.128/25"));
     assertThat(problemWith("second"))
         .contains("overlaps", "spec.addresses[0] of", "first", "leave the shared addresses");
@@ -91,7 +91,7 @@ class BadInputIT {
   }
 
   @Test
-  void service_thatAsksForAnUnknownPool_isTold_andGetsItsAddressOnceThePoolIsRight() {
+  void service_requestsUnknownPool_getsAnEvent_andAnAddressOnceThePoolIsFixed() {
     cluster.configure(Cluster.annotated("lost", "metallb.io/address-pool: nowhere"));
     assertThat(cluster.eventMessage("lost", "AllocationFailed"))
         .contains("default/lost", "unknown pool \"nowhere\"", "metallb.io/address-pool");
@@ -100,7 +100,7 @@ class BadInputIT {
   }
 
   @Test
-  void service_thatAsksForAnAddressOutsideEveryPool_isTold() {
+  void service_requestsAddressOutsideEveryPool_getsAnEvent() {
     cluster.configure(Cluster.service("outside", "loadBalancerIP: 192.168.1.99"));
     assertThat(cluster.eventMessage("outside", "AllocationFailed"))
         .contains(
@@ -109,7 +109,7 @@ class BadInputIT {
   }
 
   @Test
-  void services_thatWantOneAddress_theSecondIsToldWhoHasIt() {
+  void services_requestTheSameAddress_secondGetsAnEventThatNamesTheHolder() {
     cluster.configure(Cluster.service("rival", "loadBalancerIP: " + address));
     assertThat(cluster.eventMessage("rival", "AllocationFailed"))
         .contains("default/rival", address, "default/" + STEADY);
@@ -117,7 +117,7 @@ class BadInputIT {
   }
 
   @Test
-  void speaker_withoutAUsableInterface_saysWhich_isNotReady_andIsThereWhenOneAppears() {
+  void speaker_noUsableInterface_logsTheInterfaces_andIsNotReadyUntilOneAppears() {
     var host = plug("lone", 150);
     var daemon = speaker(host, Map.of("HERALD_NETWORK_EXCLUDED_INTERFACES", "^eth0$"));
     daemon.start();
@@ -140,7 +140,7 @@ class BadInputIT {
   }
 
   @Test
-  void speaker_withoutTheRightToOpenRawSockets_endsAndSaysWhatToGrant() {
+  void speaker_withoutRawSocketPermission_exitsAndLogsWhatToGrant() {
     var host = plug("unprivileged", 151);
     var command = new ArrayList<>(List.of("setpriv", "--bounding-set", "-net_raw"));
     command.addAll(cluster.lab().loneSpeaker(host, Map.of()));
@@ -151,7 +151,7 @@ class BadInputIT {
   }
 
   @Test
-  void speaker_whosePortIsTaken_endsAndNamesThePort_andTheOneThatRunsIsNotDisturbed() {
+  void speaker_portInUse_exitsAndNamesThePort_andTheRunningSpeakerIsUnaffected() {
     var host = cluster.lab().nodes().get(0).host();
     var command = cluster.lab().loneSpeaker(host, Map.of());
     var result = host.namespace().run(command.toArray(String[]::new));

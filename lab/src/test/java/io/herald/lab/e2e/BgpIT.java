@@ -30,8 +30,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 
 /**
- * Services behind routers: the routes are read from the routers' kernels, and the client goes by
- * them. The last test takes a node away.
+ * Tests Services behind routers. The routes are read from the routers' kernels, and the client's
+ * traffic follows them. The last test powers a node off.
  */
 @NeedsRoot
 @Tag("timed")
@@ -39,7 +39,7 @@ import org.junit.jupiter.api.TestMethodOrder;
 class BgpIT {
   private static final Duration WAIT_TIMEOUT = Duration.ofSeconds(60);
 
-  /** What a busy machine takes beyond the 300 ms of BFD. */
+  /** Allows for delays on a busy machine, in addition to the 300 ms of BFD. */
   private static final double POWER_OFF_BOUND = 3000;
 
   private static final String EXCLUDED = "node.kubernetes.io/exclude-from-external-load-balancers";
@@ -80,7 +80,7 @@ class BgpIT {
 
   @Test
   @Order(1)
-  void service_isReachedThroughTheRouter_overBothFamilies_byEveryNode() {
+  void service_isReachedThroughTheRouter_overBothFamilies_viaEveryNode() {
     await(nodes, routed.frr(), routed.bird());
     for (var address : addresses) {
       // The routes can arrive before the nodes have their rules.
@@ -121,7 +121,7 @@ class BgpIT {
 
   @Test
   @Order(2)
-  void excludedNode_isNoNextHop_untilTheLabelGoes() {
+  void excludedNode_isNotANextHop_untilTheLabelIsRemoved() {
     var node = nodes.get(2);
     lab.kubectl("label", "node", node.name(), EXCLUDED + "=").orThrow("kubectl label");
     await(nodes.subList(0, 2), routed.frr(), routed.bird());
@@ -173,7 +173,7 @@ class BgpIT {
 
   @Test
   @Order(5)
-  void poolAnnouncedInBothWays_isAnsweredOnTheLan_andRoutedAllTheSame() {
+  void poolAnnouncedByLayer2AndBgp_isAnsweredOnTheLan_andStillRouted() {
     lab.api()
         .applyYaml(
             """
@@ -195,7 +195,7 @@ class BgpIT {
 
   @Test
   @Order(6)
-  void extras_reachEveryNode_andABadLineIsNamedOnTheConfigMap() {
+  void extras_reachEveryNode_andABadLineIsReportedOnTheConfigMap() {
     lab.api()
         .applyYaml(
             """
@@ -229,10 +229,10 @@ class BgpIT {
 
   @Test
   @Order(7)
-  void badPassword_isNamedOnTheBgpPeer_andTheSessionStays() {
+  void badPassword_isReportedOnTheBgpPeer_andTheSessionStaysUp() {
     changePassword("has a space");
     new Expectations(lab, WAIT_TIMEOUT).awaitEvent(Cluster.HERALD, "bird4", "ConfigurationWarning");
-    // Its route comes by the session that the BGPPeer describes.
+    // The route of this Service is advertised over the session that the BGPPeer describes.
     lab.api().applyYaml(Cluster.service("later"));
     var address = lab.awaitAddress("default", "later", WAIT_TIMEOUT);
     routed.awaitNextHops(routed.bird(), address, nodes, WAIT_TIMEOUT);
@@ -260,7 +260,7 @@ class BgpIT {
 
   @Test
   @Order(9)
-  void nodePowersOff_theRouterLeavesIt_andTakesItBack() {
+  void nodePowersOff_routerRemovesItsRoute_andRestoresItAfterPowerOn() {
     var victim = nodes.get(2);
     var address = addresses.get(1);
     routed.awaitBfd(WAIT_TIMEOUT);

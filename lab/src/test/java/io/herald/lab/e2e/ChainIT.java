@@ -11,7 +11,10 @@ import java.time.Duration;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** From kubectl to the page, and back: Services come, change and go. */
+/**
+ * Tests the whole path from kubectl to the served page, as Services are created, changed and
+ * deleted.
+ */
 @InLab
 class ChainIT {
   private static final String SAMPLES = "manifests/samples/article/";
@@ -20,8 +23,8 @@ class ChainIT {
   private static final Duration API_OUTAGE = Duration.ofSeconds(12);
 
   /**
-   * Longest time without an answer while nothing is wrong with the network: far above a scheduling
-   * delay of a loaded machine, far below a takeover that should not happen.
+   * The longest time without an answer on a healthy network. It is far above a scheduling delay on
+   * a loaded machine, and far below the duration of an unwanted takeover.
    */
   private static final double QUIET_GAP_MILLIS = 1000;
 
@@ -32,7 +35,7 @@ class ChainIT {
   }
 
   @Test
-  void article_applied_addressIsAnsweredAndThePageIsServed() {
+  void introductorySample_applied_addressIsAnsweredAndThePageIsServed() {
     kubectl("apply", "-f", SAMPLES + "config.yaml");
     kubectl("apply", "-f", SAMPLES + "nginx-service.yaml");
 
@@ -57,7 +60,7 @@ class ChainIT {
   }
 
   @Test
-  void dualStackService_bothAddressesAreServed_andAreTakenWhenThePoolGoes() {
+  void dualStackService_bothAddressesAreServed_andAreReleasedWhenThePoolIsDeleted() {
     kubectl("apply", "-f", SAMPLES + "dual-stack/");
 
     var addresses = cluster.lab().awaitAddresses("default", "nginx-dual", 2, Cluster.WAIT_TIMEOUT);
@@ -67,7 +70,7 @@ class ChainIT {
       assertThat(cluster.expect().awaitPage(address, Cluster.PORT)).contains("nginx");
     }
 
-    // Back to the ConfigMap, which has no pool with both families.
+    // Herald falls back to the ConfigMap, which has no pool with both families.
     kubectl("-n", Cluster.HERALD, "delete", "ipaddresspool,l2advertisement", "--all");
     assertThat(cluster.eventMessage("nginx-dual", "ClearAssignment"))
         .contains("not allowed by config");
@@ -76,7 +79,7 @@ class ChainIT {
   }
 
   @Test
-  void withoutNodePorts_theAddressLeadsToThePodsAllTheSame() {
+  void withoutNodePorts_theAddressStillReachesThePods() {
     cluster.configure(Cluster.service("portless", "allocateLoadBalancerNodePorts: false"));
 
     var address = cluster.serve("portless");
@@ -86,14 +89,14 @@ class ChainIT {
   }
 
   @Test
-  void service_deleted_answeringEnds() {
+  void service_deleted_addressIsNoLongerAnswered() {
     var address = cluster.serveNew("deleted");
     kubectl("delete", "svc", "deleted");
     cluster.awaitSilence(address);
   }
 
   @Test
-  void typeChanged_addressGoesAndComesBack() {
+  void typeChanged_addressIsReleasedAndAssignedAgain() {
     var address = cluster.serveNew("changed");
     type("changed", "ClusterIP");
     cluster.awaitSilence(address);
@@ -105,7 +108,7 @@ class ChainIT {
   }
 
   @Test
-  void addressFreed_goesToTheServiceThatWaits() {
+  void addressFreed_isAssignedToThePendingService() {
     var pool = "metallb.io/address-pool: single";
     cluster.configure(Cluster.annotated("holder", pool));
     var address = cluster.serve("holder");
@@ -118,7 +121,7 @@ class ChainIT {
   }
 
   @Test
-  void apiServerDown_answeringGoesOn_andNothingChangesHandsWhenItReturns() {
+  void apiServerDown_addressesAreStillAnswered_andNothingMovesWhenItReturns() {
     var address = cluster.serveNew("steady");
     var announcer = cluster.assertOneAnswerer(address);
     var pids = cluster.pids();
@@ -151,7 +154,7 @@ class ChainIT {
   }
 
   @Test
-  void poolOfProtocolBgp_givesAnAddressThatNobodyAnnounces() {
+  void poolWithProtocolBgp_assignsAnAddressThatIsNotAnnounced() {
     cluster.configure(
         """
         apiVersion: v1
@@ -172,7 +175,7 @@ class ChainIT {
         .isZero();
   }
 
-  /** Such a pool is no mistake by itself: its other addresses may well be free. */
+  /** Such a pool is not an error in itself, because its other addresses may be free. */
   @Test
   void nodesOwnAddressInAPool_poolIsValid_andOnlyThatNodeEverAnswersForIt() {
     var nodes = cluster.lab().nodes().stream().map(node -> node.host().addresses()).toList();
@@ -201,7 +204,10 @@ class ChainIT {
     }
   }
 
-  /** As keepalived and its like do, also with an address that they find in a Service's status. */
+  /**
+   * keepalived and similar programs do this, even with an address that they find in a Service's
+   * status.
+   */
   @Test
   void address_thatAProgramPutsOnANode_staysWithItsService_andAnEventNamesTheNode() {
     var address = cluster.serveNew("borrowed");
@@ -224,7 +230,7 @@ class ChainIT {
   }
 
   @Test
-  void rangeMovedAndServiceCreated_inOneApply_itGetsWhatBothAllow_andKeepsIt() {
+  void rangeMovedAndServiceCreated_inOneApply_getsAndKeepsAnAddressInBothRanges() {
     cluster.configure(
         """
         apiVersion: v1
@@ -239,7 +245,7 @@ class ChainIT {
             + Cluster.service("prompt"));
     assertThat(cluster.serve("prompt")).isEqualTo("192.168.1.215");
 
-    // Only the new configuration has this one.
+    // Only the new configuration contains this address.
     cluster.configure(Cluster.service("later", "loadBalancerIP: 192.168.1.225"));
     cluster.serve("later");
     assertThat(cluster.ingress("prompt")).containsExactly("192.168.1.215");
@@ -254,7 +260,7 @@ class ChainIT {
     assertThat(answersPing(address)).isFalse();
   }
 
-  /** By an ICMP echo, since root asks. */
+  /** Uses an ICMP echo request, because the test runs as root. */
   private boolean answersPing(String address) {
     return cluster
         .lab()
@@ -265,7 +271,7 @@ class ChainIT {
 
   /** kube-proxy in IPVS mode gives every node every address of a Service. */
   @Test
-  void everyNodeHasTheAddress_asWithIpvs_strictArpLeavesTheAnswerToOne() {
+  void everyNodeHasTheAddress_asWithIpvs_onlyOneAnswersWithStrictArp() {
     var address = "192.168.1.210";
     try {
       cluster.lab().nodes().forEach(node -> bind(node, "add", address, "1"));

@@ -21,7 +21,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** A lab with Herald at work in it, and what every end-to-end test does with one. */
+/** A lab that runs Herald, with the operations that all end-to-end tests share. */
 final class Cluster implements AutoCloseable {
   /** The namespace of Herald's own objects. */
   static final String HERALD = "herald-system";
@@ -29,13 +29,18 @@ final class Cluster implements AutoCloseable {
   /** The port of every Service here. */
   static final int PORT = 8080;
 
-  /** For what is not timed: a loaded machine may be slow, but it gets there. */
+  /**
+   * The timeout for waits whose duration is not under test. It allows for a slow, loaded machine.
+   */
   static final Duration WAIT_TIMEOUT = Duration.ofSeconds(60);
 
-  /** How long the client asks who has an address, to see everybody who answers. */
+  /** How long the client queries an address in order to see every host that answers. */
   static final Duration GLANCE = Duration.ofMillis(300);
 
-  /** The article's pool and more: pools that only give an address to who asks for them. */
+  /**
+   * The pool of the introductory sample and additional pools, some of which assign addresses only
+   * on request.
+   */
   private static final String CONFIGURATION =
       """
       apiVersion: v1
@@ -78,7 +83,7 @@ final class Cluster implements AutoCloseable {
     return start(LabOptions.defaults().withNodes(nodes));
   }
 
-  /** The same with any options. */
+  /** Starts a lab with the given options and waits until its speakers are one cluster. */
   static Cluster start(LabOptions options) {
     var cluster = new Cluster(Lab.start(options));
     cluster.apply(Checkout.file("manifests/samples/article/nginx-deployment.yaml"));
@@ -86,7 +91,10 @@ final class Cluster implements AutoCloseable {
     return cluster;
   }
 
-  /** Makes it whole again: every speaker runs, the usual pools, no Service. */
+  /**
+   * Resets the cluster, so that every speaker runs, the usual pools exist, and there are no
+   * Services.
+   */
   void fresh() {
     for (var node : lab.nodes()) {
       if (!node.host().powered()) {
@@ -102,7 +110,8 @@ final class Cluster implements AutoCloseable {
         lab.api().delete("v1", "Service", "default", name);
       }
     }
-    // The next Service of that name would be taken to be announced as long as this one still is.
+    // While these addresses are still announced, the next Service with the same name would appear
+    // to be announced too.
     given.forEach(this::awaitSilence);
     for (var kind : RESOURCES) {
       for (var object : lab.api().list("metallb.io/v1beta1", kind, HERALD)) {
@@ -156,13 +165,16 @@ final class Cluster implements AutoCloseable {
   /**
    * A Service for the nginx pods.
    *
-   * @param spec further fields of its spec, as {@code loadBalancerIP: 192.168.1.210}
+   * @param spec additional fields of its spec, such as {@code loadBalancerIP: 192.168.1.210}
    */
   static String service(String name, String... spec) {
     return annotated(name, "", spec);
   }
 
-  /** The same with annotations, as {@code metallb.io/address-pool: default}. */
+  /**
+   * A Service for the nginx pods with annotations, such as {@code metallb.io/address-pool:
+   * default}.
+   */
   static String annotated(String name, String annotations, String... spec) {
     var fields = Arrays.stream(spec).map(field -> ", " + field).reduce("", String::concat);
     return """
@@ -174,20 +186,20 @@ final class Cluster implements AutoCloseable {
         .formatted(name, annotations, PORT, fields);
   }
 
-  /** Waits until a Service has an address that one node answers for, and gives it. */
+  /** Waits until a Service has an address that one node answers for, and returns the address. */
   String serve(String service) {
     var address = lab.awaitAddress("default", service, WAIT_TIMEOUT);
     lab.awaitAnnouncer(address, WAIT_TIMEOUT);
     return address;
   }
 
-  /** Creates a Service and does the same. */
+  /** Creates a Service, waits until one node answers for its address, and returns the address. */
   String serveNew(String service) {
     configure(service(service));
     return serve(service);
   }
 
-  /** Waits until nobody answers for an address. */
+  /** Waits until no host answers for an address. */
   void awaitSilence(String address) {
     Lab.poll(
         "nobody to answer for " + address,
@@ -197,12 +209,12 @@ final class Cluster implements AutoCloseable {
                 .filter(report -> report.answerers() == 0));
   }
 
-  /** The message of an event, waited for. */
+  /** Waits for an event and returns its message. */
   String eventMessage(String object, String reason) {
     return expect.awaitEvent("default", object, reason).path("message").asText();
   }
 
-  /** The address of a Service as it stands now, empty without one. */
+  /** The current addresses of a Service, or an empty list if it has none. */
   List<String> ingress(String service) {
     var object = lab.api().get("v1", "Service", "default", service).orElseThrow();
     return Json.at(object, "status", "loadBalancer", "ingress").findValuesAsText("ip");
@@ -218,7 +230,7 @@ final class Cluster implements AutoCloseable {
     return lab.nodes().stream().map(node -> lab.speaker(node).pid()).toList();
   }
 
-  /** One node answers for the address, and only one, for a while. */
+  /** Asserts that exactly one node answers for the address during a short period. */
   Node assertOneAnswerer(String address) {
     var node = lab.awaitAnnouncer(address, WAIT_TIMEOUT);
     var report = client().whoHas(address, GLANCE.multipliedBy(3));
@@ -227,7 +239,7 @@ final class Cluster implements AutoCloseable {
     return node;
   }
 
-  /** Waits until one node answers for the address, and only one, for a while. */
+  /** Waits until exactly one node answers for the address during a short period. */
   Node awaitOneAnswerer(String address) {
     Lab.poll(
         "one answerer for " + address,

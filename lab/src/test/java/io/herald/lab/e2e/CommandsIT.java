@@ -27,7 +27,7 @@ class CommandsIT {
   @TempDir private Path folder;
 
   @Test
-  void commands_tellAHealthyCluster_aClosedPort_andADeadNodeApart() throws Exception {
+  void commands_distinguishAHealthyCluster_aClosedPort_andADeadNode() throws Exception {
     try (var cluster = Cluster.start(3)) {
       try {
         var address = cluster.serveNew("web");

@@ -13,11 +13,13 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * Watches one address while something happens to the node that answers for it. The client asks for
- * it every 5 ms and requests a page every 20 ms from begin to end.
+ * Monitors one address while the node that answers for it is disrupted. Throughout, the client
+ * queries the address every 5 ms and requests a page every 20 ms.
  */
 final class Failover {
-  /** Before the blow, so that the client's gaps have something to begin with. */
+  /**
+   * How long the probes run before the failure, so that a gap has an earlier answer to start from.
+   */
   private static final Duration RUN_UP = Duration.ofMillis(300);
 
   private final Cluster cluster;
@@ -43,17 +45,17 @@ final class Failover {
     return address;
   }
 
-  /** Who answered when it began. */
+  /** The node that answered when the monitoring began. */
   Node owner() {
     return owner;
   }
 
-  /** Waits until another node than the owner, and only one, answers. */
+  /** Waits until exactly one node answers, and it is not the original owner. */
   Node awaitNewOwner() {
     return awaitNewOwner(owner);
   }
 
-  /** The same for an owner of later. */
+  /** Waits until exactly one node answers, and it is not the given former owner. */
   Node awaitNewOwner(Node former) {
     return OwnerFailure.awaitTakeover(cluster.lab(), address, former);
   }
@@ -68,7 +70,7 @@ final class Failover {
     return failure.begin(cluster.lab(), owner, List.of(address), length);
   }
 
-  /** Ends the requests, and checks the rules for this failure. */
+  /** Stops the requests, and checks the rules for this failure. */
   void assertNoViolation(OwnerFailure failure) {
     var answers = answers();
     assertThat(failure.violations(answers.moves(), requests().lost(), requests().toString()))
@@ -76,7 +78,10 @@ final class Failover {
         .isEmpty();
   }
 
-  /** Ends the watching; the address was never without an answer for longer than this. */
+  /**
+   * Stops the monitoring, and asserts that the address was never unanswered for longer than the
+   * bound.
+   */
   ProbeResult assertOutageBelow(Duration bound) {
     var result = questions.stop();
     System.out.printf(
@@ -88,7 +93,10 @@ final class Failover {
     return result;
   }
 
-  /** The same after the owner left the LAN at {@code off}: answers in its name no longer count. */
+  /**
+   * Asserts the bound after the owner left the LAN at {@code off}. Later answers on its behalf do
+   * not count.
+   */
   void assertOutageBelow(Duration bound, long off) {
     double gap = assertOutageBelow(bound).longestGapMillis();
     var report = PowerOffReport.of(answers(), gap, owner.host().addresses().mac(), off);
@@ -96,12 +104,12 @@ final class Failover {
     assertThat(report.outageMillis()).as("%s", answers()).isLessThan(bound.toMillis());
   }
 
-  /** What became of the requests, which a client with a warm cache sent. */
+  /** The result of the requests, which a client with a warm neighbor cache sent. */
   ProbeResult requests() {
     return requests.stop();
   }
 
-  /** Who answered from the beginning on, by the frames. */
+  /** The hosts that answered since the monitoring began, according to the captured frames. */
   AnswerReport answers() {
     return cluster.client().answers(address, since);
   }

@@ -29,9 +29,9 @@ import org.junit.jupiter.api.Test;
 /**
  * One run of each failure scenario, named as in the table of failure scenarios in the README.
  *
- * <p>The bounds are those of a machine that builds and tests at the same time, where a process may
- * wait a second for its turn: they tell a takeover by the standby from one that waits for the
- * cluster (10 s and more). The real targets are measured by {@code bin/bench failover}.
+ * <p>The bounds allow for a machine that builds and tests at the same time, where a process may
+ * wait a second for the CPU. They distinguish a takeover by the standby from one that waits for the
+ * cluster (10 s or more). {@code bin/bench failover} measures the real targets.
  */
 @InLab
 @Tag("timed")
@@ -43,24 +43,27 @@ class FailoverIT {
   private static final Duration KILL_BOUND = Duration.ofSeconds(2);
 
   /**
-   * The target is 100 ms. Nothing dies here, so nothing needs detecting; but a starting speaker
-   * takes every processor for seconds, and answers 650 ms late were seen while others built.
+   * The target is 100 ms, because there is no failure to detect. However, a starting speaker uses
+   * every CPU for seconds, and concurrent builds can delay answers by 650 ms.
    */
   static final Duration PLANNED_BOUND = Duration.ofMillis(1500);
 
-  /** The target is 2 s after healing. */
+  /** The target is 2 s after the network is restored. */
   private static final Duration TWO_ANSWERERS_BOUND = Duration.ofSeconds(4);
 
-  /** How long the paused speaker stands still. */
+  /** How long the speaker is paused. */
   private static final Duration PAUSE = Duration.ofSeconds(2);
 
-  /** Time for a hundred requests, half of which would meet a dead pod if they could. */
+  /**
+   * Enough time for a hundred requests, half of which would go to a dead pod if it were still in
+   * use.
+   */
   private static final Duration AFTERMATH = Duration.ofSeconds(2);
 
   private final Cluster cluster;
   private final Lab lab;
 
-  /** As they were when the test began. */
+  /** The cluster members at the start of the test. */
   private Set<String> members = Set.of();
 
   FailoverIT(Cluster cluster) {
@@ -69,7 +72,7 @@ class FailoverIT {
   }
 
   @Test
-  void f1_ownersNodePowersOff_aStandbyAnswersSoon_andKeepsItWhenTheNodeReturns() {
+  void f1_ownersNodePowersOff_standbyAnswersSoon_andKeepsTheAddressWhenTheNodeReturns() {
     var failover = begin("f1");
     Node newOwner;
     try (var failure = failover.fail(POWER_OFF)) {
@@ -81,9 +84,9 @@ class FailoverIT {
     assertThat(cluster.assertOneAnswerer(address("f1"))).isEqualTo(newOwner);
   }
 
-  /** The nodes with a pod send requests only there. */
+  /** A node that has a pod sends requests only to that pod. */
   @Test
-  void f1_sameNodeIsPreferred_theAddressGoesToTheOtherPod_andNoRequestMeetsADeadOne() {
+  void f1_sameNodeIsPreferred_addressMovesToTheOtherPod_andNoRequestGoesToADeadPod() {
     cluster.configure(Cluster.service("f1-near", "trafficDistribution: PreferSameNode"));
     var failover = new Failover(cluster, cluster.serve("f1-near"));
     var withPods = nodesWithPods();
@@ -102,7 +105,7 @@ class FailoverIT {
   }
 
   @Test
-  void f3_speakerIsKilled_othersAnswerInItsName_andNoConnectionIsCut() throws IOException {
+  void f3_speakerIsKilled_othersAnswerOnItsBehalf_andNoConnectionBreaks() throws IOException {
     var failover = begin("f3");
     try (var held = HeldConnections.open(lab.clientHost(), failover.address(), Cluster.PORT)) {
       failover.fail(SPEAKER_KILLED, AFTERMATH).close();
@@ -125,7 +128,7 @@ class FailoverIT {
   }
 
   @Test
-  void f4_ownersLinkIsCutAndRestored_oneAnswersInTheEnd_andNobodyHasToJoin() {
+  void f4_ownersLinkIsCutAndRestored_oneNodeAnswersInTheEnd_andNoSpeakerHasToRejoin() {
     var failover = begin("f4");
     var failure = failover.fail(CABLE_PULLED);
     failover.assertOutageBelow(POWER_OFF_BOUND, failure.began());
@@ -135,7 +138,7 @@ class FailoverIT {
   }
 
   @Test
-  void f4_networkBeyondTheLinkIsCutAndRestored_twoAnswerOnlyForAMoment() {
+  void f4_networkBeyondTheLinkIsCutAndRestored_twoNodesAnswerOnlyBriefly() {
     var failover = begin("f4-beyond");
     var failure = failover.fail(NETWORK_CUT);
     failover.assertOutageBelow(POWER_OFF_BOUND, failure.began());
@@ -144,7 +147,7 @@ class FailoverIT {
   }
 
   @Test
-  void f8_speakerIsPausedAndGoesOn_nothingMoves() {
+  void f8_speakerIsPausedAndResumed_noAddressMoves() {
     var failover = begin("f8");
 
     failover.fail(SPEAKER_PAUSED, PAUSE).close();
@@ -156,8 +159,9 @@ class FailoverIT {
   }
 
   /**
-   * The smaller side has the API server and plans alone for a while, also for an address that only
-   * the larger side may announce. Then the cut is healed and the API server gone: that plan stays.
+   * The smaller side of a partition has the API server and plans alone for a while, including for
+   * an address that only the larger side may announce. Then the API server stops and the partition
+   * heals, so that plan stays in effect.
    */
   @Test
   void f9_smallerSidePlansAlone_theLargerOneKeepsItsAddresses() {
@@ -165,7 +169,7 @@ class FailoverIT {
     cluster.serve("f9-local");
     var alone = nodeWithoutPods();
     var others = lab.nodes().stream().filter(node -> node != alone).toList();
-    // Addresses are spread over the nodes, so of two more one is there.
+    // Addresses are spread over the nodes, so one of two more addresses is on the larger side.
     var shared =
         Stream.of("f9-one", "f9-two")
             .map(cluster::serveNew)
@@ -233,7 +237,7 @@ class FailoverIT {
         .collect(Collectors.toSet());
   }
 
-  /** The node has read a plan that names the address. */
+  /** Waits until the node has read a plan that contains the address. */
   private static void awaitPlanned(Node node, String address) {
     Lab.poll(
         node + " to know of " + address,
@@ -243,14 +247,17 @@ class FailoverIT {
                 .filter(state -> state.contains('"' + address + '"')));
   }
 
-  /** The survivors have gone on without the node that was cut off. */
+  /** Waits until the remaining speakers have continued without the disconnected node. */
   private void awaitOutOfReach(Failover failover) {
     var survivor =
         lab.nodes().stream().filter(node -> node != failover.owner()).findFirst().orElseThrow();
     cluster.expect().awaitMembersSeenFrom(survivor, lab.nodes().size() - 1);
   }
 
-  /** Restores the network: soon one answers, and in the end all are one cluster again. */
+  /**
+   * Restores the network, and asserts that soon only one node answers and that all speakers
+   * eventually form one cluster again.
+   */
   private void repairAndAssertHealing(String service, OwnerFailure.Ongoing failure) {
     long since = System.nanoTime();
     AnswerReport answers;

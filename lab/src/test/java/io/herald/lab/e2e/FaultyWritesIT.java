@@ -27,14 +27,15 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 /**
- * Real speakers under seeded faults of the API server's writes, while speakers are paused or cut
- * off and Services come and go. The seed decides the faults, but not how the processes interleave.
+ * Runs real speakers with seeded faults in the API server's writes, while speakers are paused or
+ * partitioned and Services are created and deleted. The seed determines the faults, but not how the
+ * processes interleave.
  */
 @NeedsRoot
 class FaultyWritesIT {
   private static final int STEPS = Integer.getInteger("herald.steps", 10);
 
-  /** A short Lease changes hands several times in a minute. */
+  /** A short Lease changes its holder several times per minute. */
   private static final Map<String, String> SHORT_LEASE =
       Map.of(
           "HERALD_ALLOCATOR_LEASE_DURATION", "3s", "HERALD_ALLOCATOR_LEASE_RETRY_PERIOD", "500ms");
@@ -75,7 +76,7 @@ class FaultyWritesIT {
   private int created;
 
   @Test
-  void noAddressIsAllocatedTwice_andAllSpeakersEndOnOnePlan() throws Exception {
+  void noAddressIsAllocatedTwice_andAllSpeakersConvergeOnOnePlan() throws Exception {
     try (var cluster =
         Cluster.start(LabOptions.defaults().withNodes(3).withSpeakerEnvironment(SHORT_LEASE))) {
       try {

@@ -7,10 +7,10 @@ import io.herald.lab.bench.fewspeakers.FewSpeakers;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-/** Two speakers protect four nodes that have none. */
+/** Two speakers protect four nodes that run no speaker. */
 @NeedsRoot
 class FewSpeakersIT {
-  /** The target is 3 s. Kubernetes itself gives up a dead node's pods after 50 s. */
+  /** The target is 3 s. Kubernetes itself takes 50 s to stop using a dead node's pods. */
   private static final Duration BOUND = Duration.ofSeconds(25);
 
   @Test

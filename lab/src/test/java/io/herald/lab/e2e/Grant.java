@@ -14,19 +14,19 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * One thing that Herald's roles allow.
+ * One permission that Herald's roles grant.
  *
- * @param namespace where; empty for everywhere
- * @param group the API group, empty for the core
+ * @param namespace the namespace, or empty for all namespaces
+ * @param group the API group, or empty for the core group
  * @param resource the plural name, with its subresource as in {@code services/status}
- * @param verb what may be done
- * @param name the only object that it may be done to; empty for all
+ * @param verb the allowed verb
+ * @param name the only object that the permission applies to, or empty for all objects
  */
 record Grant(String namespace, String group, String resource, String verb, String name) {
 
   private static final String USER_AGENT = "herald";
 
-  /** Everything that the roles of an installation by the README grant to the speaker. */
+  /** The permissions that the speaker has in an installation that follows the README. */
   static Set<Grant> ofManifests() {
     return of(
         Stream.of(
@@ -36,7 +36,7 @@ record Grant(String namespace, String group, String resource, String verb, Strin
             .map(file -> Json.read(Cluster.read(Checkout.file("manifests").resolve(file)))));
   }
 
-  /** Everything that the roles that were applied to a lab grant to the speaker. */
+  /** The permissions that the speaker has from the roles applied to a lab. */
   static Set<Grant> applied(Lab lab, String namespace) {
     var group = "rbac.authorization.k8s.io/v1";
     return of(
@@ -71,14 +71,14 @@ record Grant(String namespace, String group, String resource, String verb, Strin
     return grants;
   }
 
-  /** What Herald has asked a lab's API server for so far. */
+  /** The requests that Herald has sent to a lab's API server so far. */
   static Set<Call> calls(Lab lab) {
     return lab.api().calls().counts().keySet().stream()
         .filter(call -> call.userAgent().startsWith(USER_AGENT))
         .collect(Collectors.toSet());
   }
 
-  /** Whether a request is one of those that this allows. */
+  /** Whether this permission allows the request. */
   boolean allows(Call call) {
     var called =
         call.subresource().isEmpty() ? call.resource() : call.resource() + "/" + call.subresource();

@@ -13,21 +13,28 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * The speakers hear nothing of each other, and the LAN on which they answer is whole: as when the
- * switch of a management network is restarted, or a firewall closes their port.
+ * The speakers cannot reach each other, but the LAN on which they answer is intact. This happens
+ * when the switch of a management network restarts, or a firewall blocks their port.
  */
 @InLab
 @Tag("timed")
 class MeshCutIT {
   private static final int PORT = 7946;
 
-  /** Within this time after the cut, the standby has probed the LAN for the first time. */
+  /**
+   * The standby probes the LAN for the first time within this period after the partition starts.
+   */
   private static final Duration FIRST_PROBE = Duration.ofMillis(600);
 
-  /** After the others have gone on without the owner, and planned without it. */
+  /**
+   * How long the address is observed after the other speakers have continued and planned without
+   * the owner.
+   */
   private static final Duration QUIET = Duration.ofSeconds(4);
 
-  /** The standby asks the LAN for the owner every half second; this machine may be busy. */
+  /**
+   * The standby probes the owner on the LAN every half second. The bound allows for a busy machine.
+   */
   private static final Duration DEATH_BOUND = Duration.ofSeconds(3);
 
   private final Cluster cluster;
@@ -39,7 +46,7 @@ class MeshCutIT {
   }
 
   @Test
-  void ownerIsNotHeard_itAloneAnswers_untilItDies() {
+  void ownerIsPartitionedFromOtherSpeakers_remainsTheOnlyResponder_untilItDies() {
     var failover = new Failover(cluster, cluster.serveNew("mesh"));
     var owner = failover.owner();
     var others = lab.nodes().stream().filter(node -> node != owner).toList();
@@ -48,7 +55,8 @@ class MeshCutIT {
     try {
       cluster.client().whoHas(failover.address(), FIRST_PROBE);
       double pauseMillis = duringCut.stop().longestGapMillis();
-      // The standby has to take an owner for dead that does not answer its first probe in time.
+      // The standby must treat the owner as dead if the owner does not answer the first probe in
+      // time.
       assumeFalse(
           failover.answers().answerers() > 1
               && pauseMillis >= ProbePlan.TAKEOVER.lastWait().toMillis(),

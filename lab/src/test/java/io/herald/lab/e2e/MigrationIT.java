@@ -27,9 +27,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * A cluster as an old MetalLB left it, with its configuration in a ConfigMap, comes up under
- * Herald. The walk is that of the page MIGRATION.md, whose own commands are run. A MetalLB with
- * resources is replaced on the real cluster.
+ * Migrates a cluster from an old MetalLB, configured by a ConfigMap, to Herald. The test runs the
+ * commands of MIGRATION.md. Migration from a MetalLB with custom resources is tested on the real
+ * cluster.
  */
 @NeedsRoot
 class MigrationIT {
@@ -41,7 +41,7 @@ class MigrationIT {
   /** A Service of another load balancer. */
   private static final String THEIRS = "theirs";
 
-  /** A Service whose address another host goes on answering for. */
+  /** A Service whose address another host keeps answering for. */
   private static final String HELD = "held";
 
   private static final Duration WAIT_TIMEOUT = Cluster.WAIT_TIMEOUT;
@@ -67,7 +67,7 @@ class MigrationIT {
   private Map<String, String> settings = Map.of();
   private Lab lab;
 
-  /** A lab without anything of Herald's, whose speakers will have these settings. */
+  /** Starts a lab without any Herald objects. Its speakers will have these settings. */
   private void start(Map<String, String> settingsToCarryOver) {
     settings = settingsToCarryOver;
     var environment = new HashMap<>(settings);
@@ -101,12 +101,13 @@ class MigrationIT {
   }
 
   /**
-   * MetalLB was told to look after one class only: the flag stood in its DaemonSet, and the page
-   * has it said again in a ConfigMap. On a node that the API server does not reach it goes on
-   * answering.
+   * MetalLB handled only one load balancer class. The flag was in its DaemonSet, and the page
+   * carries it over to a ConfigMap. MetalLB keeps answering on a node that the API server cannot
+   * reach.
    */
   @Test
-  void clusterOfTheConfigMapEra_comesUp_keepsItsAddressesAndGoesOverToResources() throws Exception {
+  void configMapBasedCluster_starts_keepsItsAddressesAndSwitchesToCustomResources()
+      throws Exception {
     start(Map.of("HERALD_SERVICES_LOAD_BALANCER_CLASS", "metallb"));
     lab.api().applyYaml(CONFIG_MAP);
     lab.api().applyYaml(service("web", "", "192.168.1.215", OF_CLASS));
@@ -152,15 +153,15 @@ class MigrationIT {
     expect.awaitMetric("herald_address_conflict{ip=\"%s\",mac=\"%s\"} 1.0".formatted(address, mac));
   }
 
-  /** What MetalLB of 0.9 and of today wrote on a Service. */
+  /** Returns a Service with the fields that MetalLB 0.9 and current MetalLB write. */
   private static String service(String name, String annotations, String address, String... spec) {
     return Cluster.annotated(name, annotations, spec)
         + "status: {loadBalancer: {ingress: [{ip: %s, ipMode: VIP}]}}\n".formatted(address);
   }
 
   /**
-   * From MetalLB to Herald as the page says, and then the speakers as the DaemonSet says; a Service
-   * that waited for an address shows when allocation has begun.
+   * Migrates from MetalLB to Herald as the page describes, and then starts the speakers as the
+   * DaemonSet specifies. A pending Service shows when allocation has begun.
    */
   private void comesUp() {
     page.commands("Stop MetalLB").forEach(this::kubectl);
@@ -170,11 +171,11 @@ class MigrationIT {
     assertOnlyHeraldsRights();
 
     var old = addresses();
-    // One is not in the lab, and another host answers for the other as well.
+    // The first address is outside the lab, and another host also answers for the second.
     old.keySet().removeAll(Set.of(THEIRS, HELD));
     var given = old.values().stream().flatMap(List::stream).distinct().toList();
     lab.api().applyYaml(Cluster.annotated("waiting", "", OF_CLASS));
-    // The command line, which has a user's rights, has asked before.
+    // The earlier calls came from the CLI, which has a user's permissions.
     lab.api().calls().clear();
     lab.nodes().forEach(node -> lab.speaker(node).start());
     assertThat(given).doesNotContain(lab.awaitAddress("default", "waiting", WAIT_TIMEOUT));
@@ -189,7 +190,10 @@ class MigrationIT {
     return Grant.applied(lab, NAMESPACE);
   }
 
-  /** The lab is its own DaemonSet: that its speakers are started like those of the applied one. */
+  /**
+   * The lab starts the speakers itself, so this checks that the applied DaemonSet would start them
+   * in the same way.
+   */
   private void assertDaemonSetMeansTheLabsSpeakers() {
     var daemonSet = lab.api().get("apps/v1", "DaemonSet", NAMESPACE, "speaker").orElseThrow();
     var container = daemonSet.at("/spec/template/spec/containers/0");
@@ -210,7 +214,7 @@ class MigrationIT {
     assertThat(settings).isEqualTo(carriedOver);
   }
 
-  /** Herald's account is called as MetalLB's was. */
+  /** Herald's service account has the same name as MetalLB's. */
   private void assertOnlyHeraldsRights() {
     var bindings = new ArrayList<ObjectNode>();
     for (var kind : List.of("RoleBinding", "ClusterRoleBinding")) {
@@ -222,7 +226,9 @@ class MigrationIT {
         .containsExactlyInAnyOrder("herald-speaker", "herald-speaker", "herald-dead-endpoints");
   }
 
-  /** Addresses and annotations of every Service that had an address before, by its name. */
+  /**
+   * Returns the addresses and annotations of every Service that already had an address, by name.
+   */
   private Map<String, String> services() {
     var services = new TreeMap<String, String>();
     addresses().forEach((name, all) -> services.put(name, all + " " + annotations(name)));
@@ -270,7 +276,7 @@ class MigrationIT {
     return herald(new StringWriter(), arguments);
   }
 
-  /** Herald's command line against the living cluster. */
+  /** Runs Herald's CLI against the running cluster. */
   private int herald(StringWriter out, String... arguments) {
     var line = new ArrayList<>(List.of(arguments));
     line.addAll(1, List.of("--kubeconfig", lab.controlPlane().kubeconfig().toString()));

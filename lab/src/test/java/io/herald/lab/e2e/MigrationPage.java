@@ -6,7 +6,7 @@ import io.herald.lab.Checkout;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The commands that the page MIGRATION.md has its readers type, step by step. */
+/** The commands in MIGRATION.md, grouped by step. */
 final class MigrationPage {
   private static final String FILE = "manifests/overlays/metallb-system/MIGRATION.md";
   private static final String KUBECTL = "       kubectl ";

@@ -69,7 +69,10 @@ class NodeFailuresIT {
         ports: [{port: %d, targetPort: 80}]
       """;
 
-  /** Only probes that were answered before can count as lost, and nothing shows when they were. */
+  /**
+   * Only probes that were answered before can count as lost, and the test cannot observe the first
+   * answers.
+   */
   private static final int FIRST_PROBES_SECONDS = 4;
 
   private final Cluster cluster;
@@ -147,7 +150,7 @@ class NodeFailuresIT {
     var owner = lab.nodes().get(2);
     cluster.configure(POD.formatted(podNode));
     var address = serveOn(owner, "web", "None");
-    // Session affinity keeps this one from being probed.
+    // Session affinity prevents this Service from being probed.
     var other = serveOn(owner, "other", "ClientIP");
     TimeUnit.SECONDS.sleep(FIRST_PROBES_SECONDS);
 
@@ -182,7 +185,7 @@ class NodeFailuresIT {
     }
   }
 
-  /** One after the other, because they need a lab of their own. */
+  /** The faults share one test, because they need a separate lab. */
   @Test
   void announcingNodeLosesOneOfTwoNetworks_anotherServes() throws IOException {
     try (var own = Cluster.start(LabOptions.defaults().withNodes(3).withClusterNetwork(true))) {
@@ -202,7 +205,9 @@ class NodeFailuresIT {
     }
   }
 
-  /** Each lasts longer than Herald may take to react to the failure that it resembles. */
+  /**
+   * Each false alarm lasts longer than Herald may take to react to the failure that it resembles.
+   */
   @ParameterizedTest
   @CsvSource({
     "NO_AGENTS, owner, 16",
@@ -228,7 +233,7 @@ class NodeFailuresIT {
   }
 
   /**
-   * @param event gets the announcing node, and returns what ends the event
+   * @param event receives the announcing node, and returns an action that ends the event
    */
   private void assertNothingChanges(int seconds, Function<Node, Runnable> event) throws Exception {
     var address = serve(cluster, "Cluster", "IPv4");
@@ -250,7 +255,7 @@ class NodeFailuresIT {
           .as("who answered for %s", address)
           .extracting(Stretch::mac)
           .containsOnly(owner.host().addresses().mac());
-      // A mark that was taken back would have left a new resourceVersion.
+      // A mark that was set and removed again would have changed the resourceVersion.
       assertThat(lab.nodes().stream().map(this::pod)).containsExactlyElementsOf(podsBefore);
       assertThat(held.cut()).as("connections cut").isZero();
     }
@@ -284,7 +289,10 @@ class NodeFailuresIT {
     cluster.expect().awaitStandbys(address);
   }
 
-  /** Waits until another node alone answers for the address, and a page comes through it. */
+  /**
+   * Waits until only one other node answers for the address, and an HTTP request through it
+   * succeeds.
+   */
   private static Node awaitSuccessor(Cluster cluster, String address, Node owner) {
     var successor =
         Lab.poll(

@@ -16,13 +16,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * An operator moves an address between living nodes while a client uses it: the new owner answers
- * before the old one stops. Restarts and the drain are {@code FailoverIT}'s.
+ * An operator moves an address between running nodes while a client uses it. The new owner answers
+ * before the old one stops. {@code FailoverIT} covers restarts and drains.
  */
 @InLab
 @Tag("timed")
 class PlannedMoveIT {
-  /** Nothing dies, so nothing needs detecting; but a machine that builds may be late. */
+  /** No failure has to be detected, but a busy build machine can cause delays. */
   private static final Duration BOUND = Duration.ofSeconds(1);
 
   private static final String PREFERRED = "example.com/edge";
@@ -63,7 +63,7 @@ class PlannedMoveIT {
   }
 
   @Test
-  void anotherNodeIsPreferred_thenExcluded_theAddressGoesThereAndBackWithoutALoss() {
+  void anotherNodeIsPreferred_thenExcluded_addressMovesThereAndBackWithoutLoss() {
     var move = begin("preferred", "externalTrafficPolicy: Cluster");
     var other = lab.nodes().stream().filter(node -> node != move.owner()).findFirst().orElseThrow();
 
@@ -76,7 +76,10 @@ class PlannedMoveIT {
     assertThat(last).isNotEqualTo(other);
   }
 
-  /** Only nodes with a pod may answer, and the target's pod serves before the address comes. */
+  /**
+   * Only nodes with a pod may answer, and the target node's pod is serving before the address
+   * moves.
+   */
   @Test
   void policyLocal_movesBetweenNodesWithPodsOnly() {
     var move = begin("local", "externalTrafficPolicy: Local");
@@ -93,9 +96,10 @@ class PlannedMoveIT {
     assertNothingLost(move, 1);
   }
 
-  /** What {@code kubectl herald drain --wait} does, label by label. */
+  /** Sets the same labels as {@code kubectl herald drain --wait}, one at a time. */
   @Test
-  void nodeRetires_whoKnowsItStays_whoAsksAnewGoesElsewhere_untilItIsExcluded() throws IOException {
+  void nodeRetires_existingClientsStay_newClientsUseAnotherNode_untilItIsExcluded()
+      throws IOException {
     var address = serve("retiring", "externalTrafficPolicy: Cluster");
     var owner = lab.awaitAnnouncer(address, Cluster.WAIT_TIMEOUT);
     Node next;
@@ -107,7 +111,8 @@ class PlannedMoveIT {
               Cluster.WAIT_TIMEOUT,
               () -> lab.announcer(address).filter(node -> node != owner));
 
-      // The client's kernel asks the owner alone whether it is still there.
+      // The client's kernel sends a unicast request to the owner to check that it is still
+      // reachable.
       lab.clientHost().namespace().ip("neigh change " + address + " dev eth0 nud probe");
       awaitEntry(address, owner, "REACHABLE");
       assertThat(held.cut()).as("connections cut").isZero();
@@ -135,7 +140,10 @@ class PlannedMoveIT {
     return new Failover(cluster, serve(service, policy));
   }
 
-  /** An address can be announced before kube-proxy has its rules, so this waits for a page. */
+  /**
+   * An address can be announced before kube-proxy has its rules, so this waits for an HTTP
+   * response.
+   */
   private String serve(String service, String policy) {
     cluster.configure(Cluster.service(service, policy));
     var address = cluster.serve(service);

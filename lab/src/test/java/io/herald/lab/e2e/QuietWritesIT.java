@@ -11,10 +11,13 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** What Herald writes to the API server for a Service, counted there. */
+/** Counts, at the API server, the writes that Herald makes for a Service. */
 @InLab
 class QuietWritesIT {
-  /** Longer than the periodic pass, and than what must last before it is a condition. */
+  /**
+   * Longer than the periodic pass, and than the time for which a state must last to become a
+   * condition.
+   */
   private static final Duration QUIET = Duration.ofSeconds(6);
 
   private final Cluster cluster;
@@ -24,12 +27,12 @@ class QuietWritesIT {
   }
 
   @Test
-  void plainAllocation_isOneStatusWriteAndOneEventEachOfAllocatorAndSpeaker() {
+  void plainAllocation_causesOneStatusWrite_andOneEventEachFromAllocatorAndSpeaker() {
     var address = cluster.serveNew("quiet");
     cluster.eventMessage("quiet", "nodeAssigned");
     awaitL2Status("quiet", 1);
 
-    // A server that fills in ipMode, a change of no meaning, and everything listed again.
+    // The server fills in ipMode, an irrelevant annotation changes, and everything is listed again.
     var shown = service("quiet").deepCopy();
     var entry = (ObjectNode) shown.at("/status/loadBalancer/ingress/0");
     entry.put("ipMode", "VIP");
@@ -56,7 +59,7 @@ class QuietWritesIT {
   }
 
   @Test
-  void nobodyMayAnnounce_theServiceSaysWhy() {
+  void noNodeMayAnnounce_serviceReportsTheReason() {
     cluster.configure(
         """
         apiVersion: metallb.io/v1beta1
@@ -64,7 +67,8 @@ class QuietWritesIT {
         metadata: {name: silent, namespace: herald-system}
         spec: {addresses: [192.168.1.210-192.168.1.220]}
         """);
-    // Growth of the configuration counts at once, and a pool of one's own replaces the ConfigMap's.
+    // Additions to the configuration apply immediately, and a pool resource replaces the pool in
+    // the ConfigMap.
     await()
         .atMost(Cluster.WAIT_TIMEOUT)
         .untilAsserted(

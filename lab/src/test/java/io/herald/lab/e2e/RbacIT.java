@@ -9,12 +9,14 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 /**
- * The roles grant no more than Herald asks the API server for. That they grant no less is checked
- * after every class of tests, by {@link SharedLab}.
+ * Checks that the roles grant no more than Herald uses. {@link SharedLab} checks after every test
+ * class that they grant enough.
  */
 @InLab
 class RbacIT {
-  /** Granted, though no speaker of the lab makes use of it, and why. */
+  /**
+   * Permissions that are granted although no speaker in the lab uses them, each with the reason.
+   */
   private static final Map<Grant, String> UNUSED_IN_THE_LAB =
       Map.ofEntries(
           Map.entry(
@@ -50,7 +52,7 @@ class RbacIT {
               new Grant(Cluster.HERALD, "metallb.io", "bfdprofiles/status", "patch", ""),
               "that a profile is wrong; Herald's definitions accept no such profile, MetalLB's may"));
 
-  /** One of each kind that is wrong in a way that no definition can see. */
+  /** One object of each kind, invalid in a way that its CRD cannot detect. */
   private static final String WRONG =
       """
       apiVersion: metallb.io/v1beta1
@@ -84,7 +86,7 @@ class RbacIT {
       spec: {communities: [{name: twice, value: "1:2"}]}
       """;
 
-  /** Left by a program that announced over BGP. */
+  /** Status left behind by a program that announced over BGP. */
   private static final String STALE =
       """
       apiVersion: metallb.io/v1beta1
@@ -100,9 +102,9 @@ class RbacIT {
   }
 
   @Test
-  void grants_allButTheExplained_areCalled() {
+  void grants_exceptDocumentedOnes_areAllUsed() {
     var grants = Grant.ofManifests();
-    // The same event twice raises the count of the first, which is a call of its own.
+    // A repeated event increments the count of the first one, which is a different API call.
     for (int i = 0; i < 2; i++) {
       cluster.configure(Cluster.annotated("refused", "metallb.io/address-pool: nowhere"));
       cluster.eventMessage("refused", "AllocationFailed");
@@ -110,7 +112,7 @@ class RbacIT {
       cluster.configure(Cluster.service("refused"));
       cluster.serve("refused");
     }
-    // Its ServiceL2Status goes with it, once there is one.
+    // The Service's ServiceL2Status is deleted with it, so it has to exist first.
     await()
         .atMost(Cluster.WAIT_TIMEOUT)
         .until(
@@ -122,7 +124,7 @@ class RbacIT {
                     .isBlank());
     cluster.lab().kubectl("delete", "service", "refused").orThrow("kubectl delete");
 
-    // How full a pool is can be written where a pool is an object.
+    // Pool usage can be written only if the pool is a custom resource.
     cluster
         .lab()
         .kubectl("apply", "-f", "manifests/samples/article/custom-resources")

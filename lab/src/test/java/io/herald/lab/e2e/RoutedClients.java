@@ -38,7 +38,10 @@ final class RoutedClients {
         "route add 10.77.0.0/24 via " + via.ipv4(), "route add fd00:77::/64 via " + via.ipv6());
   }
 
-  /** The nodes whose pods answer one request of each client, and the first error. */
+  /**
+   * Sends one request from each client, and returns the nodes whose pods answer and the first
+   * error.
+   */
   Set<String> servers(String address, Protocol protocol) {
     return servers(address, protocol, COUNT);
   }
@@ -85,7 +88,7 @@ final class RoutedClients {
         });
   }
 
-  /** The nodes whose pods answer on these flows, and the first error. */
+  /** Returns the nodes whose pods answer on these flows, and the first error. */
   static Set<String> servers(List<DatagramSocket> flows) {
     Set<String> servers = new TreeSet<>();
     try {

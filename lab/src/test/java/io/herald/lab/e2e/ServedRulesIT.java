@@ -34,8 +34,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 
 /**
- * What clients see of skipped pods, virtual MAC addresses and ping, also when an assumption is
- * false.
+ * Tests skipped pods, virtual MAC addresses and ping from the client's side, including cases where
+ * an assumption does not hold.
  */
 @NeedsRoot
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
@@ -122,7 +122,7 @@ class ServedRulesIT {
 
   @Test
   @Order(1)
-  void ping_isAnsweredOnce_forAdmittedClients_andClosedPortsAreNotRoutedOn() {
+  void ping_isAnsweredOnce_forAdmittedClients_andClosedPortsAreNotForwarded() {
     for (String address : BOTH) {
       assertThat(ping(address, "-I", Addresses.isIpv6(address) ? "fd00:77::1" : "10.77.0.1"))
           .contains("3 received, 0%");
@@ -152,7 +152,7 @@ class ServedRulesIT {
 
   @Test
   @Order(2)
-  void switchFiltersForeignMacs_theNodesOwnIsAnnounced() {
+  void switchFiltersForeignMacs_nodeMacIsAnnounced() {
     String own = a.host().addresses().mac();
     Namespace lan = lab.lan().namespace();
     lan.run(
@@ -196,7 +196,10 @@ class ServedRulesIT {
     }
   }
 
-  /** The node is only cut off, so the verdict is false, and the node itself hears nobody. */
+  /**
+   * The node is only partitioned, so it is wrongly declared dead, and it receives nothing from the
+   * other nodes.
+   */
   @Test
   @Order(4)
   void withoutTheApiServer_aSilentNodesPodsAreSkipped_untilItReturns() throws IOException {
@@ -317,7 +320,7 @@ class ServedRulesIT {
     awaitCondition("True");
   }
 
-  /** This is the last test, because it is not undone. */
+  /** This test runs last, because its changes are not undone. */
   @Test
   @Order(8)
   void bridgedNode_takesTheMacOver() {

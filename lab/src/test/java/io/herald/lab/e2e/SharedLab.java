@@ -11,9 +11,9 @@ import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.ParameterResolver;
 
 /**
- * Hands every test class the same {@link Cluster}, started for the first of them and taken down
- * after the last, keeps the logs of what failed, and holds what Herald asked the API server for
- * against its roles.
+ * Provides the same {@link Cluster} to every test class. It starts the cluster for the first class,
+ * stops it after the last, saves the logs of failed tests, and checks Herald's API requests against
+ * its roles.
  */
 final class SharedLab
     implements ParameterResolver, BeforeEachCallback, AfterTestExecutionCallback, AfterAllCallback {
@@ -44,7 +44,7 @@ final class SharedLab
     }
   }
 
-  /** Whatever the tests of a class made Herald do, its roles allow it. */
+  /** Checks that Herald's roles allow every request that it made during the tests of a class. */
   @Override
   public void afterAll(ExtensionContext context) {
     var grants = Grant.ofManifests();
@@ -54,8 +54,8 @@ final class SharedLab
   }
 
   /**
-   * Of this process: where several run tests, each class is a run of its own for JUnit, and what is
-   * kept in its store ends with the class.
+   * Returns the cluster of this process. When several processes run tests, JUnit treats each class
+   * as a separate run, and clears its store after the class.
    */
   private static synchronized Cluster cluster() {
     if (cluster == null) {

@@ -16,7 +16,10 @@ import org.junit.jupiter.api.Test;
 @InLab
 @Tag("timed")
 class SickNodesIT {
-  /** By then the others have replaced their connections, and wait in the new TLS handshakes. */
+  /**
+   * By then the other speakers have replaced their connections, and are waiting in the new TLS
+   * handshakes.
+   */
   private static final Duration HANG = Duration.ofSeconds(40);
 
   private static final Duration REJOIN_BOUND = Duration.ofSeconds(45);

@@ -28,9 +28,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * On each kind of node, a spread Service serves the clients that an ordinary one serves, and its
- * condition says what they see. One spread Service is older than the node's peculiarity, and one
- * newer.
+ * On each kind of node, a spread Service serves the same clients as an ordinary one, and its
+ * condition describes what they see. One spread Service is created before the node is reconfigured,
+ * and one after.
  */
 @NeedsRoot
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
@@ -63,7 +63,7 @@ class SpreadNodeKindsIT {
       add rule inet wall pods ip6 daddr fd00:10:244::/48 drop'
       """;
 
-  /** Moves the LAN of host number $N to a bridge. */
+  /** Moves the LAN interface of host number $N to a bridge. */
   static final String BRIDGE =
       """
      ip link add br0 address 02:00:00:00:01:$N type bridge forward_delay 0 mcast_snooping 0
@@ -77,7 +77,10 @@ class SpreadNodeKindsIT {
   private static RoutedClients clients;
   private static int lastService = ORDINARY;
 
-  /** A peculiarity, the nodes that then serve IPv4 clients, and a part of the condition. */
+  /**
+   * A special node configuration, the nodes that then serve IPv4 clients, and a part of the
+   * condition.
+   */
   private record Kind(
       String name, Runnable begin, Runnable end, List<String> serving, String condition) {
     @Override
@@ -145,7 +148,7 @@ class SpreadNodeKindsIT {
             () -> advertiseFrom(ALL),
             List.of(A, C),
             "PathVerified"),
-        // This row is the last, because it is not undone.
+        // This row comes last, because its change is not undone.
         new Kind(
             "bridge",
             () -> ALL.forEach(node -> on(node, BRIDGE).run()),

@@ -7,15 +7,18 @@ import io.herald.lab.ServiceUsers;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-/** The article's cluster, where no majority can be had. */
+/**
+ * Tests the two-node cluster of the introductory sample, where a single node cannot form a
+ * majority.
+ */
 @NeedsRoot
 class TwoNodesIT {
-  /** The target is 2 s. Kubernetes itself gives up a dead node's pods after 50 s. */
+  /** The target is 2 s. Kubernetes itself marks a dead node's pods not ready after 50 s. */
   private static final Duration USERS_BOUND = Duration.ofSeconds(25);
 
-  /** One after the other, for a lab takes longer to start. */
+  /** The cases share one test, because starting a lab takes longer than running them. */
   @Test
-  void f5_eitherNodePowersOff_orBothAreCutApart_theOtherAnswersSoon_andNothingIsLost()
+  void f5_nodePowersOffOrNodesArePartitioned_theOtherAnswersSoon_andNothingIsLost()
       throws Exception {
     try (var cluster = Cluster.start(2)) {
       try {
@@ -29,7 +32,9 @@ class TwoNodesIT {
     }
   }
 
-  /** Two addresses, so that the victim has one, wherever the first one stands. */
+  /**
+   * Uses two addresses, so that the failing node has one regardless of which node gets the first.
+   */
   private static void eitherNodePowersOff(Cluster cluster, String victimName) {
     cluster.fresh();
     var victim = cluster.lab().node(victimName);
@@ -58,9 +63,9 @@ class TwoNodesIT {
   }
 
   /**
-   * One node gets the API server and the client back first, so the other lacks the plan that is
-   * made meanwhile. When it is back as well the API server is gone, so no allocator can make up for
-   * it.
+   * One node reaches the API server and the client again first, so the other misses the plan that
+   * is made in the meantime. When the other node is back too, the API server is down, so no
+   * allocator can supply the plan.
    */
   private static void serviceCreatedWhileCutApart(Cluster cluster) {
     var nodes = cluster.lab().nodes();

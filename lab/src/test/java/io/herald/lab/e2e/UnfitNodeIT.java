@@ -21,13 +21,13 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * A node that answers for an address and cannot carry its traffic: its carrier is there, and its
- * address or its routes are not. Another is to answer instead; the target is half a second.
+ * Tests a node that answers for an address but cannot carry its traffic: its link is up, but its
+ * address or its routes are missing. Another node must answer instead; the target is half a second.
  */
 @InLab
 @Tag("timed")
 class UnfitNodeIT {
-  /** What keeps a node's own addresses and routes, and what brings them back. */
+  /** The scripts that save and restore a node's own addresses and routes. */
   private static final String SAVE =
       "ip addr save dev eth0 > a; ip -4 route save dev eth0 > r4; ip -6 route save dev eth0 > r6; ";
 
@@ -36,7 +36,7 @@ class UnfitNodeIT {
           + " sysctl -qw net.ipv6.conf.eth0.disable_ipv6=0; ip addr restore < a;"
           + " ip -4 route restore < r4; ip -6 route restore < r6; true";
 
-  /** Long enough for a wrong move, which would take less than a second, to show. */
+  /** Long enough to reveal an incorrect move, which would take less than a second. */
   private static final Duration QUIET = Duration.ofMillis(1500);
 
   private final Cluster cluster;
@@ -110,7 +110,7 @@ class UnfitNodeIT {
     }
   }
 
-  /** Every node in turn, each in another way: one of them allocates. */
+  /** Each node fails in turn, in a different way. One of them runs the allocator. */
   @Test
   void everyNodeLosesItsNetworkForAMoment_nothingMoves() throws IOException {
     var addresses = List.of("one", "two", "three").stream().map(cluster::serveNew).toList();
@@ -125,7 +125,7 @@ class UnfitNodeIT {
     assertThat(lab.awaitAnnouncers(addresses, Cluster.WAIT_TIMEOUT)).isEqualTo(before);
   }
 
-  /** Nobody is better than the others: who answers goes on. */
+  /** No node is healthier than the others, so the announcing node keeps answering. */
   @Test
   void everyNodeLosesItsAddress_eachAddressIsStillAnswered() throws IOException {
     var addresses = List.of("one", "two", "three").stream().map(cluster::serveNew).toList();

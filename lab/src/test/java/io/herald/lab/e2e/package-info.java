@@ -1,7 +1,7 @@
 /**
- * End-to-end tests: real speakers in a lab, judged by frames on the wire, by the client's stopwatch
- * and by what stands in the API server. They share one lab of three nodes, which each test finds as
- * {@link io.herald.lab.e2e.Cluster#fresh} leaves it.
+ * End-to-end tests that run real speakers in a lab, and check captured frames, the client's timings
+ * and the objects in the API server. They share one lab of three nodes, which {@link
+ * io.herald.lab.e2e.Cluster#fresh} resets for each test.
  */
 @NullMarked
 package io.herald.lab.e2e;

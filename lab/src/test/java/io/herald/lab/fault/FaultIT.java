@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What each fault does to a lab node, seen from outside and without Herald. */
+/** Tests the effect of each fault on a lab node, from outside and without Herald. */
 @NeedsRoot
 class FaultIT {
   private static final int TIMEOUT_MILLIS = 300;
@@ -46,7 +46,10 @@ class FaultIT {
   private static Node node;
   private static Orders orders;
 
-  /** What answers. The probe comes from the other node, with one of Herald's source ports. */
+  /**
+   * Which checks get an answer. The probe comes from the other node, with one of Herald's source
+   * ports.
+   */
   private record Answers(boolean page, boolean probe, boolean kubelet, boolean proxy) {}
 
   private static int nextProbePort = 61000;
@@ -81,7 +84,7 @@ class FaultIT {
           strict-firewall   | true  | false | false   | false
           deaf-pods         | false | false | true    | true
           """)
-  void aFault_breaksWhatItSays_untilItIsRepaired(
+  void fault_hasItsDocumentedEffect_untilItIsRepaired(
       String fault, boolean page, boolean probe, boolean kubelet, boolean proxy) {
     var healthy = new Answers(true, true, true, true);
     await(healthy);
@@ -137,7 +140,7 @@ class FaultIT {
   }
 
   @Test
-  void wrongOrders_areRefused_andOthersPassedOn() {
+  void invalidCommands_areRejected_andOtherCommandsAreDelegated() {
     assertThatThrownBy(() -> order("fault", "fire", "k8s-node")).hasMessageContaining("no-rules");
     assertThatThrownBy(() -> order("fault", "hung")).hasMessageContaining("--help");
     assertThatThrownBy(() -> order("repair", "hung", "k8s-node"))

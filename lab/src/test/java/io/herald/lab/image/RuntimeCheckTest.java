@@ -13,7 +13,7 @@ class RuntimeCheckTest {
       """;
 
   @Test
-  void missingModules_namesEachWithWhoNeedsIt() {
+  void missingModules_listsEachModuleWithItsDependents() {
     assertThat(
             RuntimeCheck.missingModules(
                 RELEASE,
@@ -26,7 +26,7 @@ class RuntimeCheckTest {
   }
 
   @Test
-  void notFromArchive_areClassesThatAreListedAndLoadedFromAJar() {
+  void notFromArchive_returnsListedClassesThatWereLoadedFromAJar() {
     var listed = List.of("io/herald/A id: 1", "io/herald/B", "java/lang/Object");
     var log =
         List.of(

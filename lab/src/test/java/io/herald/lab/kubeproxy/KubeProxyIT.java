@@ -27,7 +27,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** The client routes the Service's address to a node by hand: no announcer is needed here. */
+/** The client has a static route to a node for the Service's address, so no announcer is needed. */
 @NeedsRoot
 class KubeProxyIT {
   private static final String ADDRESS = "10.99.0.1";
@@ -98,7 +98,7 @@ class KubeProxyIT {
   }
 
   @Test
-  void udp_endpointGone_theSameFlowGoesToTheOther() throws IOException {
+  void udp_endpointRemoved_sameFlowReachesTheOtherEndpoint() throws IOException {
     program(service(Protocol.UDP, false, true, true));
     try (var socket = lan.host("client").namespace().call(() -> new DatagramSocket())) {
       socket.setSoTimeout(1000);
@@ -160,7 +160,8 @@ class KubeProxyIT {
 
   private static String get(String address, int port) throws IOException {
     try (var socket = new Socket()) {
-      // The kernel limits ICMP errors: the first SYN may get none, its repetition after 1 s does.
+      // The kernel rate-limits ICMP errors. The first SYN may get none, but its retransmission
+      // after 1 s does.
       socket.connect(new InetSocketAddress(address, port), 1700);
       socket.getOutputStream().write("GET / HTTP/1.0\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
       var page = new String(socket.getInputStream().readAllBytes(), StandardCharsets.US_ASCII);

@@ -9,13 +9,13 @@ class NftTableTest {
   private static final List<String> NODE = List.of("192.168.1.11", "fd00:192:168:1::11");
 
   @Test
-  void changes_ofTheSameServices_none() {
+  void changes_sameServices_isEmpty() {
     assertThat(table(web("10.96.0.1", "pod-a")).changesFrom(table(web("10.96.0.1", "pod-a"))))
         .isEmpty();
   }
 
   @Test
-  void changes_aServiceMoreWithKnownEndpoints_elementsAlone() {
+  void changes_newServiceWithKnownEndpoints_onlyAddsElements() {
     var before = table(web("10.96.0.1", "pod-a"));
     var after = table(web("10.96.0.1", "pod-a"), web("10.96.0.2", "pod-a"));
     assertThat(after.changesFrom(before))
@@ -24,7 +24,7 @@ class NftTableTest {
   }
 
   @Test
-  void changes_otherEndpoint_newChainThenElementsThenOldChainGone() {
+  void changes_differentEndpoint_addsChainThenUpdatesElementsThenDeletesOldChain() {
     var before = table(web("10.96.0.1", "pod-a"));
     var commands = table(web("10.96.0.1", "pod-b")).changesFrom(before);
     assertThat(commands)
@@ -38,7 +38,7 @@ class NftTableTest {
   }
 
   @Test
-  void changes_lastEndpointGone_addressIsRejected() {
+  void changes_lastEndpointRemoved_addressIsRejected() {
     var commands = table(web("10.96.0.1", "none")).changesFrom(table(web("10.96.0.1", "pod-a")));
     assertThat(commands)
         .containsSubsequence(
@@ -55,7 +55,7 @@ class NftTableTest {
   }
 
   @Test
-  void twoServicesClaimOneAddress_firstHasIt() {
+  void twoServicesClaimOneAddress_firstWins() {
     var both = table(web("10.96.0.1", "pod-a"), web("10.96.0.1", "pod-b"));
     assertThat(both).isEqualTo(table(web("10.96.0.1", "pod-a")));
   }

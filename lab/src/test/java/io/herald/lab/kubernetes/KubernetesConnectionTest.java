@@ -45,7 +45,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Herald's side of the Kubernetes API against the lab's server: HTTPS, its rules, its faults. */
+/**
+ * Tests Herald's Kubernetes client against the lab's API server, with HTTPS, API rules and injected
+ * faults.
+ */
 @Tag("actors")
 class KubernetesConnectionTest {
 
@@ -167,7 +170,7 @@ class KubernetesConnectionTest {
   }
 
   @Test
-  void articlesObjects_areReadAndTheAddressIsWritten() throws Exception {
+  void introductorySample_isReadAndTheAddressIsWritten() throws Exception {
     server.applyYaml(SAMPLE);
     server.applyYaml(service("nginx"));
     connection.watch(listener);
@@ -197,7 +200,7 @@ class KubernetesConnectionTest {
   }
 
   @Test
-  void events_areThereForDescribe() throws Exception {
+  void events_areAvailableToKubectlDescribe() throws Exception {
     server.applyYaml(service("nginx"));
     server.applyYaml(SAMPLE);
     connection.watch(listener);
@@ -246,7 +249,7 @@ class KubernetesConnectionTest {
   }
 
   @Test
-  void overlappingPools_areAProblemThatNamesBothAndNothingChanges() throws Exception {
+  void overlappingPools_areReportedWithBothNames_andNothingChanges() throws Exception {
     installResources();
     server.applyYaml(pool("first", "10.0.0.0/24"));
     connection.watch(listener);
@@ -288,7 +291,7 @@ class KubernetesConnectionTest {
   }
 
   @Test
-  void frozenServer_isNoticed_andTheLeaseGoesOnWhereNobodyElseHadIt() throws Exception {
+  void frozenServer_isDetected_andTheLeaseResumesIfNoOtherProcessAcquiredIt() throws Exception {
     server.applyYaml(SAMPLE);
     connection.watch(listener);
     awaitSnapshot(s -> true);
@@ -325,7 +328,7 @@ class KubernetesConnectionTest {
   }
 
   @Test
-  void lease_releasedByTheFirst_goesToTheSecondWithTheNextTerm() throws Exception {
+  void lease_releasedByTheFirstHolder_isAcquiredByTheSecondWithTheNextTerm() throws Exception {
     List<String> first = new CopyOnWriteArrayList<>();
     List<String> second = new CopyOnWriteArrayList<>();
     connection.lease().contend(recording(first));
@@ -355,7 +358,7 @@ class KubernetesConnectionTest {
   }
 
   @Test
-  void unknownFieldsInEveryKind_fromALaterKubernetes_stopNothing() throws Exception {
+  void unknownFieldsInEveryKind_fromALaterKubernetes_areTolerated() throws Exception {
     installResources();
     server.applyYaml(SAMPLE);
     server.applyYaml(service("nginx"));
@@ -397,7 +400,7 @@ class KubernetesConnectionTest {
   }
 
   @Test
-  void calls_ofAServicesLife_areTheseAndNoOthers() throws Exception {
+  void calls_duringAServiceLifecycle_areExactlyTheExpectedOnes() throws Exception {
     installResources();
     server.applyYaml(SAMPLE);
     server.applyYaml(service("nginx"));

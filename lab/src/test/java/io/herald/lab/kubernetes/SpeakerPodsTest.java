@@ -27,7 +27,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** How a speaker finds the others' pods, over HTTPS, with what is mounted into its own pod. */
+/**
+ * Tests how a speaker finds the other speakers' pods over HTTPS, with the credentials that are
+ * mounted into its pod.
+ */
 @Tag("actors")
 class SpeakerPodsTest {
   private static final String SELECTOR = "app.kubernetes.io/name=herald,component in (speaker)";
@@ -35,7 +38,7 @@ class SpeakerPodsTest {
   @TempDir private Path folder;
 
   @Test
-  void addresses_podsOfAllSorts_areThoseThatMayRun() throws Exception {
+  void addresses_mixedPods_returnsOnlySpeakersThatMayBeRunning() throws Exception {
     try (var server = ApiServer.start(ApiServerOptions.local(folder))) {
       server.applyYaml("{apiVersion: v1, kind: Namespace, metadata: {name: herald-system}}");
       pod(server, "herald-system", "b", "component: speaker", "{phase: Running, podIP: 10.0.0.2}");
@@ -76,11 +79,11 @@ class SpeakerPodsTest {
   }
 
   @Test
-  void addresses_podsThatAreBeingDeleted_areThoseThatAnswer() throws Exception {
+  void addresses_terminatingPods_areIncludedOnlyIfTheyAnswer() throws Exception {
     try (var server = ApiServer.start(ApiServerOptions.local(folder))) {
       server.applyYaml("{apiVersion: v1, kind: Namespace, metadata: {name: herald-system}}");
       for (int i = 1; i <= 3; i++) {
-        // It stays, marked, as long as its container runs.
+        // A deleted pod remains, marked as terminating, while its container runs.
         server.applyYaml(
             """
             apiVersion: v1
@@ -152,7 +155,7 @@ class SpeakerPodsTest {
   }
 
   @Test
-  void addresses_serverOfAnotherAuthority_isNotTrusted() throws Exception {
+  void addresses_serverCertificateFromAnotherCa_isNotTrusted() throws Exception {
     try (var server = ApiServer.start(ApiServerOptions.local(folder))) {
       var other = Certificates.create(List.of("127.0.0.1")).authorityPem();
       Files.writeString(folder.resolve("ca.crt"), other);
@@ -167,7 +170,7 @@ class SpeakerPodsTest {
   }
 
   @Test
-  void addresses_serverThatNeverAnswers_fail() throws Exception {
+  void addresses_serverNeverAnswers_fails() throws Exception {
     Files.writeString(
         folder.resolve("ca.crt"), Certificates.create(List.of("127.0.0.1")).authorityPem());
     Files.writeString(folder.resolve("token"), "any");
@@ -189,7 +192,7 @@ class SpeakerPodsTest {
   }
 
   @Test
-  void ofPod_noPod_namesTheFix() {
+  void ofPod_outsideAPod_errorNamesTheFix() {
     assertThatIOException()
         .isThrownBy(() -> ServiceAccount.ofPod(Map.of()))
         .withMessageContaining("KUBERNETES_SERVICE_HOST is not set")

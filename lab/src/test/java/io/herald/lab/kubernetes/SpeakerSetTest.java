@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Whether a speaker that ends is followed by another one. */
+/** Tests the check for whether a terminating speaker will be replaced. */
 class SpeakerSetTest {
   private static final String SETS = "/apis/apps/v1/namespaces/herald-system/daemonsets";
   private static final String PODS = "/api/v1/namespaces/herald-system/pods";
@@ -39,7 +39,7 @@ class SpeakerSetTest {
 
   @TempDir private Path folder;
 
-  /** By path, with or without the query; a number is a status without a body. */
+  /** The responses by path, with or without the query. A number is a status code without a body. */
   private final Map<String, String> answers = new HashMap<>();
 
   private HttpsServer server;
@@ -95,7 +95,7 @@ class SpeakerSetTest {
         "[{`key`: `rack`, `operator`: `DoesNotExist`}]              | true",
         "[{`key`: `rack`, `operator`: `Gt`, `values`: [`5`]}]       | false",
       })
-  void hasLeft_nodeThatTheDaemonSetIsFor_isNoneThatItWasFor(String pod, boolean left)
+  void hasLeft_isTrueOnlyIfTheDaemonSetNoLongerTargetsTheNode(String pod, boolean left)
       throws IOException {
     var spec =
         pod.startsWith("[")
@@ -116,7 +116,7 @@ class SpeakerSetTest {
   }
 
   @Test
-  void hasLeft_daemonSetOrNodeIsGone_orBeingDeleted() throws IOException {
+  void hasLeft_daemonSetOrNodeIsDeletedOrTerminating_isTrue() throws IOException {
     answers.put(SETS, NONE);
     assertThat(speakers.hasLeft("n1")).isTrue();
     answers.put(SETS, set("{`deletionTimestamp`: `2026-01-01T00:00:00Z`}", "{}"));
@@ -126,7 +126,7 @@ class SpeakerSetTest {
     assertThat(speakers.hasLeft("n1")).isTrue();
   }
 
-  /** The last speaker answers for all nodes, whatever has become of its own. */
+  /** The last speaker answers for all nodes, regardless of what has happened to its own node. */
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',
@@ -137,8 +137,8 @@ class SpeakerSetTest {
         "{`metadata`: {`deletionTimestamp`: `2026-01-01T00:00:00Z`}} | true",
         "''                                                          | true",
       })
-  void hasLeftEverywhere_ownNodeIsDeleted_onlyIfNoOtherGetsASpeaker(String set, boolean left)
-      throws IOException {
+  void hasLeftEverywhere_ownNodeIsDeleted_isTrueOnlyIfNoOtherNodeGetsASpeaker(
+      String set, boolean left) throws IOException {
     answers.put(NODES, NONE);
     answers.put(SETS, "{`items`: [%s]}".formatted(set).replace('`', '"'));
 
@@ -149,8 +149,8 @@ class SpeakerSetTest {
   @CsvSource(
       delimiter = '|',
       value = {"{} | false", "{`nodeSelector`: {`no`: `node`}} | true"})
-  void hasLeftEverywhere_noPodIsDesired_notIfOnlyTaintsKeepThemOff(String pod, boolean left)
-      throws IOException {
+  void hasLeftEverywhere_noPodIsDesired_isFalseIfOnlyTaintsPreventScheduling(
+      String pod, boolean left) throws IOException {
     nodes(TAINT, TAINT);
     answers.put(SETS, set("{}, `status`: {`desiredNumberScheduled`: 0}", pod));
 
@@ -193,10 +193,10 @@ class SpeakerSetTest {
     answers.put(NODES, "{`items`: [%s, %s]}".formatted(n1, n2).replace('`', '"'));
   }
 
-  /** Uninstalling takes all rights away, often before the speakers end. */
+  /** Uninstalling removes all permissions, often before the speakers terminate. */
   @ParameterizedTest
   @CsvSource({"403, 403, true", "401, 401, true", "403, 200, false"})
-  void hasLeft_rightsAreGone_onlyWhereAllAre(String sets, String pods, boolean left)
+  void hasLeft_permissionsRevoked_isTrueOnlyIfAllAreRevoked(String sets, String pods, boolean left)
       throws IOException {
     answers.put(SETS, sets);
     answers.put(PODS, pods.equals("200") ? NONE : pods);
@@ -206,7 +206,7 @@ class SpeakerSetTest {
   }
 
   @Test
-  void hasLeft_serverInTrouble_doesNotSay() {
+  void hasLeft_serverFails_throws() {
     answers.put(SETS, "500");
     assertThatIOException().isThrownBy(() -> speakers.hasLeft("n1")).withMessageContaining("500");
     server.stop(0);

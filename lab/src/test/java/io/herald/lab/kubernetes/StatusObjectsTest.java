@@ -105,7 +105,7 @@ class StatusObjectsTest {
   }
 
   @Test
-  void report_announcement_isAnObjectAsMetalLbWritesIt() {
+  void report_announcement_createsAnObjectInMetalLbFormat() {
     report(WEB_ON_A);
     awaitOnly("node-a");
 
@@ -128,7 +128,7 @@ class StatusObjectsTest {
   }
 
   @Test
-  void report_sameAgainAndRelist_writesNothing() {
+  void report_repeatedOrRelisted_writesNothing() {
     report(WEB_ON_A);
     awaitOnly("node-a");
     soon().until(() -> pool().at("/status/assignedIPv4").asLong() == 1);
@@ -145,7 +145,7 @@ class StatusObjectsTest {
   }
 
   @Test
-  void report_serviceMovesAndGoes_objectsFollow() {
+  void report_serviceMovesAndIsDeleted_objectsAreUpdated() {
     report(WEB_ON_A);
     awaitOnly("node-a");
 
@@ -158,7 +158,7 @@ class StatusObjectsTest {
   }
 
   @Test
-  void object_deletedOrEditedByHand_isPutRight() {
+  void object_deletedOrEditedByHand_isRestored() {
     report(WEB_ON_A);
     awaitOnly("node-a");
     server.delete(
@@ -173,7 +173,7 @@ class StatusObjectsTest {
   }
 
   @Test
-  void leftByMetalLb_fittingIsKept_ofADeadNodeIsRemoved_foreignIsLeftAlone() {
+  void leftByMetalLb_matchingIsKept_staleIsRemoved_foreignIsIgnored() {
     leftBehind("l2-fits", "node-a", "web");
     leftBehind("l2-dead", "node-z", "web");
     leftBehind("l2-gone", "node-a", "deleted");

@@ -10,16 +10,16 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** The machine's kubectl, against one server. */
+/** Runs the locally installed kubectl against one server. */
 record Kubectl(Path kubeconfig) {
   /**
-   * What a run left behind.
+   * The result of a run.
    *
-   * @param output both streams
+   * @param output standard output and standard error
    */
   record Result(int status, String output) {}
 
-  /** Skips the test, visibly, where there is no kubectl. */
+  /** Reports the test as skipped if kubectl is not installed. */
   static void assumePresent() {
     var found =
         List.of(System.getenv("PATH").split(":")).stream()

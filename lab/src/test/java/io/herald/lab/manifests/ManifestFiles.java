@@ -14,7 +14,7 @@ import org.yaml.snakeyaml.LoaderOptions;
 import org.yaml.snakeyaml.Yaml;
 import org.yaml.snakeyaml.constructor.SafeConstructor;
 
-/** The files under {@code manifests/} at the top of the repository, as trees. */
+/** The files under {@code manifests/} at the top of the repository, parsed as JSON trees. */
 final class ManifestFiles {
   static final Path ROOT = Path.of("..", "manifests").toAbsolutePath().normalize();
 
@@ -24,7 +24,8 @@ final class ManifestFiles {
   private ManifestFiles() {}
 
   /**
-   * Not objects: patches, Helm's templates, and Prometheus' rules. Or of kinds that others define.
+   * Files that hold no objects (patches, Helm templates and Prometheus rules), or objects of
+   * third-party kinds.
    */
   private static final List<String> OTHERS =
       List.of(
@@ -36,7 +37,7 @@ final class ManifestFiles {
           "components/cert-manager",
           "components/spread");
 
-  /** Every file that holds Kubernetes' own objects or Herald's. */
+  /** Returns every file that holds built-in Kubernetes objects or Herald objects. */
   static List<Path> ofObjects() {
     try (Stream<Path> files = Files.walk(ROOT)) {
       return files
@@ -59,8 +60,8 @@ final class ManifestFiles {
   }
 
   /**
-   * The documents of a file. Duplicate keys are refused, and so are aliases: the Java client and
-   * Jackson cannot read them everywhere.
+   * Returns the documents of a file. Duplicate keys are rejected. So are aliases, because the Java
+   * client and Jackson cannot read them everywhere.
    */
   static List<JsonNode> documents(Path file) {
     var options = new LoaderOptions();

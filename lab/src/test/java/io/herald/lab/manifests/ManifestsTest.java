@@ -30,10 +30,13 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 final class ManifestsTest {
-  /** It cannot be restricted to a name. */
+  /** The create verb cannot be restricted to a resource name. */
   private static final List<String> CREATE = List.of("create");
 
-  /** Files of objects that the client has models for, which refuse unknown fields. */
+  /**
+   * Returns the files whose objects have model classes in the client. These classes reject unknown
+   * fields.
+   */
   static Stream<Path> coreFiles() {
     return ManifestFiles.ofObjects().stream()
         .filter(
@@ -48,7 +51,7 @@ final class ManifestsTest {
 
   @ParameterizedTest
   @MethodSource("coreFiles")
-  void file_loadedByTheStrictClient_isUnderstood(Path file) throws IOException {
+  void file_loadedByTheStrictClient_isAccepted(Path file) throws IOException {
     assertThat(Yaml.loadAll(file.toFile()))
         .isNotEmpty()
         .allSatisfy(
@@ -59,10 +62,13 @@ final class ManifestsTest {
     return ManifestFiles.definitions();
   }
 
-  /** By JSON: the client's reader of YAML knows x-kubernetes-validations in some places only. */
+  /**
+   * Uses JSON, because the client's YAML reader supports x-kubernetes-validations only in some
+   * places.
+   */
   @ParameterizedTest
   @MethodSource("definitions")
-  void definition_loadedByTheStrictClient_isUnderstood(JsonNode definition) throws IOException {
+  void definition_loadedByTheStrictClient_isAccepted(JsonNode definition) throws IOException {
     V1CustomResourceDefinition.validateJsonElement(JsonParser.parseString(definition.toString()));
     assertThat(V1CustomResourceDefinition.fromJson(definition.toString()).getSpec().getGroup())
         .isEqualTo("metallb.io");
@@ -86,7 +92,7 @@ final class ManifestsTest {
         .containsExactlyInAnyOrderElementsOf(listed);
   }
 
-  /** Debian 12's kubectl is of version 1.20, which knows no other ways to change an object. */
+  /** Debian 12 has kubectl 1.20, which supports no other ways to change an object. */
   @ParameterizedTest
   @ValueSource(
       strings = {"base", "overlays/metallb-system", "uninstall", "keep-pools", "openshift"})
@@ -121,7 +127,7 @@ final class ManifestsTest {
   }
 
   @Test
-  void uninstall_namesAllButDefinitionsNamespaceAndPolicies() {
+  void uninstall_listsEverythingExceptDefinitionsNamespaceAndPolicies() {
     assertThat(identities(List.of("uninstall/objects.yaml")))
         .containsExactlyInAnyOrderElementsOf(
             identities(
@@ -173,7 +179,7 @@ final class ManifestsTest {
   }
 
   @Test
-  void roles_everyRule_grantsNoWildcard_andOfSecretsTheSpeakersKeyAlone() throws IOException {
+  void roles_everyRule_grantsNoWildcard_andNoSecretsExceptHeraldsOwn() throws IOException {
     var cluster = (V1ClusterRole) load("base/rbac/cluster-role.yaml");
     var namespaced = (V1Role) load("base/rbac/role.yaml");
     assertThat(Stream.concat(cluster.getRules().stream(), namespaced.getRules().stream()))
@@ -189,9 +195,9 @@ final class ManifestsTest {
             });
   }
 
-  /** With BGP as well: they are read by the names that BGPPeers give, and never listed. */
+  /** Even with BGP, Secrets are only read by the names that BGPPeers specify, and never listed. */
   @Test
-  void secrets_withBgp_mayBeReadOneByOne() throws IOException {
+  void secrets_withBgp_mayOnlyBeReadByName() throws IOException {
     var rules = ((V1Role) load("components/bgp/role.yaml")).getRules();
     assertThat(rules)
         .filteredOn(rule -> rule.getResources().contains("secrets"))
@@ -199,9 +205,11 @@ final class ManifestsTest {
         .satisfies(rule -> assertThat(rule.getVerbs()).containsExactly("get"));
   }
 
-  /** The chart forgot the Communities, and the log filled with "Failed to watch" (0.13.3 #1487). */
+  /**
+   * The chart omitted the Communities, and the log filled with "Failed to watch" (0.13.3 #1487).
+   */
   @Test
-  void bug1487_everyKindThatIsDefined_mayBeListed() throws IOException {
+  void bug1487_everyDefinedKind_mayBeListed() throws IOException {
     var listed =
         ((V1Role) load("base/rbac/role.yaml"))
             .getRules().stream()
@@ -213,9 +221,9 @@ final class ManifestsTest {
         .isSubsetOf(listed);
   }
 
-  /** The Secret memberlist and files of gossip: nothing else can be read. */
+  /** The only ConfigMap that speakers can read is the configuration. */
   @Test
-  void roles_configMaps_areTheConfigurationAlone() throws IOException {
+  void roles_configMaps_allowOnlyTheConfiguration() throws IOException {
     var namespaced = (V1Role) load("base/rbac/role.yaml");
     assertThat(namespaced.getRules())
         .filteredOn(rule -> rule.getResources().contains("configmaps"))
@@ -236,11 +244,11 @@ final class ManifestsTest {
   }
 
   /**
-   * A parameter that is missing would keep everybody from writing, cloud controllers and kubelets
-   * included; and of a built-in kind the API server keeps an old one when a policy comes back.
+   * A missing parameter would block all writes, including those of cloud controllers and kubelets.
+   * For a built-in kind, the API server also keeps a stale parameter when a policy is recreated.
    */
   @Test
-  void policies_withAParameter_letPassWhereItIsMissingOrOld() {
+  void policies_withAParameter_allowRequestsIfItIsMissingOrStale() {
     var objects =
         ManifestFiles.ofObjects().stream()
             .flatMap(file -> ManifestFiles.documents(file).stream())
@@ -263,9 +271,9 @@ final class ManifestsTest {
                     .isEqualTo("Allow"));
   }
 
-  /** No controller, no webhook, no NetworkPolicy, no Secret. */
+  /** The base has no controller, webhook, NetworkPolicy or Secret. */
   @Test
-  void base_objects_areOfTheseKindsAlone() {
+  void base_objects_haveOnlyTheExpectedKinds() {
     assertThat(
             ManifestFiles.ofObjects().stream()
                 .filter(file -> file.startsWith(ManifestFiles.ROOT.resolve("base")))
@@ -295,9 +303,10 @@ final class ManifestsTest {
   }
 
   @Test
-  void daemonSet_pod_hasTimeToHandOverAndStaysOnANodeThatSeemsLost() throws IOException {
+  void daemonSet_pod_hasTimeToHandOverAndStaysOnAnUnreachableNode() throws IOException {
     var pod = ((V1DaemonSet) load("base/daemonset.yaml")).getSpec().getTemplate().getSpec();
-    // The last speaker waits for three quarters of it, and on busy nodes the next took 100 s.
+    // The last speaker waits for three quarters of this timeout, and on busy nodes the next speaker
+    // can take 100 s.
     var leaveTimeout =
         ConfigFactory.parseFile(
                 Checkout.file("cluster-bootstrap/src/main/resources/herald-settings.conf").toFile())
@@ -318,7 +327,7 @@ final class ManifestsTest {
   }
 
   @Test
-  void daemonSet_container_hasOnlyTheRightToOpenRawSockets() throws IOException {
+  void daemonSet_container_hasOnlyTheCapabilityToOpenRawSockets() throws IOException {
     var pod = ((V1DaemonSet) load("base/daemonset.yaml")).getSpec().getTemplate().getSpec();
     var container = pod.getContainers().get(0);
     var security = Objects.requireNonNull(container.getSecurityContext());

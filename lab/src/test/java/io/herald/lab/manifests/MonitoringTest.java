@@ -23,14 +23,14 @@ import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 import org.junit.jupiter.api.Test;
 
-/** The alerts and the dashboard ask for metrics and labels that speakers have. */
+/** Checks that the alerts and the dashboard use only metrics and labels that speakers export. */
 final class MonitoringTest {
   private static final Path FOLDER = ManifestFiles.ROOT.resolve("monitoring");
   private static final Pattern NAME = Pattern.compile("\\b(?:metallb|herald)_[a-z0-9_]+");
   private static final Pattern GROUPING = Pattern.compile("\\b(?:by|without) \\(([^)]*)\\)");
   private static final Pattern LEGEND = Pattern.compile("\\{\\{ *(?:\\$labels\\.)?(\\w+) *}}");
 
-  /** Added by Prometheus, or by histograms. */
+  /** Labels that Prometheus or histograms add. */
   private static final Set<String> LABELS_OF_ALL = Set.of("instance", "job", "le");
 
   private static final Map<String, Metric> METRICS =
@@ -97,7 +97,7 @@ final class MonitoringTest {
   }
 
   @Test
-  void alerts_everyExpression_asksForWhatThereIs() throws IOException {
+  void alerts_everyExpression_usesExistingMetricsAndLabels() throws IOException {
     assertThat(alerts()).hasSizeGreaterThan(10);
     for (JsonNode alert : alerts()) {
       assertKnown(alert.path("expr").asText(), alert.path("annotations").toString());
@@ -109,7 +109,7 @@ final class MonitoringTest {
   }
 
   @Test
-  void alerts_thatMetalLbShips_areThereUnderTheirNames() throws IOException {
+  void alerts_shippedByMetalLb_existUnderTheSameNames() throws IOException {
     assertThat(alerts())
         .extracting(alert -> alert.path("alert").asText())
         .contains(
@@ -134,7 +134,7 @@ final class MonitoringTest {
   }
 
   @Test
-  void dashboard_everyQuery_asksForWhatThereIs() throws IOException {
+  void dashboard_everyQuery_usesExistingMetricsAndLabels() throws IOException {
     assertThat(targets(panels())).hasSizeGreaterThan(25);
     targets(panels())
         .forEach(
@@ -145,7 +145,7 @@ final class MonitoringTest {
   }
 
   @Test
-  void dashboard_panels_haveIdsPlacesAndWordsOfTheirOwn() throws IOException {
+  void dashboard_panels_haveUniqueIdsPositionsAndTitles_andDescriptions() throws IOException {
     List<JsonNode> panels = panels();
     assertThat(panels).extracting(panel -> panel.path("id").asInt()).doesNotHaveDuplicates();
     assertThat(panels).extracting(panel -> panel.path("title").asText()).doesNotHaveDuplicates();
@@ -162,7 +162,7 @@ final class MonitoringTest {
   }
 
   @Test
-  void dashboard_whatOperatorsAskFirst_isShown() throws IOException {
+  void dashboard_keyOperatorMetrics_areShown() throws IOException {
     Set<String> shown =
         targets(panels())
             .flatMap(target -> namesIn(target.path("expr").asText()).stream())

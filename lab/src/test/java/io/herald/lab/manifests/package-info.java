@@ -1,4 +1,6 @@
-/** What stands in {@code manifests/}: strict parsing, the definitions' schemas and their rules. */
+/**
+ * Tests of the files in {@code manifests/}: strict parsing, and the schemas and rules of the CRDs.
+ */
 @NullMarked
 package io.herald.lab.manifests;
 

@@ -24,7 +24,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What the speaker whose allocator acts tells of pools, configuration and refused wishes. */
+/**
+ * Tests what the speaker with the active allocator reports about pools, configuration and rejected
+ * address requests.
+ */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("actors")
 class AllocatorStateTest {
@@ -75,7 +78,7 @@ class AllocatorStateTest {
   }
 
   @Test
-  void metricsAndState_servicesComeAndGo_followThePoolAndTheReasons() {
+  void metricsAndState_servicesCreatedAndDeleted_reflectPoolUsageAndReasons() {
     service("one");
     service("two");
     metricsShow("metallb_allocator_addresses_in_use_total{pool=\"default\"} 2.0");
@@ -92,7 +95,8 @@ class AllocatorStateTest {
         "metallb_allocator_ipv4_addresses_in_use_total{pool=\"default\"} 2.0",
         "herald_allocator_services_without_address 1.0",
         "herald_allocator_addresses_without_node{reason=\"NoEndpoints\"} 2.0",
-        // Two addresses, of which the first writes say that nobody announces them, and one refusal.
+        // Two writes assign addresses and already report that no node announces them. The third
+        // reports the rejection.
         "herald_api_status_writes_total{result=\"written\"} 3.0");
     stateShows("\"unassigned\":[{\"service\":\"default/three\",\"reason\":\"");
     stateShows("\"unannounced\":[{\"address\":\"192.168.1.210\",\"reason\":\"");
@@ -107,7 +111,7 @@ class AllocatorStateTest {
   }
 
   @Test
-  void metricsAndState_configurationBroken_isStaleAndSaysWhere() {
+  void metricsAndState_invalidConfiguration_isReportedAsStaleWithTheLocation() {
     metricsShow("metallb_k8s_client_config_loaded_bool 1.0");
 
     configure("192.168.1.210-nowhere");

@@ -29,7 +29,7 @@ class AddressPlanTest {
   @ParameterizedTest
   @ValueSource(
       strings = {"192.168.1.0", "192.168.1.0/25", "192.168.1.1/24", "fd00::/24", "nonsense/24"})
-  void brokenSubnet_errorNamesIt(String subnet) {
+  void invalidSubnet_errorNamesIt(String subnet) {
     assertThatThrownBy(() -> AddressPlan.of(subnet, "fd00::/64"))
         .isInstanceOf(LabException.class)
         .hasMessageContaining(subnet.replace("nonsense/24", "nonsense"));

@@ -105,7 +105,7 @@ class LanIT {
   }
 
   @Test
-  void unplug_takesTheCarrier_isolateDoesNot() {
+  void unplug_dropsTheCarrier_isolateDoesNot() {
     second.host().isolate();
     assertThat(reachable(plan.node(2).ipv4())).isFalse();
     assertThat(carrier(second)).isEqualTo("1");
@@ -141,7 +141,7 @@ class LanIT {
   }
 
   @Test
-  void sweep_leavesLivingLabsAlone() {
+  void sweep_ignoresRunningLabs() {
     assertThat(LabDirectory.running()).contains(directory.path());
     assertThat(LabDirectory.sweep()).doesNotContain(directory.id());
     assertThat(LabDirectory.running()).contains(directory.path());

@@ -19,10 +19,10 @@ class NamespacesIT {
 
   @ParameterizedTest
   @ValueSource(strings = {"a", "b"})
-  void close_oneCannotBeRemoved_theOtherIs(String stubborn) throws IOException {
+  void close_oneNamespaceCannotBeRemoved_removesTheOther(String stubborn) throws IOException {
     namespaces.create(List.of("a", "b"));
     var file = Namespaces.file(directory.prefix() + stubborn);
-    // A folder is what neither "ip netns del" nor anybody else expects there.
+    // Neither "ip netns del" nor any other program expects a directory there.
     Programs.run(List.of("ip", "netns", "del", file.getFileName().toString()), "").orThrow("del");
     Files.createDirectory(file);
     try {

@@ -13,7 +13,7 @@ class AnswerTimelineTest {
   private final List<Claim> claims = new ArrayList<>();
 
   @Test
-  void oneAnswerer_oneStretch() {
+  void oneAnswerer_producesOneInterval() {
     answers("a", 0, 500);
     var report = report();
     assertThat(report.stretches()).hasSize(1);
@@ -48,7 +48,7 @@ class AnswerTimelineTest {
   }
 
   @Test
-  void answererThatComesBack_isTwoMoves() {
+  void answererReturns_countsAsTwoMoves() {
     answers("a", 0, 100);
     answers("b", 300, 400);
     answers("a", 600, 700);
@@ -57,7 +57,7 @@ class AnswerTimelineTest {
   }
 
   @Test
-  void announcements_areCountedButAnswerNothing() {
+  void announcements_areCountedButNotAsAnswers() {
     claims.add(new Claim(0, "192.168.1.210", "a", Claim.Kind.ANNOUNCEMENT));
     assertThat(report().announcements()).isEqualTo(1);
     assertThat(report().answerer()).isEqualTo("nobody");

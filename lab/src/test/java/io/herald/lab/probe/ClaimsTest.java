@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Frames of the node 02:00:00:00:00:12, some of them in the name of 02:00:00:00:00:11. */
+/** Uses frames sent by the node 02:00:00:00:00:12, some of them on behalf of 02:00:00:00:00:11. */
 class ClaimsTest {
   private static final String ADVERTISEMENT =
       "333300000001 020000000012 86dd 6000000000203aff fe800000000000000000000000000001"
@@ -20,13 +20,13 @@ class ClaimsTest {
     "0201020000000012, 02:00:00:00:00:12",
     "'', 02:00:00:00:00:12"
   })
-  void of_advertisement_isTheClaimOfWhomItNames(String option, String mac) {
+  void of_advertisement_isAttributedToTheAdvertisedMac(String option, String mac) {
     assertThat(claim(ADVERTISEMENT + option))
         .isEqualTo(new Claim(1, "fd00:192:168:1::201", mac, Claim.Kind.ANNOUNCEMENT));
   }
 
   @Test
-  void of_arpReply_isTheClaimOfWhomItNames() {
+  void of_arpReply_isAttributedToTheAdvertisedMac() {
     assertThat(
             claim(
                 "020000000099 020000000012 0806 0001080006040002"

@@ -27,8 +27,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
 /**
- * The stopwatch against a stand-in announcer: the address stands on a node's interface, so that the
- * kernel answers for it.
+ * Tests the client's measurements without a real announcer. The address is assigned to a node's
+ * interface, so that the kernel answers for it.
  */
 @NeedsRoot
 @Tag("timed")
@@ -107,7 +107,7 @@ class ClientIT {
             result -> {
               assertThat(result.lost()).isZero();
               assertThat(result.sent()).isGreaterThan(100);
-              // A busy machine stands still for a moment.
+              // A busy machine can stall briefly.
               assertThat(result.longestGapMillis()).isLessThan(1000);
             });
     assertThat(probes.get(0).stop().answeredBy()).containsOnlyKeys("pod-a");
@@ -116,8 +116,8 @@ class ClientIT {
   }
 
   /**
-   * By itself, as it takes the neighbor entry from every probe. On a busy machine the entry goes
-   * while a request still waits for it, and the request goes along.
+   * This probe runs alone, because it removes the neighbor entry that all probes use. On a busy
+   * machine the entry can be removed while a request is waiting for it, and that request is lost.
    */
   @Test
   void quietLab_addressResolvedForEachRequest_isAnswered() {
@@ -129,7 +129,7 @@ class ClientIT {
   }
 
   @Test
-  void powerOff_outageIsSeenByEveryProbe_andTheMoveByTheFrames() {
+  void powerOff_everyProbeSeesTheOutage_andCapturedFramesShowTheMove() {
     long since = System.nanoTime();
     var udp = client.start(ProbeSpec.udp(ADDRESS, 7).withEmptyCache());
     var tcp = client.start(ProbeSpec.tcp(ADDRESS, 80).withEmptyCache());
@@ -151,9 +151,12 @@ class ClientIT {
     assertThat(answers.answerer()).isEqualTo(plan.node(2).mac());
   }
 
-  /** The client's neighbor entry is turned over while connections are open, until one breaks. */
+  /**
+   * The client's neighbor entry is switched between two nodes while connections are open, until one
+   * breaks.
+   */
   @Test
-  void connectionsOpenWhileTheAddressMoves_areToldFromOtherLosses() {
+  void connectionsOpenWhileTheAddressMoves_areDistinguishedFromOtherLosses() {
     var broken =
         await()
             .atMost(Duration.ofSeconds(30))

@@ -10,7 +10,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class PowerOffReportTest {
   private static final long MS = 1_000_000;
 
-  /** The power goes at time 0. */
+  /** The power fails at time 0. */
   @ParameterizedTest(name = "{0}")
   @CsvSource(
       textBlock =

@@ -56,7 +56,7 @@ class StopwatchTest {
   }
 
   @Test
-  void failure_isCountedByItsReason_unlessTheAnswerHadCome() {
+  void failure_isCountedByItsReason_unlessAlreadyAnswered() {
     int answered = stopwatch.sent(0);
     stopwatch.answered(answered, MS, "a");
     stopwatch.failed(answered, "Connection reset");
@@ -100,7 +100,7 @@ class StopwatchTest {
   }
 
   @Test
-  void secondAnswerToOneRequest_countsForNobody() {
+  void secondAnswerToOneRequest_isIgnored() {
     int number = stopwatch.sent(0);
     stopwatch.answered(number, MS, "a");
     stopwatch.answered(number, 2 * MS, "b");

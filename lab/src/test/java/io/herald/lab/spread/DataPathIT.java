@@ -47,7 +47,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The nftables rules in a real kernel, with tables written by the test. */
+/** Tests the nftables rules in a real kernel, with tables written by the test. */
 @NeedsRoot
 class DataPathIT {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
@@ -84,7 +84,7 @@ class DataPathIT {
             Optional.of(new DataPathStatus("", true, Set.of(), Set.of(), Map.of(), false)));
   }
 
-  /** Each text, such as "ba", is the list of an equal part of the buckets. */
+  /** Each string, such as "ba", is the node list for an equal share of the buckets. */
   private SpreadAddress entry(IpAddress address, boolean byClient, String... lists) {
     List<List<String>> buckets =
         IntStream.range(0, SpreadAddress.BUCKETS)
@@ -226,7 +226,7 @@ class DataPathIT {
     List<Socket> connections = new ArrayList<>(network.connect(IpFamily.IPV4, 40));
     List<String> before = new ArrayList<>(servers(connections));
 
-    // The nodes do not notice at the same moment.
+    // The nodes do not detect the failure at the same moment.
     setStatusOfB(NodeStatus.NODE_DOWN, "a");
     connections.forEach(socket -> request(socket, ".", 0));
     setStatusOfB(NodeStatus.NODE_DOWN, "c");
@@ -251,7 +251,7 @@ class DataPathIT {
   }
 
   @Test
-  void nodeWithAStaleTable_passesOnWhatItDoesNotKnow_andAnUnknownConnectionIsReset() {
+  void nodeWithAStaleTable_forwardsUnknownTraffic_andAnUnknownConnectionIsReset() {
     spread(IpFamily.IPV4, "c");
     List<Socket> connections = network.connect(IpFamily.IPV4, 10);
     table = List.of(entry(SpreadNetwork.address(IpFamily.IPV4), false, "bc"));

@@ -28,8 +28,8 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * Nodes behind a router, and a client beyond it. Each node translates the Service's addresses to a
- * server of its own, as kube-proxy does, and the server answers with the node's name.
+ * Nodes behind a router, and a client on its other side. Each node translates the Service's
+ * addresses to its own server, as kube-proxy does, and the server answers with the node's name.
  */
 final class SpreadNetwork implements AutoCloseable {
   static final List<String> NODES = List.of("a", "b", "c");
@@ -202,7 +202,7 @@ final class SpreadNetwork implements AutoCloseable {
     return node(node).runWithInput(script, "nft", "-f", "-").output();
   }
 
-  /** Gives the node a set as the nft of Debian 13 writes it. */
+  /** Adds a set to the node in the format that nft on Debian 13 writes. */
   void addSetOfANewerNft(String name) {
     node(name)
         .run(
@@ -280,7 +280,7 @@ final class SpreadNetwork implements AutoCloseable {
         .orElseThrow();
   }
 
-  /** The node that serves each connection, or the error that broke it. */
+  /** Returns the node that serves each connection, or the error that broke it. */
   static List<String> servers(List<Socket> connections) {
     return connections.stream().map(socket -> request(socket, "?", 1)).toList();
   }
@@ -301,7 +301,7 @@ final class SpreadNetwork implements AutoCloseable {
     return socket;
   }
 
-  /** The node that answers a datagram of this size. */
+  /** Returns the node that answers a datagram of this size. */
   static String query(DatagramSocket flow, int size) throws IOException {
     flow.send(new DatagramPacket(new byte[size], size));
     DatagramPacket reply = new DatagramPacket(new byte[1], 1);

@@ -19,14 +19,15 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Powers off the node that announces and leads the control plane. A survivor's NodePort, which
- * Herald's rules do not touch, shows at the same time what kube-proxy alone does.
+ * Powers off the node that announces the addresses and leads the control plane. A surviving node's
+ * NodePort, which Herald's rules do not affect, shows how kube-proxy behaves without Herald at the
+ * same time.
  */
 final class DeadPodsCase {
   private static final Duration GRACE = Duration.ofSeconds(2);
   private static final Duration WATCH = Duration.ofSeconds(30);
 
-  /** How many of how many nodes run the control plane. */
+  /** The number of nodes, and how many of them run the control plane. */
   enum Layout {
     ONE_OF_TWO(1, 2),
     ONE_OF_THREE(1, 3),

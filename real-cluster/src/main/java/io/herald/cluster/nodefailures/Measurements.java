@@ -23,7 +23,10 @@ import java.util.function.Supplier;
 
 /** Measures rows, one after the other, on one cluster. Each row undoes its fault. */
 record Measurements(RealCluster cluster, WebServices services, PodWatch pods) {
-  /** A failure's watch ends when the addresses have moved and no request was lost for this long. */
+  /**
+   * The observation of a failure ends when the addresses have moved and no request was lost for
+   * this long.
+   */
   private static final Duration FINE = Duration.ofSeconds(5);
 
   /** How long clients must have been served before a fault. */
@@ -32,7 +35,7 @@ record Measurements(RealCluster cluster, WebServices services, PodWatch pods) {
   /** The end of a false alarm can be mistaken for a failure too. */
   private static final Duration AFTERMATH = Duration.ofSeconds(5);
 
-  /** A younger speaker is still compiling its code. */
+  /** A speaker that has run for less time is still JIT-compiling its code. */
   private static final Duration WARM = Duration.ofMinutes(2);
 
   /** A new Service has been probed through every node by then. */
@@ -51,7 +54,7 @@ record Measurements(RealCluster cluster, WebServices services, PodWatch pods) {
     return failure(row, awaitBaseline(), limit);
   }
 
-  /** The same for the node that {@link #awaitBaseline(Supplier)} has just returned. */
+  /** Measures a failure of the node that {@link #awaitBaseline(Supplier)} has just returned. */
   Results.Failure failure(Row row, Node owner, Duration limit) {
     boolean allocator = allocates(owner);
     var undo = prepare(row, owner);
@@ -75,7 +78,7 @@ record Measurements(RealCluster cluster, WebServices services, PodWatch pods) {
     }
   }
 
-  /** Returns what undoes it, the last step first. */
+  /** Returns the actions that undo the preparation, last step first. */
   private Deque<Runnable> prepare(Row row, Node owner) {
     var undo = new ArrayDeque<Runnable>();
     row.prepare(cluster, services, owner).forEach(undo::push);
@@ -85,7 +88,10 @@ record Measurements(RealCluster cluster, WebServices services, PodWatch pods) {
     return undo;
   }
 
-  /** Ends the evidence against the node, and returns the seconds until it is eligible again. */
+  /**
+   * Removes the cause of the node's failed check, and returns the seconds until the node is
+   * eligible again.
+   */
   private double recovery(Row row, Node node, Deque<Runnable> undo, Duration limit) {
     long since = System.nanoTime();
     if (row == Row.NO_RULES_THEN_NO_PROBES) {

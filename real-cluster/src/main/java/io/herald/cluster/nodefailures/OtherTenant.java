@@ -14,7 +14,10 @@ import java.time.Duration;
 import java.util.Objects;
 import java.util.stream.Stream;
 
-/** An application in another namespace, with a pod on every node, whose trouble is its own. */
+/**
+ * An application in another namespace, with a pod on every node, whose failures must not affect
+ * other Services.
+ */
 final class OtherTenant {
   private static final String ADDRESS = "192.168.1.212";
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
@@ -42,7 +45,10 @@ final class OtherTenant {
     this.cluster = cluster;
   }
 
-  /** Creates its Service with policy Cluster and one pod, on this node. Returns what deletes it. */
+  /**
+   * Creates the tenant's Service with policy Cluster and one pod, on this node. Returns an action
+   * that deletes it.
+   */
   Runnable serveFrom(Node node) {
     startPods();
     kubectl("label", "pods", "--all", "only-");
@@ -50,7 +56,10 @@ final class OtherTenant {
     return serve(node, "Cluster", "only: one");
   }
 
-  /** Creates its Service with policy Local, announced by this node. Returns what deletes it. */
+  /**
+   * Creates the tenant's Service with policy Local, announced by this node. Returns an action that
+   * deletes it.
+   */
   Runnable serveLocally(Node announcer) {
     startPods();
     return serve(announcer, "Local", "app: app");
@@ -74,17 +83,22 @@ final class OtherTenant {
     return () -> kubectl("delete", "service", "app");
   }
 
-  /** Gives the pod on a node a NetworkPolicy that admits the LAN. Returns what removes it. */
+  /**
+   * Gives the pod on a node a NetworkPolicy that admits the LAN. Returns an action that removes it.
+   */
   Runnable admitOnlyTheLan(Node node) {
     return NetworkPolicies.admitOnlyTheLan(node, pod(node, "status.podIP"));
   }
 
-  /** Gives the pod on a node a NetworkPolicy that admits nobody. Returns what removes it. */
+  /**
+   * Gives the pod on a node a NetworkPolicy that denies all traffic. Returns an action that removes
+   * it.
+   */
   Runnable denyAll(Node node) {
     return NetworkPolicies.denyAll(node, pod(node, "status.podIP"));
   }
 
-  /** Stops the server on a node, and fills its accept queue. Returns what lets it go on. */
+  /** Stops the server on a node, and fills its accept queue. Returns an action that resumes it. */
   Runnable stall(Node node) {
     var pod = pod(node, "metadata.name");
     signal(pod, "STOP");

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** Records when the workload's pods are marked not ready, and by whom. Thread-safe. */
+/** Records when the workload's pods are marked not ready, and by which component. Thread-safe. */
 final class PodWatch {
   private final Map<String, Mark> marks = new ConcurrentHashMap<>();
   private volatile long since = System.nanoTime();
@@ -18,22 +18,25 @@ final class PodWatch {
    * A pod that was marked not ready.
    *
    * @param seconds since the fault
-   * @param byHerald whether Herald did it, and not Kubernetes
+   * @param byHerald whether Herald marked it, rather than Kubernetes
    */
   record Mark(String node, double seconds, boolean byHerald) {}
 
-  /** Returns what ends the watch. */
+  /** Returns a handle that stops the watch. */
   AutoCloseable start(ClusterApi api) {
     return api.watch("/api/v1/namespaces/default/pods", Selection.ALL, (change, pod) -> see(pod));
   }
 
-  /** Forgets what was recorded, and counts time from this {@link System#nanoTime()}. */
+  /** Clears the records, and measures time from this {@link System#nanoTime()}. */
   void reset(long now) {
     since = now;
     marks.clear();
   }
 
-  /** For each node, the first mark of Herald and of Kubernetes since the reset, in order. */
+  /**
+   * Returns each node's first mark by Herald and first mark by Kubernetes since the reset, in
+   * order.
+   */
   List<Mark> marks() {
     return marks.values().stream().sorted(Comparator.comparingDouble(Mark::seconds)).toList();
   }

@@ -31,7 +31,7 @@ final class ProbeCounter {
     since = System.nanoTime();
   }
 
-  /** Stops counting, and returns the probes a second in the whole cluster. */
+  /** Stops counting, and returns the probes per second in the whole cluster. */
   double stop() {
     double seconds = (System.nanoTime() - since) / 1e9;
     long probes = 0;

@@ -13,9 +13,9 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Everything that was measured, and the page that shows it. The collections grow during the run.
+ * All measurements, and the report that shows them. The collections grow during the run.
  *
- * @param restPercent for each node, the share of one core that its speaker uses at rest
+ * @param restPercent for each node, the share of one core that its speaker uses when idle
  * @param errors the rows that could not be measured, each with the reason
  */
 record Results(
@@ -52,7 +52,7 @@ record Results(
       int failedNodes,
       double probesPerSecond) {}
 
-  /** With a request lost this close to the end of the watch, the outage was not over. */
+  /** If a request was lost this close to the end of the observation, the outage was not over. */
   private static final double STILL_FAILING_SECONDS = 2;
 
   static Results empty() {

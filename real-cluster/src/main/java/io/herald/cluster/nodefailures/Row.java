@@ -26,7 +26,7 @@ enum Row {
   FIREWALL_ALL("all nodes' firewalls drop every probe", 12),
   NO_RULES_ALL("all nodes lose their rules at once", 12),
   SATURATED("its link is saturated", 15),
-  /** After the false alarms, when the speakers' code has been compiled. */
+  /** This row runs after the false alarms, when the speakers' code has been JIT-compiled. */
   REST("nothing happens"),
   NO_RULES("its rules are gone"),
   NO_RULES_OTHER_REFUSES("its rules are gone, while another Service refuses probes"),
@@ -51,7 +51,7 @@ enum Row {
     this.seconds = seconds;
   }
 
-  /** What happens; "it" is the announcing node. */
+  /** Describes the event. In the text, "it" is the announcing node. */
   String description() {
     return description;
   }
@@ -69,7 +69,7 @@ enum Row {
     return this == DEAD_PORT_TWO_NETWORKS || this == CLUSTER_UNPLUGGED;
   }
 
-  /** Whether the time is measured after which the node is eligible again. */
+  /** Whether the row measures the time until the node is eligible again. */
   boolean measuresRecovery() {
     return this == NO_RULES
         || this == NO_RULES_OTHER_REFUSES
@@ -79,17 +79,17 @@ enum Row {
 
   /**
    * Whether the client opens new TCP connections. UDP Services have none, and another tenant's
-   * trouble has to be harmless even if no client shows that the node works.
+   * failure must be harmless even if no client traffic shows that the node works.
    */
   boolean hasRequests() {
     return this != NO_RULES_ONLY_UDP && this != OTHER_POLICY && this != OTHER_STALLS;
   }
 
   /**
-   * Sets up the Services that the row needs. Source ranges keep the measured Services from being
-   * probed, so that only the other tenant's is.
+   * Sets up the Services that the row needs. Source ranges prevent the measured Services from being
+   * probed, so that only the other tenant's Service is probed.
    *
-   * @return what undoes it; empty if the usual Services do
+   * @return the actions that undo the setup; empty if the usual Services suffice
    */
   List<Runnable> prepare(RealCluster cluster, WebServices services, Node owner) {
     var tenant = new OtherTenant(cluster);
@@ -108,7 +108,7 @@ enum Row {
     return cluster.nodes().stream().filter(node -> !node.equals(owner)).findFirst().orElseThrow();
   }
 
-  /** Returns what undoes it. */
+  /** Returns an action that undoes the fault. */
   Runnable inject(RealCluster cluster, WebServices services, Node owner) {
     return switch (this) {
       case RESTART_KUBELET -> restart(cluster, owner, KUBELET);
@@ -143,7 +143,7 @@ enum Row {
     return () -> {};
   }
 
-  /** Its name on the command line. */
+  /** Returns the row's name on the command line. */
   @Override
   public String toString() {
     return name().toLowerCase(Locale.ROOT).replace('_', '-');

@@ -25,7 +25,7 @@ enum Target {
     return Stream.of(values()).map(Target::address).toList();
   }
 
-  /** Its traffic policy and IP family. */
+  /** Returns the target's traffic policy and IP family. */
   String title() {
     return title;
   }

@@ -32,7 +32,7 @@ final class Traffic {
       Target target, int sent, int lost, @Nullable Double lastLost, @Nullable Double moved) {}
 
   /**
-   * Starts it.
+   * Starts the traffic.
    *
    * @param owner the node that announces the addresses
    * @param connects whether to open connections too
@@ -51,7 +51,7 @@ final class Traffic {
             .toList();
   }
 
-  /** Whether no request of the last {@code period} is lost. */
+  /** Whether no request was lost during the last {@code period}. */
   boolean wasFineFor(Duration period) {
     long since = System.nanoTime() - period.toNanos();
     return requests.stream().noneMatch(probe -> probe.lostSince(since));
@@ -62,9 +62,13 @@ final class Traffic {
     return Stream.of(Target.values()).allMatch(target -> moved(target, since).isPresent());
   }
 
-  /** Stops it, and returns what it saw since the fault at this {@link System#nanoTime()}. */
+  /**
+   * Stops the traffic, and returns what the client saw since the fault at this {@link
+   * System#nanoTime()}.
+   */
   List<Seen> stop(long since) {
-    // All at once: stopping one takes up to its timeout, during which the others would send on.
+    // The probes stop in parallel, because stopping one can take up to its timeout, during which
+    // the others would keep sending.
     Stream.concat(requests.stream(), neighbors.stream())
         .map(probe -> CompletableFuture.runAsync(probe::stop, task -> new Thread(task).start()))
         .toList()

@@ -27,7 +27,7 @@ final class WebServices {
     speakers = new SpeakerExpectations(cluster.nodes(), cluster.clientHost(), TIMEOUT);
   }
 
-  /** Creates pool, pods and Services on a cluster that has Herald. */
+  /** Creates the pool, pods and Services on a cluster where Herald is installed. */
   static WebServices start(RealCluster cluster) throws IOException {
     var services = new WebServices(cluster);
     services.kubectl("wait --for=condition=Established crd --all");
@@ -39,8 +39,8 @@ final class WebServices {
   }
 
   /**
-   * Waits until everything is healthy, and has one node announce all addresses, so that one fault
-   * hits them all.
+   * Waits until everything is healthy, and moves all addresses to one node, so that one fault
+   * affects them all.
    *
    * @return that node
    */
@@ -49,7 +49,7 @@ final class WebServices {
     return moveAllTo(cluster.answerers().await(Target.CLUSTER_IPV4.address(), TIMEOUT));
   }
 
-  /** The same with a node of the caller's choice. */
+  /** Waits until everything is healthy, and moves all addresses to this node. */
   Node gatherOn(Node owner) {
     awaitHealth();
     return moveAllTo(owner);
@@ -86,14 +86,17 @@ final class WebServices {
         && Set.copyOf(owners.values()).equals(Set.of(node));
   }
 
-  /** Lets only the client in, by {@code loadBalancerSourceRanges}; returns what undoes it. */
+  /**
+   * Admits only the client, with {@code loadBalancerSourceRanges}. Returns an action that undoes
+   * this.
+   */
   Runnable admitOnlyTheClient() {
     var client = cluster.clientHost().addresses();
     setSourceRanges(List.of(client.ipv4() + "/32", client.ipv6() + "/128"));
     return () -> setSourceRanges(List.of());
   }
 
-  /** Turns all ports of the Services into UDP ports; returns what undoes it. */
+  /** Changes all ports of the Services to UDP. Returns an action that undoes this. */
   Runnable useOnlyUdp() {
     setProtocol("UDP");
     return () -> setProtocol("TCP");
@@ -107,7 +110,7 @@ final class WebServices {
     patch(patch);
   }
 
-  /** Whether the plan names the node for every address, and it fails no check. */
+  /** Whether the plan lists the node for every address, and the node passes all checks. */
   boolean isEligible(Node node) {
     var text = SpeakerExpectations.ask(node, "/state");
     if (text.isBlank()) {

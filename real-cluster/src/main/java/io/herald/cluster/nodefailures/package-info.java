@@ -1,5 +1,5 @@
 /**
- * Measures what clients lose when a node fails halfway, and what false alarms cost: {@link
+ * Measures what clients lose when a node fails partially, and what false alarms cost. See {@link
  * io.herald.cluster.nodefailures.NodeFailuresCommand}.
  */
 @NullMarked

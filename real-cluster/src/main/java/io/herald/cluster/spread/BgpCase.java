@@ -69,7 +69,10 @@ record BgpCase(Workload workload, ChangeCases changes) {
     workload.kubectl("-n herald-system delete bgppeers,bgpadvertisements --all");
   }
 
-  /** The node is no next hop, so only its pods matter, and nobody can withdraw them. */
+  /**
+   * The node is not a next hop, so only its pods matter. They cannot be withdrawn while the API
+   * server is down.
+   */
   private void skipDeadPods(Node node) {
     var cluster = workload.cluster();
     cluster.controlPlane().stop();

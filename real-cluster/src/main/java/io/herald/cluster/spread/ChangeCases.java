@@ -16,7 +16,7 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * The cases in which something happens to the cluster under open connections.
+ * The cases in which the cluster changes while connections are open.
  *
  * @param announcer the node that announces all addresses at first
  * @param other another node
@@ -187,7 +187,7 @@ record ChangeCases(Workload workload, Results results, Node announcer, Node othe
           Target.ON_LAN,
           () -> {
             workload.kubectl("rollout restart deployment/server");
-            // This waits until the old pods are gone.
+            // This waits until the old pods have been removed.
             workload.scale(workload.nodeNames().size());
           });
       var seen = requests.stop();
@@ -224,7 +224,8 @@ record ChangeCases(Workload workload, Results results, Node announcer, Node othe
         "at most 5",
         target ->
             target.spread() ? Value.of(seconds[0] <= 5, "%.1f", seconds[0]) : Value.NOT_APPLICABLE);
-    // Packets that arrive before the rules are back can break a connection, so there is no goal.
+    // Packets that arrive before the rules are restored can break a connection, so this row has no
+    // goal.
     results.add(
         what + ": broken, of those to other nodes' pods",
         Results.NO_GOAL,

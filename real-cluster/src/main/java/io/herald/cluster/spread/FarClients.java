@@ -7,7 +7,7 @@ import java.net.InetSocketAddress;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Further addresses of the client. The nodes reach them through a router whose MTU toward them is
+ * Additional client addresses. The nodes reach them through a router whose MTU toward them is
  * small. Each address is used once, so that no pod knows its path MTU yet.
  */
 final class FarClients {

@@ -46,7 +46,7 @@ record FixedNeighborCase(Workload workload, ChangeCases changes) {
     workload.awaitHealthy(Target.ON_LAN);
   }
 
-  /** Sets the annotation, and waits until clients are told the right MAC addresses. */
+  /** Sets the annotation, and waits until clients receive the expected MAC addresses. */
   static void useVirtualMacs(Workload workload, boolean wanted) {
     workload.patch(
         Target.ON_LAN, "metadata: {annotations: {herald.io/virtual-mac: '" + wanted + "'}}");

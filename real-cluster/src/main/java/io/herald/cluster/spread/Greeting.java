@@ -37,7 +37,7 @@ public record Greeting(String pod, String node, String client) {
     return client.equals(host.addresses().ipv4()) || client.equals(host.addresses().ipv6());
   }
 
-  /** Whether the connection has state on this node, which is lost with it. */
+  /** Whether the connection has state on this node, and so breaks if the node fails. */
   public boolean dependsOn(Node failed) {
     return node.equals(failed.name()) || isFrom(failed.host());
   }

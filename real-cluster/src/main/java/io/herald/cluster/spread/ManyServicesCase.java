@@ -12,7 +12,9 @@ import java.util.function.Function;
 /** The cases with {@code count} more spread Services, with policy Local and in both IP families. */
 record ManyServicesCase(
     Workload workload, PacketCost cost, ChangeCases changes, Results results, int count) {
-  /** The size of the pool, and of the range of node ports for health checks, allow this many. */
+  /**
+   * The sizes of the pool and of the node port range for health checks allow this many Services.
+   */
   static final int MAX_SERVICES = 2000;
 
   /** The measurement varies by about this much between runs. */
@@ -40,7 +42,7 @@ record ManyServicesCase(
     return String.format(Locale.ROOT, "with %,d more spread Services", count);
   }
 
-  /** The Services stay for later cases. */
+  /** The Services remain for later cases. */
   private void addServices() {
     if (workload.api().get(path(0)).isEmpty()) {
       for (int i = 0; i < count; i++) {

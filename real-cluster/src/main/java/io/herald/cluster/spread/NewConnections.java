@@ -14,7 +14,7 @@ import java.util.Map;
 final class NewConnections implements AutoCloseable {
   private static final int INTERVAL_MILLIS = 50;
 
-  /** Less than the time after which TCP repeats a SYN, which would hide its loss. */
+  /** Less than the time after which TCP retransmits a SYN, which would hide its loss. */
   private static final int TIMEOUT_MILLIS = 950;
 
   private final Map<Target, RunningProbe> probes = new HashMap<>();

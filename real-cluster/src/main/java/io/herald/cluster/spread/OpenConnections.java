@@ -11,8 +11,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Open connections that know their pods. They take turns to send a byte, which the pod echoes. One
- * thread serves them all, so that a thousand of them leave the CPU to the cluster.
+ * Open connections, each with a record of its pod. They take turns sending a byte, which the pod
+ * echoes. One thread serves them all, so that even a thousand connections take little CPU time from
+ * the cluster.
  */
 public final class OpenConnections implements AutoCloseable {
   private static final Duration TICK = Duration.ofMillis(20);
@@ -20,10 +21,12 @@ public final class OpenConnections implements AutoCloseable {
   /** Each connection sends once in this many ticks. */
   private static final int TURNS = 40;
 
-  /** A connection that owes an echo for so long at the end is broken. */
+  /** A connection counts as broken if, at the end, it has waited this long for an echo. */
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
-  /** How a connection ended. One that its pod has closed while terminating is not broken. */
+  /**
+   * How a connection ended. A connection that a terminating pod closed does not count as broken.
+   */
   public record Outcome(Target target, Greeting greeting, boolean broken) {}
 
   private final List<Connection> connections = new ArrayList<>();
@@ -81,7 +84,7 @@ public final class OpenConnections implements AutoCloseable {
     }
   }
 
-  /** Has each connection send once more, and waits for the echoes. */
+  /** Sends once more on each connection, and waits for the echoes. */
   public List<Outcome> end() {
     stopTalking();
     connections.forEach(Connection::send);

@@ -24,9 +24,9 @@ import java.util.stream.Stream;
 /**
  * Measures the CPU time that the announcing node spends on a packet for a pod on another node.
  *
- * <p>All hosts share one kernel, which carries a packet on the sender's thread. So the switch drops
- * the packets when they leave the node, and the cost is the time to send one, less the time to send
- * one that the node drops on arrival.
+ * <p>All hosts share one kernel, which processes a packet on the sender's thread. The switch
+ * therefore drops the packets when they leave the node, and the cost is the time to send one, minus
+ * the time to send one that the node drops on arrival.
  */
 final class PacketCost {
   private static final int ROUNDS = 60;
@@ -48,7 +48,8 @@ final class PacketCost {
   private final Node announcer;
 
   /**
-   * The nanoseconds of a dropped packet in the first measurement, which show the machine's speed.
+   * The nanoseconds per dropped packet in the first measurement, which indicate the machine's
+   * speed.
    */
   private final Map<Target, Double> reference = new HashMap<>();
 
@@ -64,7 +65,7 @@ final class PacketCost {
   }
 
   /**
-   * Returns the costs after each of these changes. They take turns many times, because the
+   * Returns the costs after each of these changes. The changes alternate many times, because the
    * machine's speed drifts by more than a rule costs.
    */
   List<Map<Target, Double>> measure(List<Runnable> states) {
@@ -123,7 +124,7 @@ final class PacketCost {
     }
   }
 
-  /** The nanoseconds to send a packet that is passed on, and one that is dropped on arrival. */
+  /** The nanoseconds to send a packet that is forwarded, and one that is dropped on arrival. */
   private record Sample(Runnable state, Target target, double passed, double dropped) {}
 
   /** The fastest batch counts, because other work only adds time. */
@@ -230,7 +231,7 @@ final class PacketCost {
                     "%.0f",
                     costs.get(target))
                 : Value.NOT_APPLICABLE);
-    // The machine's speed differs between runs by more than two versions do.
+    // The machine's speed varies between runs by more than the difference between two versions.
     results.add(
         "the same, as a multiple of sending a packet that the node drops",
         Results.NO_GOAL,

@@ -9,14 +9,14 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
- * What a run has measured.
+ * The measurements of a run.
  *
  * @param errors why cases could not be measured
  */
 record Results(List<Row> rows, List<String> errors) {
   static final String NO_GOAL = "–";
 
-  /** A measurement of one target. Only those of spread targets must meet the goal. */
+  /** A measurement of one target. Only spread targets must meet the goal. */
   record Value(String text, boolean meetsGoal) {
     static final Value NOT_APPLICABLE = new Value("–", true);
 
@@ -57,7 +57,7 @@ record Results(List<Row> rows, List<String> errors) {
     rows.add(new Row(what, policy, cells, goal, missed));
   }
 
-  /** Adds a row for each policy, of which only the one for Local has a goal. */
+  /** Adds a row for each policy. Only the row for Local has a goal. */
   void addWithLocalGoal(String what, String goal, Function<Target, Value> values) {
     add(what, Policy.Local, goal, values);
     add(what, Policy.Cluster, NO_GOAL, values);

@@ -12,7 +12,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** The client's side of the pods' protocols. Call it on a thread in the client's namespace. */
+/**
+ * The client's side of the pods' protocols. Call its methods on a thread in the client's namespace.
+ */
 final class Sockets {
   static final int TIMEOUT_MILLIS = 5000;
 
@@ -42,7 +44,7 @@ final class Sockets {
     }
   }
 
-  /** Reads a line after which the server sends nothing unasked. */
+  /** Reads a line, after which the server must send nothing until the next request. */
   static String readLine(Socket socket) throws IOException {
     var buffer = new byte[MAX_LINE];
     int length = socket.getInputStream().read(buffer);
@@ -52,7 +54,7 @@ final class Sockets {
     return new String(buffer, 0, length, StandardCharsets.US_ASCII).strip();
   }
 
-  /** Makes a short connection; empty if it fails. */
+  /** Makes a short connection. Returns empty if it fails. */
   static Optional<Greeting> greeting(InetSocketAddress from, Target to, int timeoutMillis) {
     try (var socket = connect(from, to.port(Target.ECHO_PORT), timeoutMillis)) {
       return Optional.of(Greeting.parse(readLine(socket)));
@@ -70,7 +72,7 @@ final class Sockets {
         .toList();
   }
 
-  /** Sends one query on a connected socket; empty unless the pod has received all of it. */
+  /** Sends one query on a connected socket. Returns empty unless the pod has received all of it. */
   static Optional<Greeting> query(DatagramSocket socket, int length) {
     try {
       socket.setSoTimeout(TIMEOUT_MILLIS);

@@ -9,7 +9,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/** Sleeping, and doing several things at the same time. */
+/** Helpers for sleeping and for running tasks concurrently. */
 final class Threads {
   private Threads() {}
 

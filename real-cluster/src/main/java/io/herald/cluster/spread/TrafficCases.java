@@ -19,12 +19,15 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** The cases in which nothing happens to the cluster. */
+/** The cases in which the cluster does not change. */
 record TrafficCases(Workload workload, FarClients far, Results results) {
   private static final String LINK_RATE = "100mbit";
   private static final int DOWNLOADS = 24;
 
-  /** Twenty milliseconds at that rate, so that heartbeats do not wait long behind downloads. */
+  /**
+   * The queue holds 20 ms of traffic at the limited rate, so that heartbeats do not wait long
+   * behind downloads.
+   */
   private static final String QUEUE_LIMIT = "256kb";
 
   private static final int READ_BYTES = 64 * 1024;
@@ -176,7 +179,8 @@ record TrafficCases(Workload workload, FarClients far, Results results) {
     try (var socket =
         Sockets.connect(
             far.next(target), target.port(Target.UPLOAD_PORT), Sockets.TIMEOUT_MILLIS)) {
-      // A write has no timeout, so it runs beside the read, and ends when the socket is closed.
+      // A write has no timeout, so it runs in parallel with the read, and ends when the socket is
+      // closed.
       var writer = new Thread(() -> write(socket), "upload");
       writer.start();
       return Sockets.readLine(socket).equals(String.valueOf(LARGE_BYTES));
@@ -210,7 +214,7 @@ record TrafficCases(Workload workload, FarClients far, Results results) {
             Workload.TIMEOUT,
             () -> Optional.of(pods(Sockets.ANY, target)).filter(pods -> pods.size() == 1));
       }
-      // kube-proxy may be later on the other nodes.
+      // kube-proxy may lag on the other nodes.
       Threads.sleep(Duration.ofSeconds(2));
       var clients =
           Threads.forEach(

@@ -34,7 +34,7 @@ public record Workload(RealCluster cluster, ClusterApi api) {
   static final String ANNOTATION = "herald.io/spread";
   static final String SERVICES = "/api/v1/namespaces/default/services";
 
-  /** So many connections miss one of three nodes about once in 60,000 times. */
+  /** This many connections miss one of three nodes about once in 60,000 samples. */
   private static final int SAMPLE = 30;
 
   private static final int SAMPLE_TIMEOUT_MILLIS = 700;
@@ -120,7 +120,7 @@ public record Workload(RealCluster cluster, ClusterApi api) {
     speakers().awaitReady();
   }
 
-  /** Waits until any node may fail. */
+  /** Waits until the failure of any node can be tolerated. */
   public void awaitStandbys(List<Target> targets) {
     speakers().awaitStandbys(targets.stream().map(Target::address).toList());
   }
@@ -130,8 +130,8 @@ public record Workload(RealCluster cluster, ClusterApi api) {
   }
 
   /**
-   * Waits until all targets answer, and new connections to the spread ones enter through just these
-   * nodes.
+   * Waits until all targets answer, and new connections to the spread ones enter through exactly
+   * these nodes.
    */
   public void awaitServing(List<Target> targets, Set<String> entries) {
     for (var target : targets) {
@@ -167,7 +167,9 @@ public record Workload(RealCluster cluster, ClusterApi api) {
                     && Json.text(condition, "status").equals("True"));
   }
 
-  /** The nodes through which new connections enter; empty if one of them fails. */
+  /**
+   * Returns the nodes through which new connections enter, or an empty set if a connection fails.
+   */
   Set<String> entries(Target target) {
     var seen =
         inClient(() -> Sockets.greetings(Sockets.ANY, target, SAMPLE, SAMPLE_TIMEOUT_MILLIS));
@@ -178,7 +180,7 @@ public record Workload(RealCluster cluster, ClusterApi api) {
             .collect(Collectors.toSet());
   }
 
-  /** Has one node announce all addresses, and waits until it does. */
+  /** Moves all addresses to one node, and waits until it announces them. */
   public void announceFrom(Node node, List<Target> targets) {
     prefer(Optional.of(node));
     var addresses = targets.stream().map(Target::address).toList();

@@ -4,11 +4,11 @@ import java.time.Duration;
 import java.util.OptionalLong;
 
 /**
- * How soon after a step all must be well. Not thread-safe.
+ * The time within which the cluster must be healthy after a step. Not thread-safe.
  *
  * <p>Clients of a restarted API server reconnect with a backoff, and refused writes are retried
- * with one. Until kube-proxy and the controllers have caught up, no load balancer can serve a new
- * Service.
+ * with a backoff too. Until kube-proxy and the controllers have caught up, no load balancer can
+ * serve a new Service.
  */
 final class Bound {
   /** Less than the 50 s after which Kubernetes notices a silent node by itself. */
@@ -20,7 +20,7 @@ final class Bound {
 
   /**
    * @param limit the usual bound
-   * @param catchingUp how long Kubernetes' own programs may lag behind an API server that is back
+   * @param catchingUp how long Kubernetes components may lag after the API server has recovered
    */
   Bound(Duration limit, Duration catchingUp) {
     this.limit = limit;
@@ -28,9 +28,9 @@ final class Bound {
   }
 
   /**
-   * The bound of a step; to be called for each, in their order.
+   * Returns the bound of a step. Call it for each step, in order.
    *
-   * @param end when its last trouble ended, as {@link System#nanoTime}
+   * @param end when the step's last fault ended, as {@link System#nanoTime}
    */
   Duration after(Step step, long end) {
     if (step.hits().stream().anyMatch(hit -> hit.trouble().causesBackoff())) {
@@ -40,9 +40,9 @@ final class Bound {
   }
 
   /**
-   * How soon the addresses of a failed node must be served by others.
+   * Returns how soon other nodes must serve the addresses of a failed node.
    *
-   * @param begin when it failed, as {@link System#nanoTime}
+   * @param begin when the node failed, as {@link System#nanoTime}
    */
   Duration failover(long begin) {
     return orUntilCaughtUp(limit.compareTo(FAILOVER) < 0 ? limit : FAILOVER, begin);

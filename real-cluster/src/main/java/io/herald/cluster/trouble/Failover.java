@@ -12,27 +12,27 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Checks that other nodes serve the addresses of a failed node while it is still failed.
+ * Checks that other nodes serve the addresses of a failed node while it is still down.
  *
- * @param addresses those that the node answered for before it failed
+ * @param addresses the addresses that the node answered for before it failed
  */
 record Failover(Look look, Node node, List<String> addresses) {
   private static final Duration SPEAKERS_TIMEOUT = Duration.ofSeconds(90);
 
-  /** Of two nodes that cannot reach each other, neither can tell which one has failed. */
+  /** If two nodes cannot reach each other, neither can tell which one has failed. */
   private static final int FEWEST_NODES = 3;
 
   /**
-   * Notes what a node that is about to fail answers for.
+   * Records the addresses that a node answers for before it fails.
    *
-   * @throws LabException when no failover can be expected; the message says why
+   * @throws LabException if no failover can be expected; the message gives the reason
    */
   static Failover before(Look look, Node node) {
     var cluster = look.cluster();
     if (cluster.nodes().size() < FEWEST_NODES) {
       throw new LabException("it takes " + FEWEST_NODES + " nodes");
     }
-    // All can be well for clients while speakers are still recovering from the last step.
+    // Clients can be served normally while speakers are still recovering from the last step.
     cluster.awaitRollout(SPEAKERS_TIMEOUT);
     var speakers = new SpeakerExpectations(cluster.nodes(), cluster.clientHost(), SPEAKERS_TIMEOUT);
     speakers.awaitMembers(cluster.nodes().size());
@@ -47,9 +47,7 @@ record Failover(Look look, Node node, List<String> addresses) {
         look, node, owners.keySet().stream().filter(each -> owners.get(each) == node).toList());
   }
 
-  /**
-   * Waits until each address has been served by another node, or tells the ledger that it was not.
-   */
+  /** Waits until another node has served each address, or records a violation in the ledger. */
   void await(Duration limit) {
     long deadline = System.nanoTime() + limit.toNanos();
     var pending = new TreeMap<String, String>();
@@ -72,7 +70,10 @@ record Failover(Look look, Node node, List<String> addresses) {
                         .formatted(limit.toSeconds(), node, what)));
   }
 
-  /** One page is enough: the failed node's pod may still get its share of the requests. */
+  /**
+   * One HTTP response is enough, because the failed node's pod may still get its share of the
+   * requests.
+   */
   private Optional<String> wrong(String address, AnswerReport report) {
     if (report.answerers() != 1) {
       return Optional.of(report.answerers() + " nodes answer for " + address);

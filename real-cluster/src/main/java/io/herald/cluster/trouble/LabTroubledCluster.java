@@ -18,7 +18,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
 
-/** The lab: real speakers and frames, and what Kubernetes does, done by the lab itself. */
+/**
+ * The lab as the cluster under test. Speakers and frames are real, and the lab simulates
+ * Kubernetes.
+ */
 record LabTroubledCluster(Lab lab, WrongClocks clocks) implements TroubledCluster {
   /** Kubernetes takes 50 s. */
   private static final Duration NODE_GRACE = Duration.ofSeconds(10);

@@ -8,19 +8,19 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Who has which address, by what the API server tells at each change. Finds a Service that loses
- * its address, and an address that two Services have. Thread-safe.
+ * Tracks which Service has which address, from the API server's watch events. Detects a Service
+ * that loses its address, and an address that two Services have. Thread-safe.
  */
 final class Ledger {
   private final Map<String, Set<String>> services = new TreeMap<>();
   private final List<String> broken = new ArrayList<>();
 
-  /** A Service was made: it may have no address yet. */
+  /** Records a new Service, which may have no address yet. */
   synchronized void add(String service) {
     services.put(service, Set.of());
   }
 
-  /** Its owner is about to delete it. */
+  /** Records that a Service is about to be deleted. */
   synchronized void remove(String service) {
     services.remove(service);
   }
@@ -36,7 +36,7 @@ final class Ledger {
     return all;
   }
 
-  /** What a Service's status says now. */
+  /** Records the addresses that are now in a Service's status. */
   synchronized void see(String service, Set<String> addresses) {
     var before = services.get(service);
     if (before == null) {
@@ -61,7 +61,7 @@ final class Ledger {
     broken.add(service + " " + wrong);
   }
 
-  /** What was wrong since the last call. */
+  /** Returns the violations since the last call. */
   synchronized List<String> takeBroken() {
     var taken = List.copyOf(broken);
     broken.clear();

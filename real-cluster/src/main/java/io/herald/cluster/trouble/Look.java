@@ -21,17 +21,20 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 
-/** Looks at every Service as its users do: by the API, by ARP and Neighbor Discovery, by HTTP. */
+/**
+ * Checks every Service from a user's point of view: through the API, ARP, Neighbor Discovery and
+ * HTTP.
+ */
 record Look(TroubledCluster cluster, ClusterApi api, Ledger ledger) {
   static final String SERVICES = "/api/v1/namespaces/default/services";
   private static final String PODS = "/api/v1/namespaces/default/pods";
 
-  /** Long enough that a second node that answers is heard, too. */
+  /** Long enough to also receive the answer of a second node. */
   static final Duration QUESTION = Duration.ofMillis(600);
 
   private static final Duration PAGE_LIMIT = Duration.ofSeconds(2);
 
-  /** What is wrong now; nothing when all is well. */
+  /** Returns the current problems, or an empty list if the cluster is healthy. */
   List<String> wrongs() {
     return Stream.concat(wrongsOfServices().stream(), unreadySpeakers()).toList();
   }
@@ -67,12 +70,14 @@ record Look(TroubledCluster cluster, ClusterApi api, Ledger ledger) {
         .toList();
   }
 
-  /** Without one no address is announced, and the reader should look at the pods first. */
+  /**
+   * Without a ready server no address is announced, and the report should point to the pods first.
+   */
   private boolean anyServerIsReady() {
     return anyServerIsReady(node -> true);
   }
 
-  /** Whether a web server is ready on a node with such a name. */
+  /** Whether a web server is ready on a node whose name matches. */
   boolean anyServerIsReady(Predicate<String> node) {
     return api.list(PODS).stream()
         .filter(pod -> node.test(Json.text(pod, "spec", "nodeName")))
@@ -97,8 +102,8 @@ record Look(TroubledCluster cluster, ClusterApi api, Ledger ledger) {
   }
 
   /**
-   * The running web servers on each node. A restarted or terminating one never equals an earlier
-   * one.
+   * Returns the running web servers on each node. A restarted or terminating server never equals an
+   * earlier one.
    */
   Map<String, Set<String>> podsByNode() {
     return api.list(PODS).stream()
@@ -140,7 +145,10 @@ record Look(TroubledCluster cluster, ClusterApi api, Ledger ledger) {
         problems(service));
   }
 
-  /** Names a node that does not serve the Service at all, whoever announces its address. */
+  /**
+   * Names a node that does not serve the Service at all, regardless of which node announces its
+   * address.
+   */
   private String pastHerald(ObjectNode service) {
     var port = service.path("spec").findPath("nodePort").asText();
     boolean everywhere = Json.text(service, "spec", "externalTrafficPolicy").equals("Cluster");
@@ -170,7 +178,7 @@ record Look(TroubledCluster cluster, ClusterApi api, Ledger ledger) {
     for (var address : addresses) {
       if (!hasPage(Addresses.inUrl(address))) {
         silent.add(address);
-        // The others would take as long.
+        // The other addresses would take just as long to fail.
         break;
       }
     }

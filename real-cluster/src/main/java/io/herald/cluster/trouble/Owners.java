@@ -10,8 +10,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * What the cluster's owners do: they make, change and delete pools, Services and their pods. Each
- * order is repeated while the API server is away.
+ * Acts as the cluster's owners, who create, change and delete pools, Services and their pods. Each
+ * request is retried while the API server is unavailable.
  */
 final class Owners {
   /** The Service that is spread over the nodes. No step changes or deletes it. */
@@ -19,10 +19,10 @@ final class Owners {
 
   private static final int FIRST_SERVICES = 12;
 
-  /** While the API server is away, and until it is itself again. */
+  /** Covers an API server outage and the recovery from it. */
   private static final Duration WAIT_TIMEOUT = Duration.ofMinutes(3);
 
-  /** Addresses from here on are in no pool of the beginning. */
+  /** Addresses from this one upward are in none of the initial pools. */
   private static final int FIRST_WISH = 240;
 
   private static final int WISHES = 10;
@@ -72,7 +72,8 @@ final class Owners {
   }
 
   /**
-   * @param waitTimeout how long they wait for the API server, and to be told why something is wrong
+   * @param waitTimeout how long to wait for the API server, and for the reason of a problem to be
+   *     reported
    */
   Owners(TroubledCluster cluster, Ledger ledger, Duration waitTimeout) {
     this.cluster = cluster;
@@ -80,7 +81,7 @@ final class Owners {
     this.waitTimeout = waitTimeout;
   }
 
-  /** Makes what is there before the first trouble. */
+  /** Creates the objects that exist before the first fault. */
   void begin() {
     apply(POOLS);
     apply(
@@ -98,7 +99,10 @@ final class Owners {
     }
   }
 
-  /** Every fourth answers on its pods' nodes only, every third has an IPv6 address as well. */
+  /**
+   * Every fourth Service is announced only from its pods' nodes, and every third also has an IPv6
+   * address.
+   */
   private String nextService() {
     int number = made++;
     String name = "s" + number;
@@ -125,7 +129,7 @@ final class Owners {
         .formatted(name, annotations, policy, families);
   }
 
-  /** Deletes two Services and makes two. */
+  /** Deletes two Services and creates two. */
   void replaceServices(Random chance) {
     for (int i = 0; i < 2; i++) {
       String name = anyService(chance);
@@ -135,14 +139,17 @@ final class Owners {
     }
   }
 
-  /** Gives a Service the other {@code externalTrafficPolicy}; returns what changes it back. */
+  /**
+   * Switches a Service to the other {@code externalTrafficPolicy}. Returns an action that changes
+   * it back.
+   */
   Runnable changePolicy(Random chance) {
     String name = anyService(chance);
     var policy = "jsonpath={.spec.externalTrafficPolicy}";
     String before = repeat("", "get", "service", name, "-o", policy).strip();
     setPolicy(name, before.equals("Local") ? "Cluster" : "Local");
     return () -> {
-      // Another trouble may have deleted it meanwhile.
+      // Another fault may have deleted the Service in the meantime.
       if (ledger.services().contains(name)) {
         setPolicy(name, before);
       }
@@ -163,7 +170,7 @@ final class Owners {
     kubectl("delete", "pods", "-l", "app=web", "--wait=false");
   }
 
-  /** Adds a pool that nobody needs. */
+  /** Adds a pool that no Service needs. */
   void addPool() {
     apply(pool("spare", "192.168.1.230-192.168.1.239"));
   }
@@ -182,7 +189,7 @@ final class Owners {
         .formatted(name, addresses);
   }
 
-  /** Makes a Service that can have no address yet. */
+  /** Creates a Service that cannot get an address yet. */
   void wish(int step) {
     String name = wishing(step);
     ledger.remove(name);
@@ -192,7 +199,9 @@ final class Owners {
     apply(service(name, address, "Cluster", "SingleStack"));
   }
 
-  /** Waits until the Service's owner is told why it has none, and then does what helps. */
+  /**
+   * Waits until the Service reports why it has no address, and then adds the pool that it needs.
+   */
   void fulfil(int step) {
     String name = wishing(step);
     try {
@@ -212,7 +221,7 @@ final class Owners {
     return cluster.kubectl("", "get", "service", service, "-o", conditions).output();
   }
 
-  /** The name of the Service, and of the pool that helps. */
+  /** Returns the name of the Service, and of the pool that it needs. */
   private static String wishing(int step) {
     return "wish" + step % WISHES;
   }

@@ -20,23 +20,23 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** A real Kubernetes, with Herald installed as the README says. */
+/** A real Kubernetes cluster, with Herald installed as the README describes. */
 record RealTroubledCluster(
     RealCluster cluster, String image, Map<String, WrongClocks> clocks, boolean spreads)
     implements TroubledCluster {
 
-  /** On each node, and in its speaker. */
+  /** The path is the same on each node and inside its speaker. */
   private static final String CLOCK = "/var/herald-clock";
 
-  /** Speakers of the default installation, without clocks of their own. */
+  /** Uses the speakers of the default installation, whose clocks cannot be set. */
   RealTroubledCluster(RealCluster cluster, String image) {
     this(cluster, image, Map.of(), false);
   }
 
   /**
-   * Starts one.
+   * Starts a cluster.
    *
-   * @param images first the one under test, then the one of an earlier release if there is one
+   * @param images the image under test, optionally followed by the image of an earlier release
    */
   static RealTroubledCluster start(int nodes, boolean clusterNetwork, List<Path> images) {
     var usual = ClusterOptions.usual();
@@ -153,8 +153,8 @@ record RealTroubledCluster(
   }
 
   /**
-   * client-go waits up to a minute before it watches again, and once more before it lists anew if
-   * that watch is too old. The rest is for a busy machine.
+   * client-go waits up to a minute before it watches again, and as long again before it relists if
+   * that watch has expired. The rest is a margin for a busy machine.
    */
   @Override
   public Duration catchingUp() {

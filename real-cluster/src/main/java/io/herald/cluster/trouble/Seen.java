@@ -7,10 +7,10 @@ import java.util.Set;
  * A Service as its users see it at one moment.
  *
  * @param name its name
- * @param addresses those in its status
- * @param unanswered the addresses for which nobody answers, or more than one node
- * @param silent the addresses from which no page came
- * @param problems what its conditions say is wrong
+ * @param addresses the addresses in its status
+ * @param unanswered the addresses for which no node answers, or more than one
+ * @param silent the addresses that returned no HTTP response
+ * @param problems the problems that its conditions report
  */
 record Seen(
     String name,
@@ -19,7 +19,7 @@ record Seen(
     List<String> silent,
     List<String> problems) {
 
-  /** What is wrong, in words; nothing when all is well. */
+  /** Describes the problems. The list is empty if the Service is healthy. */
   List<String> wrongs() {
     if (addresses.isEmpty()) {
       return List.of(name + " has no address");

@@ -8,7 +8,7 @@ package io.herald.cluster.trouble;
 record SpeakerDisks(String kubelet) {
   static final SpeakerDisks OF_A_NODE = new SpeakerDisks("/var/lib/kubelet");
 
-  /** Leaves no room on them, unless one is far larger than a speaker's. */
+  /** Fills the disks, except any that is far larger than a speaker's disk. */
   String fill() {
     return onEach("head -c 64M /dev/zero > $disk/full");
   }
@@ -19,8 +19,8 @@ record SpeakerDisks(String kubelet) {
   }
 
   /**
-   * After a power failure such a folder may be there with nothing mounted on it: what is written to
-   * it then lands on the machine's own disk.
+   * After a power failure such a folder may exist with nothing mounted on it. Writes to it then go
+   * to the machine's own disk.
    */
   private String onEach(String command) {
     return "for disk in %s/pods/*/volumes/kubernetes.io~empty-dir/state; do".formatted(kubelet)

@@ -68,7 +68,10 @@ final class SpreadConnections implements AutoCloseable {
     return held;
   }
 
-  /** The conntrack table of each node tells which connections it has. A listing can miss one. */
+  /**
+   * The conntrack table of each node shows which connections it has. A listing can miss a
+   * connection.
+   */
   private void connect(String address) {
     Map<Integer, Socket> byPort = new HashMap<>();
     look.cluster()
@@ -105,7 +108,7 @@ final class SpreadConnections implements AutoCloseable {
     try {
       socket.getOutputStream().write(text.getBytes(StandardCharsets.US_ASCII));
     } catch (IOException e) {
-      // The final read reports it.
+      // The final read reports the failure.
     }
   }
 

@@ -10,31 +10,34 @@ import java.util.Random;
 import java.util.stream.Collectors;
 
 /**
- * What happens between two looks at the cluster: one trouble, or two at the same time.
+ * What happens between two checks of the cluster: one fault, or two at the same time.
  *
- * @param number counts the steps from 1
- * @param hits what happens, in order
- * @param length from the last beginning until the first end
- * @param calm how long nothing else happens afterwards, even if all is well
+ * @param number the step's number, from 1
+ * @param hits the faults, in order
+ * @param length the time from the start of the last fault until the first fault ends
+ * @param calm how long nothing else happens afterwards, even if the cluster is healthy
  */
 record Step(int number, List<Hit> hits, Duration length, Duration calm) {
-  /** Blinks, what a failure detector may just miss, and what is long for everybody. */
+  /**
+   * The lengths cover brief glitches, faults that a failure detector may just miss, and faults that
+   * are long for every component.
+   */
   private static final int[] LENGTHS = {200, 1000, 3000, 8000, 20_000, 45_000};
 
   /**
-   * In seconds. Some harm comes late, as that of a rollout, and the next trouble would hide it.
-   * Without a calm, the next trouble meets what is left of this one.
+   * The quiet periods in seconds. Some damage appears late, as after a rollout, and the next fault
+   * would hide it. Without a quiet period, the next fault overlaps with the effects of this one.
    */
   private static final int[] CALMS = {0, 0, 0, 5, 20, 45};
 
-  /** A shorter node failure may end before anybody has to react. */
+  /** A shorter node failure may end before any speaker has to react. */
   private static final Duration NEEDS_FAILOVER = Duration.ofSeconds(8);
 
   /**
-   * A trouble and where.
+   * A fault and its location.
    *
-   * @param node the node's index, for troubles that hit a node
-   * @param reset whether it is repaired by a reset of that node
+   * @param node the node's index, for faults that affect a node
+   * @param reset whether the fault is repaired by a reset of that node
    */
   record Hit(Trouble trouble, int node, boolean reset) {
     Hit(Trouble trouble, int node) {
@@ -52,13 +55,13 @@ record Step(int number, List<Hit> hits, Duration length, Duration calm) {
   }
 
   /**
-   * The same for the same arguments, whatever steps were played before.
+   * Returns the same step for the same arguments, regardless of which steps ran before.
    *
-   * @param resetPercent how many of the nodes' faults are repaired by a reset
+   * @param resetPercent the percentage of node faults that are repaired by a reset
    */
   static Step of(long seed, int number, int nodes, List<Trouble> possible, int resetPercent) {
     var chance = new Random(seed * 1_000_003 + number);
-    // The first numbers of neighboring seeds are alike.
+    // The first random numbers of neighboring seeds are similar.
     chance.nextLong();
     var hits = new ArrayList<Hit>();
     hits.add(new Hit(any(possible, chance), chance.nextInt(nodes)));
@@ -85,8 +88,8 @@ record Step(int number, List<Hit> hits, Duration length, Duration calm) {
   }
 
   /**
-   * The index of the node that must give up its addresses during this step. With a second trouble
-   * there may be no node that could take them.
+   * Returns the index of the node that must give up its addresses during this step. With a second
+   * fault there may be no node that could take them.
    */
   OptionalInt failedNode() {
     return hits.size() == 1
@@ -110,7 +113,7 @@ record Step(int number, List<Hit> hits, Duration length, Duration calm) {
                         && length.compareTo(Backend.DOWN_GRACE) >= 0));
   }
 
-  /** What to say of it. */
+  /** Returns a description of the step. */
   String text(List<String> nodes) {
     var what = hits.stream().map(hit -> hit.text(nodes)).collect(Collectors.joining(", and "));
     boolean lasts = hits.stream().anyMatch(hit -> hit.trouble().lasts());

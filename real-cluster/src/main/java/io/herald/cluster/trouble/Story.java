@@ -13,7 +13,10 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeSet;
 
-/** What happened, told while it happens and on one page at the end. Not thread-safe. */
+/**
+ * Logs the events of a run as they happen, and writes a one-page report at the end. Not
+ * thread-safe.
+ */
 final class Story {
   private static final int SLOWEST = 5;
 
@@ -27,15 +30,15 @@ final class Story {
   private record Told(String line, Trial.Outcome outcome) {}
 
   /**
-   * A truth that broke.
+   * A violated invariant.
    *
-   * @param steps what was played on that cluster, the last one included
-   * @param timeline the same in words
-   * @param broken what was wrong
-   * @param machine as it was at that moment
+   * @param steps the steps that ran on that cluster, including the last one
+   * @param timeline the descriptions of those steps
+   * @param broken the violations
+   * @param machine the state of the machine at that moment
    */
   record Break(List<Integer> steps, List<String> timeline, List<String> broken, Machine machine) {
-    /** A machine with far too much to do breaks the third truth by itself. */
+    /** An overloaded machine is enough to violate the third invariant. */
     String load() {
       return String.format(
           Locale.ROOT,
@@ -46,7 +49,7 @@ final class Story {
   }
 
   /**
-   * @param command the command line that makes the same trouble
+   * @param command the command line that reproduces the same faults
    */
   Story(String command, PrintStream out) {
     this.command = command;
@@ -58,7 +61,7 @@ final class Story {
     out.flush();
   }
 
-  /** Tells of a step that was played; returns the line. */
+  /** Logs a completed step, and returns the logged line. */
   String tell(Step step, List<String> nodes, Trial.Outcome outcome, Duration took) {
     played = played.plus(took);
     for (var hit : step.hits()) {
@@ -88,7 +91,7 @@ final class Story {
     return numbers.isEmpty() ? command : command + " --steps " + ranges(numbers);
   }
 
-  /** As "3,5-9". */
+  /** Formats the numbers as ranges, such as "3,5-9". */
   static String ranges(List<Integer> numbers) {
     var text = new StringBuilder();
     var sorted = new TreeSet<>(numbers);
@@ -110,7 +113,7 @@ final class Story {
     return breaks.isEmpty();
   }
 
-  /** The page for the morning. */
+  /** Returns the final report. */
   String page() {
     var page = new StringBuilder();
     page.append(

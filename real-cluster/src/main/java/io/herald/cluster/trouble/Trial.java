@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Plays steps on a cluster, and looks at it after each. The cluster is the caller's. Not
+ * Runs steps on a cluster, and checks the cluster after each one. The caller owns the cluster. Not
  * thread-safe.
  */
 final class Trial implements AutoCloseable {
@@ -24,20 +24,21 @@ final class Trial implements AutoCloseable {
   private final AutoCloseable watch;
 
   /**
-   * What came of a step.
+   * The outcome of a step.
    *
-   * @param recovery from the end of the last trouble until the look since which all was well
-   * @param broken what should never have been, or still was when the limit was over
-   * @param last what was wrong last before all was well
-   * @param impossible what could not be done
+   * @param recovery the time from the end of the last fault until the check from which the cluster
+   *     stayed healthy
+   * @param broken violations that must never occur, and problems that remained at the time limit
+   * @param last the last problems before the cluster was healthy
+   * @param impossible the actions that could not be performed
    */
   record Outcome(
       Duration recovery, List<String> broken, List<String> last, List<String> impossible) {}
 
   /**
-   * Brings the first Services up.
+   * Creates the first Services.
    *
-   * @param limit how long after the last trouble all must be well
+   * @param limit how soon after the last fault the cluster must be healthy
    */
   Trial(TroubledCluster cluster, Duration limit, String earlierImage) {
     bound = new Bound(limit, cluster.catchingUp());
@@ -57,12 +58,12 @@ final class Trial implements AutoCloseable {
     owners.begin();
   }
 
-  /** Waits until all is well for the first time. */
+  /** Waits until the cluster is healthy for the first time. */
   Outcome begin() {
     return recover(Duration.ofMinutes(4), Duration.ZERO, List.of());
   }
 
-  /** What is wrong at this moment, though it may not be for long. */
+  /** Returns the current problems, which may be transient. */
   List<String> wrongs() {
     return look.wrongs();
   }
@@ -77,7 +78,7 @@ final class Trial implements AutoCloseable {
     return recover(bound.after(step, System.nanoTime()), step.calm(), impossible);
   }
 
-  /** Returns what is to be checked while the step's trouble lasts. */
+  /** Returns the check to run while the step's fault lasts. */
   private Runnable failoverCheck(Step step, List<String> impossible) {
     if (step.failedNode().isPresent()) {
       try {
@@ -96,7 +97,7 @@ final class Trial implements AutoCloseable {
     List<String> last = List.of();
     Duration wellSince = null;
     while (true) {
-      // A look at a busy cluster takes its time.
+      // Checking a busy cluster takes time.
       var passed = Duration.ofNanos(System.nanoTime() - since);
       var wrongs = look.wrongs();
       var broken = new ArrayList<>(ledger.takeBroken());

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
 
-/** What can go wrong on a cluster, and what its owners do to it. */
+/** The faults that can occur on a cluster, and the changes that its owners make. */
 enum Trouble {
   POWER("%s has no power", Kind.LASTING),
   CABLE("%s's cable is pulled", Kind.LASTING),
@@ -35,7 +35,7 @@ enum Trouble {
   POLICY("a Service has the other traffic policy", Kind.LASTING_ORDER),
   EXCLUDED("%s is excluded from load balancers", Kind.LASTING_ORDER),
   PODS("the web servers' pods are deleted", Kind.ORDER),
-  /** The rest needs what only a real Kubernetes has. */
+  /** The remaining faults need a real Kubernetes cluster. */
   KUBELET("%s's kubelet is killed", Kind.MOMENTARY),
   PROXY("%s's kube-proxy is killed", Kind.MOMENTARY),
   CONTAINERD("%s's containerd is killed", Kind.MOMENTARY),
@@ -67,9 +67,9 @@ enum Trouble {
   }
 
   /**
-   * A trouble by the name that the command line uses.
+   * Returns the fault with this command-line name.
    *
-   * @throws LabException when there is none
+   * @throws LabException if there is none
    */
   static Trouble named(String name) {
     return Stream.of(values())
@@ -81,12 +81,12 @@ enum Trouble {
                     "--only: no trouble " + name + "; there are " + List.of(values())));
   }
 
-  /** What to say of it, once it is known which node it has hit. */
+  /** Returns a description of the fault on this node. */
   String on(String node) {
     return text.formatted(node);
   }
 
-  /** Whether it ends some time after it has begun. */
+  /** Whether the fault lasts for some time, rather than being momentary. */
   boolean lasts() {
     return kind != Kind.MOMENTARY && kind != Kind.ORDER;
   }
@@ -96,14 +96,14 @@ enum Trouble {
     return isNodeFailure() || (kind == Kind.LASTING && this != POWER && this != API);
   }
 
-  /** Whether Kubernetes' own components back off while it lasts, and lag behind afterwards. */
+  /** Whether Kubernetes components back off while the fault lasts, and lag behind afterwards. */
   boolean causesBackoff() {
     return this == API || this == REFUSED_WRITES;
   }
 
   /**
-   * Troubles begin in this order and end in the reverse one. Orders need working writes, and write
-   * faults need an API server.
+   * Faults begin in this order and end in reverse order. Changes through the API need working
+   * writes, and write faults need an API server.
    */
   int phase() {
     if (isOrder()) {
@@ -112,14 +112,14 @@ enum Trouble {
     return kind == Kind.WRITE_FAULT ? 1 : 2;
   }
 
-  /** Whether the node must give up its addresses while it lasts. */
+  /** Whether the node must give up its addresses while the fault lasts. */
   boolean isNodeFailure() {
     return kind == Kind.NODE_FAILURE;
   }
 
   /**
-   * Whether it keeps packets from reaching the pods on the node that it hits, or stops those pods
-   * or removes their endpoints.
+   * Whether the fault keeps packets from reaching the pods on the affected node, or stops those
+   * pods or removes their endpoints.
    */
   boolean cutsItsNode() {
     return isNodeFailure()
@@ -141,7 +141,7 @@ enum Trouble {
     return this == CLUSTER_UNPLUGGED;
   }
 
-  /** Whether it is done by the API server, which has to answer then. */
+  /** Whether this is a change through the API, which needs an available API server. */
   boolean isOrder() {
     return kind == Kind.ORDER || kind == Kind.LASTING_ORDER;
   }

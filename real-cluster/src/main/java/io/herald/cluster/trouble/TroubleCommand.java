@@ -50,7 +50,7 @@ public final class TroubleCommand implements Callable<Integer> {
 
   private static final Pattern RANGE = Pattern.compile("(\\d{1,6})(?:-(\\d{1,6}))?");
 
-  /** A step is slow if it takes more than this part of the limit. */
+  /** A step is slow if it takes longer than the limit divided by this number. */
   private static final int SLOW = 4;
 
   /** The percentage of the nodes' faults that a reset repairs. */
@@ -169,7 +169,7 @@ public final class TroubleCommand implements Callable<Integer> {
     return story.isGood() ? 0 : 1;
   }
 
-  /** Refuses wrong values before a cluster is started. */
+  /** Rejects invalid values before a cluster is started. */
   void validate() {
     if (minutes < 1 || limit < 1 || nodes < 2) {
       throw new LabException("--minutes and --limit must be 1 or more, --nodes 2 or more");
@@ -202,16 +202,16 @@ public final class TroubleCommand implements Callable<Integer> {
         + (image == null ? "" : " --image " + image);
   }
 
-  /** Called after each step, so that a night that ends early leaves its page too. */
+  /** Called after each step, so that a run that ends early still leaves a report. */
   private String write(Story story) {
     return Report.of("trouble", machine, story.page(), seed).write();
   }
 
   /**
-   * Plays steps on a cluster of their own until a truth breaks or the time is over. The first step
-   * is played even if starting the cluster has used up the time.
+   * Runs steps on a new cluster until an invariant is violated or the time is up. The first step
+   * runs even if starting the cluster has used up the time.
    *
-   * @return all that were played until a truth broke
+   * @return all steps that ran until an invariant was violated
    */
   private List<Integer> play(Story story, Stream<Integer> numbers, long end) throws Exception {
     var played = new ArrayList<Integer>();
@@ -251,7 +251,7 @@ public final class TroubleCommand implements Callable<Integer> {
         Files.createDirectories(Report.folder().resolve("trouble-" + seed + "-" + name)));
   }
 
-  /** Plays ever more of the last steps until a truth breaks again. */
+  /** Replays more and more of the last steps until an invariant is violated again. */
   private void shorten(Story story, List<Integer> broken) throws Exception {
     for (int some = 1; some < broken.size(); some *= 2) {
       story.say("again, with the last " + some);
@@ -294,7 +294,7 @@ public final class TroubleCommand implements Callable<Integer> {
     return Path.of(file);
   }
 
-  /** Reads "3,5-9". */
+  /** Parses ranges such as "3,5-9". */
   static List<Integer> numbers(String text) {
     var numbers = new ArrayList<Integer>();
     for (var part : text.split(",")) {

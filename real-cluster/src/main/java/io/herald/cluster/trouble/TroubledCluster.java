@@ -12,7 +12,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 
-/** A cluster with Herald on it, and what can be done to it from outside. */
+/** A cluster that runs Herald, and the operations that can be performed on it from outside. */
 interface TroubledCluster extends AutoCloseable {
   Rig rig();
 
@@ -27,13 +27,13 @@ interface TroubledCluster extends AutoCloseable {
     return rig().lan();
   }
 
-  /** Asks who has an address. */
+  /** Returns the client that checks which node answers for an address. */
   Client client();
 
-  /** Where pages are asked for. */
+  /** Returns the host that sends the HTTP requests. */
   Host clientHost();
 
-  /** With every right. */
+  /** Returns an admin kubeconfig. */
   Path kubeconfig();
 
   ProgramResult kubectl(String input, String... arguments);
@@ -42,13 +42,13 @@ interface TroubledCluster extends AutoCloseable {
 
   void powerOn(Node node);
 
-  /** Kills the speaker, which is started again by itself. */
+  /** Kills the speaker, which restarts automatically. */
   void killSpeaker(Node node);
 
-  /** Stops the speaker until the node's processes are told to continue. */
+  /** Pauses the speaker until the node's processes are resumed. */
   void pauseSpeaker(Node node);
 
-  /** Sets the clock by which the node's speaker goes; zero is right. */
+  /** Sets the clock offset of the node's speaker. Zero is the correct time. */
   void setClock(Node node, Duration ahead);
 
   void stopApi();
@@ -60,16 +60,16 @@ interface TroubledCluster extends AutoCloseable {
   /** The name of the image under test. */
   String image();
 
-  /** How long Kubernetes' own programs may lag behind an API server that is back. */
+  /** How long Kubernetes components may lag after the API server has recovered. */
   Duration catchingUp();
 
   /** Waits until no speaker is about to be replaced. */
   void awaitRollout(Duration limit);
 
-  /** Runs a shell's command line on the node. */
+  /** Runs a shell command on the node. */
   ProgramResult shell(Node node, String command);
 
-  /** Saves what everybody has said. */
+  /** Saves the logs of all components. */
   void keepLogs(Path folder) throws IOException;
 
   @Override

@@ -15,14 +15,14 @@ import java.util.Random;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 
-/** Carries steps out. */
+/** Executes steps. */
 final class Troublemaker {
   private static final int LOST_PERCENT = 33;
   private static final String SPEAKER = "daemonset/speaker";
   private static final String EXCLUDE = "node.kubernetes.io/exclude-from-external-load-balancers";
 
   /**
-   * A clock that drifts, one that knows no time zones, one whose battery is empty, and a typing
+   * The offsets simulate clock drift, a wrong time zone, an empty clock battery, and a typing
    * error.
    */
   private static final List<Duration> WRONG =
@@ -34,7 +34,10 @@ final class Troublemaker {
           Duration.ofDays(-9000),
           Duration.ofDays(400));
 
-  /** Kubernetes' own controllers keep their Leases with the first three, and not with the last. */
+  /**
+   * The Kubernetes controllers keep their Leases with the first three delays, but not with the
+   * last.
+   */
   private static final List<Duration> DELAYS =
       List.of(
           Duration.ofMillis(1200),
@@ -56,10 +59,10 @@ final class Troublemaker {
   }
 
   /**
-   * Does all of it, and ends what lasts.
+   * Injects all faults of the step, and then ends the lasting ones.
    *
-   * @param meanwhile runs once everything has begun; nothing ends before it returns
-   * @return what could not be done, for example to a node without power
+   * @param meanwhile runs once all faults have begun; none ends before it returns
+   * @return the actions that could not be performed, for example on a powered-off node
    */
   List<String> carryOut(Step step, Runnable meanwhile) {
     var impossible = new ArrayList<String>();
@@ -86,10 +89,10 @@ final class Troublemaker {
     return impossible;
   }
 
-  /** The fault is undone last, so that the node has no moment to close its connections. */
+  /** The fault is undone last, so that the node has no chance to close its connections. */
   private void reset(Trouble trouble, Node node, Runnable undo) {
     try {
-      // The step's other trouble may have cut the power, and will restore it.
+      // The step's other fault may have cut the power, and will restore it.
       if (node.host().powered()) {
         cluster.rig().reset(List.of(node));
       }
@@ -109,7 +112,7 @@ final class Troublemaker {
     }
   }
 
-  /** Returns what ends it. */
+  /** Returns an action that ends the fault. */
   private Runnable begin(Trouble trouble, Node node, Step step) {
     Lan lan = cluster.lan();
     var host = node.host();
@@ -211,7 +214,8 @@ final class Troublemaker {
       case PROXY -> cluster.rig().software(node).restart("kube-proxy");
       case CONTAINERD -> cluster.rig().software(node).restart("containerd");
       case DRAIN -> {
-        // Pods that cannot leave in time stay; what counts is that the node is no longer wanted.
+        // Pods that cannot be evicted in time remain. What matters is that the node is marked as no
+        // longer wanted.
         cluster.kubectl(
             "",
             "drain",

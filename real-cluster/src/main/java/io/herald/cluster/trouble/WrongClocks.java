@@ -15,8 +15,8 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * Speakers whose wall clock can be set, and nobody else's: a small library is preloaded into them.
- * It needs a C compiler.
+ * Sets the wall clock of speakers, without affecting other processes, by preloading a small library
+ * into them. This needs a C compiler.
  */
 final class WrongClocks implements AutoCloseable {
   private static final String SOURCE = "wrong-clock.c";
@@ -31,7 +31,7 @@ final class WrongClocks implements AutoCloseable {
   /**
    * Puts the library into a folder.
    *
-   * @param folder where a node's speaker finds its clock as well
+   * @param folder the folder, from which a node's speaker also reads its clock offset
    */
   static WrongClocks in(Path folder) {
     try (var source = Objects.requireNonNull(WrongClocks.class.getResourceAsStream(SOURCE))) {
@@ -61,7 +61,7 @@ final class WrongClocks implements AutoCloseable {
     }
   }
 
-  /** What a speaker is started with that sees the folder where it is. */
+  /** Returns the environment for a speaker that sees the folder at its real path. */
   Map<String, String> environment() {
     return environment(folder.toString());
   }
@@ -73,7 +73,7 @@ final class WrongClocks implements AutoCloseable {
     return Map.of("LD_PRELOAD", seen + "/" + LIBRARY, "WRONG_CLOCK", seen);
   }
 
-  /** Sets the clock of a node's speaker at once, and for each start from now on. */
+  /** Sets the clock of a node's speaker, both immediately and for later restarts. */
   void set(String node, Duration ahead) {
     var seconds = ByteBuffer.allocate(Long.BYTES).order(ByteOrder.nativeOrder());
     seconds.putLong(ahead.toSeconds()).flip();

@@ -1,6 +1,6 @@
 /**
- * Chance decides what goes wrong on a cluster, and in which order; a checker that knows nothing of
- * Herald's inside says whether its users were served all the same: {@link
+ * Injects random faults into a cluster, in random order. A checker that knows nothing of Herald's
+ * internals verifies that users were still served. See {@link
  * io.herald.cluster.trouble.TroubleCommand}.
  */
 @NullMarked

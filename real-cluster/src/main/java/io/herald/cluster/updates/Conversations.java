@@ -17,7 +17,7 @@ import java.util.concurrent.locks.LockSupport;
 public final class Conversations {
   private static final Duration PAUSE = Duration.ofMillis(50);
 
-  /** A connection that is silent for so long counts as cut. */
+  /** A connection that is silent for this long counts as broken. */
   private static final int SOCKET_TIMEOUT_MILLIS = 10_000;
 
   private final List<CompletableFuture<Boolean>> survived = new ArrayList<>();
@@ -25,9 +25,9 @@ public final class Conversations {
   private volatile boolean over;
 
   /**
-   * What they have noticed.
+   * What the connections observed.
    *
-   * @param longest the longest wait for an answer that came
+   * @param longest the longest wait for an answer that arrived
    */
   public record Result(int held, long cut, Duration longest) {}
 
@@ -55,7 +55,8 @@ public final class Conversations {
       socket.setTcpNoDelay(true);
       socket.setSoTimeout(SOCKET_TIMEOUT_MILLIS);
       socket.connect(server, SOCKET_TIMEOUT_MILLIS);
-      // The server's queue is short: it has to take this one before the next comes.
+      // The server's accept queue is short, so it has to accept this connection before the next one
+      // arrives.
       echo(socket);
       return socket;
     } catch (IOException e) {
@@ -91,7 +92,7 @@ public final class Conversations {
     }
   }
 
-  /** Has each speak once more, and closes them. */
+  /** Sends once more on each connection, and closes them. */
   public Result end() {
     over = true;
     long cut = survived.stream().filter(each -> !each.join()).count();

@@ -65,11 +65,12 @@ final class EchoServices {
 
   private EchoServices() {}
 
-  /** Makes them. */
+  /** Creates the Services. */
   static void start(RealCluster cluster) {
     cluster.kubectl("wait", "--for=condition=Established", "crd", "--all").orThrow("kubectl wait");
     apply(cluster, POOL);
-    // It has no choice of nodes, so it comes first: then the other is announced elsewhere.
+    // This Service has only one possible node, so it is created first. The other is then announced
+    // from a different node.
     var single = String.join(",", ADDRESSES.subList(2, 4));
     apply(cluster, SERVICE.formatted("single", "Deployment", "Local", single, NODE_PORT + 1));
     awaitPage(cluster, ADDRESSES.get(2));
@@ -104,7 +105,7 @@ final class EchoServices {
     return ADDRESSES.stream().map(address -> new InetSocketAddress(address, ECHO_PORT)).toList();
   }
 
-  /** The same servers by a node's own address, where Herald plays no part. */
+  /** Returns the same servers at a node's own address, where Herald is not involved. */
   static InetSocketAddress direct(RealCluster cluster) {
     return new InetSocketAddress(cluster.nodes().get(0).host().addresses().ipv4(), NODE_PORT);
   }

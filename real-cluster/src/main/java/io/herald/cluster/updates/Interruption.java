@@ -14,13 +14,13 @@ enum Interruption {
   STANDSTILL("one stands still for a minute"),
   /** The node's connections are lost with it. New ones must find another node. */
   REBOOT("one is killed, and its node reboots a second later"),
-  /** For comparison. It comes last, as it leaves the setting changed. */
+  /** A baseline for comparison. It comes last, because it leaves the setting changed. */
   WITHOUT_STAND_IN("are replaced one by one, with the stand-in turned off");
 
   private static final Duration BETWEEN_CRASHES = Duration.ofSeconds(17);
   private static final Duration STILL = Duration.ofMinutes(1);
 
-  /** As with an image to pull, or on nodes that have far too much to do. */
+  /** Simulates an image pull, or overloaded nodes. */
   private static final Duration LATE = Duration.ofSeconds(80);
 
   private static final String TAINT = "example.com/late=true:NoSchedule";
@@ -31,12 +31,12 @@ enum Interruption {
     this.text = text;
   }
 
-  /** Goes on after "the speakers". */
+  /** Returns the rest of a sentence that begins with "the speakers". */
   String text() {
     return text;
   }
 
-  /** What has to be done before the clients come. */
+  /** Prepares the cluster before the clients connect. */
   void prepare(RealCluster cluster) {
     if (this == WITHOUT_STAND_IN) {
       herald(cluster, "set env daemonset/speaker HERALD_ANNOUNCING_STAND_IN=false");
@@ -47,7 +47,7 @@ enum Interruption {
   /**
    * Returns when every speaker is ready again.
    *
-   * @param address one that clients use
+   * @param address an address that clients use
    */
   void happen(RealCluster cluster, String address) {
     switch (this) {
@@ -68,7 +68,7 @@ enum Interruption {
         herald(cluster, "delete pods --all --wait=false");
         LockSupport.parkNanos(LATE.toNanos());
         herald(cluster, "taint nodes --all " + TAINT + "-");
-        // Until the DaemonSet has noticed, it counts as complete without any pod.
+        // Until its status is updated, the DaemonSet counts as complete even without any pod.
         herald(cluster, "wait daemonset/speaker --timeout=240s --for=" + allReady(cluster));
       }
       case STANDSTILL -> {

@@ -42,7 +42,9 @@ public final class UpdatesCommand implements Callable<Integer> {
   private static final int REQUEST_MILLIS = 100;
   private static final int QUESTION_MILLIS = 20;
 
-  /** Longer than stand-ins go on after a speaker is back: a late move would show. */
+  /**
+   * Longer than stand-ins keep answering after a speaker is back, so that a late move is detected.
+   */
   private static final Duration AFTERMATH = Duration.ofSeconds(20);
 
   @Option(
@@ -52,7 +54,7 @@ public final class UpdatesCommand implements Callable<Integer> {
       description = "some of ${COMPLETION-CANDIDATES} (default: all)")
   private Set<Interruption> only = EnumSet.allOf(Interruption.class);
 
-  /** What the clients noticed of one interruption. */
+  /** What the clients observed during one interruption. */
   record Noticed(
       Interruption interruption,
       int held,

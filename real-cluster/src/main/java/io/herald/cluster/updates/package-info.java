@@ -1,6 +1,6 @@
 /**
- * Measures what open and new connections notice while speakers are updated, crash or hang: {@link
- * io.herald.cluster.updates.UpdatesCommand}.
+ * Measures the effect on open and new connections while speakers are updated, crash or hang. See
+ * {@link io.herald.cluster.updates.UpdatesCommand}.
  */
 @NullMarked
 package io.herald.cluster.updates;

@@ -9,11 +9,11 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** Which of Kubernetes' tests concern Herald, and which of those it skips. */
+/** Selects the Kubernetes tests that concern Herald, and the ones among them that are skipped. */
 final class Choice {
   private static final String LABEL = "[Feature:LoadBalancer]";
 
-  /** These have a Service of type LoadBalancer, but not the label. */
+  /** These tests have a Service of type LoadBalancer, but not the label. */
   private static final List<String> UNLABELLED =
       List.of(
           "should complete a service status lifecycle",
@@ -41,7 +41,9 @@ final class Choice {
 
   private Choice() {}
 
-  /** Fails if a test that this class names is gone, as after an update of Kubernetes. */
+  /**
+   * Fails if a test that this class names no longer exists, for example after a Kubernetes update.
+   */
   static List<Spec> from(List<Spec> all) {
     assertThat(all).as("tests with " + LABEL).anyMatch(spec -> spec.mentions(LABEL));
     var chosen =

@@ -15,7 +15,10 @@ import java.util.Map;
 final class ClientRoutes {
   static final String POOL = "192.168.1.128/26";
 
-  /** A test takes any address in the nodes' /16 as a sign that the client's own was lost. */
+  /**
+   * The tests treat any source address in the nodes' /16 as a sign that the client's address was
+   * not preserved.
+   */
   private static final String SOURCE = "10.77.0.1";
 
   private final Namespace client;
@@ -26,7 +29,7 @@ final class ClientRoutes {
   /** Gives the client an address outside the LAN, for which it is the nodes' router. */
   ClientRoutes(RealCluster cluster) {
     client = cluster.clientHost().namespace();
-    // A router asks with its address on the LAN.
+    // A router sends ARP requests from its LAN address.
     client.sysctl("ipv4/conf/all/arp_announce", "2");
     client.ip("addr add " + SOURCE + "/32 dev lo", "route add prohibit " + POOL);
     var route = "route add " + SOURCE + " via " + cluster.clientHost().addresses().ipv4();
@@ -38,11 +41,11 @@ final class ClientRoutes {
   }
 
   /**
-   * Opens a Service's address once it is spread. That takes some seconds, in which a short test
-   * would pass without any spreading. The address then stays open for as long as that Service
-   * exists, so that a test which expects no answer gets none from the cluster itself.
+   * Makes a Service's address reachable once it is spread. Spreading takes a few seconds, in which
+   * a short test would pass without it. The address then stays reachable for as long as that
+   * Service exists, so that a test which expects no answer checks the cluster itself.
    *
-   * @param change the kind of a watch's event
+   * @param change the type of the watch event
    */
   void openWhenSpread(String change, ObjectNode service) {
     var uid = Json.text(service, "metadata", "uid");

@@ -28,8 +28,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * A node with a kernel of its own, which has IPVS: a user-mode Linux guest in the place of a host
- * on the LAN. It ends with that host's power, or with the cluster. See {@code real-cluster/ipvs}.
+ * A node with its own kernel, which has IPVS: a user-mode Linux guest that replaces a host on the
+ * LAN. It stops when that host powers off or the cluster stops. See {@code real-cluster/ipvs}.
  */
 final class Guest {
   private static final int SHELL_PORT = 23;
@@ -42,7 +42,7 @@ final class Guest {
   private final Path logs;
   private final Daemon kernel;
 
-  /** Plugs in the node with this number, from 1. */
+  /** Connects the node with this number, counted from 1, to the LAN. */
   Guest(RealCluster cluster, int number) {
     this.cluster = cluster;
     this.number = number;
@@ -66,7 +66,7 @@ final class Guest {
     return host;
   }
 
-  /** The addresses of its only web pod, whose page is the node's name. */
+  /** Returns the addresses of the guest's only web pod, which responds with the node's name. */
   PodAddresses webPod() {
     return AddressPlan.pod(number, 1);
   }
@@ -163,10 +163,10 @@ final class Guest {
   }
 
   /**
-   * Runs a shell command in the guest, and returns what it printed. That is empty while the guest
+   * Runs a shell command in the guest, and returns its output. The output is empty while the guest
    * does not answer.
    *
-   * @throws LabException when its kernel has ended
+   * @throws LabException if the guest's kernel has exited
    */
   String run(String command) {
     if (!kernel.alive()) {

@@ -34,8 +34,8 @@ import org.junit.jupiter.api.extension.AfterTestExecutionCallback;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
- * The introductory story with the real kube-proxy in IPVS mode, which puts a Service's address on
- * every node. Both nodes are {@link Guest}s, so the machine's own kernel needs no IPVS.
+ * Tests the introductory sample with the real kube-proxy in IPVS mode, which puts a Service's
+ * address on every node. Both nodes are {@link Guest}s, so the machine's own kernel needs no IPVS.
  */
 @NeedsRoot
 @Tag("cluster")
@@ -89,7 +89,7 @@ class IpvsIT {
   }
 
   @Test
-  void story_withStrictArp_hasOneAnswerer_andSurvivesAPowerFailure()
+  void introductorySample_withStrictArp_hasOneAnswerer_andSurvivesAPowerFailure()
       throws IOException, InterruptedException {
     bootWithHerald();
 
@@ -116,7 +116,7 @@ class IpvsIT {
     }
   }
 
-  /** Herald gives each node one address, but the power failure has to take both. */
+  /** Herald gives each node one address, but the power failure must affect both addresses. */
   private void announceBothFrom(Guest announcer, Guest other) {
     var exclude =
         "label node " + other + " node.kubernetes.io/exclude-from-external-load-balancers";
@@ -207,7 +207,9 @@ class IpvsIT {
                 .contains("arp_ignore = 1", "arp_announce = 2"));
   }
 
-  /** Waits until a speaker has both nodes in its plan for an address, and watches the other. */
+  /**
+   * Waits until a speaker has both nodes in its plan for an address, and monitors the other node.
+   */
   private void awaitStandby(Guest guest, String address) {
     eventually(
         () -> {
@@ -273,7 +275,10 @@ class IpvsIT {
     return cluster.kubectl(command.split(" ")).orThrow("kubectl " + command);
   }
 
-  /** Asks only once a second, because starting a process in a guest takes time from its speaker. */
+  /**
+   * Polls only once a second, because starting a process in a guest takes CPU time from its
+   * speaker.
+   */
   private static void eventually(ThrowingRunnable assertion) {
     await()
         .atMost(LIMIT)

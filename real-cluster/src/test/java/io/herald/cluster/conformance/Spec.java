@@ -17,7 +17,7 @@ record Spec(String text) {
     return text.contains(words);
   }
 
-  /** A rolling update replaces fifteen pods in turn, and each takes a minute to end. */
+  /** A rolling update replaces fifteen pods in turn, and each takes a minute to terminate. */
   boolean isLong() {
     return mentions("during rolling update");
   }

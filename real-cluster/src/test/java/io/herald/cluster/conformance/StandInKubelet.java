@@ -17,9 +17,9 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Tells the API server what a guest's kubelet would, for as long as the guest has power: that the
- * node lives, and that the pods scheduled to it run. It starts nothing. A pod on the host's network
- * is taken for the guest's speaker, and any other for its web pod.
+ * Simulates a guest's kubelet for as long as the guest has power. It reports to the API server that
+ * the node is alive, and that the pods scheduled to it are running. It starts nothing. A
+ * host-network pod is treated as the guest's speaker, and any other pod as its web pod.
  */
 final class StandInKubelet implements AutoCloseable {
   private static final String LEASES =
@@ -41,9 +41,9 @@ final class StandInKubelet implements AutoCloseable {
   }
 
   /**
-   * Registers the node and begins to report.
+   * Registers the node and starts reporting.
    *
-   * @param prober the host that asks the speaker whether it is ready
+   * @param prober the host that probes the speaker's readiness
    */
   static StandInKubelet start(ClusterApi api, Guest guest, Host prober) {
     var kubelet = new StandInKubelet(api, guest, prober);
@@ -86,7 +86,7 @@ final class StandInKubelet implements AutoCloseable {
           .filter(pod -> !isReady(pod))
           .forEach(this::reportPod);
     } catch (LabException e) {
-      // An exception would end the timer, and the next report makes up for this one.
+      // An exception would cancel the timer, and the next report replaces this one.
       System.err.println("the kubelet of " + guest + ": " + e.getMessage());
     }
   }

@@ -23,7 +23,10 @@ import java.util.concurrent.TimeUnit;
 final class Testbed {
   private static final int NODES = 3;
 
-  /** Beside the two rolling updates, two at a time still finish the other tests before them. */
+  /**
+   * Two slots run the two rolling updates. The other two are enough to finish the remaining tests
+   * earlier.
+   */
   private static final int AT_ONCE = 4;
 
   private static final Duration LIMIT = Duration.ofMinutes(5);
@@ -35,7 +38,7 @@ final class Testbed {
   private final ExecutorService threads = Executors.newFixedThreadPool(AT_ONCE);
   private final Future<TestCluster> started;
 
-  /** Begins to start the cluster. */
+  /** Starts the cluster in the background. */
   Testbed(Installation installation, UpstreamProgram program) {
     this.installation = installation;
     this.program = program;
@@ -53,7 +56,7 @@ final class Testbed {
     var herald = opened.add(TestCluster.start(NODES));
     var cluster = herald.cluster();
     opened.add(() -> cluster.keepLogs(logs.resolve("cluster")));
-    // Admission policies take a second to come into force, and the speakers take longer to start.
+    // Admission policies take a second to take effect, and the speakers take longer to start.
     herald.kubectl("apply -f real-cluster/conformance/environment.yaml");
     var routes = new ClientRoutes(cluster);
     if (installation == Installation.SPREAD) {
@@ -88,7 +91,9 @@ final class Testbed {
     return outcome;
   }
 
-  /** Ends the tests that still run, keeps the cluster's logs, and takes it down. */
+  /**
+   * Stops the tests that are still running, saves the cluster's logs, and shuts the cluster down.
+   */
   void stop() throws InterruptedException {
     try (opened) {
       threads.shutdownNow();

@@ -23,7 +23,7 @@ import java.util.stream.Collectors;
 record UpstreamProgram(Path folder) {
   private static final String INSTALL = "real-cluster/conformance/install";
 
-  /** For the program to start, and to clean up after a test that has run out of time. */
+  /** Extra time for the program to start, and to clean up after a test that has timed out. */
   private static final Duration MARGIN = Duration.ofMinutes(2);
 
   private static final Pattern LISTED = Pattern.compile("(?m)^ +\\S+\\.go:\\d+: (.+)$");
@@ -37,7 +37,7 @@ record UpstreamProgram(Path folder) {
   /**
    * How a test ended.
    *
-   * @param verdict the lines of the log that say why
+   * @param verdict the log lines that give the reason
    */
   record Outcome(boolean passed, String verdict, Path log) {}
 
@@ -66,7 +66,7 @@ record UpstreamProgram(Path folder) {
         .toList();
   }
 
-  /** Runs one test to its end, on the cluster's client. */
+  /** Runs one test to completion, on the cluster's client. */
   Outcome run(Spec spec, RealCluster cluster, Path log)
       throws ExecutionException, InterruptedException, IOException {
     var command =

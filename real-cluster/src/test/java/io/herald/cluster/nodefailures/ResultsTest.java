@@ -15,7 +15,7 @@ class ResultsTest {
   }
 
   @Test
-  void anOutageThatOutlastsTheWatch_isNotShownAsOver() {
+  void outageThatOutlastsTheObservation_isNotShownAsOver() {
     var seen =
         List.of(
             new Seen(Target.CLUSTER_IPV4, 300, 299, 29.9, null),
@@ -32,7 +32,7 @@ class ResultsTest {
   }
 
   @Test
-  void aFalseAlarm_showsMovesMarksAndCuts() {
+  void falseAlarm_showsMovesMarksAndBrokenConnections() {
     var seen =
         List.of(
             new Seen(Target.CLUSTER_IPV4, 100, 0, null, null),

@@ -10,7 +10,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class BoundTest {
 
-  /** Two steps, of which the second ends some time after the first. All in seconds. */
+  /**
+   * Each row has two steps, and the second ends some time after the first. All values are in
+   * seconds.
+   */
   @ParameterizedTest(name = "{0}")
   @CsvSource(
       delimiter = '|',

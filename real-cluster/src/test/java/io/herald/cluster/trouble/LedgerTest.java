@@ -9,7 +9,7 @@ class LedgerTest {
   private final Ledger ledger = new Ledger();
 
   @Test
-  void serviceThatLosesItsAddress_isFound() {
+  void serviceThatLosesItsAddress_isDetected() {
     ledger.add("a");
     ledger.see("a", Set.of("10.0.0.1"));
     ledger.see("a", Set.of("10.0.0.1", "fd00::1"));
@@ -23,7 +23,7 @@ class LedgerTest {
   }
 
   @Test
-  void addressOfTwoServices_isFound() {
+  void addressOfTwoServices_isDetected() {
     ledger.add("a");
     ledger.add("b");
     ledger.see("a", Set.of("10.0.0.1"));

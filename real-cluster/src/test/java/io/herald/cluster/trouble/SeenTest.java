@@ -15,7 +15,7 @@ class SeenTest {
   }
 
   @Test
-  void eachTruthHasItsWords() {
+  void eachViolatedInvariant_hasItsOwnMessage() {
     assertThat(wrongs(Set.of(ADDRESS), List.of(), List.of(), List.of())).isEmpty();
     assertThat(wrongs(Set.of(), List.of(), List.of(), List.of("Allocated no pool")))
         .containsExactly("a has no address");

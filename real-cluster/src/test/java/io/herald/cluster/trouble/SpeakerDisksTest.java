@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The trouble of a full disk hits a speaker, and never the machine that the cluster runs on. */
+/** The full-disk fault affects a speaker, and never the machine that the cluster runs on. */
 @NeedsRoot
 @Tag("io")
 class SpeakerDisksTest {
@@ -43,8 +43,8 @@ class SpeakerDisksTest {
   }
 
   /**
-   * What the commands print. The mounts are their own, and the kubelet's folder is a small disk
-   * too, so that a failing test fills nothing else.
+   * Returns the output of the commands. They have their own mounts, and the kubelet's folder is a
+   * small disk too, so that a failing test fills nothing else.
    */
   private List<String> onNode(String diskSize, String... commands) throws Exception {
     var script =

@@ -26,12 +26,12 @@ class StepTest {
   }
 
   @Test
-  void aSeedMakesTheSameTrouble_andAnotherOneOther() {
+  void sameSeed_producesTheSameSteps_andAnotherSeedDifferentOnes() {
     assertThat(steps(7)).isEqualTo(steps(7)).isNotEqualTo(steps(8));
   }
 
   @Test
-  void aNightHasEverything() {
+  void longRun_includesEveryFault() {
     var seen = EnumSet.noneOf(Trouble.class);
     steps(7).forEach(step -> step.hits().forEach(hit -> seen.add(hit.trouble())));
     assertThat(seen).containsAll(ALL);
@@ -39,7 +39,7 @@ class StepTest {
   }
 
   @Test
-  void ordersBeginBeforeTheApiServerMayGo() {
+  void apiChanges_beginBeforeTheApiServerMayStop() {
     for (var step : steps(7)) {
       var orders = step.hits().stream().map(hit -> hit.trouble().isOrder()).toList();
       assertThat(orders).isNotEqualTo(List.of(false, true));
@@ -47,7 +47,7 @@ class StepTest {
   }
 
   @Test
-  void writeFaults_beginAfterOrders_andBeforeTheApiServerGoes() {
+  void writeFaults_beginAfterApiChanges_andBeforeTheApiServerStops() {
     var inOrder = List.of(Trouble.SERVICES, Trouble.REFUSED_WRITES, Trouble.API);
     for (var step : steps(7, inOrder, 0)) {
       assertThat(step.hits().stream().map(hit -> inOrder.indexOf(hit.trouble()))).isSorted();
@@ -68,7 +68,7 @@ class StepTest {
   }
 
   @Test
-  void aReset_isNamed_andMayBreakTheConnectionsOfItsNode() {
+  void reset_isReported_andMayBreakTheConnectionsOfItsNode() {
     var reset = new Step.Hit(Trouble.SPEAKER_STANDSTILL, 0, true);
 
     assertThat(step(8, reset).text(List.of("a")))
@@ -78,7 +78,7 @@ class StepTest {
   }
 
   @Test
-  void aFailoverIsExpected_onlyOfALongNodeFailureWithoutOtherTrouble() {
+  void failover_isExpectedOnlyForALongNodeFailureWithoutOtherFaults() {
     var hung = new Step.Hit(Trouble.HUNG, 2);
     var api = new Step.Hit(Trouble.API, 0);
 
@@ -93,7 +93,7 @@ class StepTest {
   }
 
   @Test
-  void rangesOfSteps_areReadAsTheyAreWritten() {
+  void rangesOfSteps_surviveFormattingAndParsing() {
     var numbers = List.of(3, 5, 6, 7, 9);
     assertThat(Story.ranges(numbers)).isEqualTo("3,5-7,9");
     assertThat(TroubleCommand.numbers("3,5-7,9")).isEqualTo(numbers);

@@ -16,7 +16,7 @@ import picocli.CommandLine;
 class StoryTest {
 
   @Test
-  void brokenTruth_isPlayedAgainInTheSamePlace_onAsManyNodes() {
+  void violatedInvariant_replayCommandUsesTheSameEnvironmentAndNodeCount() {
     var command =
         CommandLine.populateCommand(new TroubleCommand(), "--seed=7", "--on=lab", "--nodes=5");
     var story = new Story(command.sameTrouble(), new PrintStream(OutputStream.nullOutputStream()));
@@ -37,7 +37,7 @@ class StoryTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"x", "3-", "-3", "9-5", "1,,2", "1-99999999999"})
-  void stepsThatAreNone_areRefused(String steps) {
+  void invalidSteps_areRejected(String steps) {
     assertThatThrownBy(() -> TroubleCommand.numbers(steps))
         .hasMessageStartingWith("--steps: ")
         .hasMessageContaining("; write ");

@@ -34,7 +34,7 @@ class TroubleCommandTest {
           --image missing.tar            | there is no file missing.tar
           --on lab --image missing.tar   | without an image
           """)
-  void wrongOptions_areRefused(String line, String message) {
+  void invalidOptions_areRejected(String line, String message) {
     assertThatThrownBy(command(line)::validate).hasMessageContaining(message);
   }
 }

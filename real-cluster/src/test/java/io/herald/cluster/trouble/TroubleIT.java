@@ -16,7 +16,10 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** A few minutes of {@code bin/bench trouble}, and whether it would find what it looks for. */
+/**
+ * Runs {@code bin/bench trouble} for a few minutes, and checks that it detects the violations that
+ * it is meant to find.
+ */
 @OnCluster
 public class TroubleIT {
   private static final long SEED = 1;
@@ -27,11 +30,14 @@ public class TroubleIT {
   /** Three nodes share a machine that may be busy. */
   private static final Duration LIMIT = Duration.ofMinutes(3);
 
-  /** Ends each run. So few random steps would rarely include one that needs a failover. */
+  /**
+   * This step ends each run, because so few random steps would rarely include one that needs a
+   * failover.
+   */
   private static final Step NODE_FAILURE =
       new Step(0, List.of(new Step.Hit(Trouble.NO_RULES, 1)), Duration.ofSeconds(8), LAST_CALM);
 
-  /** These have acceptance tests of their own. */
+  /** These faults have their own acceptance tests. */
   private static final Set<Trouble> TESTED_ELSEWHERE =
       EnumSet.of(Trouble.SPEAKER_PAUSES, Trouble.SLOW_WRITES, Trouble.REFUSED_WRITES);
 
@@ -43,14 +49,14 @@ public class TroubleIT {
     cluster = new RealTroubledCluster(herald.cluster(), herald.image());
   }
 
-  /** Both at once: each of them mostly waits. */
+  /** Both runs happen in parallel, because each of them mostly waits. */
   @Test
-  void aFewMinutesOfTrouble_onTheClusterAndOnTheLab_breakNoTruth() throws Exception {
+  void aFewMinutesOfFaults_onTheClusterAndOnTheLab_violateNoInvariant() throws Exception {
     var beside = Executors.newSingleThreadExecutor();
     try (var lab = LabTroubledCluster.start(cluster.nodes().size(), false)) {
       var onLab = beside.submit(() -> play(lab, LAB_STEPS, Trouble::isForLab));
       try {
-        // The last release's image is not there, and the speakers have no clocks of their own.
+        // The last release's image is not loaded, and the speakers' clocks cannot be set.
         assertThat(play(cluster, STEPS, any -> any != Trouble.EARLIER && any != Trouble.CLOCK))
             .as("on the real cluster")
             .isEmpty();
@@ -64,7 +70,7 @@ public class TroubleIT {
     }
   }
 
-  /** Plays until a truth breaks; returns what was wrong then. */
+  /** Runs steps until an invariant is violated, and returns the violations. */
   private static List<String> play(TroubledCluster place, int steps, Predicate<Trouble> possible)
       throws Exception {
     var troubles =
@@ -90,11 +96,11 @@ public class TroubleIT {
   }
 
   /**
-   * One for each of the first three truths, and a speaker that is not ready; Herald mends some of
-   * them at once.
+   * Injects one violation of each of the first three invariants, and a speaker that is not ready.
+   * Herald fixes some of them immediately.
    */
   @Test
-  void plantedFaults_areFound() throws Exception {
+  void injectedFaults_areDetected() throws Exception {
     try (var trial = new Trial(cluster, LIMIT, "")) {
       assertThat(trial.begin().broken()).isEmpty();
       var address = herald.addresses("s0").get(0);
@@ -120,7 +126,7 @@ public class TroubleIT {
   }
 
   @Test
-  void nodeThatLosesAnAddressToDuplicateAddressDetection_isFound() throws Exception {
+  void nodeThatLosesAnAddressToDuplicateAddressDetection_isDetected() throws Exception {
     var contested = "fd00:192:168:1::99";
     var node = cluster.nodes().get(0);
     var rival = cluster.nodes().get(1);
@@ -137,9 +143,9 @@ public class TroubleIT {
     }
   }
 
-  /** One problem that nobody tells of, and one that is told for ever. */
+  /** Injects one problem that is never reported, and one report that is never cleared. */
   @Test
-  void plantedSilenceAndPlantedNoise_areFound() throws Exception {
+  void missingReportAndStaleReport_areDetected() throws Exception {
     var waitTimeout = Duration.ofSeconds(5);
     try (var trial = new Trial(cluster, waitTimeout, "")) {
       assertThat(trial.begin().broken()).isEmpty();

@@ -46,7 +46,7 @@ import java.util.function.ToIntFunction;
  * fails or hangs at random.
  */
 final class SimulatedCluster {
-  /** A verdict, with the numbers of speakers and nodes on the side that reached it. */
+  /** A verdict, with the number of speakers and nodes on the side that reached it. */
   record Condemnation(
       String node, String by, int speakers, int nodes, boolean hasRouter, long millisAfterSplit) {}
 
@@ -120,7 +120,10 @@ final class SimulatedCluster {
     millis = end;
   }
 
-  /** Returns the nodes that any speaker considers dead, or has condemned and not acquitted. */
+  /**
+   * Returns the nodes that any speaker considers dead, or has declared dead without revoking the
+   * verdict.
+   */
   Set<String> condemned() {
     Set<String> all = new TreeSet<>();
     for (Speaker speaker : speakers) {

@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class VerdictSimulationTest {
   private static final int SEEDS = 25;
 
-  /** A speaker needs up to two rounds to miss the nodes that have no speaker. */
+  /** A speaker needs up to two rounds to notice that nodes without a speaker are unreachable. */
   private static final long TWO_ROUNDS = 2 * SpeakerlessNodes.INTERVAL.toMillis();
 
   /** Partitions end during the vote, soon after it, or after the speakers have given up. */
@@ -41,18 +41,19 @@ class VerdictSimulationTest {
 
   @ParameterizedTest
   @CsvSource({"3, 0", "4, 0", "5, 0", "8, 0", "4, 3"})
-  void minorityOfSpeakers_neverCondemns_andEveryVerdictIsTakenBack(int speakers, int workers) {
+  void minorityOfSpeakers_neverDeclaresANodeDead_andEveryVerdictIsRevoked(
+      int speakers, int workers) {
     checkPartitions(speakers, workers, verdict -> 2 * verdict.speakers() > speakers);
   }
 
   @Test
-  void twoNodes_onlyOneThatReachesTheRouterCondemns() {
+  void twoNodes_onlyOneThatReachesTheRouterDeclaresTheOtherDead() {
     checkPartitions(2, 0, Condemnation::hasRouter);
   }
 
   @ParameterizedTest
   @CsvSource({"1, 4", "2, 3", "3, 6"})
-  void minorityOfNodes_neverCondemnsOnceItHasProbedThem(int speakers, int workers) {
+  void minorityOfNodes_neverDeclaresNodesDeadOnceItHasProbedThem(int speakers, int workers) {
     checkPartitions(
         speakers,
         workers,
@@ -62,7 +63,8 @@ class VerdictSimulationTest {
 
   @ParameterizedTest
   @CsvSource({"2, 0, 700", "3, 0, 700", "20, 0, 700", "3, 4, 1600"})
-  void lostNode_isCondemnedInTime_whateverTheApiServerDoes(int speakers, int workers, int millis) {
+  void lostNode_isDeclaredDeadInTime_regardlessOfTheApiServer(
+      int speakers, int workers, int millis) {
     for (int seed = 0; seed < 5; seed++) {
       SimulatedCluster cluster = new SimulatedCluster(new Random(seed), speakers, workers, 0);
       String lost = SimulatedCluster.name(speakers + workers - 1);

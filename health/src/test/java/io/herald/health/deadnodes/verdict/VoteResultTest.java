@@ -12,16 +12,17 @@ class VoteResultTest {
 
   @ParameterizedTest
   @CsvSource({
-    // seats, others asked, silent to, others heard, verdict
+    // Columns: voters, other speakers asked, voters to which the node is silent, whether other
+    // hosts are heard, verdict.
     "3, 1, 2, false, DEAD",
     "3, 1, 1, true, UNSURE",
     "3, 0, 1, true, UNSURE",
-    // Half of the nodes are gone: which half?
+    // Half of the nodes are unreachable, and it is unclear which half has failed.
     "4, 1, 2, true, UNSURE",
     "4, 2, 3, true, DEAD",
     "5, 3, 3, false, DEAD",
     "5, 3, 2, true, UNSURE",
-    // Of two the other one decides, unless its own cable may be the fault.
+    // With two nodes the remaining one decides, unless its own cable may be at fault.
     "2, 0, 1, true, DEAD",
     "2, 0, 1, false, UNSURE",
     "2, 0, 0, true, UNSURE",

@@ -22,7 +22,8 @@ class VotersTest {
 
   @ParameterizedTest
   @CsvSource({
-    // reports as NAME=HOST with "-" if missed, Nodes with "?" if given up, voters, silent voters
+    // Columns: reports as NAME=HOST with "-" if missed, Nodes with "?" if given up, voters, silent
+    // voters.
     "a=1 b=2- c=3, a b c, 1 2 3, 2",
     // c was renamed to d; the old Node stays, or is deleted.
     "a=1 b=2- c=3- d=3, a b c d, 1 2 3, 2",
@@ -31,10 +32,10 @@ class VotersTest {
     // c was replaced by a machine with another address.
     "a=1 b=2- c=3- d=4, a b d, 1 2 4, 2",
     "a=1 b=2- c=3- d=4, a b c? d, 1 2 4, 2",
-    // Without the list, or before Kubernetes notices, c may be alive behind a cut.
+    // Without the list, or before Kubernetes notices, c may be alive behind a partition.
     "a=1 b=2- c=3- d=4, '', 1 2 3 4, 2 3",
     "a=1 b=2- c=3- d=4, a b c d, 1 2 3 4, 2 3",
-    // A speaker that is heard votes, whatever the list says.
+    // A speaker that is heard votes, regardless of the list.
     "a=1 b=2- c=3 d=10, b c?, 1 2 3 10, 2",
   })
   void of_countsEachExistingMachineOnce(String speakers, String nodes, String ring, String silent) {
@@ -73,7 +74,7 @@ class VotersTest {
 
   @ParameterizedTest
   @CsvSource({
-    // who, about whom, who else is silent, whose turn
+    // Columns: the speaker, the silent node, other silent nodes, the speaker's turn.
     "a, b, '', 0",
     "c, b, '', 2",
     "d, b, '', 1",
@@ -94,14 +95,14 @@ class VotersTest {
 
   @ParameterizedTest
   @CsvSource({"24, 8", "40, 10", "100, 30", "200, 20"})
-  void rack_isConvictedByTheOthers_andConvictsNobody(int nodes, int rackSize) {
+  void rack_isDeclaredDeadByTheOthers_andDeclaresNoNodeDead(int nodes, int rackSize) {
     List<String> ring = IntStream.range(0, nodes).mapToObj(i -> "node-" + i).toList();
     Set<String> rack = Set.copyOf(ring.subList(0, rackSize));
     Set<String> rest = Set.copyOf(ring.subList(rackSize, nodes));
     for (String self : ring) {
       Set<String> unreachable = rack.contains(self) ? rest : rack;
       for (String node : unreachable) {
-        // In a large cluster a speaker misses only the few nodes that it watches.
+        // In a large cluster a speaker detects the silence of only the few nodes that it watches.
         for (Set<String> silent : List.of(Set.of(node), unreachable)) {
           Voters voters = new Voters(self, ring, silent);
           Set<String> asked = voters.witnesses(node);

@@ -8,12 +8,14 @@ import io.herald.lab.apiserver.kinds.Strategy;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The defaults and the conversion of one version of a custom resource, as its definition has them.
+ * The defaults and the conversion of one version of a custom resource, as its definition specifies
+ * them.
  *
  * @param apiVersion this version, with the group
- * @param storedApiVersion the one that objects are stored in
+ * @param storedApiVersion the version that objects are stored in
  * @param schema the definition's {@code openAPIV3Schema}
- * @param asksWebhook whether a webhook is to convert between versions; here nobody answers for it
+ * @param asksWebhook whether the definition requires a conversion webhook, which the lab does not
+ *     serve
  */
 record CustomStrategy(
     String apiVersion, String storedApiVersion, JsonNode schema, boolean asksWebhook)

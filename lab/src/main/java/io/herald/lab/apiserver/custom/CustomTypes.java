@@ -22,7 +22,10 @@ public final class CustomTypes {
     this.registry = registry;
   }
 
-  /** Registers the resource of definitions, and from now on those that they define. */
+  /**
+   * Registers the CustomResourceDefinition resource and, from now on, the resources that its
+   * objects define.
+   */
   public static void register(ResourceRegistry registry, ObjectStore store) {
     registry.add(
         new ResourceType(

@@ -5,7 +5,10 @@ import io.herald.lab.apiserver.json.Json;
 import io.herald.lab.apiserver.kinds.Strategy;
 import org.jspecify.annotations.Nullable;
 
-/** CustomResourceDefinitions: served at once, so they are always Established. */
+/**
+ * The strategy for CustomResourceDefinitions. They are served immediately, so they are always
+ * Established.
+ */
 final class DefinitionStrategy implements Strategy {
   @Override
   public void complete(ObjectNode definition, @Nullable ObjectNode old) {

@@ -5,7 +5,7 @@ import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 
-/** What the server is told to do wrong, for tests. Thread-safe. */
+/** The faults that tests inject into the server. Thread-safe. */
 public final class Faults {
   private final ObjectStore store;
   private final Gate gate;
@@ -19,7 +19,7 @@ public final class Faults {
     this.gate = gate;
   }
 
-  /** Delays each later reply by so much; zero ends that. */
+  /** Delays each later reply by this duration. Zero removes the delay. */
   public void delay(Duration length) {
     delay = length;
   }
@@ -39,22 +39,24 @@ public final class Faults {
     errors.set(requests);
   }
 
-  /** Answers the next updates and patches with status 409, as if somebody had been quicker. */
+  /**
+   * Answers the next updates and patches with status 409, as if another client had written first.
+   */
   public void conflictNext(int writes) {
     conflicts.set(writes);
   }
 
-  /** Forgets what happened so far, so that every watch ends with status 410. */
+  /** Discards the change history, so that every watch ends with status 410. */
   public void expireHistory() {
     store.expireHistory();
   }
 
-  /** Stops all bytes on all connections, old and new, without closing any. */
+  /** Blocks all traffic on existing and new connections, without closing any. */
   public void freeze() {
     gate.freeze();
   }
 
-  /** Lets the bytes flow again. */
+  /** Unblocks the traffic. */
   public void thaw() {
     gate.thaw();
   }
@@ -74,7 +76,7 @@ public final class Faults {
     gate.dropConnections();
   }
 
-  /** Ends everything that was asked for above. */
+  /** Clears all injected faults. */
   public void clear() {
     delay = Duration.ZERO;
     writes = () -> WriteFault.NONE;
@@ -89,12 +91,12 @@ public final class Faults {
     return delay;
   }
 
-  /** Whether this request is to fail; takes one off the count. */
+  /** Returns whether this request must fail, and decrements the count. */
   public boolean takeError() {
     return take(errors);
   }
 
-  /** Whether this write is to conflict; takes one off the count. */
+  /** Returns whether this write must conflict, and decrements the count. */
   public boolean takeConflict() {
     return take(conflicts);
   }

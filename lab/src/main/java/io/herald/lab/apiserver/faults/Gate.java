@@ -6,26 +6,26 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Stands in every connection to the server, so that it can be made to hang or to vanish as a
- * network or a machine would make it. Thread-safe.
+ * Intercepts every connection to the server, so that the server can hang or disappear as in a
+ * network or machine failure. Thread-safe.
  */
 public final class Gate {
   private final Set<Channel> connections = ConcurrentHashMap.newKeySet();
   private boolean frozen;
   private boolean down;
 
-  /** Holds all bytes back, without closing anything. */
+  /** Blocks all traffic without closing any connection. */
   public synchronized void freeze() {
     frozen = true;
   }
 
-  /** Lets them through again. */
+  /** Unblocks the traffic. */
   public synchronized void thaw() {
     frozen = false;
     notifyAll();
   }
 
-  /** Closes every connection, and each new one as soon as it is there. */
+  /** Closes every connection, and each new one as soon as it is accepted. */
   public void down() {
     synchronized (this) {
       down = true;
@@ -44,7 +44,7 @@ public final class Gate {
     connections.clear();
   }
 
-  /** Takes a connection in; false if it must be closed at once. */
+  /** Registers a connection. Returns false if it must be closed immediately. */
   public boolean admit(Channel connection) {
     synchronized (this) {
       if (down) {
@@ -55,7 +55,7 @@ public final class Gate {
     return true;
   }
 
-  /** A connection is over. */
+  /** Unregisters a connection that has ended. */
   public void forget(Channel connection) {
     connections.remove(connection);
   }
@@ -71,7 +71,7 @@ public final class Gate {
     try {
       channel.close();
     } catch (IOException e) {
-      // It is gone either way.
+      // The connection is unusable in either case.
     }
   }
 }

@@ -16,12 +16,12 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 
-/** The few things every part of the API server does with Jackson trees. Thread-safe. */
+/** Jackson tree helpers that all parts of the API server use. Thread-safe. */
 public final class Json {
-  /** For JSON. */
+  /** The mapper for JSON. */
   public static final ObjectMapper MAPPER = new ObjectMapper();
 
-  /** For YAML, which reads JSON as well. */
+  /** The mapper for YAML, which also reads JSON. */
   public static final ObjectMapper YAML = new ObjectMapper(new YAMLFactory());
 
   private Json() {}
@@ -45,13 +45,13 @@ public final class Json {
     return at;
   }
 
-  /** The text at a path of field names, empty when it is absent, null or no scalar. */
+  /** The text at a path of field names, empty if the value is absent, null or not a scalar. */
   public static String text(JsonNode node, String... path) {
     JsonNode at = at(node, path);
     return at.isNull() ? "" : at.asText("");
   }
 
-  /** The object at a path of field names, made where it is absent or null. */
+  /** The object at a path of field names, which is created if it is absent or null. */
   public static ObjectNode child(ObjectNode node, String... path) {
     ObjectNode at = node;
     for (String field : path) {
@@ -60,7 +60,7 @@ public final class Json {
     return at;
   }
 
-  /** Puts a text where there is none. */
+  /** Sets a text field if it has no value. */
   public static void orElse(ObjectNode object, String field, String value) {
     if (isEmpty(object.path(field))) {
       object.put(field, value);
@@ -75,7 +75,7 @@ public final class Json {
         || (node.isContainerNode() && node.isEmpty());
   }
 
-  /** The texts of an array, empty when it is none. */
+  /** The strings in an array, empty if the node is not an array. */
   public static List<String> texts(JsonNode array) {
     List<String> texts = new ArrayList<>();
     array.forEach(element -> texts.add(element.asText()));
@@ -112,7 +112,7 @@ public final class Json {
   /**
    * Reads one YAML or JSON document that must be an object.
    *
-   * @throws IllegalArgumentException if it is not well-formed or no object
+   * @throws IllegalArgumentException if it is malformed or not an object
    */
   public static ObjectNode read(String text) {
     try {
@@ -125,7 +125,7 @@ public final class Json {
     }
   }
 
-  /** JSON is YAML, but SnakeYAML takes ten times as long for it. */
+  /** JSON is valid YAML, but SnakeYAML takes ten times as long to parse it. */
   private static JsonNode parse(String text) throws IOException {
     if (text.startsWith("{")) {
       try {
@@ -138,9 +138,9 @@ public final class Json {
   }
 
   /**
-   * Reads every document of a YAML stream, empty ones left out.
+   * Reads every non-empty document of a YAML stream.
    *
-   * @throws IllegalArgumentException if one is not well-formed or no object
+   * @throws IllegalArgumentException if a document is malformed or not an object
    */
   public static List<ObjectNode> readAll(String yaml) {
     List<ObjectNode> documents = new ArrayList<>();

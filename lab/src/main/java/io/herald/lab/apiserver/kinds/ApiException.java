@@ -11,10 +11,10 @@ public final class ApiException extends RuntimeException {
   private final String reason;
 
   /**
-   * A refusal.
+   * Creates a rejection.
    *
    * @param code the HTTP status
-   * @param reason Kubernetes' word for it, as {@code NotFound}
+   * @param reason the Kubernetes status reason, such as {@code NotFound}
    */
   public ApiException(int code, String reason, String message) {
     super(message);
@@ -22,7 +22,7 @@ public final class ApiException extends RuntimeException {
     this.reason = reason;
   }
 
-  /** 400. */
+  /** 400: the request is malformed. */
   public static ApiException badRequest(String message) {
     return new ApiException(400, "BadRequest", message);
   }
@@ -37,7 +37,7 @@ public final class ApiException extends RuntimeException {
     return new ApiException(404, "NotFound", "the server could not find the requested resource");
   }
 
-  /** 409: the write rests on something that changed meanwhile. */
+  /** 409: the write depends on state that has since changed. */
   public static ApiException conflict(ResourceType type, String name, String why) {
     return new ApiException(
         409, "Conflict", "Operation cannot be fulfilled on " + type.quoted(name) + ": " + why);
@@ -57,7 +57,7 @@ public final class ApiException extends RuntimeException {
     return new ApiException(422, "Invalid", message);
   }
 
-  /** 500, also what a test asked for. */
+  /** 500: an internal error, or one that a test injected. */
   public static ApiException internal(String message) {
     return new ApiException(500, "InternalError", "Internal error occurred: " + message);
   }
@@ -67,7 +67,7 @@ public final class ApiException extends RuntimeException {
     return code;
   }
 
-  /** The {@code Status} object that tells the client. */
+  /** The {@code Status} object that is sent to the client. */
   public ObjectNode status() {
     ObjectNode status = Json.object().put("kind", "Status").put("apiVersion", "v1");
     status.putObject("metadata");

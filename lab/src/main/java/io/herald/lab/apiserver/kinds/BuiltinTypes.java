@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/** The built-in resources: what Herald and the people who try it out use of Kubernetes. */
+/** The built-in resources that Herald and users of the lab need. */
 public final class BuiltinTypes {
   /** The version, the kind, its name in paths, whether it has a status, and its short name. */
   private static final String NAMESPACED =
@@ -46,7 +46,7 @@ public final class BuiltinTypes {
   private BuiltinTypes() {}
 
   /**
-   * Registers them all.
+   * Registers all built-in resources.
    *
    * @param clusterIps the prefixes that cluster IPs come from, one or two
    */
@@ -83,7 +83,7 @@ public final class BuiltinTypes {
         });
   }
 
-  /** Kinds of which only some defaults matter. */
+  /** A strategy for kinds that only need some defaults. */
   private interface Filling extends Strategy {
     void fill(ObjectNode object);
 

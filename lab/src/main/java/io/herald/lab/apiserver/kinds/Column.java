@@ -32,21 +32,21 @@ public record Column(String name, String type, boolean wide, Function<ObjectNode
   /** The object's name: every kind's first column. */
   public static final Column NAME = at("Name", "string", ".metadata.name");
 
-  /** How long ago the object was made. */
+  /** The age of the object. */
   public static final Column AGE = at("Age", "date", ".metadata.creationTimestamp");
 
-  /** A text that is computed. */
+  /** Returns a column with computed text. */
   static Column of(String name, Function<ObjectNode, String> text) {
     return new Column(name, "string", false, object -> TextNode.valueOf(text.apply(object)));
   }
 
-  /** What stands at a path, as the definitions of custom resources write it. */
+  /** Returns a column with the value at a path, written as in a CustomResourceDefinition. */
   public static Column at(String name, String type, String path) {
     var compiled = JsonPath.compile("$" + path);
     return new Column(name, type, false, object -> cell(compiled.read(object, PATHS), type));
   }
 
-  /** The same for {@code -o wide} alone. */
+  /** Returns a copy that only {@code -o wide} shows. */
   public Column onlyWide() {
     return new Column(name, type, true, cell);
   }
@@ -61,7 +61,10 @@ public record Column(String name, String type, boolean wide, Function<ObjectNode
     return first.isValueNode() ? first : TextNode.valueOf(Json.write(first));
   }
 
-  /** In the largest unit that leaves more than one: {@code 119s}, {@code 2m}, {@code 47h}. */
+  /**
+   * Formats an age in the largest unit that gives a value above one: {@code 119s}, {@code 2m},
+   * {@code 47h}.
+   */
   static String age(Duration age) {
     if (age.toDays() > 1) {
       return age.toDays() + "d";

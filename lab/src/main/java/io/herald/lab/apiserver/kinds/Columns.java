@@ -8,13 +8,13 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.StreamSupport;
 
-/** What {@code kubectl get} shows of the built-in kinds that people look at. */
+/** The columns that {@code kubectl get} shows for commonly viewed built-in kinds. */
 final class Columns {
   private static final String ROLE_LABEL = "node-role.kubernetes.io/";
 
   private Columns() {}
 
-  /** The columns of a kind by its plural name; name and age for most. */
+  /** Returns the columns of a kind by its plural name. Most kinds have only name and age. */
   static List<Column> of(String plural) {
     return switch (plural) {
       case "services" ->

@@ -5,7 +5,10 @@ import io.herald.lab.apiserver.json.Json;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** Events: one collection, seen as {@code v1} and as {@code events.k8s.io/v1} with other names. */
+/**
+ * The strategy for Events. One collection is served as {@code v1} and, with other field names, as
+ * {@code events.k8s.io/v1}.
+ */
 final class EventStrategy implements Strategy {
   private static final Map<String, String> CORE_TO_NEW = new LinkedHashMap<>();
 
@@ -21,7 +24,10 @@ final class EventStrategy implements Strategy {
 
   private final boolean core;
 
-  /** For {@code v1} if {@code core}, else for {@code events.k8s.io/v1}; stored as the former. */
+  /**
+   * Creates the strategy for {@code v1} if {@code core} is true, otherwise for {@code
+   * events.k8s.io/v1}. Events are stored in the core form.
+   */
   EventStrategy(boolean core) {
     this.core = core;
   }

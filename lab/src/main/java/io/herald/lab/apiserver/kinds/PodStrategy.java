@@ -8,10 +8,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Pods. A write to their status is held against what Herald's ValidatingAdmissionPolicy allows, as
- * this server evaluates no policies: {@code Ready} goes from True to False with Herald's reason, or
- * back, and nothing else changes. The server does not know who asks, so this holds for everybody,
- * and on every node.
+ * The strategy for Pods. This server evaluates no policies, so the strategy checks status writes
+ * against what Herald's ValidatingAdmissionPolicy allows: {@code Ready} changes from True to False
+ * with Herald's reason, or back, and nothing else changes. The server does not identify clients, so
+ * the check applies to all clients and all nodes.
  */
 final class PodStrategy implements Strategy {
   private static final String REASON = "HeraldNodeIsSilent";
@@ -55,7 +55,9 @@ final class PodStrategy implements Strategy {
     return Json.object();
   }
 
-  /** What must stay: metadata, other conditions, and the rest of the status. */
+  /**
+   * Returns the parts that must not change: metadata, other conditions, and the rest of the status.
+   */
   private static List<JsonNode> rest(ObjectNode pod) {
     var rest = new ArrayList<JsonNode>();
     rest.add(pod.path("metadata").<ObjectNode>deepCopy().without(BY_THE_SERVER));

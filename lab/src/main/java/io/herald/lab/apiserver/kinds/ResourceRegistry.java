@@ -25,19 +25,19 @@ public final class ResourceRegistry {
     return Optional.ofNullable(types.get(key(group, version, plural)));
   }
 
-  /** The resource of that kind; {@code apiVersion} is as objects have it. */
+  /** The resource of that kind. {@code apiVersion} has the same form as in objects. */
   public Optional<ResourceType> ofKind(String apiVersion, String kind) {
     return types.values().stream()
         .filter(t -> t.apiVersion().equals(apiVersion) && t.kind().equals(kind))
         .findFirst();
   }
 
-  /** All of them, ordered by group, version and name. */
+  /** All resources, ordered by group, version and name. */
   public List<ResourceType> all() {
     return new ArrayList<>(types.values());
   }
 
-  /** Those of one version of a group. */
+  /** The resources in one version of a group. */
   public List<ResourceType> of(String group, String version) {
     return types.values().stream()
         .filter(t -> t.group().equals(group) && t.version().equals(version))

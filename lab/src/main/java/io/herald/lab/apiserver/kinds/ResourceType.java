@@ -6,14 +6,14 @@ import java.util.List;
  * One resource in one version of one group.
  *
  * @param group empty for the core group
- * @param version as {@code v1}
- * @param plural the name in paths, as {@code services}
- * @param kind as {@code Service}
- * @param namespaced whether its objects live in namespaces
- * @param shortNames what {@code kubectl get} accepts as well
- * @param hasStatus whether {@code /status} is a subresource, written apart from the rest
- * @param builtIn whether it is Kubernetes' own
- * @param collection where the store keeps it; versions of a resource share one
+ * @param version for example {@code v1}
+ * @param plural the name in paths, such as {@code services}
+ * @param kind for example {@code Service}
+ * @param namespaced whether its objects are namespaced
+ * @param shortNames the aliases that {@code kubectl get} accepts
+ * @param hasStatus whether {@code /status} is a subresource that is written separately
+ * @param builtIn whether it is built into Kubernetes
+ * @param collection where the store keeps it; all versions of a resource share one
  * @param columns what {@code kubectl get} shows
  * @param strategy the rules of the kind
  */
@@ -29,12 +29,12 @@ public record ResourceType(
     String collection,
     List<Column> columns,
     Strategy strategy) {
-  /** What {@code apiVersion} holds, as {@code v1} or {@code apps/v1}. */
+  /** The value of {@code apiVersion}, such as {@code v1} or {@code apps/v1}. */
   public String apiVersion() {
     return group.isEmpty() ? version : group + "/" + version;
   }
 
-  /** An object in messages, as {@code leases.coordination.k8s.io "x"}. */
+  /** Formats an object's name for messages, such as {@code leases.coordination.k8s.io "x"}. */
   String quoted(String name) {
     return (group.isEmpty() ? plural : plural + "." + group) + " \"" + name + "\"";
   }

@@ -15,10 +15,11 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Services, the one kind whose server-side behaviour Herald's users see: cluster IPs, node ports,
- * and what goes when the type changes.
+ * The strategy for Services, the only kind whose server-side behavior Herald's users see: cluster
+ * IPs, node ports, and the fields that are cleared when the type changes.
  *
- * <p>What is taken follows the store's changes, so a dry run or a write that fails takes nothing.
+ * <p>Allocations are tracked from the store's changes, so a dry run or a failed write allocates
+ * nothing.
  */
 final class ServiceStrategy implements Strategy {
   private static final int FIRST_NODE_PORT = 30000;
@@ -29,14 +30,17 @@ final class ServiceStrategy implements Strategy {
   private IpAddress[] last;
   private int lastNodePort = FIRST_NODE_PORT;
 
-  /** Cluster IPs come from these prefixes; the first one's family is the cluster's own. */
+  /**
+   * Cluster IPs come from these prefixes. The first prefix determines the cluster's primary IP
+   * family.
+   */
   ServiceStrategy(List<String> prefixes) {
     ranges = prefixes.stream().map(prefix -> Cidr.parse(prefix).range()).toList();
-    // The first address is the API server's own Service in a real cluster.
+    // In a real cluster, the first address belongs to the API server's own Service.
     last = ranges.stream().map(range -> range.first().next()).toArray(IpAddress[]::new);
   }
 
-  /** Follows a change of a Service. */
+  /** Updates the allocations after a Service changes. */
   void onChange(Change change) {
     if (change.collection().equals("/services")) {
       if (change.previous() != null) {
@@ -88,7 +92,7 @@ final class ServiceStrategy implements Strategy {
     status(service);
   }
 
-  /** The server says how each load balancer address is delivered. */
+  /** Sets the default ipMode of each load balancer address. */
   private static void status(ObjectNode service) {
     for (var ingress : Json.child(service, "status", "loadBalancer").path("ingress")) {
       if (ingress.has("ip")) {
@@ -174,7 +178,10 @@ final class ServiceStrategy implements Strategy {
     }
   }
 
-  /** A client that writes its own manifest again need not know what the server had chosen. */
+  /**
+   * Returns the previous node port, so that a client can reapply its manifest without knowing which
+   * port the server chose.
+   */
   private static int nodePort(JsonNode port, JsonNode before) {
     for (var old : before.path("ports")) {
       if (old.path("port").equals(port.path("port"))

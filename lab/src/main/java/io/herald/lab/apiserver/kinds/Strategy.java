@@ -4,19 +4,19 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the server does with the objects of one kind beyond storing them. Whether they are valid is
- * up to a real API server. All methods run inside the store's transaction and may modify the first
+ * What the server does with the objects of one kind beyond storing them. Validation is left to a
+ * real API server. All methods run inside the store's transaction and may modify the first
  * argument, never the others.
  */
 public interface Strategy {
-  /** For kinds that are only stored. */
+  /** The strategy for kinds that are only stored. */
   Strategy NONE = new Strategy() {};
 
   /**
-   * Fills in what the client left out, and what the server chooses, as addresses and ports. Called
-   * for dry runs as well, so nothing may be remembered here.
+   * Fills in defaults and the values that the server chooses, such as addresses and ports. It is
+   * also called for dry runs, so it must not keep state.
    *
-   * @param old the object as it was; null for a new one
+   * @param old the previous object; null for a new one
    */
   default void complete(ObjectNode object, @Nullable ObjectNode old) {}
 
@@ -25,7 +25,7 @@ public interface Strategy {
     return "";
   }
 
-  /** Turns the stored form into that of this version; the argument may be kept and returned. */
+  /** Converts the stored form to this version's form. The argument itself may be returned. */
   default ObjectNode toWire(ObjectNode stored) {
     return stored;
   }

@@ -43,7 +43,7 @@ public final class Authority {
    * A certificate and its key.
    *
    * @param certificate the certificate
-   * @param keys what it stands for
+   * @param keys the certified key pair
    */
   public record Identity(X509Certificate certificate, KeyPair keys) {
     /** The certificate as PEM. */
@@ -76,7 +76,7 @@ public final class Authority {
     }
   }
 
-  /** Makes an authority with a key of its own. */
+  /** Creates an authority with a new key. */
   public static Authority create(String commonName) {
     try {
       return new Authority(new X500Name("CN=" + commonName));
@@ -86,10 +86,10 @@ public final class Authority {
   }
 
   /**
-   * Issues a certificate that both a client and a server can show.
+   * Issues a certificate that both a client and a server can present.
    *
-   * @param subject whose, as {@code CN=admin,O=system:masters}
-   * @param names the host names and IP addresses of a server; empty for a mere client
+   * @param subject the subject, such as {@code CN=admin,O=system:masters}
+   * @param names the host names and IP addresses of a server; empty for a client
    */
   public Identity issue(String subject, List<String> names) {
     try {
@@ -110,12 +110,12 @@ public final class Authority {
     }
   }
 
-  /** Its own certificate. */
+  /** The authority's certificate. */
   X509Certificate certificate() {
     return certificate;
   }
 
-  /** Its own certificate as PEM. */
+  /** The authority's certificate as PEM. */
   public String pem() {
     return pem(certificate);
   }

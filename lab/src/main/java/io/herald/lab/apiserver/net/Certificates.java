@@ -9,7 +9,7 @@ import java.util.List;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 
-/** The server's certificate for one run, and the authority that it is from. */
+/** The server's certificate for one run, and the authority that issued it. */
 public final class Certificates {
   private final Authority authority;
   private final Authority.Identity server;
@@ -20,7 +20,7 @@ public final class Certificates {
   }
 
   /**
-   * Makes them.
+   * Creates the authority and the server certificate.
    *
    * @param names the host names and IP addresses that clients use
    */
@@ -34,7 +34,7 @@ public final class Certificates {
     return authority.pem();
   }
 
-  /** What the server answers TLS connections with. */
+  /** The server's TLS context. */
   public SSLContext serverContext() {
     try {
       KeyStore store = KeyStore.getInstance("PKCS12");

@@ -11,7 +11,7 @@ import java.util.Base64;
 
 /** Writes what clients need to reach a server. */
 public final class Credentials {
-  /** The token in every file; the server accepts any. */
+  /** The token that is written to every file. The server accepts any token. */
   public static final String TOKEN = "herald-lab";
 
   private Credentials() {}
@@ -59,7 +59,7 @@ public final class Credentials {
     replace(file, Json.YAML.writeValueAsString(config));
   }
 
-  /** In one step, since others wait for the file to appear. */
+  /** Replaces the file atomically, because other processes wait for it to appear. */
   private static void replace(Path file, String text) throws IOException {
     Path draft = file.resolveSibling(file.getFileName() + ".new");
     Files.writeString(draft, text);

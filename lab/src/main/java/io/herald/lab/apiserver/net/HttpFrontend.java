@@ -40,7 +40,8 @@ import javax.net.ssl.SSLContext;
 public final class HttpFrontend implements AutoCloseable {
   private static final long READ_MILLIS = 30_000;
 
-  // Not application.conf: that of the speaker is on the same class path.
+  // This avoids application.conf, because the speaker's file of that name is on the same class
+  // path.
   private static final Config CONFIG =
       ConfigFactory.parseString(
               """
@@ -76,7 +77,7 @@ public final class HttpFrontend implements AutoCloseable {
     this.binding = binding;
   }
 
-  /** Listens on a free port from now on. */
+  /** Starts listening on a free port. */
   public static HttpFrontend start(SSLContext tls, Router router, Faults faults) {
     ActorSystem<Void> system = ActorSystem.create(Behaviors.empty(), "lab-apiserver", CONFIG);
     Function<HttpRequest, CompletionStage<HttpResponse>> handler =
@@ -100,12 +101,12 @@ public final class HttpFrontend implements AutoCloseable {
     }
   }
 
-  /** Where it listens. */
+  /** The listening address. */
   public InetSocketAddress address() {
     return binding.localAddress();
   }
 
-  /** Stops listening; returns when all is gone. */
+  /** Stops listening and waits until the shutdown is complete. */
   @Override
   public void close() {
     binding
@@ -134,7 +135,10 @@ public final class HttpFrontend implements AutoCloseable {
     return response.thenApplyAsync(r -> r, later);
   }
 
-  /** Nobody reads the answer, and the log is for faults. */
+  /**
+   * Handles a request that the client canceled. The response is never read, and the log is reserved
+   * for real errors.
+   */
   private static HttpResponse ofClientThatGaveUp(Throwable failure) {
     if (failure.getCause() instanceof PeerClosedStreamException) {
       return HttpResponse.create().withStatus(StatusCodes.BAD_REQUEST);

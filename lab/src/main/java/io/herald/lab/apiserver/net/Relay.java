@@ -40,12 +40,12 @@ public final class Relay implements AutoCloseable {
   }
 
   /**
-   * Listens from now on.
+   * Starts listening.
    *
-   * @param address where; an existing socket file of that name is replaced
+   * @param address the address to listen on; an existing socket file of that name is replaced
    * @param target where each connection is forwarded to
-   * @param gate what each connection passes
-   * @throws IOException if it cannot listen there
+   * @param gate the gate that each connection passes through
+   * @throws IOException if it cannot listen on the address
    */
   public static Relay start(SocketAddress address, SocketAddress target, Gate gate)
       throws IOException {
@@ -98,7 +98,7 @@ public final class Relay implements AutoCloseable {
         SocketChannel client = listener.accept();
         daemon("relay-connection", () -> serve(client));
       } catch (IOException e) {
-        // Closed, or a client that was gone before it was served.
+        // The relay was closed, or a client disconnected before it was served.
       }
     }
   }
@@ -119,7 +119,7 @@ public final class Relay implements AutoCloseable {
       back.join();
       open.remove(server);
     } catch (IOException e) {
-      // The target is down: closing the client's connection tells it.
+      // The target is down. Closing the connection signals this to the client.
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } finally {
@@ -138,7 +138,10 @@ public final class Relay implements AutoCloseable {
     }
   }
 
-  /** Copies until one side ends; then both are closed, as TLS and HTTP/2 need no half-open ones. */
+  /**
+   * Copies until one side ends, and then closes both. TLS and HTTP/2 do not need half-open
+   * connections.
+   */
   private void copy(SocketChannel from, SocketChannel to) {
     ByteBuffer buffer = ByteBuffer.allocate(BUFFER);
     try (from;
@@ -152,7 +155,7 @@ public final class Relay implements AutoCloseable {
         buffer.clear();
       }
     } catch (IOException e) {
-      // Closed by either side.
+      // One of the two sides closed the connection.
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

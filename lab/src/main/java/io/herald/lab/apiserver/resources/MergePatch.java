@@ -11,11 +11,12 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A merge patch (RFC 7386), or Kubernetes' strategic one: there the elements of some lists are told
- * apart by a key, and {@code $patch}, {@code $setElementOrder}, {@code $retainKeys} and {@code
- * $deleteFromPrimitiveList} are directives. Which lists these are is known by the fields' names.
+ * A merge patch (RFC 7386), or a Kubernetes strategic merge patch. In a strategic patch, the
+ * elements of some lists are identified by a key, and {@code $patch}, {@code $setElementOrder},
+ * {@code $retainKeys} and {@code $deleteFromPrimitiveList} are directives. These lists are
+ * recognized by their field names.
  *
- * @param strategic whether it is a strategic one
+ * @param strategic whether it is a strategic merge patch
  */
 record MergePatch(boolean strategic) {
   private static final Map<String, String> KEYS =
@@ -30,9 +31,9 @@ record MergePatch(boolean strategic) {
           entry("ownerReferences", "uid"),
           entry("podIPs", "ip"));
 
-  /** What the patch makes of the object; neither is modified. */
+  /** Returns the patched object. Neither argument is modified. */
   ObjectNode apply(ObjectNode object, ObjectNode patch) {
-    // The lists on the outer level, as an EndpointSlice's ports, are always replaced.
+    // Top-level lists, such as an EndpointSlice's ports, are always replaced.
     return object(object.deepCopy(), patch, false);
   }
 
@@ -75,7 +76,7 @@ record MergePatch(boolean strategic) {
     return name.equals("finalizers") || !key(name, list).isEmpty();
   }
 
-  /** The field that tells the elements of a list apart; empty for lists that are replaced. */
+  /** The merge key of a list's elements; empty for lists that are replaced. */
   private static String key(String name, JsonNode list) {
     if (name.equals("ports")) {
       return list.findValue("containerPort") == null ? "port" : "containerPort";

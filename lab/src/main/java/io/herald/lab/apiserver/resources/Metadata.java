@@ -9,7 +9,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.UUID;
 
-/** What the server itself keeps in an object's metadata. */
+/** The metadata fields that the server manages. */
 final class Metadata {
   private static final int SUFFIX_LENGTH = 5;
   private static final List<String> KEPT =
@@ -24,7 +24,7 @@ final class Metadata {
 
   private Metadata() {}
 
-  /** Puts in what a new object has. */
+  /** Sets the metadata of a new object. */
   static void create(ResourceType type, String namespace, ObjectNode object) {
     var meta = Json.child(object, "metadata");
     var uid = UUID.randomUUID().toString();
@@ -42,7 +42,9 @@ final class Metadata {
     meta.put("uid", uid).put("creationTimestamp", now()).put("generation", 1);
   }
 
-  /** Checks what the client says about the object that it changes, and restores what it may not. */
+  /**
+   * Checks the preconditions of an update, and restores the fields that a client may not change.
+   */
   static void update(ResourceType type, ObjectNode object, ObjectNode old) {
     var meta = Json.child(object, "metadata");
     check(type, meta, old);
@@ -55,7 +57,7 @@ final class Metadata {
     }
   }
 
-  /** Refuses when the client means another object of that name, or an earlier state. */
+  /** Rejects a request that refers to another object of the same name, or to an earlier version. */
   static void check(ResourceType type, ObjectNode expected, ObjectNode old) {
     for (var field : List.of("uid", "resourceVersion")) {
       var wanted = Json.text(expected, field);
@@ -65,7 +67,7 @@ final class Metadata {
     }
   }
 
-  /** Counts a change of anything but metadata and status. */
+  /** Increments the generation if anything other than metadata and status changed. */
   static void countGeneration(ObjectNode object, ObjectNode old) {
     if (!essence(object).equals(essence(old))) {
       long generation = Json.at(old, "metadata", "generation").asLong();
@@ -79,7 +81,7 @@ final class Metadata {
     return copy.without(List.of("metadata", "status", "apiVersion"));
   }
 
-  /** Whether finalizers keep the object from going. */
+  /** Whether finalizers block the removal of the object. */
   static boolean hasFinalizers(ObjectNode object) {
     return !Json.at(object, "metadata", "finalizers").isEmpty();
   }

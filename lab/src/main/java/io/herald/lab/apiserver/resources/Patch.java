@@ -19,13 +19,13 @@ public record Patch(Format format, JsonNode content) {
     JSON,
     /** RFC 7386. */
     MERGE,
-    /** Kubernetes' own. */
+    /** The Kubernetes strategic merge patch. */
     STRATEGIC,
-    /** Server-side apply: here a merge that creates what does not exist. */
+    /** Server-side apply, implemented as a merge that creates the object if it does not exist. */
     APPLY
   }
 
-  /** What it makes of an object, which is not modified. */
+  /** Returns the patched object. The argument is not modified. */
   ObjectNode applyTo(ObjectNode object) {
     try {
       var changed =

@@ -11,10 +11,10 @@ import io.herald.lab.apiserver.store.ObjectStore;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What can be done with objects, apart from how it is asked for: each write is completed and stored
- * in one transaction.
+ * The operations on objects, independent of how they are requested. Each write is completed and
+ * stored in one transaction.
  *
- * <p>Thread-safe. Objects passed in are not modified; those returned must not be.
+ * <p>Thread-safe. Arguments are not modified, and callers must not modify returned objects.
  */
 public final class Resources {
   private final ObjectStore store;
@@ -30,7 +30,7 @@ public final class Resources {
    */
   public record Mode(boolean dryRun, boolean onlyStatus, boolean withStatus) {}
 
-  /** Over a store and the types that it holds. */
+  /** Creates the operations for a store and the types that it holds. */
   public Resources(ObjectStore store, ResourceRegistry registry) {
     this.store = store;
     this.registry = registry;
@@ -139,11 +139,11 @@ public final class Resources {
   }
 
   /**
-   * Deletes an object, or marks it if finalizers keep it.
+   * Deletes an object, or marks it for deletion if it has finalizers.
    *
    * @param preconditions the {@code uid} and {@code resourceVersion} that it must have, if any
    * @return its last state
-   * @throws ApiException if there is none, or the preconditions do not hold
+   * @throws ApiException if it does not exist, or the preconditions do not hold
    */
   public ObjectNode delete(
       ResourceType type, String namespace, String name, ObjectNode preconditions, boolean dryRun) {
@@ -160,9 +160,7 @@ public final class Resources {
         });
   }
 
-  /**
-   * Removes an object for good; a namespace takes its objects along, a definition its resources.
-   */
+  /** Removes an object permanently. Removing a namespace or a CRD also removes its objects. */
   private ObjectNode remove(ResourceType type, ObjectNode object) {
     var name = Json.text(object, "metadata", "name");
     if (type.collection().equals("/namespaces")) {
@@ -188,7 +186,7 @@ public final class Resources {
       var written = object;
       object = old.deepCopy();
       object.set("status", Json.child(written, "status"));
-      // Of a custom resource a write to the status changes nothing else.
+      // For a custom resource, a status write changes nothing else.
       if (type.builtIn()) {
         object.set("metadata", written.get("metadata"));
       }

@@ -20,9 +20,9 @@ public final class Selectors {
   private Selectors() {}
 
   /**
-   * A test of stored objects.
+   * Returns a predicate on stored objects.
    *
-   * @throws ApiException if a selector cannot be read
+   * @throws ApiException if a selector cannot be parsed
    */
   public static Predicate<ObjectNode> of(String labels, String fields) {
     Predicate<ObjectNode> all = object -> true;
@@ -59,7 +59,7 @@ public final class Selectors {
     throw ApiException.badRequest("unable to parse requirement: " + term);
   }
 
-  // A label that is absent equals no value, not even the empty one.
+  // An absent label matches no value, not even the empty string.
   private static String value(JsonNode labels, String key) {
     return labels.has(key) ? labels.get(key).asText() : "\0";
   }

@@ -6,7 +6,7 @@ import java.util.Map;
 /**
  * A request, read in full.
  *
- * @param method as {@code GET}
+ * @param method for example {@code GET}
  * @param uri the path and the query as they were sent
  * @param path the segments of the path, decoded
  * @param query the first value of each parameter
@@ -41,7 +41,7 @@ public record ApiRequest(
     return query.getOrDefault(name, "");
   }
 
-  /** Whether a parameter says yes. */
+  /** Whether a boolean parameter is true. */
   boolean flag(String name) {
     String value = parameter(name);
     return value.equals("true") || value.equals("1");

@@ -10,20 +10,23 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 
-/** Who asked for what how often, so that a test can compare it with the roles. Thread-safe. */
+/**
+ * Counts requests by client and type, so that a test can compare them with the RBAC roles.
+ * Thread-safe.
+ */
 public final class CallRecord {
   private final Map<Call, LongAdder> counts = new ConcurrentHashMap<>();
 
   /**
-   * One sort of request.
+   * One type of request.
    *
-   * @param userAgent who asked
-   * @param verb in the words of roles
+   * @param userAgent the client that sent it
+   * @param verb the RBAC verb
    * @param group empty for the core group
-   * @param resource the plural name, or a path for what is no resource
+   * @param resource the plural name, or the path of a non-resource URL
    * @param subresource empty for the object itself
    * @param namespace empty for all namespaces, or cluster-wide objects
-   * @param name the object's name, in the path or in a field selector, as roles see it; empty for a
+   * @param name the object's name, from the path or a field selector, as RBAC sees it; empty for a
    *     whole collection
    */
   public record Call(
@@ -35,19 +38,19 @@ public final class CallRecord {
       String namespace,
       String name) {}
 
-  /** Counts one. */
+  /** Counts one request. */
   void add(Call call) {
     counts.computeIfAbsent(call, c -> new LongAdder()).increment();
   }
 
-  /** All so far with their counts. */
+  /** All requests so far, with their counts. */
   public Map<Call, Long> counts() {
     Map<Call, Long> result = new ConcurrentHashMap<>();
     counts.forEach((call, count) -> result.put(call, count.sum()));
     return result;
   }
 
-  /** Starts anew. */
+  /** Resets the counts. */
   public void clear() {
     counts.clear();
   }

@@ -11,8 +11,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * What no real server has: {@code GET} and {@code DELETE /herald-lab/calls}, and {@code POST} and
- * {@code DELETE /herald-lab/faults}.
+ * The endpoints that only the lab's server has: {@code GET} and {@code DELETE /herald-lab/calls},
+ * and {@code POST} and {@code DELETE /herald-lab/faults}.
  */
 final class LabRoutes {
   private final CallRecord calls;
@@ -67,7 +67,7 @@ final class LabRoutes {
     }
   }
 
-  /** Not before the reply to this very request is out. */
+  /** Runs the action after the reply to the current request has been sent. */
   private static void soon(Runnable action) {
     after(50, action);
   }

@@ -10,11 +10,11 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /**
- * The little of an OpenAPI v2 document without which {@code kubectl} refuses to work: that objects
- * can be written for a trial. There are no schemas, so {@code kubectl explain} knows nothing.
+ * The minimal OpenAPI v2 document that {@code kubectl} requires, which declares support for dry
+ * runs. There are no schemas, so {@code kubectl explain} does not work.
  *
- * <p>It is read as the gnostic project's protobuf messages, for which there is no Java library: the
- * numbers are those of the fields in {@code OpenAPIv2.proto}.
+ * <p>The document is read as the gnostic project's protobuf messages, for which there is no Java
+ * library. The numbers are the field numbers in {@code OpenAPIv2.proto}.
  */
 final class OpenApi {
   private OpenApi() {}
@@ -55,7 +55,7 @@ final class OpenApi {
       coded.writeByteArray(field, join(parts));
       coded.flush();
     } catch (IOException e) {
-      // Nothing is written anywhere but to memory.
+      // This cannot happen, because the output is written to memory.
       throw new UncheckedIOException(e);
     }
     return bytes.toByteArray();

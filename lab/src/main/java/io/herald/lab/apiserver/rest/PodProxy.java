@@ -41,7 +41,8 @@ public final class PodProxy {
   }
 
   /**
-   * Until this is called no pod is reached, so that nothing is sent to the machine's own network.
+   * Pods are unreachable until this is called, so that nothing is sent to the machine's own
+   * network.
    */
   public void connect(Network pods) {
     network = pods;
@@ -51,7 +52,7 @@ public final class PodProxy {
     return target.type().plural().equals("pods") && target.subresource().equals("proxy");
   }
 
-  /** Uses a thread for each request, because a dead node keeps it waiting. */
+  /** Uses a thread for each request, because a request to a dead node blocks. */
   CompletionStage<Reply> handle(Target target, ApiRequest request) {
     if (!request.method().equals("GET")) {
       throw new ApiException(405, "MethodNotAllowed", "the lab passes on only GET requests");
@@ -81,7 +82,7 @@ public final class PodProxy {
   private static Reply get(String address, String path, ApiRequest request) throws IOException {
     var url = URI.create("http://" + address + "/" + path).toURL();
     var connection = (HttpURLConnection) url.openConnection(Proxy.NO_PROXY);
-    // A connection that is kept could be used from another lab later.
+    // A persistent connection could later be reused by another lab.
     connection.setRequestProperty("Connection", "close");
     connection.setRequestProperty("Accept", request.accept().isEmpty() ? "*/*" : request.accept());
     connection.setRequestProperty(TOKEN, request.header(TOKEN));
@@ -108,7 +109,7 @@ public final class PodProxy {
     }
   }
 
-  /** Uses the words of Kubernetes, from which the commands extract the cause. */
+  /** Uses the same message as Kubernetes, from which the commands extract the cause. */
   private static ApiException unavailable(String cause) {
     return new ApiException(503, "ServiceUnavailable", "error trying to reach service: " + cause);
   }

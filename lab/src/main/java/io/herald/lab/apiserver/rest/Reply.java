@@ -7,19 +7,19 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.herald.lab.apiserver.json.Json;
 import java.nio.charset.StandardCharsets;
 
-/** An answer: a whole body or a stream of JSON lines. */
+/** A response: a complete body or a stream of JSON lines. */
 public sealed interface Reply {
   /** The HTTP status. */
   int status();
 
   /**
-   * A body that is there in full.
+   * A complete body.
    *
    * @param type {@code json}, {@code text}, {@code binary} or a media type
    */
   record Whole(int status, String type, byte[] body) implements Reply {}
 
-  /** A body that goes on until either side ends it. */
+  /** A body that is streamed until either side ends it. */
   record Stream(int status, Source<ByteString, NotUsed> lines) implements Reply {}
 
   /** A JSON body. */
@@ -27,7 +27,7 @@ public sealed interface Reply {
     return new Whole(status, "json", Json.bytes(body));
   }
 
-  /** A plain text. */
+  /** A plain text body. */
   static Reply text(String text) {
     return new Whole(200, "text", text.getBytes(StandardCharsets.UTF_8));
   }

@@ -22,7 +22,7 @@ final class ResourceHandler {
     this.resources = resources;
   }
 
-  /** The verb that the request is, in the words of roles. */
+  /** Returns the RBAC verb of the request. */
   static String verb(Target target, ApiRequest request) {
     boolean one = !target.name().isEmpty();
     return switch (request.method()) {
@@ -81,7 +81,7 @@ final class ResourceHandler {
 
   private static JsonNode tree(ApiRequest request) {
     if (request.body().length == 0) {
-      // Also what arrives of a request that the client has given up.
+      // A request that the client canceled also arrives with an empty body.
       throw ApiException.badRequest("the body of the request is empty");
     }
     boolean yaml = request.contentType().endsWith("yaml");
@@ -124,7 +124,10 @@ final class ResourceHandler {
     return Reply.json(200, body);
   }
 
-  /** As in a real server, elements of a built-in kind's list do not repeat what the list says. */
+  /**
+   * As in a real server, the items in a list of a built-in kind do not repeat the list's type
+   * information.
+   */
   private static ObjectNode item(ResourceType type, ObjectNode stored) {
     var copy = Json.object();
     copy.setAll(type.strategy().toWire(stored));
@@ -142,7 +145,7 @@ final class ResourceHandler {
         : success(Json.text(last, "metadata", "uid"));
   }
 
-  /** {@code kubectl} waits for the object with that uid to go. */
+  /** {@code kubectl} waits until the object with that uid is removed. */
   private static Reply success(String uid) {
     var status = Json.object().put("kind", "Status").put("apiVersion", "v1");
     status.put("status", "Success").putObject("details").put("uid", uid);
@@ -171,7 +174,7 @@ final class ResourceHandler {
     return request.parameter("dryRun").equals("All");
   }
 
-  /** A part of a list; the token that continues it is the key of the first object of the rest. */
+  /** One page of a list. The continue token is the key of the first remaining object. */
   private record Page(List<ObjectNode> objects, String next, int remaining) {
     static Page of(List<ObjectNode> all, ApiRequest request) {
       var from = new String(Base64.getUrlDecoder().decode(request.parameter("continue")), UTF_8);

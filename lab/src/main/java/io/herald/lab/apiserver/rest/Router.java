@@ -11,7 +11,7 @@ import java.util.concurrent.CompletionStage;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Finds who answers a request. Thread-safe. */
+/** Routes each request to its handler. Thread-safe. */
 public final class Router {
   private static final Logger log = LoggerFactory.getLogger(Router.class);
   private static final String BY_NAME = "metadata.name=";
@@ -24,7 +24,7 @@ public final class Router {
   private final CallRecord calls;
   private final Faults faults;
 
-  /** Over the resources, with a record to write and faults to obey. */
+  /** Creates a router for the resources that records calls and applies injected faults. */
   public Router(Resources resources, PodProxy pods, CallRecord calls, Faults faults) {
     this.pods = pods;
     this.resources = resources;
@@ -35,7 +35,7 @@ public final class Router {
     this.faults = faults;
   }
 
-  /** Answers; whatever goes wrong becomes a {@code Status}. */
+  /** Handles a request. Any failure is returned as a {@code Status}. */
   public CompletionStage<Reply> handle(ApiRequest request) {
     return request.method().equals("GET")
         ? answer(request)
@@ -113,7 +113,7 @@ public final class Router {
     calls.add(new CallRecord.Call(request.userAgent(), verb, "", path, "", "", ""));
   }
 
-  /** A list or watch of the one object that a field selector names counts as naming it. */
+  /** A list or watch whose field selector names one object counts as a request for that object. */
   private static String name(Target target, ApiRequest request) {
     var selector = request.parameter("fieldSelector");
     return target.name().isEmpty() && selector.startsWith(BY_NAME) && selector.indexOf(',') < 0

@@ -16,9 +16,9 @@ import java.util.Optional;
  */
 record Target(ResourceType type, String namespace, String name, String subresource) {
   /**
-   * Reads a path; empty if it is too short to name a resource.
+   * Parses a path. Returns empty if it is too short to name a resource.
    *
-   * @throws ApiException if it names none that is served
+   * @throws ApiException if the resource is not served
    */
   static Optional<Target> of(List<String> path, ResourceRegistry registry) {
     boolean core = path.get(0).equals("api");

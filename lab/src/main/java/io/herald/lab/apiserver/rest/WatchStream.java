@@ -48,9 +48,12 @@ final class WatchStream {
     this.selector = object -> inNamespace(object) && isNamed(object) && chosen.test(object);
   }
 
-  /** The stream of events that a request asks for; errors in it come before this returns. */
+  /**
+   * Returns the stream of events that a request asks for. Errors in the request are thrown before
+   * this returns.
+   */
   static Source<ByteString, NotUsed> of(Resources resources, Target target, ApiRequest request) {
-    // Only to have selectors checked before the reply's status is sent.
+    // This instance only validates the selectors before the reply's status is sent.
     WatchStream checked = new WatchStream(resources, target, request);
     String seconds = request.parameter("timeoutSeconds");
     long timeout = seconds.matches("\\d{1,9}") ? Long.parseLong(seconds) : LONGEST_SECONDS;
@@ -83,7 +86,7 @@ final class WatchStream {
         .thenApply(changed -> Optional.of(Pair.create(this, changes())));
   }
 
-  /** Without a revision the present objects come first, as if they were new. */
+  /** Without a revision, the existing objects are sent first, as if they were new. */
   private List<ByteString> begin() {
     String since = request.parameter("resourceVersion");
     boolean initial = request.flag("sendInitialEvents");
@@ -134,7 +137,7 @@ final class WatchStream {
     return lines;
   }
 
-  /** An object that begins or ceases to match the selector appears or goes. */
+  /** An object that starts or stops matching the selector is reported as added or deleted. */
   private void add(List<ByteString> lines, Change change) {
     boolean now = change.type() != Change.Type.DELETED && selector.test(change.object());
     boolean before = change.previous() != null && selector.test(change.previous());

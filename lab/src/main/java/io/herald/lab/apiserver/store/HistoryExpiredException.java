@@ -1,6 +1,6 @@
 package io.herald.lab.apiserver.store;
 
-/** A reader asked for changes that the store no longer has, or that lie in the future. */
+/** A reader asked for changes that the store no longer has, or for a future revision. */
 public final class HistoryExpiredException extends Exception {
   private static final long serialVersionUID = 1;
 

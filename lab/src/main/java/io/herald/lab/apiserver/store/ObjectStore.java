@@ -17,14 +17,14 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Versioned objects in named collections, and the ring of their latest changes.
+ * Versioned objects in named collections, and a ring buffer of their latest changes.
  *
- * <p>Each write raises the revision by one, puts it into the object's {@code
- * metadata.resourceVersion} and remembers the change, so a reader that knows a revision can ask for
- * everything after it: the whole of what a Kubernetes watch needs. Stored trees are never modified
- * afterwards; whoever wants to change one copies it first.
+ * <p>Each write increments the revision, stores it in the object's {@code metadata.resourceVersion}
+ * and records the change. A reader can therefore ask for all changes after a revision, which is all
+ * that a Kubernetes watch needs. Stored trees are never modified, so a caller must copy a tree
+ * before changing it.
  *
- * <p>Thread-safe: one lock guards everything; {@link #transaction} holds it over a read and the
+ * <p>Thread-safe: one lock guards everything; {@link #transaction} holds it across a read and the
  * write that depends on it.
  */
 public final class ObjectStore {
@@ -45,7 +45,7 @@ public final class ObjectStore {
     ring = new Change[historySize];
   }
 
-  /** Runs something with the lock held, so that nobody writes in between. */
+  /** Runs the body with the lock held, so that no other write can intervene. */
   public <T> T transaction(Supplier<T> body) {
     lock.lock();
     try {
@@ -55,7 +55,7 @@ public final class ObjectStore {
     }
   }
 
-  /** Has the hook called for each later change, inside the write's transaction. */
+  /** Registers a hook that is called for each later change, inside the write's transaction. */
   public void onChange(Consumer<Change> hook) {
     transaction(() -> hooks.add(hook));
   }
@@ -70,7 +70,9 @@ public final class ObjectStore {
     return transaction(() -> of(collection).get(key(namespace, name)));
   }
 
-  /** A consistent list: objects ordered by namespace and name, and the revision they are of. */
+  /**
+   * Returns a consistent list: the objects ordered by namespace and name, and the list's revision.
+   */
   public Listing list(String collection, String namespace) {
     return transaction(
         () -> {
@@ -101,9 +103,9 @@ public final class ObjectStore {
   }
 
   /**
-   * The remembered changes after a revision, oldest first; empty if there are none yet.
+   * The recorded changes after a revision, oldest first; empty if there are none yet.
    *
-   * @throws HistoryExpiredException if some of them are forgotten, or the revision is not reached
+   * @throws HistoryExpiredException if some of them have expired, or the revision is in the future
    */
   public List<Change> changesAfter(long after) throws HistoryExpiredException {
     lock.lock();
@@ -124,7 +126,7 @@ public final class ObjectStore {
     }
   }
 
-  /** Completes as soon as there is a change after the revision, or the history is forgotten. */
+  /** Completes as soon as there is a change after the revision, or the history expires. */
   public CompletionStage<Void> whenChangedAfter(long after) {
     return transaction(
         () ->
@@ -134,7 +136,7 @@ public final class ObjectStore {
   }
 
   /**
-   * Forgets all history, so that each reader, waiting ones included, sees {@link
+   * Discards all history, so that every reader, including waiting ones, gets a {@link
    * HistoryExpiredException}.
    */
   public void expireHistory() {

@@ -17,11 +17,11 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 
-/** The phases, one after the other. Not thread-safe. */
+/** Runs the phases of the allocator benchmark in order. Not thread-safe. */
 final class AllocatorBench {
   private static final Duration TIMEOUT = Duration.ofMinutes(5);
 
-  /** Services that wait for an address when a speaker starts again. */
+  /** The number of Services that are waiting for an address when a speaker restarts. */
   private static final int WAITING = 100;
 
   private final ApiServer api;
@@ -37,7 +37,7 @@ final class AllocatorBench {
     observed = new Observed(api);
   }
 
-  /** How a speaker ends before it starts again. */
+  /** How a speaker is terminated before it restarts. */
   private enum End {
     SIGTERM,
     SIGKILL
@@ -127,9 +127,9 @@ final class AllocatorBench {
   }
 
   /**
-   * Services whose address is another one now.
+   * Counts the Services whose address has changed.
    *
-   * @throws LabException when two Services have the same address
+   * @throws LabException if two Services have the same address
    */
   static int moved(Map<String, String> before, Map<String, String> now) {
     var used = new HashSet<String>();

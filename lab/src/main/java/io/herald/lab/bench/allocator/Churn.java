@@ -8,7 +8,10 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 
-/** A steady stream of changes: of each five two are new Services, two go, one changes its port. */
+/**
+ * A steady stream of changes. Of every five, two create a Service, two delete one, and one changes
+ * a port.
+ */
 final class Churn {
   private static final int CYCLE = 5;
 
@@ -31,7 +34,8 @@ final class Churn {
   }
 
   Phase run() {
-    // A stock, so that what is deleted has had its address for a while.
+    // Some Services are created in advance, so that each deleted Service has had its address for a
+    // while.
     observed.clear();
     for (int i = 0; i < 2 * rate; i++) {
       create("stock");

@@ -10,7 +10,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** What the API server sees of the allocator. Thread-safe. */
+/** The allocator's activity as seen by the API server. Thread-safe. */
 final class Observed {
   private final ApiServer api;
   private final Map<String, Long> created = new ConcurrentHashMap<>();
@@ -51,7 +51,7 @@ final class Observed {
     }
   }
 
-  /** Forgets the requests, the events and the Lease's holder. */
+  /** Clears the recorded requests, events and Lease holder. */
   void clear() {
     api.calls().clear();
     allocationEvents.set(0);
@@ -59,7 +59,7 @@ final class Observed {
     held = 0;
   }
 
-  /** When the Lease was taken, {@link System#nanoTime()}; 0 while it was not. */
+  /** When the Lease was acquired, as {@link System#nanoTime()}; 0 until then. */
   long held() {
     return held;
   }
@@ -69,7 +69,7 @@ final class Observed {
     return assigned.get(service);
   }
 
-  /** From the creation of a Service to its address, in milliseconds. */
+  /** The time from the creation of a Service to its address assignment, in milliseconds. */
   double millis(String service) {
     var from = created.get(service);
     var to = assigned.get(service);
@@ -83,17 +83,17 @@ final class Observed {
     return calls(call -> call.resource().equals("services") && call.subresource().equals("status"));
   }
 
-  /** Writes of the events that say which address a Service got. */
+  /** The number of writes of events that report which address a Service got. */
   long allocationEvents() {
     return allocationEvents.get();
   }
 
-  /** Writes of other events, such as who announces an address. */
+  /** The number of writes of other events, such as which node announces an address. */
   long otherEvents() {
     return otherEvents.get();
   }
 
-  /** Every request of the speaker but those that renew the Lease. */
+  /** The number of requests from the speaker, excluding Lease renewals. */
   long requests() {
     return calls(call -> !call.resource().equals("leases"));
   }

@@ -3,26 +3,26 @@ package io.herald.lab.bench.allocator;
 import io.herald.lab.bench.Distribution;
 
 /**
- * What one phase came to.
+ * The result of one phase.
  *
  * @param name the phase
- * @param services Services that there were
- * @param allocated Services that got an address in it
- * @param inVain Services that were deleted before they had an address
- * @param seconds from its start to the last address
- * @param fromLeaseSeconds from the taking of the Lease to the last address; in {@code churn} from
- *     the last change
- * @param firstMillis from the taking of the Lease to the first new address; 0 in {@code churn}
- * @param waiting from a Service's creation to its address, in milliseconds, where it was created
- *     with the allocator at work
- * @param statusWrites requests that wrote a status
- * @param allocationEvents writes of events about an allocation
- * @param otherEvents writes of other events: who announces what
- * @param requests all requests but the Lease's
- * @param moved Services that had an address and have another one now: none may
- * @param cpu share of one core, from the start to the end
- * @param privateMiB memory that the process is charged for, at the end
- * @param peakMiB the most memory it had, shared pages included
+ * @param services the number of existing Services
+ * @param allocated the Services that got an address in this phase
+ * @param inVain the Services that were deleted before they had an address
+ * @param seconds the time from the start of the phase to the last address
+ * @param fromLeaseSeconds the time from acquiring the Lease to the last address; in {@code churn},
+ *     from the last change
+ * @param firstMillis the time from acquiring the Lease to the first new address; 0 in {@code churn}
+ * @param waiting the time from a Service's creation to its address, in milliseconds, for Services
+ *     created while the allocator was running
+ * @param statusWrites the requests that wrote a status
+ * @param allocationEvents the writes of allocation events
+ * @param otherEvents the writes of other events, such as announcements
+ * @param requests all requests except those for the Lease
+ * @param moved the Services whose address changed, which must be 0
+ * @param cpu the share of one core over the whole phase
+ * @param privateMiB the memory that the process is charged for at the end
+ * @param peakMiB the peak memory, including shared pages
  */
 record Phase(
     String name,

@@ -7,7 +7,7 @@ import io.herald.lab.apiserver.json.Json;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** The Services of the benchmark and what belongs to them, written past HTTP. Thread-safe. */
+/** The benchmark's Services and related objects, written without HTTP. Thread-safe. */
 final class Population {
   static final String NAMESPACE = "default";
   static final String HERALD = "herald-system";
@@ -19,10 +19,10 @@ final class Population {
   private final int nodes;
 
   /**
-   * Nothing is written yet.
+   * The constructor writes no objects.
    *
-   * @param foreign what another tool has noted on each Service and each Node; empty for nothing
-   * @param nodes how many Nodes there are to be
+   * @param foreign the value of a third-party annotation on each Service and Node; empty for none
+   * @param nodes the number of Nodes to create
    */
   Population(ApiServer api, String foreign, int nodes) {
     this.api = api;
@@ -30,7 +30,7 @@ final class Population {
     this.nodes = nodes;
   }
 
-  /** A namespace, the Nodes, and a pool for 65,536 Services by the ConfigMap. */
+  /** Creates a namespace, the Nodes, and a ConfigMap with a pool for 65,536 Services. */
   void prepare() {
     api.applyYaml("{apiVersion: v1, kind: Namespace, metadata: {name: " + HERALD + "}}");
     for (int i = 1; i <= nodes; i++) {
@@ -51,13 +51,13 @@ final class Population {
             .formatted(HERALD));
   }
 
-  /** A Service that asks for nothing in particular, with one endpoint. */
+  /** Creates a Service with one endpoint and no special requests. */
   void create(String name) {
     api.apply(slice(name));
     api.apply(noted(service(name)));
   }
 
-  /** Another port: a change that every reader of the Service has to look at. */
+  /** Changes the port of a Service, which every watcher of the Service has to process. */
   void change(String name, int port) {
     var service = api.get("v1", "Service", NAMESPACE, name).orElseThrow();
     Json.child(service, "metadata").remove("resourceVersion");

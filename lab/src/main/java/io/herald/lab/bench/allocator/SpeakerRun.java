@@ -62,7 +62,7 @@ final class SpeakerRun implements AutoCloseable {
     return ProcessSample.of(process.pid());
   }
 
-  /** The most memory it ever had, shared pages included, in MiB. */
+  /** The peak memory of the process, including shared pages, in MiB. */
   double peakMiB() {
     requireAlive();
     try (var lines = Files.lines(Path.of("/proc", "" + process.pid(), "status"))) {
@@ -78,9 +78,9 @@ final class SpeakerRun implements AutoCloseable {
   }
 
   /**
-   * The benchmark is over without it.
+   * Checks that the speaker is running, because the benchmark cannot continue without it.
    *
-   * @throws LabException when it has ended, with the end of its log
+   * @throws LabException if it has exited, with the end of its log
    */
   void requireAlive() {
     if (!process.isAlive()) {
@@ -97,13 +97,13 @@ final class SpeakerRun implements AutoCloseable {
     }
   }
 
-  /** Ends it by SIGTERM. */
+  /** Stops the speaker with SIGTERM. */
   void stop() {
     process.destroy();
     await();
   }
 
-  /** Ends it by SIGKILL. */
+  /** Kills the speaker with SIGKILL. */
   void kill() {
     process.destroyForcibly();
     await();

@@ -22,13 +22,13 @@ import java.util.stream.IntStream;
  * Changes something and waits until the router's kernel has the matching routes. Not thread-safe.
  */
 final class BgpBench {
-  /** What fits into the pool beside a few others. */
+  /** The number of Services that fit into the pool in addition to a few others. */
   static final int MAX_SERVICES = 60_000;
 
   private static final String EXCLUDED = "node.kubernetes.io/exclude-from-external-load-balancers";
   private static final int PORT = 8080;
 
-  /** Lets what a change set off pass before the next one. */
+  /** The pause that lets the effects of a change settle before the next one. */
   private static final Duration PAUSE = Duration.ofMillis(500);
 
   private final RoutedLab routed;
@@ -89,7 +89,8 @@ final class BgpBench {
     long routes = routed.frr().routeChanges();
     long since = System.nanoTime();
     apply(service(name));
-    // By then it has an address; to ask for it all the time would keep the API server busy.
+    // The Service has an address once the route changes. Polling for it would keep the API server
+    // busy.
     routed.frr().awaitRouteChange(routes, waitTimeout);
     var address = lab.awaitAddress("default", name, waitTimeout);
     double millis = (await(address, nodes) - since) / 1e6;
@@ -97,7 +98,7 @@ final class BgpBench {
     return millis;
   }
 
-  /** Makes a change that takes the last node away, and undoes it. */
+  /** Makes a change that removes the last node from the route, and reverts it. */
   private List<Double> rounds(
       int rounds, String address, Consumer<Boolean> change, List<Node> left) {
     var millis = new ArrayList<Double>();
@@ -156,7 +157,7 @@ final class BgpBench {
         service -> ((ObjectNode) service.path("spec")).put("externalTrafficPolicy", policy));
   }
 
-  /** As a client that reads, changes and writes it, in no time. */
+  /** Updates an object like a client's read-modify-write, but without latency. */
   private void change(
       String version, String kind, String namespace, String name, Consumer<ObjectNode> change) {
     var object = lab.api().get(version, kind, namespace, name).orElseThrow();
@@ -164,7 +165,7 @@ final class BgpBench {
     lab.api().apply(object);
   }
 
-  /** Under Local: the pod of one of two nodes goes, and comes again. */
+  /** Removes and restores the pod on one of two nodes, with the Local traffic policy. */
   private List<Double> endpoints(int rounds, String address) {
     policy("Local");
     var serving = serving();
@@ -195,7 +196,7 @@ final class BgpBench {
         deployment -> ((ObjectNode) deployment.path("spec")).put("replicas", replicas));
   }
 
-  /** The nodes with an endpoint that serves. */
+  /** The nodes with a serving endpoint. */
   private List<Node> serving() {
     return new Workload(lab).servingNodes("first");
   }

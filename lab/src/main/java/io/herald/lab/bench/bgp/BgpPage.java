@@ -8,15 +8,15 @@ import java.util.Locale;
 import java.util.Map;
 
 /**
- * What was measured, in milliseconds, for people and as data.
+ * The measurements in milliseconds, as a human-readable page and as data.
  *
- * @param created from the Service's creation to the route by every node
- * @param labels from a changed label of a node to the changed route
- * @param advertisements the same for a changed BGPAdvertisement
- * @param endpoints from an endpoint that is gone, under Local, to the changed route
- * @param restartLost how many requests the client lost while a speaker was killed and started
- * @param powerOff from a node's power-off to the route without it
- * @param fill what many Services take
+ * @param created the time from the Service's creation to a route through every node
+ * @param labels the time from a node label change to the route change
+ * @param advertisements the time from a BGPAdvertisement change to the route change
+ * @param endpoints the time from an endpoint's removal, with the Local policy, to the route change
+ * @param restartLost how many requests the client lost while a speaker was killed and restarted
+ * @param powerOff the time from a node's power-off to the route without it
+ * @param fill the cost of many Services
  */
 record BgpPage(
     List<Double> created,
@@ -29,12 +29,13 @@ record BgpPage(
     implements ReportPage {
 
   /**
-   * Many Services at once, to two routers.
+   * The cost of advertising many Services at once to two routers.
    *
-   * @param made seconds until the last one was created
-   * @param seconds until the first router had a route for each, from the first creation
-   * @param speakerMb private memory of a speaker that does not allocate
-   * @param frrMb the same of its FRR's three daemons
+   * @param made seconds until the last Service was created
+   * @param seconds the time from the first creation until the first router had a route for each
+   *     Service
+   * @param speakerMb private memory of a speaker that is not the allocator
+   * @param frrMb private memory of that speaker's three FRR daemons
    */
   record Fill(int services, double made, double seconds, double speakerMb, double frrMb) {}
 

@@ -1,4 +1,4 @@
-/** How soon routers follow, and what thousands of routes cost. */
+/** Measures how quickly routers follow changes, and what thousands of routes cost. */
 @NullMarked
 package io.herald.lab.bench.bgp;
 

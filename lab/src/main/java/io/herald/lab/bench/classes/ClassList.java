@@ -5,15 +5,15 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/** Puts class lists, as {@code -XX:DumpLoadedClassList} writes them, together. */
+/** Merges class lists in the format that {@code -XX:DumpLoadedClassList} writes. */
 final class ClassList {
-  /** Classes made while running, under names that mean nothing to another process. */
+  /** Matches classes generated at run time, whose names are meaningless in another process. */
   private static final Pattern GENERATED = Pattern.compile("(com/sun/proxy|jdk/proxy[0-9]+)/.*");
 
   private ClassList() {}
 
   /**
-   * One list with every line of some lists once, in the order of their first appearance.
+   * Merges lists without duplicate lines, in order of first appearance.
    *
    * @param lists the lines of each list
    */

@@ -35,7 +35,7 @@ public final class ClassListCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    // With an archive the JVM does not write down the lambdas that come from it.
+    // The JVM does not record lambdas that it loads from an archive.
     ClassArchive.remove();
     try {
       var folder = Files.createTempDirectory("herald-classes");
@@ -83,7 +83,7 @@ public final class ClassListCommand implements Callable<Integer> {
     lab.awaitAnnouncer(address, WAIT_TIMEOUT);
     lab.powerOff(dying);
     lab.awaitAnnouncer(address, WAIT_TIMEOUT);
-    // Clients wait for whatever a speaker has to load when a node dies.
+    // Any class that a speaker has to load when a node dies delays the clients.
     workload.awaitReadiness(dying, "False", WAIT_TIMEOUT);
     lab.powerOn(dying);
     expect.awaitMembers(3);
@@ -92,7 +92,7 @@ public final class ClassListCommand implements Callable<Integer> {
     lab.nodes().forEach(node -> lab.speaker(node).terminate(WAIT_TIMEOUT));
   }
 
-  /** Every route that an operator or Kubernetes asks for. */
+  /** Requests every HTTP route that an operator or Kubernetes uses. */
   private static void ask(Lab lab) {
     for (Node node : lab.nodes()) {
       for (var route : List.of("ready", "alive", "metrics", "state", "cluster/members")) {

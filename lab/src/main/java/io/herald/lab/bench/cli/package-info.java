@@ -1,4 +1,4 @@
-/** The command line of {@code bin/bench}: which benchmarks there are. */
+/** The command line of {@code bin/bench}, which lists the benchmarks. */
 @NullMarked
 package io.herald.lab.bench.cli;
 

@@ -11,19 +11,20 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Everything that was measured; what was not is empty or null.
+ * All measurements. Those that were not taken are empty or null.
  *
  * @param loadBalancer the speakers' images
- * @param toAddressMillis from the creation of a Service to its address
- * @param toAnswerMillis from the creation of a Service to the first page from its address
- * @param cutOff a node cut off, as a client sees it that knows the address
- * @param users the same, as users of a Service with a pod on every node see it
- * @param killed a speaker killed, as a client sees it that asks for the address
- * @param restarted all speakers restarted, as a client sees it that knows the address
- * @param idle what the pods need for a handful of addresses
- * @param coming thousands of Services at once
- * @param moved a node lost with its share of them
- * @param busy what the pods need for all of them
+ * @param toAddressMillis the time from the creation of a Service to its address
+ * @param toAnswerMillis the time from the creation of a Service to the first page from its address
+ * @param cutOff a node disconnection, as seen by a client that has already resolved the address
+ * @param users the same disconnection, as seen by users of a Service with a pod on every node
+ * @param killed a killed speaker, as seen by a client that is resolving the address
+ * @param restarted a restart of all speakers, as seen by a client that has already resolved the
+ *     address
+ * @param idle the pods' resource usage with a few addresses
+ * @param coming the creation of thousands of Services at once
+ * @param moved the loss of a node with its share of those Services
+ * @param busy the pods' resource usage with all of those Services
  */
 record ClusterResults(
     String loadBalancer,

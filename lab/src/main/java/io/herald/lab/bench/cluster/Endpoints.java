@@ -8,7 +8,7 @@ import java.util.Collection;
 final class Endpoints {
   private Endpoints() {}
 
-  /** Leads a Service's port 80 to some pods. */
+  /** Returns a slice that routes a Service's port 80 to the given pods. */
   static ObjectNode slice(String service, Collection<String> addresses) {
     var slice =
         Json.read(

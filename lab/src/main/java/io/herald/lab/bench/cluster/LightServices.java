@@ -11,8 +11,8 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * Thousands of Services that cost a cluster little: kube-proxy leaves them alone, they take no node
- * ports, and no controller looks for their endpoints, which are written by hand.
+ * Thousands of Services that put little load on a cluster: kube-proxy ignores them, they use no
+ * node ports, and their endpoints are written directly instead of by a controller.
  */
 public final class LightServices {
   private static final int AT_ONCE = 8;
@@ -22,8 +22,8 @@ public final class LightServices {
   private final String endpoint;
 
   /**
-   * @param namespace where they are made
-   * @param endpoint an address that they lead to, as a pod's
+   * @param namespace the namespace to create the Services in
+   * @param endpoint the address that they route to, such as a pod's
    */
   public LightServices(ClusterApi api, String namespace, String endpoint) {
     this.api = api;
@@ -31,17 +31,17 @@ public final class LightServices {
     this.endpoint = endpoint;
   }
 
-  /** Their names: {@code many-1}, {@code many-2} and so on. */
+  /** The Service names: {@code many-1}, {@code many-2} and so on. */
   public static List<String> names(int number) {
     return IntStream.rangeClosed(1, number).mapToObj(i -> "many-" + i).toList();
   }
 
-  /** Makes each of them, several at a time. */
+  /** Creates the Services, several at a time. */
   public void create(List<String> names) {
     forEach(names, this::create);
   }
 
-  /** Does something for each name, several at a time. */
+  /** Runs an action for each name, several at a time. */
   public static void forEach(List<String> names, Consumer<String> action) {
     var workers = Executors.newFixedThreadPool(AT_ONCE);
     try {

@@ -14,7 +14,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The load balancer that is measured: a DaemonSet of speakers, and what else its namespace holds.
+ * The load balancer under test: a DaemonSet of speakers, and the other workloads in its namespace.
  */
 final class LoadBalancer {
   private static final Duration ROLLOUT = Duration.ofMinutes(15);
@@ -30,11 +30,11 @@ final class LoadBalancer {
   }
 
   /**
-   * Finds it.
+   * Finds the load balancer.
    *
    * @param given its DaemonSet as {@code NAMESPACE/NAME}; null for the only one whose name ends in
    *     "speaker", as Herald's and MetalLB's do
-   * @throws LabException when there is none, or more than one
+   * @throws LabException if there is none, or more than one
    */
   static LoadBalancer find(ClusterApi api, @Nullable String given) {
     var all =
@@ -60,7 +60,7 @@ final class LoadBalancer {
     return "/apis/apps/v1/namespaces/" + namespace + "/daemonsets/" + speakers;
   }
 
-  /** The images of its speakers, which say what was measured. */
+  /** The speakers' images, which identify what was measured. */
   String images() {
     var containers = Json.at(daemonSet(), "spec", "template", "spec", "containers");
     return containers.findValuesAsText("image").stream()
@@ -85,7 +85,7 @@ final class LoadBalancer {
     awaitReady();
   }
 
-  /** Waits until every speaker is of the present kind and ready. */
+  /** Waits until every speaker is up to date and ready. */
   void awaitReady() {
     Lab.poll(
         "all speakers of " + namespace + "/" + speakers,
@@ -103,7 +103,7 @@ final class LoadBalancer {
         && status.path("numberAvailable").asInt() == wanted;
   }
 
-  /** What its pods have used so far, as the kubelets say. */
+  /** The resource usage of the load balancer's pods so far, as reported by the kubelets. */
   List<PodUsage> usage() {
     return api.list("/api/v1/nodes").stream()
         .map(node -> "/api/v1/nodes/" + Json.text(node, "metadata", "name"))

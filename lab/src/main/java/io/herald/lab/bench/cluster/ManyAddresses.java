@@ -12,7 +12,8 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Thousands of Services at once: how long until all have an address, and until all are answered.
+ * Creates thousands of Services at once, and measures the time until all have an address and until
+ * all addresses are answered.
  */
 final class ManyAddresses {
   private static final Duration WAIT_TIMEOUT = Duration.ofMinutes(15);
@@ -22,9 +23,9 @@ final class ManyAddresses {
   private final NodesOnLan nodes;
 
   /**
-   * What it took.
+   * The timings of the creation.
    *
-   * @param addresses how many
+   * @param addresses the number of addresses
    * @param createdSeconds from the first to the last creation
    * @param assignedSeconds from the last creation to the last address
    * @param answeredSeconds from the last creation until each address was answered
@@ -33,10 +34,10 @@ final class ManyAddresses {
       int addresses, double createdSeconds, double assignedSeconds, double answeredSeconds) {}
 
   /**
-   * What the loss of a node took.
+   * The recovery from the loss of a node.
    *
-   * @param addresses how many it had
-   * @param answeredSeconds until other nodes had answered for each
+   * @param addresses the number of addresses that the node had
+   * @param answeredSeconds the time until other nodes had answered for each address
    */
   record Moved(int addresses, double answeredSeconds) {}
 
@@ -47,7 +48,7 @@ final class ManyAddresses {
     this.nodes = nodes;
   }
 
-  /** Makes the Services. */
+  /** Creates the Services. */
   Coming come(int number) throws Exception {
     var names = LightServices.names(number);
     try (var given = bench.watch()) {
@@ -66,7 +67,7 @@ final class ManyAddresses {
     }
   }
 
-  /** Cuts off the node that has the most of them. */
+  /** Disconnects the node that has the most addresses. */
   Moved loseNode(UserCommand cut, UserCommand restore) {
     long since = System.nanoTime();
     hold(addresses, "");
@@ -76,7 +77,7 @@ final class ManyAddresses {
             .orElseThrow();
     var node = most.getKey();
     var lost = most.getValue();
-    // The last answer of the node itself is the moment at which it was cut off.
+    // The node's last answer marks the moment at which it was disconnected.
     var last =
         nodes.client().start(ProbeSpec.neighbor(nodes.addressOf(node)).every(INTERVAL_MILLIS));
     var answers = CompletableFuture.supplyAsync(() -> hold(lost, nodes.macOf(node)));

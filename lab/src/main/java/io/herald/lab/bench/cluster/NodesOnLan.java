@@ -23,7 +23,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** This machine as a client on the nodes' LAN: which node is which, by their hardware addresses. */
+/** This machine as a client on the nodes' LAN. It identifies nodes by their MAC addresses. */
 final class NodesOnLan implements AutoCloseable {
   private static final Duration QUESTION = Duration.ofMillis(100);
 
@@ -40,10 +40,10 @@ final class NodesOnLan implements AutoCloseable {
   }
 
   /**
-   * Joins the nodes.
+   * Joins the nodes' LAN.
    *
-   * @param logs the folder for what the client says
-   * @throws LabException when this machine is not on their LAN
+   * @param logs the folder for the client's logs
+   * @throws LabException if this machine is not on that LAN
    */
   static NodesOnLan join(ClusterApi api, Path logs) {
     var addresses = new LinkedHashMap<String, String>();
@@ -113,7 +113,7 @@ final class NodesOnLan implements AutoCloseable {
     return Optional.ofNullable(addresses.get(node)).orElse("");
   }
 
-  /** The hardware address by which a node answers. */
+  /** The MAC address with which a node answers. */
   String macOf(String node) {
     return byMac.entrySet().stream()
         .filter(entry -> entry.getValue().equals(node))

@@ -10,27 +10,28 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * What clients notice while something happens to the node or speaker that answers for an address.
+ * Measures what clients see during a disruption of the node or speaker that answers for an address.
  *
- * <p>One of them uses a Service with a pod on every node, also on that one. The other tells how
- * long the address itself is away: its requests go to pods on other nodes only.
+ * <p>One client uses a Service with a pod on every node, including the affected node. The other
+ * measures how long the address itself is unreachable, so its requests go only to pods on other
+ * nodes.
  */
 final class Outages {
   private static final String SERVICE = "outage";
   private static final double INTERVAL_MILLIS = 20;
 
-  /** Long enough for a web server that is busy to be asked again. */
+  /** The timeout is long enough for a retry against a busy web server. */
   private static final double TIMEOUT_MILLIS = 3000;
 
-  /** A user's request fails after that. */
+  /** The timeout of a user's request. */
   private static final double USERS_TIMEOUT_MILLIS = 1000;
 
-  /** Kubernetes itself gives up a dead node's pods after 50 s. */
+  /** Kubernetes itself stops using a dead node's pods after 50 s. */
   private static final Duration USERS_WATCH = Duration.ofMinutes(1);
 
   private static final Duration WAIT_TIMEOUT = Duration.ofMinutes(2);
 
-  /** So long it is watched whether the address stays where it went. */
+  /** How long to check that the address stays on its new node. */
   private static final Duration AFTERWARDS = Duration.ofSeconds(5);
 
   private final LoadBalancer balancer;
@@ -40,9 +41,9 @@ final class Outages {
   private final String address;
 
   /**
-   * Makes the Service.
+   * Creates the Service.
    *
-   * @param settle how long everything is left alone between two events
+   * @param settle the pause between two events
    */
   Outages(LoadBalancer balancer, Workbench bench, NodesOnLan nodes, Duration settle) {
     this.balancer = balancer;
@@ -54,10 +55,10 @@ final class Outages {
   }
 
   /**
-   * What clients that know the address saw when its node was cut off.
+   * What clients that had resolved the address saw when its node was disconnected.
    *
-   * @param address how long the address was away
-   * @param service what users of the Service lost
+   * @param address how long the address was unreachable
+   * @param service the requests that users of the Service lost
    */
   record CutOff(ProbeResult address, Loss service) {}
 
@@ -75,7 +76,10 @@ final class Outages {
     }
   }
 
-  /** Two clients that know the address send a request every 20 ms while its node is cut off. */
+  /**
+   * Disconnects the address's node while two clients that have resolved the address send a request
+   * every 20 ms.
+   */
   CutOff nodeCutOff(UserCommand cut, UserCommand restore) {
     var node = settled();
     var users =
@@ -92,13 +96,15 @@ final class Outages {
     }
   }
 
-  /** A client asks every 20 ms who has the address while that node's speaker is killed. */
+  /** Kills the speaker on the address's node while a client resolves the address every 20 ms. */
   ProbeResult speakerKilled(UserCommand kill) {
     var node = settled();
     return during(ProbeSpec.neighbor(address), () -> kill.run(node, nodes.addressOf(node)));
   }
 
-  /** A client that knows the address sends a request every 20 ms while all speakers restart. */
+  /**
+   * Restarts all speakers while a client that has resolved the address sends a request every 20 ms.
+   */
   ProbeResult restart() {
     settled();
     return during(toOthers(), balancer::restart);

@@ -7,12 +7,12 @@ import java.util.Map;
 import java.util.regex.Pattern;
 
 /**
- * What a pod has used, by the figures that its kubelet keeps for {@code kubectl top}.
+ * A pod's resource usage, from the metrics that its kubelet keeps for {@code kubectl top}.
  *
  * @param name the pod
- * @param memoryMib its working set, which its limit is held against
- * @param processorSeconds processor time since it began
- * @param atMillis when the kubelet looked
+ * @param memoryMib its working set, to which its limit applies
+ * @param processorSeconds processor time since it started
+ * @param atMillis when the kubelet took the sample
  */
 record PodUsage(String name, double memoryMib, double processorSeconds, long atMillis) {
   private static final String MEMORY = "pod_memory_working_set_bytes";
@@ -49,7 +49,10 @@ record PodUsage(String name, double memoryMib, double processorSeconds, long atM
     return all;
   }
 
-  /** The share of one core that it has used since an earlier look; 0 when there was none since. */
+  /**
+   * The share of one core that the pod has used since an earlier sample; 0 if there is no newer
+   * sample.
+   */
   double coreSince(PodUsage earlier) {
     long between = atMillis - earlier.atMillis;
     return between <= 0 ? 0 : 1000 * (processorSeconds - earlier.processorSeconds) / between;

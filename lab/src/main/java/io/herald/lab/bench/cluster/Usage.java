@@ -6,17 +6,17 @@ import java.util.List;
 import java.util.function.ToDoubleFunction;
 
 /**
- * What the load balancer's pods need while nothing changes.
+ * The resource usage of the load balancer's pods while nothing changes.
  *
- * @param speakerMib the working set of the speaker that has the largest
+ * @param speakerMib the largest working set of any speaker
  * @param speakerCore the share of a core that the busiest speaker uses
- * @param otherMib the working sets of all other pods of its namespace together
- * @param otherCore their share of a core
+ * @param otherMib the total working set of all other pods in the namespace
+ * @param otherCore the share of a core that those pods use
  */
 record Usage(double speakerMib, double speakerCore, double otherMib, double otherCore) {
   private record Used(PodUsage pod, double core) {}
 
-  /** Watches them for a while. */
+  /** Measures the pods over a time window. */
   static Usage watch(LoadBalancer balancer, Duration window) {
     var before = balancer.usage();
     Sleep.during(window);

@@ -5,15 +5,14 @@ import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
 
 /**
- * A shell command of the user's that does something to a node. What it prints goes to standard
- * error.
+ * A user-supplied shell command that acts on a node. Its output goes to standard error.
  *
- * @param option the option that gave it
+ * @param option the command-line option that supplied it
  * @param text the command
  */
 record UserCommand(String option, String text) {
 
-  /** Runs it for a node, and waits for its end. */
+  /** Runs the command for a node, and waits for it to exit. */
   void run(String node, String address) {
     var builder =
         new ProcessBuilder("sh", "-c", text + " >&2")

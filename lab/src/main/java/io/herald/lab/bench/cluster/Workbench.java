@@ -15,12 +15,14 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 
-/** A namespace with a web server on each node and Services before them; gone when it is closed. */
+/**
+ * A namespace with a web server on each node and Services in front of them. It is deleted on close.
+ */
 final class Workbench implements AutoCloseable {
   static final String NAMESPACE = "load-balancer-bench";
   static final Duration WAIT_TIMEOUT = Duration.ofMinutes(3);
 
-  /** The port of {@link #serviceWithChoice} that leads to chosen web servers only. */
+  /** The port of {@link #serviceWithChoice} that routes only to selected web servers. */
   static final int CHOSEN = 81;
 
   private static final Duration CLEANING = Duration.ofMinutes(10);
@@ -33,9 +35,9 @@ final class Workbench implements AutoCloseable {
   private final String image;
 
   /**
-   * Makes it, and waits for the web servers.
+   * Creates the namespace, and waits for the web servers.
    *
-   * @param image one that serves HTTP on port 80
+   * @param image an image that serves HTTP on port 80
    */
   Workbench(ClusterApi api, String image) {
     this.api = api;
@@ -64,7 +66,8 @@ final class Workbench implements AutoCloseable {
   }
 
   private static ObjectNode webServers(String image) {
-    // Without service links: thousands of Services would not fit into a pod's environment.
+    // Service links are disabled, because thousands of Services would not fit into a pod's
+    // environment.
     var set =
         Json.read(
             """
@@ -96,7 +99,7 @@ final class Workbench implements AutoCloseable {
     return addresses;
   }
 
-  /** Makes a Service before all web servers, as users do. */
+  /** Creates an ordinary Service that selects all web servers. */
   void service(String name) {
     var service =
         Json.read(
@@ -109,8 +112,8 @@ final class Workbench implements AutoCloseable {
   }
 
   /**
-   * Makes a Service whose port 80 leads to all web servers, as users have it, and whose port {@link
-   * #CHOSEN} leads where {@link #lead} says: both see the same address move.
+   * Creates a Service whose port 80 routes to all web servers, as usual, and whose port {@link
+   * #CHOSEN} routes to the endpoints set by {@link #lead}. Both ports see the same address move.
    */
   void serviceWithChoice(String name, Collection<String> endpoints) {
     api.create(SLICES, chosen(name, endpoints));
@@ -127,7 +130,7 @@ final class Workbench implements AutoCloseable {
     api.create(SERVICES, service);
   }
 
-  /** Leads the port {@link #CHOSEN} of a Service to other endpoints. */
+  /** Routes the port {@link #CHOSEN} of a Service to other endpoints. */
   void lead(String name, Collection<String> endpoints) {
     api.patch(SLICES + "/" + name, chosen(name, endpoints));
   }
@@ -167,10 +170,10 @@ final class Workbench implements AutoCloseable {
   }
 
   /**
-   * An address that a Service got.
+   * An address that was assigned to a Service.
    *
    * @param address the address
-   * @param at when the client heard of it, {@link System#nanoTime()}
+   * @param at when the client observed it, as {@link System#nanoTime()}
    */
   record Grant(String address, long at) {}
 
@@ -189,7 +192,7 @@ final class Workbench implements AutoCloseable {
                                 Json.text(service, "metadata", "name"),
                                 new Grant(address, System.nanoTime()))));
 
-    /** Waits until each of these Services has one. */
+    /** Waits until each of these Services has an address. */
     Map<String, Grant> await(List<String> services, Duration limit) {
       return Lab.poll(
           "addresses for " + services.size() + " Services; has the load balancer as many to give?",

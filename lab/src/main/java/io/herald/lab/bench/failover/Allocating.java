@@ -1,16 +1,16 @@
 package io.herald.lab.bench.failover;
 
-/** Whether the cluster still gives addresses to new Services. */
+/** Checks whether the cluster still assigns addresses to new Services. */
 final class Allocating {
   private static final String SERVICE = "allocation-check";
 
   private Allocating() {}
 
   /**
-   * Makes a Service and waits for its address, then removes it.
+   * Creates a Service, waits for its address, and deletes it.
    *
-   * @param since when it could not any more, {@link System#nanoTime()}
-   * @return milliseconds from then to the address
+   * @param since when allocation became unavailable, as {@link System#nanoTime()}
+   * @return milliseconds from then until the address was assigned
    */
   static double millisUntilAgain(Stage stage, long since) {
     stage.workload().service(SERVICE);

@@ -1,6 +1,6 @@
 package io.herald.lab.bench.failover;
 
-/** F2: the same for the node of the allocator and the shard coordinator. */
+/** F2: the node that runs the allocator and the shard coordinator powers off. */
 final class AllocatorPowersOff {
   private static final double ALLOCATION_LIMIT_MILLIS = 5_000;
 

@@ -5,7 +5,7 @@ import java.time.Duration;
 
 /** F6: the API server is down when a node powers off; later it returns and nothing changes. */
 final class ApiDownThenPowerOff {
-  /** Longer than the allocator holds the Lease without a renewal. */
+  /** The outage is longer than the allocator can hold the Lease without a renewal. */
   private static final Duration API_DOWN = Duration.ofSeconds(12);
 
   private static final Duration RECONCILED = Duration.ofSeconds(10);

@@ -10,9 +10,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 
 /**
- * F10: busy loops take the processors and every speaker collects all its garbage again and again.
- * The value is the number of takeovers, all of them false. There are four loops on the machine,
- * which all the nodes share.
+ * F10: busy loops saturate the processors and every speaker runs full garbage collections
+ * repeatedly. The value is the number of takeovers, all of which are false. There are four loops on
+ * the machine, which all the nodes share.
  */
 final class BusyMachine {
   private static final Duration BETWEEN_COLLECTIONS = Duration.ofSeconds(5);

@@ -30,7 +30,10 @@ import picocli.CommandLine.Option;
 public final class FailoverCommand extends Benchmark {
   private static final String NAME = "failover";
 
-  /** To hold against the others: code that runs for the first time is slow unless warmed up. */
+  /**
+   * This figure is for comparison with the other runs, because code is slow on its first run unless
+   * it is warmed up.
+   */
   private static final String FIRST = "the first run of new speakers";
 
   private @Nullable Stage stage;
@@ -69,7 +72,7 @@ public final class FailoverCommand extends Benchmark {
       description = "20 s instead of the minutes that F9 and F10 last, to try them out")
   private boolean shortened;
 
-  /** One series: a scenario on so many nodes. */
+  /** One series: a scenario on a given number of nodes. */
   private record Job(Scenario scenario, int nodes) {}
 
   @Override
@@ -95,7 +98,7 @@ public final class FailoverCommand extends Benchmark {
     return page(results);
   }
 
-  /** Those on as many nodes one after the other, so that they share a lab. */
+  /** Returns the jobs grouped by number of nodes, so that they can share a lab. */
   private List<Job> jobs() {
     var jobs = new ArrayList<Job>();
     for (var scenario : Scenarios.select(only, shortened)) {
@@ -128,7 +131,7 @@ public final class FailoverCommand extends Benchmark {
       } catch (LabException e) {
         outcome = failed(e);
         keepLogs(job, run);
-        // A cluster that did not come back is of no use to the next run.
+        // A cluster that did not recover cannot be used for the next run.
         closeStage();
       }
       results.add(scenario, job.nodes(), outcome);

@@ -11,9 +11,9 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * What was measured, for people and as data.
+ * The measurements, as a human-readable page and as data.
  *
- * @param shortened whether the long scenarios were cut short
+ * @param shortened whether the long scenarios were shortened
  */
 record FailoverPage(List<Series> series, boolean shortened) implements ReportPage {
 
@@ -71,7 +71,10 @@ record FailoverPage(List<Series> series, boolean shortened) implements ReportPag
     return table;
   }
 
-  /** In seconds, the worst of those runs that waited for it. */
+  /**
+   * Returns the worst time until every request was answered again, in seconds, among the runs that
+   * measured it.
+   */
   private static String everyRequest(Series series) {
     var values = figures(series).get(PowerOff.EVERY_REQUEST);
     return values == null

@@ -5,8 +5,9 @@ import io.herald.lab.network.LabDirectory;
 import java.time.Duration;
 
 /**
- * F14: speakers that know nothing come to a cluster whose Services have addresses, as MetalLB
- * leaves them. {@code MigrationIT} does the same on a real Kubernetes, with what MetalLB writes.
+ * F14: speakers without any state start in a cluster whose Services already have addresses, as
+ * MetalLB leaves them. {@code MigrationIT} does the same on a real Kubernetes cluster, with the
+ * data that MetalLB writes.
  */
 final class HeraldReplacesAnother {
   private static final int ADDRESSES = 5000;

@@ -8,8 +8,9 @@ import io.herald.lab.network.Sleep;
 import java.time.Duration;
 
 /**
- * F4: the owner's link is cut and restored. In even runs the cable is pulled, so that the owner
- * sees its carrier go; in odd ones the network beyond it fails, so that only silence tells.
+ * F4: the owner's link is cut and restored. In even runs the cable is pulled, so the owner sees the
+ * carrier loss. In odd runs the network beyond the cable fails, so the only sign is the missing
+ * traffic.
  */
 final class LinkIsCut {
   private static final Duration LONG_CUT = Duration.ofSeconds(12);

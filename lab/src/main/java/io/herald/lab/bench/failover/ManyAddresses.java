@@ -5,14 +5,14 @@ import io.herald.lab.network.Sleep;
 import java.time.Duration;
 
 /**
- * F11: a node dies with a third of 10,000 addresses. The value is the time until the last of them
- * was claimed by another node, by the frames that the client sees.
+ * F11: a node with a third of 10,000 addresses dies. The value is the time until another node
+ * claimed the last of them, according to the frames that the client sees.
  */
 final class ManyAddresses {
   private static final int ADDRESSES = 10_000;
   private static final Duration AFTERMATH = Duration.ofSeconds(6);
 
-  /** Thousands of Services take the API server, the allocator and kube-proxy a while. */
+  /** The API server, the allocator and kube-proxy need a while to process thousands of Services. */
   private static final Duration WAIT_TIMEOUT = Duration.ofMinutes(5);
 
   private ManyAddresses() {}
@@ -22,7 +22,7 @@ final class ManyAddresses {
         "F11",
         "one node dies with its share of 10,000 addresses",
         Target.worst("the last is announced again ≤ 2 s", 2000),
-        // Ten thousand Services take minutes to make.
+        // Ten thousand Services take minutes to create.
         /* runs= */ 1,
         Scenario.Setup.NEW_CLUSTER,
         (stage, number) -> run(stage));

@@ -16,11 +16,11 @@ import java.util.stream.Stream;
  *
  * @param warm datagrams to the first address, always from one port, with the neighbor cache left
  *     alone
- * @param warmTcp a new connection and a request on it each time to the first address
- * @param cold the same to the second address, its neighbor entry forgotten before each; that costs
- *     the connection before it, if it is not done by then, so its losses do not count
- * @param questions "who has it", of each address
- * @param answers who answered, of each address
+ * @param warmTcp requests to the first address, each on a new connection
+ * @param cold such requests to the second address, with its neighbor entry flushed before each; the
+ *     flush breaks the previous connection if it is still open, so these losses do not count
+ * @param questions the address resolution requests for each address
+ * @param answers the nodes that answered, for each address
  */
 record Observed(
     ProbeResult warm,
@@ -36,17 +36,17 @@ record Observed(
         .reduce(questionGapMillis(), Math::max);
   }
 
-  /** The longest time without an answer to "who has it", in milliseconds. */
+  /** The longest time without an answer to address resolution requests, in milliseconds. */
   double questionGapMillis() {
     return questions.stream().mapToDouble(ProbeResult::longestGapMillis).max().orElse(0);
   }
 
-  /** The longest time that a question waited for its answer, in milliseconds. */
+  /** The longest time that an address resolution request waited for its answer, in milliseconds. */
   double slowestAnswerMillis() {
     return questions.stream().mapToDouble(ProbeResult::maxLatencyMillis).max().orElse(0);
   }
 
-  /** The longest gap in the answers to "who has it". */
+  /** The longest gap in the answers to address resolution requests. */
   ProbeResult.Gap longestGap() {
     return questions.stream()
         .map(result -> new ProbeResult.Gap(result.longestGapStart(), result.longestGapMillis()))
@@ -54,25 +54,28 @@ record Observed(
         .orElseThrow();
   }
 
-  /** Requests with a warm neighbor cache. */
+  /** The number of requests sent with a warm neighbor cache. */
   int sent() {
     return warm.sent() + warmTcp.sent();
   }
 
-  /** Those without an answer in time. */
+  /** The number of those requests that timed out. */
   int lost() {
     return warm.lost() + warmTcp.lost();
   }
 
   /**
-   * Those of them whose connection was open while the address moved, proven by its frames: it went
-   * on at a node that had not seen it begin.
+   * The number of lost requests whose connection was open while the address moved. The frames prove
+   * that the connection continued on a node that had not seen its start.
    */
   int cut() {
     return warmTcp.cut();
   }
 
-  /** The losses that no move explains, in words: of what, when, and what the kernel said. */
+  /**
+   * Describes the losses that no address move explains: what was lost, when, and what the kernel
+   * reported.
+   */
   String losses() {
     var moved = answers.get(0).stretches().stream().skip(1).mapToLong(Stretch::from).findFirst();
     long last = Math.max(warm.lastLost(), warmTcp.lastLost());

@@ -1,6 +1,6 @@
 package io.herald.lab.bench.failover;
 
-/** F5: of two nodes one powers off, each in its turn: the survivor goes on with everything. */
+/** F5: each of two nodes powers off in turn, and the survivor takes over everything. */
 final class OneOfTwoPowersOff {
 
   private OneOfTwoPowersOff() {}

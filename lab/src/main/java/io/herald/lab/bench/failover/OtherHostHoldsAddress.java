@@ -2,7 +2,7 @@ package io.herald.lab.bench.failover;
 
 import io.herald.lab.scenario.ContestedAddress;
 
-/** F12: a host that is no node holds the address that the next Service would get. */
+/** F12: a host that is not a node holds the address that the next Service would get. */
 final class OtherHostHoldsAddress {
   private static final String SERVICE = "contested";
 
@@ -19,7 +19,7 @@ final class OtherHostHoldsAddress {
   }
 
   private static Outcome run(Stage stage) {
-    // Each run has a new cluster, which gives out the first address first.
+    // Each run has a new cluster, which allocates the pool's first address first.
     var seen =
         ContestedAddress.play(
             stage.lab(), Stage.address(0), SERVICE, () -> stage.workload().service(SERVICE));

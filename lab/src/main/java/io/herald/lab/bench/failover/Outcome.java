@@ -6,16 +6,16 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What one run showed.
+ * The result of one run.
  *
- * @param millis the value that the target is about, mostly the longest outage of any probe
- * @param sent requests the client sent with a warm neighbor cache
- * @param lost those without an answer in time
- * @param cut those of them whose connection was open while the address moved
- * @param movesPerAddress how often an address changed hands, by the frames, on average
- * @param twoAnswerersMillis how long an address had two answerers, the worst address
+ * @param millis the value that the target applies to, usually the longest outage of any probe
+ * @param sent the requests that the client sent with a warm neighbor cache
+ * @param lost the requests that timed out
+ * @param cut the lost requests whose connection was open while the address moved
+ * @param movesPerAddress the average number of owner changes per address, according to the frames
+ * @param twoAnswerersMillis the longest time that any address had two answerers
  * @param figures other values, in milliseconds unless the name says otherwise
- * @param violations what did not hold that must
+ * @param violations the requirements that were violated
  */
 record Outcome(
     double millis,
@@ -55,18 +55,18 @@ record Outcome(
     return new Outcome(millis, 0, 0, 0, 0, 0, Map.of(), List.of());
   }
 
-  /** The same with another number of requests. */
+  /** Returns a copy with another number of requests. */
   Outcome withSent(int requests) {
     return new Outcome(
         millis, requests, lost, cut, movesPerAddress, twoAnswerersMillis, figures, violations);
   }
 
-  /** The same with another number of moves per address. */
+  /** Returns a copy with another number of moves per address. */
   Outcome withMoves(double moves) {
     return new Outcome(millis, sent, lost, cut, moves, twoAnswerersMillis, figures, violations);
   }
 
-  /** The same with another figure. */
+  /** Returns a copy with an additional figure. */
   Outcome with(String figure, double value) {
     var more = new LinkedHashMap<>(figures);
     more.put(figure, value);
@@ -74,23 +74,26 @@ record Outcome(
         millis, sent, lost, cut, movesPerAddress, twoAnswerersMillis, more, violations);
   }
 
-  /** The same with another time with two answerers, where only part of it counts. */
+  /**
+   * Returns a copy with another duration of two answerers, for scenarios in which only part of it
+   * counts.
+   */
   Outcome withTwoAnswerers(double millisThatCount) {
     return new Outcome(
         millis, sent, lost, cut, movesPerAddress, millisThatCount, figures, violations);
   }
 
-  /** Whether this run alone keeps to a target's worst value, and nothing that must hold failed. */
+  /** Whether this run stays within a target's worst value and has no violations. */
   boolean meets(Target target) {
     return millis <= target.worstMillis() && violations.isEmpty();
   }
 
-  /** The same; when {@code holds} is false, with a violation. */
+  /** Returns this outcome, with a violation added if {@code holds} is false. */
   Outcome must(boolean holds, String what) {
     return holds ? this : withViolations(List.of(what));
   }
 
-  /** The same with further violations. */
+  /** Returns a copy with additional violations. */
   Outcome withViolations(List<String> further) {
     var more = new ArrayList<>(violations);
     more.addAll(further);

@@ -5,7 +5,7 @@ import static io.herald.lab.scenario.OwnerFailure.SPEAKER_PAUSED;
 import io.herald.lab.network.Sleep;
 import java.time.Duration;
 
-/** F8: the owner's speaker hangs for 2 s and goes on. */
+/** F8: the owner's speaker hangs for 2 s and then resumes. */
 final class OwnerIsPaused {
   private static final Duration PAUSE = Duration.ofSeconds(2);
   private static final Duration SETTLING = Duration.ofSeconds(2);

@@ -5,9 +5,9 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * F13: the owner's node has a carrier and a speaker, and no address or no route: it would answer
- * for what it cannot forward. A tenth of a second of that, as when a DHCP client begins anew, is to
- * move nothing.
+ * F13: the owner's node has a carrier and a speaker, but no address or no route, so it would answer
+ * for traffic that it cannot forward. If this lasts only a tenth of a second, as when a DHCP client
+ * restarts, no address may move.
  */
 final class OwnerLosesItsNetwork {
   private static final List<String> LOSSES =
@@ -16,7 +16,7 @@ final class OwnerLosesItsNetwork {
   private static final String SAVE =
       "cd $(mktemp -d) && ip address save dev eth0 >a && ip -4 route save dev eth0 >r && ";
 
-  /** What the kernel has brought back by itself is there already, which is no fault. */
+  /** Errors are ignored, because the kernel may already have restored some entries itself. */
   private static final String RESTORE =
       "; ip address restore <a; ip -4 route restore <r; rm -r $PWD; true";
 

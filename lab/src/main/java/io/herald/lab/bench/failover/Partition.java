@@ -10,24 +10,23 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * F9: three nodes with the API server are cut off from two others, and the client hears both sides:
- * one answerer per side, and one in all soon after healing.
+ * F9: three nodes with the API server are partitioned from two others, and the client can reach
+ * both sides. There must be one answerer per side, and only one soon after the partition heals.
  */
 final class Partition {
 
   private static final int MAJORITY = 3;
 
   /**
-   * Until each side has found out; before that the lost side's addresses have no answerer there.
+   * The time for each side to detect the partition. Until then, the other side's addresses have no
+   * answerer on that side.
    */
   private static final Duration SPLITTING = Duration.ofSeconds(2);
 
   private static final Duration HEALING = Duration.ofSeconds(1);
   private static final Duration OBSERVATION = Duration.ofSeconds(5);
 
-  /**
-   * The client's stopwatch remembers every answer, and so cannot watch for a quarter of an hour.
-   */
+  /** The client's stopwatch stores every answer, so it cannot observe for 15 minutes. */
   private static final Duration MAX_OBSERVATION = Duration.ofMinutes(2);
 
   private Partition() {}
@@ -92,7 +91,7 @@ final class Partition {
       Sleep.during(OBSERVATION);
       long answerers = watch.answerers(settled);
       var observed = watch.stop();
-      // In the partition the client hears both sides, and two answerers are right.
+      // During the partition the client can reach both sides, so two answerers are correct.
       double two =
           victim.addresses().stream()
               .mapToDouble(a -> lab.client().answers(a, healed).doubleAnsweredMillis())

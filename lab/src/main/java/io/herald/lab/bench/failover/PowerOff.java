@@ -19,10 +19,16 @@ final class PowerOff {
   /** The figure that tells when new connections to a Service's pods on all nodes work again. */
   static final String EVERY_REQUEST = "every request answered again";
 
-  /** How long the client goes on after the power went: the outage and its echoes fit in. */
+  /**
+   * How long the client continues after the power-off, which covers the outage and its
+   * aftereffects.
+   */
   private static final Duration AFTERMATH = Duration.ofSeconds(2);
 
-  /** After Kubernetes has noticed: kube-proxy is programmed, the last request timed out. */
+  /**
+   * The time after Kubernetes detects the failure until kube-proxy is programmed and the last
+   * request has timed out.
+   */
   private static final Duration PROGRAMMED = Duration.ofSeconds(4);
 
   private static final double EVERY_REQUEST_INTERVAL_MILLIS = 20;

@@ -10,8 +10,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * What has been measured so far, by scenario and number of nodes. Can be read back from the
- * report's data, so that an interrupted benchmark goes on where it stopped. Not thread-safe.
+ * The results so far, by scenario and number of nodes. They can be read back from the report's
+ * data, so that an interrupted benchmark can resume. Not thread-safe.
  */
 final class Results {
   private final List<Scenario> scenarios;
@@ -25,9 +25,9 @@ final class Results {
   }
 
   /**
-   * Nothing yet.
+   * Creates empty results.
    *
-   * @param scenarios all there are, in the order of the table
+   * @param scenarios all scenarios, in the order of the table
    */
   Results(List<Scenario> scenarios) {
     this.scenarios = List.copyOf(scenarios);
@@ -49,10 +49,10 @@ final class Results {
   }
 
   /**
-   * Takes over what a report holds; scenarios that it does not know are left out.
+   * Loads the results from a report, skipping unknown scenarios.
    *
-   * @param data what {@link FailoverPage#data} made
-   * @throws LabException when it is no such report
+   * @param data the output of {@link FailoverPage#data}
+   * @throws LabException if the data is not such a report
    */
   void read(JsonNode data) {
     for (var old : data.path("scenarios")) {

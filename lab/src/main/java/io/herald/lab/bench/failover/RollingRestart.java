@@ -7,7 +7,7 @@ import java.util.TreeMap;
 
 /** F7: every speaker is restarted, one by one, as a rolling update does it. */
 final class RollingRestart {
-  /** What the DaemonSet grants a speaker to leave. */
+  /** The termination grace period of a speaker in the DaemonSet. */
   private static final Duration GRACE = Duration.ofSeconds(30);
 
   private static final double SLOWEST_ANSWER_MILLIS = 100;

@@ -26,7 +26,7 @@ record Scenario(String id, String title, Target target, int runs, Setup setup, S
 
   /** The steps of a run, which begins and ends with a healthy cluster. */
   interface Script {
-    /** Plays the run with this number, counted from 0. */
+    /** Executes the run with this number, counted from 0. */
     Outcome run(Stage stage, int number);
   }
 
@@ -51,7 +51,7 @@ record Scenario(String id, String title, Target target, int runs, Setup setup, S
     return ownStage() ? 0 : 2 * nodes;
   }
 
-  /** Whether it leaves the cluster in a state that is of no use to another run. */
+  /** Whether the scenario leaves the cluster unusable for another run. */
   boolean ownStage() {
     return setup == Setup.NEW_CLUSTER;
   }

@@ -8,7 +8,7 @@ import java.util.List;
 final class Scenarios {
   private Scenarios() {}
 
-  /** All of them, in order. */
+  /** All scenarios, in order. */
   static List<Scenario> all(boolean shortened) {
     return List.of(
         OwnerPowersOff.scenario(),
@@ -20,7 +20,7 @@ final class Scenarios {
         RollingRestart.scenario(),
         OwnerIsPaused.scenario(),
         Partition.scenario("F9", length(shortened, Duration.ofMinutes(2))),
-        // Longer than anything that a speaker out of sight is waited for.
+        // This partition lasts longer than any timeout for an unreachable speaker.
         Partition.scenario("F9L", length(shortened, Duration.ofMinutes(15))),
         BusyMachine.scenario(length(shortened, Duration.ofMinutes(5))),
         ManyAddresses.scenario(),
@@ -34,9 +34,10 @@ final class Scenarios {
   }
 
   /**
-   * Those with these names, in the order of the names; all when there are none.
+   * Returns the scenarios with these names, in the given order, or all scenarios if no name is
+   * given.
    *
-   * @throws LabException when a name is unknown
+   * @throws LabException if a name is unknown
    */
   static List<Scenario> select(List<String> names, boolean shortened) {
     var all = all(shortened);

@@ -9,23 +9,23 @@ import java.util.List;
  *
  * @param id the scenario
  * @param title what happens
- * @param nodes on how many nodes
- * @param target what must show
- * @param outcomes what each run showed
+ * @param nodes the number of nodes
+ * @param target the limits to meet
+ * @param outcomes the result of each run
  */
 record Series(String id, String title, int nodes, Target target, List<Outcome> outcomes) {
   Series {
     outcomes = List.copyOf(outcomes);
   }
 
-  /** The same with one more run. */
+  /** Returns a copy with one more run. */
   Series with(Outcome outcome) {
     var more = new ArrayList<>(outcomes);
     more.add(outcome);
     return new Series(id, title, nodes, target, more);
   }
 
-  /** The values that the target is about. */
+  /** The values that the target applies to. */
   Distribution values() {
     return Distribution.of(outcomes.stream().map(Outcome::millis).toList());
   }
@@ -48,12 +48,12 @@ record Series(String id, String title, int nodes, Target target, List<Outcome> o
     return outcomes.stream().mapToInt(Outcome::lost).sum();
   }
 
-  /** Of {@link #lost}, those whose connection was open while the address moved. */
+  /** The number of {@link #lost} requests whose connection was open while the address moved. */
   int cut() {
     return outcomes.stream().mapToInt(Outcome::cut).sum();
   }
 
-  /** Whether every run did what it must and the values keep to the target. */
+  /** Whether no run has a violation and the values meet the target. */
   boolean passed() {
     return !outcomes.isEmpty()
         && target.met(values())

@@ -4,7 +4,7 @@ import static io.herald.lab.scenario.OwnerFailure.SPEAKER_KILLED;
 
 import java.time.Duration;
 
-/** F3: the speaker's process gets SIGKILL while its node goes on forwarding. */
+/** F3: the speaker's process gets SIGKILL while its node keeps forwarding. */
 final class SpeakerIsKilled {
   private static final Duration AFTERMATH = Duration.ofSeconds(2);
 

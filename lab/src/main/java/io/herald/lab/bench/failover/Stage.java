@@ -23,19 +23,21 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A cluster with its Services, where one scenario is run again and again. Not thread-safe.
+ * A cluster with its Services, on which one scenario runs repeatedly. Not thread-safe.
  *
- * <p>Before each run the Services are made anew, so that addresses are spread evenly again whatever
- * the last run did.
+ * <p>The Services are recreated before each run, so that the addresses are spread evenly regardless
+ * of the previous run.
  */
 final class Stage implements AutoCloseable {
-  /** For anything that takes the cluster's slow ways: forming, removing, joining again. */
+  /**
+   * The timeout for slow cluster operations: forming the cluster, removing a member, and rejoining.
+   */
   static final Duration WAIT_TIMEOUT = Duration.ofSeconds(90);
 
   /** How long Kubernetes takes to notice that a node is dead, at its defaults. */
   static final Duration NODE_GRACE = Duration.ofSeconds(40);
 
-  /** Of the pool; the LAN is wide enough. */
+  /** The size of the pool. The LAN is large enough for it. */
   private static final int MAX_ADDRESSES = 10_500;
 
   private final Lab lab;
@@ -67,7 +69,7 @@ final class Stage implements AutoCloseable {
         });
   }
 
-  /** Whether it is as a scenario wants it. */
+  /** Whether this stage has the numbers of nodes and Services that a scenario needs. */
   boolean fits(int nodes, int wantedServices) {
     return lab.nodes().size() == nodes && services == wantedServices;
   }
@@ -89,7 +91,7 @@ final class Stage implements AutoCloseable {
     return "10.20." + (100 + index / 256) + "." + index % 256;
   }
 
-  /** Makes the Services anew and waits until each is announced and has all its standbys. */
+  /** Recreates the Services and waits until each is announced and has all its standbys. */
   void reset() {
     addresses.keySet().forEach(workload::delete);
     awaitSilence(addresses.values());
@@ -113,9 +115,9 @@ final class Stage implements AutoCloseable {
   }
 
   /**
-   * A connection that reached a node before its kube-proxy knew the Service is tracked there
-   * without a translation, for minutes. A new one from the same port of the client would follow it
-   * into the void.
+   * If a connection reaches a node before its kube-proxy knows the Service, conntrack keeps an
+   * entry without NAT for minutes. A new connection from the same client port would match that
+   * entry and be lost.
    */
   private void forgetConnections(String address) {
     lab.nodes().forEach(node -> new ConntrackTable(node.namespace()).delete("-d", address));
@@ -142,7 +144,7 @@ final class Stage implements AutoCloseable {
     return workload.awaitAddress(service, WAIT_TIMEOUT);
   }
 
-  /** Who announces what now, by address. */
+  /** The current announcer of each address. */
   Map<String, Node> owners() {
     return lab.awaitAnnouncers(addresses.values(), WAIT_TIMEOUT);
   }
@@ -157,7 +159,7 @@ final class Stage implements AutoCloseable {
    */
   record Victim(Node node, List<String> addresses, Node survivor) {}
 
-  /** The node where the allocator acts. */
+  /** The node on which the allocator is active. */
   Node allocator() {
     return workload.awaitAllocator(WAIT_TIMEOUT);
   }
@@ -165,8 +167,8 @@ final class Stage implements AutoCloseable {
   /**
    * Finds a victim.
    *
-   * @param eligible which nodes may be it
-   * @throws LabException when none of them announces two addresses
+   * @param eligible the nodes that may be chosen
+   * @throws LabException if none of them announces two addresses
    */
   Victim victim(Predicate<Node> eligible) {
     var owners = owners();
@@ -211,7 +213,7 @@ final class Stage implements AutoCloseable {
         });
   }
 
-  /** An address of another node than the victim, served by the pods of all nodes. */
+  /** Returns an address that is not on the victim and is served by the pods of all nodes. */
   String servedByAll(Victim victim) {
     return owners().entrySet().stream()
         .filter(entry -> entry.getValue() != victim.node())

@@ -3,15 +3,15 @@ package io.herald.lab.bench.failover;
 import io.herald.lab.bench.Distribution;
 
 /**
- * What the values of a scenario's runs must keep to; what else must hold is in the outcomes'
- * violations.
+ * The limits for the values of a scenario's runs. Other requirements are reported as violations in
+ * the outcomes.
  *
- * @param words as the table says it
- * @param medianMillis greatest median
- * @param worstMillis greatest value
+ * @param words the description in the table
+ * @param medianMillis the maximum median
+ * @param worstMillis the maximum value
  */
 record Target(String words, double medianMillis, double worstMillis) {
-  /** After a node's death or the loss of its link. */
+  /** The target after a node fails or loses its link. */
   static final Target OUTAGE = new Target("outage ≤ 250 ms median, ≤ 500 ms worst", 250, 500);
 
   /** A target for the worst value alone. */
@@ -24,7 +24,7 @@ record Target(String words, double medianMillis, double worstMillis) {
     return new Target(words + "; " + condition, medianMillis, worstMillis);
   }
 
-  /** Whether values keep to it. */
+  /** Whether the values meet this target. */
   boolean met(Distribution values) {
     return values.median() <= medianMillis && values.worst() <= worstMillis;
   }

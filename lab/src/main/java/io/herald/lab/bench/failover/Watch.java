@@ -9,11 +9,11 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * The client at work: five probes, each every 5 ms. The failure happens between {@link #start} and
+ * The client's five probes, each sent every 5 ms. The failure happens between {@link #start} and
  * {@link #stop}. Not thread-safe.
  */
 final class Watch implements AutoCloseable {
-  /** Before anything is broken, so that a gap has a beginning. */
+  /** How long the probes run before the failure, so that a gap has a defined start. */
   private static final Duration LEAD = Duration.ofMillis(500);
 
   private final Lab lab;

@@ -125,7 +125,10 @@ public final class FewSpeakers implements AutoCloseable {
     return awaitReadiness(node, "True", System.nanoTime());
   }
 
-  /** Stops the kubelet of one node for a while, and lets a firewall drop all TCP on another. */
+  /**
+   * Temporarily stops the kubelet on one node, and drops all TCP traffic on another with a
+   * firewall.
+   */
   public void raiseFalseAlarms(Node withoutKubelet, Node behindFirewall) {
     lab.software(withoutKubelet).stop(NodeSoftware.KUBELET);
     behindFirewall.namespace().runWithInput(FIREWALL, "nft", "-f", "-").orThrow("a firewall");

@@ -26,7 +26,7 @@ public final class FewSpeakersCommand extends Benchmark {
   /** Lets the lab's kube-proxy finish with one failure before the next. */
   private static final Duration PAUSE = Duration.ofSeconds(3);
 
-  /** Those for the cut and the false alarms. */
+  /** The number of nodes reserved for the disconnection and the false alarms. */
   private static final int SPARE_NODES = 3;
 
   @Option(

@@ -17,7 +17,7 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Makes Services one after the other and records the time of each step. The client asks for the
+ * Creates Services one after the other and records the time of each step. The client asks for the
  * address every 2 ms, beginning before it is allocated, so it sees the first possible answer. Not
  * thread-safe.
  */
@@ -25,7 +25,10 @@ final class LatencyBench {
   private static final Duration WAIT_TIMEOUT = Duration.ofSeconds(30);
   private static final double QUESTION_INTERVAL_MILLIS = 2;
 
-  /** Lets kubectl's end, events and kube-proxy's update pass before the next Service. */
+  /**
+   * The pause before the next Service, which lets kubectl exit and the events and kube-proxy's
+   * update complete.
+   */
   private static final Duration PAUSE = Duration.ofMillis(500);
 
   private final Lab lab;
@@ -52,9 +55,9 @@ final class LatencyBench {
   }
 
   /**
-   * Makes one Service and waits until its address is answered for.
+   * Creates one Service and waits until a node answers for its address.
    *
-   * @param expected the address it will get: the pool's next one
+   * @param expected the address it will get, which is the next one in the pool
    */
   Timeline measure(String name, String expected) {
     var manifest = workload.manifest(name);

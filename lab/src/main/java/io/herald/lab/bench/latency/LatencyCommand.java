@@ -59,7 +59,7 @@ public final class LatencyCommand extends Benchmark {
     return new LatencyPage(nodes, List.copyOf(timelines));
   }
 
-  /** Addresses above the nodes' own. */
+  /** Returns an address above the nodes' own addresses. */
   private String address(int index) {
     return "192.168.1." + (FIRST_HOST + nodes + index);
   }

@@ -12,9 +12,9 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.function.ToDoubleFunction;
 
-/** What was measured, for people and as data. */
+/** The measurements, as a human-readable page and as data. */
 record LatencyPage(int nodes, List<Timeline> timelines) implements ReportPage {
-  /** From {@code kubectl apply} to the first answer, median. */
+  /** The target for the median time from {@code kubectl apply} to the first answer. */
   private static final double TARGET_MILLIS = 500;
 
   @Override

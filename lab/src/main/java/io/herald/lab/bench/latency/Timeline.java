@@ -4,15 +4,15 @@ import java.util.EnumMap;
 import java.util.Map;
 
 /**
- * When each thing on the way of one Service happened.
+ * The time of each step in the processing of one Service.
  *
  * @param service its name
  * @param address the address it got
- * @param at the moments, {@link System#nanoTime()}; every one of them
+ * @param at the time of every step, as {@link System#nanoTime()}
  */
 record Timeline(String service, String address, Map<Moment, Long> at) {
 
-  /** What happens on the way, in this order. */
+  /** The processing steps, in order. */
   enum Moment {
     APPLY("`kubectl apply` is started"),
     STORED("the API server stores the Service"),
@@ -33,7 +33,7 @@ record Timeline(String service, String address, Map<Moment, Long> at) {
     }
   }
 
-  /** A part of the way. */
+  /** An interval between two steps. */
   enum Stage {
     KUBECTL("kubectl itself", Moment.APPLY, Moment.STORED),
     ALLOCATE("watch, allocation, status written", Moment.STORED, Moment.STATUS),
@@ -76,7 +76,7 @@ record Timeline(String service, String address, Map<Moment, Long> at) {
     return millis(stage.from, stage.to);
   }
 
-  /** Milliseconds of every stage; their sum is the whole way. */
+  /** The duration of every stage in milliseconds. Their sum is the total latency. */
   Map<Stage, Double> stages() {
     var stages = new EnumMap<Stage, Double>(Stage.class);
     for (var stage : Stage.values()) {

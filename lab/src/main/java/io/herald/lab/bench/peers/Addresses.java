@@ -7,12 +7,12 @@ import io.herald.lab.node.Node;
 final class Addresses {
   private Addresses() {}
 
-  /** Takes an address from a node, if it is there. */
+  /** Removes an address from a node, if it is present. */
   static void remove(Node node, String address) {
     node.namespace().run("ip", "addr", "del", address + "/32", "dev", Lan.INTERFACE);
   }
 
-  /** Gives an address to a node. */
+  /** Adds an address to a node. */
   static void add(Node node, String address) {
     node.namespace().ip("addr replace " + address + "/32 dev " + Lan.INTERFACE);
   }

@@ -17,8 +17,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * A lab of three nodes with all contenders on each of them. Every contender's address leads to the
- * same pod by the same kube-proxy, so that they differ in nothing but who answers for it. Not
+ * A lab of three nodes with all contenders on each of them. Every contender's address routes to the
+ * same pod through the same kube-proxy, so the only difference is which program answers for it. Not
  * thread-safe.
  */
 final class ComparisonLab implements AutoCloseable {
@@ -37,7 +37,7 @@ final class ComparisonLab implements AutoCloseable {
     herald = new Herald(lab, workload);
   }
 
-  /** Brings it up. */
+  /** Starts the lab. */
   static ComparisonLab open() {
     return BenchLabs.start(
         BenchLabs.wideLan(NODES),
@@ -67,7 +67,7 @@ final class ComparisonLab implements AutoCloseable {
     return lab;
   }
 
-  /** All of them, Herald first. */
+  /** All contenders, Herald first. */
   List<Contender> contenders() {
     return List.copyOf(contenders);
   }

@@ -4,7 +4,7 @@ import io.herald.lab.node.Node;
 
 /** A program on every node that keeps an address on one of them. Not thread-safe. */
 interface Contender {
-  /** What it is called in the table. */
+  /** The contender's name in the table. */
   String name();
 
   /** Its current address. */
@@ -18,12 +18,12 @@ interface Contender {
   void begin(Node owner, Node standby);
 
   /**
-   * SIGKILL to all its processes on a node.
+   * Sends SIGKILL to all of the contender's processes on a node.
    *
-   * @return when, {@link System#nanoTime()}
+   * @return the time of the kill, as {@link System#nanoTime()}
    */
   long kill(Node node);
 
-  /** Starts again what was killed on a node. */
+  /** Restarts the killed processes on a node. */
   void restart(Node node);
 }

@@ -13,17 +13,18 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * One failure of one node, which hits all contenders at the same time, and what the client sees of
- * it: per address a datagram, a new connection and "who has it" every 5 ms. Not thread-safe.
+ * One failure of one node, which affects all contenders at the same time, as seen by the client.
+ * For each address, the client sends a datagram, a new connection and an address resolution request
+ * every 5 ms. Not thread-safe.
  */
 final class FailureRun {
-  /** Before anything is broken, so that a gap has a beginning. */
+  /** How long the probes run before the failure, so that a gap has a defined start. */
   private static final Duration LEAD = Duration.ofMillis(500);
 
-  /** How long the client goes on after the last takeover. */
+  /** How long the client continues after the last takeover. */
   private static final Duration AFTERMATH = Duration.ofMillis(1500);
 
-  /** A program that has not taken over by then counts as never doing so. */
+  /** The timeout after which a program counts as never taking over. */
   private static final Duration LIMIT = Duration.ofSeconds(30);
 
   private final ComparisonLab comparison;
@@ -35,9 +36,9 @@ final class FailureRun {
 
   /** How a node fails. */
   enum Failure {
-    /** F1: the node's power goes. */
+    /** F1: the node loses power. */
     F1("owner's node powers off"),
-    /** F3: the programs get SIGKILL, the node lives. */
+    /** F3: the programs get SIGKILL, and the node stays up. */
     F3("programs get SIGKILL, their node lives");
 
     private final String title;
@@ -92,7 +93,7 @@ final class FailureRun {
   }
 
   private void awaitTakeovers(Failure failure) {
-    // Herald leaves the address on a node that lives, and answers in that node's name.
+    // Herald leaves the address on a node that is still up, and answers on that node's behalf.
     var moving =
         comparison.contenders().stream()
             .filter(c -> failure == Failure.F1 || !(c instanceof Herald))

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
-/** Herald with the settings that ship. Which node announces an address is its own decision. */
+/** Herald with its default settings. Herald itself decides which node announces an address. */
 final class Herald implements Contender {
   private final Lab lab;
   private final Workload workload;
@@ -41,7 +41,7 @@ final class Herald implements Contender {
   }
 
   /**
-   * Makes a Service for each node and takes one whose address is not on the allocator's node.
+   * Creates a Service for each node and picks one whose address is not on the allocator's node.
    *
    * @return the node that announces it
    */

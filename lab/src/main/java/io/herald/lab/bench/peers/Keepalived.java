@@ -14,9 +14,9 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * keepalived with one VRRP instance (version 3, RFC 5798) over all nodes. The address stands on the
- * interface of the master, whose kernel answers for it. A master is held to be dead after three
- * adverts and a share of a fourth that depends on the priority.
+ * keepalived with one VRRP instance (version 3, RFC 5798) across all nodes. The address is assigned
+ * to the interface of the master, whose kernel answers for it. A master is considered dead after
+ * three advertisement intervals and a fraction of a fourth that depends on the priority.
  */
 final class Keepalived implements Contender {
   private static final int OWNER = 150;
@@ -30,11 +30,11 @@ final class Keepalived implements Contender {
   private final Map<Node, Daemon> daemons = new LinkedHashMap<>();
 
   /**
-   * @param nodes where it runs
-   * @param folder for its files
-   * @param advertSeconds how often the master says that it is there
-   * @param address the address it keeps
-   * @param routerId tells several instances on one LAN apart, 1 to 255
+   * @param nodes the nodes to run on
+   * @param folder the folder for its files
+   * @param advertSeconds the master's advertisement interval
+   * @param address the virtual address
+   * @param routerId distinguishes instances on one LAN, 1 to 255
    */
   Keepalived(List<Node> nodes, Path folder, double advertSeconds, String address, int routerId) {
     this.advertSeconds = advertSeconds;

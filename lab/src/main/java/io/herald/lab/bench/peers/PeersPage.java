@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
-/** What was measured, for people and as data. */
+/** The measurements, as a human-readable page and as data. */
 record PeersPage(List<Series> allSeries, List<QuietPeriod> quiet) implements ReportPage {
 
   @Override

@@ -5,7 +5,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Kills a daemon together with the processes it has started, so that none says goodbye. */
+/**
+ * Kills a daemon together with the processes it has started, so that none shuts down gracefully.
+ */
 final class Processes {
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
@@ -26,7 +28,7 @@ final class Processes {
     return at;
   }
 
-  /** Ends a daemon in its own way. */
+  /** Terminates a daemon gracefully. */
   static void end(Daemon daemon) {
     daemon.terminate(TIMEOUT);
   }

@@ -7,15 +7,15 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * A time in which nothing fails, so that every takeover is a false one.
+ * A period in which nothing fails, so that every takeover is false.
  *
  * @param contender its name
  * @param busy whether the busy loops ran
- * @param seconds how long
+ * @param seconds the duration
  * @param flaps how often the answering MAC changed
- * @param unansweredMillis the longest time in which nobody answered "who has it"
- * @param sent datagrams sent
- * @param lost those without an answer
+ * @param unansweredMillis the longest time without an answer to address resolution requests
+ * @param sent the datagrams sent
+ * @param lost the datagrams without an answer
  */
 record QuietPeriod(
     String contender,

@@ -16,10 +16,10 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * serf, which is memberlist with its profile for a LAN, and a script that announces the address in
- * the moment in which serf says that its owner has failed. MetalLB uses memberlist with the same
- * profile, and does more between that and the first frame; so this is a bound that it cannot fall
- * below. serf's own event handlers wait a second for more of the kind: the script reads serf's log.
+ * serf, which is memberlist with its LAN profile, and a script that announces the address as soon
+ * as serf reports that its owner has failed. MetalLB uses memberlist with the same profile and does
+ * more work before it sends the first frame, so this is a lower bound for MetalLB. The script reads
+ * serf's log, because serf's own event handlers wait a second to coalesce events.
  */
 final class Serf implements Contender {
   private static final String SCRIPT = "standby.pl";
@@ -32,9 +32,9 @@ final class Serf implements Contender {
   private final Map<Node, Daemon> daemons = new LinkedHashMap<>();
 
   /**
-   * @param nodes where it runs
-   * @param folder for its files
-   * @param address the address that is kept
+   * @param nodes the nodes to run on
+   * @param folder the folder for its files
+   * @param address the address to keep available
    */
   Serf(List<Node> nodes, Path folder, String address) {
     this.address = address;

@@ -8,11 +8,10 @@ import java.util.function.ToDoubleFunction;
 /**
  * All runs of one failure under one load.
  *
- * @param failure which
- * @param title in words
+ * @param failure the failure's ID
+ * @param title its description
  * @param busy whether the busy loops ran
- * @param sights what the client saw of each contender, in the order of the contenders, run after
- *     run
+ * @param sights the client's measurements, ordered by run and then by contender
  */
 record Series(String failure, String title, boolean busy, List<Measurement> sights) {
   /** The contender that all others are compared with. */
@@ -46,7 +45,7 @@ record Series(String failure, String title, boolean busy, List<Measurement> sigh
     return sights.stream().map(Measurement::contender).distinct().toList();
   }
 
-  /** All that was seen of one contender. */
+  /** All measurements of one contender. */
   List<Measurement> of(String contender) {
     return sights.stream()
         .filter(measurement -> measurement.contender().equals(contender))
@@ -63,13 +62,14 @@ record Series(String failure, String title, boolean busy, List<Measurement> sigh
     return Double.isFinite(values(REFERENCE, measure).best());
   }
 
-  /** How many times Herald's median a contender's median is. */
+  /** The ratio of a contender's median to Herald's median. */
   double ratio(String contender, Measure measure) {
     return values(contender, measure).median() / values(REFERENCE, measure).median();
   }
 
   /**
-   * Where a contender's median or worst value is less than Herald's, in words; empty for nowhere.
+   * Describes each measure in which a contender's median or worst value is lower than Herald's. The
+   * list is empty if there is none.
    */
   List<String> better(String contender) {
     var better = new ArrayList<String>();

@@ -3,17 +3,19 @@ package io.herald.lab.bench.scale;
 import java.util.List;
 
 /**
- * What so many addresses cost.
+ * The cost of a given number of addresses.
  *
- * @param addresses how many
- * @param coldStartMillis from the start of all speakers at once to the last address on the wire
- * @param lost how many addresses the node had that was powered off
- * @param takeoverMillis from then to the last of them on the wire again
- * @param planChangeMillis from writing one more Service to its address on the wire, each time
- * @param ordinaryMb private memory of the ordinary speaker that has most
- * @param allocatorMb private memory of the allocator's speaker
- * @param ordinaryCpu share of a core of the ordinary speaker that uses most, with nothing to do
- * @param allocatorCpu the same of the allocator's
+ * @param addresses the number of addresses
+ * @param coldStartMillis the time from the simultaneous start of all speakers to the last address
+ *     on the wire
+ * @param lost the number of addresses on the node that was powered off
+ * @param takeoverMillis the time from the power-off until the last of them was on the wire again
+ * @param planChangeMillis the time from writing one more Service to its address on the wire, for
+ *     each attempt
+ * @param ordinaryMb the highest private memory of any ordinary speaker
+ * @param allocatorMb the private memory of the allocator's speaker
+ * @param ordinaryCpu the highest share of a core that any ordinary speaker uses when idle
+ * @param allocatorCpu the share of a core that the allocator's speaker uses when idle
  */
 record AddressCost(
     int addresses,

@@ -19,12 +19,12 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.function.ToDoubleFunction;
 
-/** A lab of three nodes that is taken through growing numbers of addresses. Not thread-safe. */
+/** A lab of three nodes that is measured with increasing numbers of addresses. Not thread-safe. */
 final class AddressScale implements AutoCloseable {
   private static final int NODES = 3;
   private static final int PLAN_CHANGES = 5;
 
-  /** Thousands of Services take the API server and the allocator a while. */
+  /** The API server and the allocator need a while to process thousands of Services. */
   private static final Duration TIMEOUT = Duration.ofMinutes(5);
 
   private final Lab lab;
@@ -44,10 +44,10 @@ final class AddressScale implements AutoCloseable {
   }
 
   /**
-   * Brings the lab up.
+   * Starts the lab.
    *
-   * @param settle how long nothing changes before memory and processor time are looked at
-   * @param window how long processor time is counted
+   * @param settle the idle time before memory and processor time are sampled
+   * @param window how long processor time is measured
    */
   static AddressScale open(Duration settle, Duration window) {
     return BenchLabs.start(
@@ -68,9 +68,9 @@ final class AddressScale implements AutoCloseable {
   }
 
   /**
-   * Measures with so many addresses.
+   * Measures with the given number of addresses.
    *
-   * @param addresses not less than at the call before
+   * @param addresses at least as many as in the previous call
    */
   AddressCost measure(int addresses) {
     var owners = services.grow(addresses, awaitWhole());
@@ -98,7 +98,7 @@ final class AddressScale implements AutoCloseable {
         Objects.requireNonNull(usages.get(allocatorName)).cpuShare());
   }
 
-  /** All speakers die and start at the same time. */
+  /** Kills all speakers and starts them at the same time. */
   private double coldStart(Map<String, String> owners) {
     lab.nodes().forEach(node -> lab.speaker(node).kill());
     long since = System.nanoTime();

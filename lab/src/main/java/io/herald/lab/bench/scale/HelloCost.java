@@ -1,17 +1,18 @@
 package io.herald.lab.bench.scale;
 
 /**
- * What the hello costs the node of a cluster that has the most links.
+ * The cost of hellos for the node with the most links in a cluster.
  *
- * @param nodes how many there are
- * @param everyone whether all watch the node, and it all; else only those whom the plan's standby
- *     lists concern
- * @param medianLinks peers that a node watches or that watch it, the median of all nodes
- * @param links the same of the node looked at
- * @param sentPerSecond datagrams it sends
- * @param receivedPerSecond datagrams it receives
- * @param cpuShare share of one core
- * @param suspicions peers that were suspected, all of them falsely
+ * @param nodes the number of nodes
+ * @param everyone whether the node and all others watch each other; otherwise the plan's standby
+ *     lists determine the peers
+ * @param medianLinks the median, over all nodes, of the number of peers that a node watches or is
+ *     watched by
+ * @param links that number for the measured node
+ * @param sentPerSecond the datagrams that it sends
+ * @param receivedPerSecond the datagrams that it receives
+ * @param cpuShare the share of one core
+ * @param suspicions the peers that were suspected, all of them falsely
  */
 record HelloCost(
     int nodes,

@@ -24,9 +24,9 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * Many hellos in one process, on the loopback interface of a namespace. The node with the most
- * links is looked at: its processor time is that of its thread. The others say hello to it alone,
- * to leave it the processor.
+ * Runs many hello instances in one process, on the loopback interface of a namespace. The node with
+ * the most links is measured, using the processor time of its thread. The other nodes send hellos
+ * only to that node, so that they do not compete with it for the processor.
  */
 final class HelloScale {
   private static final int PORT = 7946;
@@ -39,16 +39,16 @@ final class HelloScale {
 
   /**
    * @param where the namespace whose loopback interface is used
-   * @param window how long is counted
+   * @param window the duration of the measurement
    */
   HelloScale(Namespace where, Duration window) {
     this.where = where;
     this.window = window;
   }
 
-  /** Measures a cluster of so many nodes. */
+  /** Measures a cluster with the given number of nodes. */
   HelloCost measure(int nodes, boolean everyone) {
-    // Threads and sockets made by a thread in the namespace belong to it.
+    // Threads and sockets that a thread in the namespace creates also belong to the namespace.
     return where.call(() -> measureHere(nodes, everyone));
   }
 

@@ -36,9 +36,9 @@ import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/** The plan that the allocator makes of a cluster whose nodes are all alike. */
+/** The plan that the allocator computes for a cluster of identical nodes. */
 final class PlacedServices {
-  /** So many that the nodes of a group stand by for it in nearly every order. */
+  /** This many Services give the nodes of a group nearly every possible standby order. */
   private static final int FOR_EACH_NODE = 10;
 
   private static final IpRange POOL = IpRange.parse("10.0.0.0/16");

@@ -15,13 +15,13 @@ import java.util.Set;
 import java.util.function.Function;
 
 /**
- * Who watches whom in a cluster.
+ * Which nodes watch which other nodes in a cluster.
  *
- * @param peers by the node that watches
+ * @param peers the watched peers, by watching node
  */
 record WatchGraph(Map<InetSocketAddress, PeerSet> peers) {
 
-  /** All watch all. */
+  /** Returns the graph in which every node watches every other node. */
   static WatchGraph ofEveryone(Set<InetSocketAddress> nodes) {
     var peers = new LinkedHashMap<InetSocketAddress, PeerSet>();
     for (var node : nodes) {
@@ -33,9 +33,10 @@ record WatchGraph(Map<InetSocketAddress, PeerSet> peers) {
   }
 
   /**
-   * As a cluster of more than a dozen nodes does, whatever the size of this one.
+   * Builds the graph with the rules for clusters of more than a dozen nodes, regardless of this
+   * cluster's size.
    *
-   * @param address of a node, by its name
+   * @param address maps a node's name to its address
    */
   static WatchGraph of(
       Plan plan, Set<InetSocketAddress> nodes, Function<String, InetSocketAddress> address) {
@@ -56,12 +57,12 @@ record WatchGraph(Map<InetSocketAddress, PeerSet> peers) {
     return watches(one, other) || watches(other, one);
   }
 
-  /** Whether the one judges the other. */
+  /** Whether the first node monitors the liveness of the second. */
   boolean watches(InetSocketAddress node, InetSocketAddress other) {
     return peers.get(node).watched().contains(other);
   }
 
-  /** With how many others a node exchanges hellos. */
+  /** The number of nodes with which a node exchanges hellos. */
   long links(InetSocketAddress node) {
     return peers.keySet().stream().filter(other -> areLinked(node, other)).count();
   }

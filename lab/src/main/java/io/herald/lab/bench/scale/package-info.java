@@ -1,7 +1,7 @@
 /**
- * {@code bin/bench scale}: what more addresses and more peers cost. {@link
- * io.herald.lab.bench.scale.AddressScale} takes one lab through growing numbers of addresses,
- * {@link io.herald.lab.bench.scale.HelloScale} lets many hellos run in one process.
+ * {@code bin/bench scale}: measures the cost of more addresses and more peers. {@link
+ * io.herald.lab.bench.scale.AddressScale} measures one lab with increasing numbers of addresses,
+ * and {@link io.herald.lab.bench.scale.HelloScale} runs many hello instances in one process.
  */
 @NullMarked
 package io.herald.lab.bench.scale;

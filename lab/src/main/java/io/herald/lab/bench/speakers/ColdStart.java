@@ -6,13 +6,13 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * All speakers start at once.
+ * The result of starting all speakers at once.
  *
- * @param cpuLimit in cores for each speaker; 0 for none
+ * @param cpuLimit the limit in cores for each speaker; 0 for none
  * @param oneCluster whether they ended as one ready cluster
- * @param founded how many clusters were founded on the way
- * @param cpuSeconds the processor time that a speaker has used by then, in the median
- * @param logLines the lines that a speaker has logged by then, in the mean
+ * @param founded how many clusters were formed during the start
+ * @param cpuSeconds the median processor time that a speaker has used by then
+ * @param logLines the mean number of lines that a speaker has logged by then
  */
 record ColdStart(
     int speakers,

@@ -14,11 +14,11 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The nodes are cut into two halves, of which the first keeps the API server.
+ * The nodes are partitioned into two halves, and the first half keeps the API server.
  *
- * @param oneAnswerer seconds from the end of the cut until one node answered for each address
- * @param seconds from the end of the cut until the speakers were one ready cluster
- * @param rejoined how many times a speaker restarted its actor system to get there
+ * @param oneAnswerer seconds from the end of the partition until one node answered for each address
+ * @param seconds seconds from the end of the partition until the speakers were one ready cluster
+ * @param rejoined how many times a speaker restarted its actor system during the recovery
  */
 record Partition(
     int speakers,
@@ -30,7 +30,10 @@ record Partition(
     long exited,
     long machineBusyPercent) {
 
-  /** Every speaker reads every request, so frequent ones would slow down what is measured. */
+  /**
+   * Every speaker reads every ARP request, so frequent requests would slow down the measured
+   * recovery.
+   */
   private static final double ARP_INTERVAL_MILLIS = 400;
 
   static Partition measure(SpeakerLab speakers, Duration length) {

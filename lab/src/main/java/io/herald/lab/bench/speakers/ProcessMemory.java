@@ -10,11 +10,12 @@ import java.util.Map;
 /**
  * A process's memory as the kernel accounts for it in {@code /proc/PID/smaps_rollup}, in KiB.
  *
- * @param rss every page it has in memory, shared ones included
- * @param pss the same with each shared page divided by the number of its users
- * @param anonymous pages that no file holds: they cannot be dropped, and count as the container's
- * @param unshared pages that nobody else has mapped ({@code Private_Clean + Private_Dirty}),
- *     whether or not a file holds them
+ * @param rss all resident pages, including shared ones
+ * @param pss the resident pages, with each shared page divided by the number of its users
+ * @param anonymous pages that are not backed by a file, which cannot be dropped and are charged to
+ *     the container
+ * @param unshared pages that no other process has mapped ({@code Private_Clean + Private_Dirty}),
+ *     whether or not they are backed by a file
  */
 public record ProcessMemory(long rss, long pss, long anonymous, long unshared) {
 
@@ -38,7 +39,7 @@ public record ProcessMemory(long rss, long pss, long anonymous, long unshared) {
         value(values, "Private_Clean:") + value(values, "Private_Dirty:"));
   }
 
-  /** Of a running process. */
+  /** Reads the memory of a running process. */
   public static ProcessMemory of(long pid) {
     try {
       return parse(Files.readString(Path.of("/proc", Long.toString(pid), "smaps_rollup")));
@@ -47,7 +48,7 @@ public record ProcessMemory(long rss, long pss, long anonymous, long unshared) {
     }
   }
 
-  /** Private memory in MB of 10^6 bytes, as container limits are thought of. */
+  /** Private memory in MB of 10^6 bytes, for comparison with container limits. */
   public double privateMb() {
     return anonymous * 1024 / 1e6;
   }

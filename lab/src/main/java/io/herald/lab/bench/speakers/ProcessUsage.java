@@ -31,7 +31,7 @@ record ProcessUsage(
   /** The transmit counters of an interface. */
   record Sent(long packets, long bytes) {
 
-    /** Reads them from the text of {@code /proc/PID/net/dev}. */
+    /** Parses the counters from the text of {@code /proc/PID/net/dev}. */
     static Sent parse(String netDev, String name) {
       var line =
           netDev
@@ -63,7 +63,7 @@ record ProcessUsage(
     }
   }
 
-  /** Empty if the thread has just ended. */
+  /** Returns a thread's stat file, or empty if the thread has just ended. */
   private static Optional<String> stat(Path task) {
     try {
       return Optional.of(Files.readString(task.resolve("stat")));

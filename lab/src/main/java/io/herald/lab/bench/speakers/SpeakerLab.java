@@ -57,7 +57,7 @@ final class SpeakerLab implements AutoCloseable {
   /**
    * Creates the nodes and pods, but starts no speaker.
    *
-   * @param name of the folder beside the report in which the logs are kept
+   * @param name the name of the folder next to the report in which the logs are kept
    */
   static SpeakerLab open(String name, int nodes) {
     return BenchLabs.start(
@@ -94,7 +94,7 @@ final class SpeakerLab implements AutoCloseable {
     return List.copyOf(addresses);
   }
 
-  /** Starts the speakers a few at a time, which a small machine carries at any size. */
+  /** Starts the speakers a few at a time, so that a small machine can handle a lab of any size. */
   void startGradually() {
     for (int i = 0; i < size(); i += STARTED_TOGETHER) {
       var some = lab.nodes().subList(i, Math.min(i + STARTED_TOGETHER, size()));
@@ -113,7 +113,7 @@ final class SpeakerLab implements AutoCloseable {
         });
   }
 
-  /** Creates Services until there are that many, and waits for their addresses. */
+  /** Creates Services until there are {@code number} of them, and waits for their addresses. */
   void growServices(int number) {
     for (int i = addresses.size(); i < number; i++) {
       if (i == 0) {
@@ -137,7 +137,10 @@ final class SpeakerLab implements AutoCloseable {
     ServiceUsers.awaitNoLoss(lab.client(), addresses.get(0), Workload.TCP_PORT, TIMEOUT);
   }
 
-  /** Waits for one ready cluster of all speakers. False after the timeout, or if one has exited. */
+  /**
+   * Waits until all speakers form one ready cluster. Returns false after the timeout, or if a
+   * speaker has exited.
+   */
   boolean awaitOneCluster() {
     long start = System.nanoTime();
     while (exited() == 0 && System.nanoTime() - start < TIMEOUT.toNanos()) {
@@ -158,7 +161,9 @@ final class SpeakerLab implements AutoCloseable {
     return members.size() == size() && holdsOnAll(node -> expect.members(node).equals(members));
   }
 
-  /** Asks all nodes at once, because on a busy machine each response takes up to a second. */
+  /**
+   * Queries all nodes concurrently, because on a busy machine each response takes up to a second.
+   */
   private boolean holdsOnAll(Predicate<Node> condition) {
     var answers =
         lab.nodes().stream()
@@ -170,12 +175,12 @@ final class SpeakerLab implements AutoCloseable {
     return !answers.stream().map(CompletableFuture::join).toList().contains(false);
   }
 
-  /** How many speakers do not run. */
+  /** The number of speakers that are not running. */
   long exited() {
     return lab.nodes().stream().filter(node -> !lab.speaker(node).alive()).count();
   }
 
-  /** How many lines in the logs of all speakers contain a text. */
+  /** The number of lines in the logs of all speakers that contain the given text. */
   long logged(String text) {
     long lines = 0;
     for (var log : workload.speakerLogs()) {
@@ -188,7 +193,7 @@ final class SpeakerLab implements AutoCloseable {
     return lines;
   }
 
-  /** What each running speaker has used so far. */
+  /** The resource usage of each running speaker so far. */
   Map<Node, ProcessUsage> usage() {
     var usage = new LinkedHashMap<Node, ProcessUsage>();
     lab.nodes().stream()

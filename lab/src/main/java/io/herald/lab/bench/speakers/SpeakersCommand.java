@@ -121,7 +121,7 @@ public final class SpeakersCommand extends Benchmark {
     return page();
   }
 
-  /** Runs all cases of one size in the same lab, because starting it takes longest. */
+  /** Runs all cases of one size in the same lab, because starting the lab is the slowest part. */
   private void measureSize(int size, boolean last) {
     boolean rollout = last && only.contains("rollout");
     boolean partition = last && only.contains("partition");
@@ -155,7 +155,9 @@ public final class SpeakersCommand extends Benchmark {
     }
   }
 
-  /** Writes the report after each run, so that an interrupted benchmark leaves what it has. */
+  /**
+   * Writes the report after each run, so that an interrupted benchmark keeps its results so far.
+   */
   private <T> void add(List<T> results, T result) {
     results.add(result);
     System.err.println(result);

@@ -17,7 +17,7 @@ class ObjectStoreTest {
   }
 
   @Test
-  void object_writtenAndRemoved_leavesChangesInOrder() throws Exception {
+  void object_writtenAndRemoved_recordsChangesInOrder() throws Exception {
     long start = store.revision();
     store.put("c", object("n", "a"));
     store.put("c", object("n", "a"));
@@ -41,7 +41,7 @@ class ObjectStoreTest {
   }
 
   @Test
-  void history_overflown_isExpiredForLateReaders() throws Exception {
+  void history_overflowed_isExpiredForLateReaders() throws Exception {
     long start = store.revision();
     for (int i = 0; i < 5; i++) {
       store.put("c", object("n", "a" + i));
@@ -51,7 +51,7 @@ class ObjectStoreTest {
   }
 
   @Test
-  void history_ofTheFuture_isExpired() {
+  void history_futureRevision_isExpired() {
     assertThatThrownBy(() -> store.changesAfter(store.revision() + 1))
         .isInstanceOf(HistoryExpiredException.class);
   }
@@ -68,7 +68,7 @@ class ObjectStoreTest {
   }
 
   @Test
-  void stored_objectChangedByItsWriter_staysAsItWas() {
+  void storedObject_writerModifiesTheOriginal_isUnchanged() {
     ObjectNode mine = object("n", "a");
     store.put("c", mine);
     mine.put("late", true);

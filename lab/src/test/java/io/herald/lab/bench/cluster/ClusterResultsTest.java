@@ -33,14 +33,14 @@ class ClusterResultsTest {
   }
 
   @Test
-  void loss_ofUsers_isCountedFromTheMomentOfTheCut() {
+  void loss_userRequests_isMeasuredFromThePowerCut() {
     assertThat(Loss.of(probe(3000, 30, CUT_AT + 1_200_000_000L), CUT_AT))
         .isEqualTo(new Loss(3000, 30, 1200));
     assertThat(Loss.of(probe(3000, 0, 0), CUT_AT)).isEqualTo(new Loss(3000, 0, 0));
   }
 
   @Test
-  void markdown_afterCuts_tellsWhatUsersLostAndUntilWhen() {
+  void markdown_afterPowerCuts_reportsLostRequestsAndTimeOfLastLoss() {
     assertThat(markdown(new Loss(3000, 30, 1200), new Loss(3000, 900, 50_100)))
         .containsPattern("last failed request to a Service with pods on every node.* 50100 ")
         .contains("of 3000 to a Service with pods on every node")
@@ -48,7 +48,7 @@ class ClusterResultsTest {
   }
 
   @Test
-  void markdown_withoutACommandThatCuts_leavesThemOut() {
+  void markdown_withoutPowerCutCommand_omitsLostRequests() {
     assertThat(markdown()).doesNotContain("pods on every node");
   }
 }

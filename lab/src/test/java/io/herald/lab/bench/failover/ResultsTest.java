@@ -13,7 +13,7 @@ class ResultsTest {
   private final Scenario f2 = scenarios.get(1);
 
   @Test
-  void add_anyOrder_seriesComeInTheTablesOrder() {
+  void add_anyOrder_seriesAreInTableOrder() {
     var results = new Results(scenarios);
     results.add(f2, 3, outcome(1));
     results.add(f1, 5, outcome(2));
@@ -24,7 +24,7 @@ class ResultsTest {
   }
 
   @Test
-  void read_whatAPageWrote_goesOnAfterTheLastRun() {
+  void read_savedResults_resumesAfterTheLastRun() {
     var before = new Results(scenarios);
     before.add(f1, 3, outcome(300).with("who has", 299).must(false, "moved twice"));
     before.add(f1, 3, outcome(Double.POSITIVE_INFINITY));
@@ -36,7 +36,7 @@ class ResultsTest {
   }
 
   @Test
-  void read_sameScenarioOfAnotherLength_isLeftOut() {
+  void read_sameScenarioWithDifferentDuration_isSkipped() {
     var shortened = Scenarios.all(true);
     var before = new Results(shortened);
     before.add(shortened.get(8), 5, outcome(1));

@@ -10,22 +10,22 @@ import org.junit.jupiter.api.Test;
 
 class SeriesTest {
   @Test
-  void passed_medianAndWorstWithinTarget_yes() {
+  void passed_medianAndWorstWithinTarget_isTrue() {
     assertThat(series(200, 240, 490).passed()).isTrue();
   }
 
   @Test
-  void passed_oneValueBeyondTheWorst_no() {
+  void passed_oneValueAboveTheWorstCaseTarget_isFalse() {
     assertThat(series(200, 200, 501).passed()).isFalse();
   }
 
   @Test
-  void passed_medianTooHigh_no() {
+  void passed_medianTooHigh_isFalse() {
     assertThat(series(200, 260, 270).passed()).isFalse();
   }
 
   @Test
-  void passed_aRunWithAViolation_no() {
+  void passed_runWithAViolation_isFalse() {
     var bad = outcome(300).must(true, "fine").must(false, "moved twice");
     assertThat(series(List.of(outcome(300), bad)).passed()).isFalse();
     assertThat(new FailoverPage(List.of(series(List.of(bad))), false).markdown())
@@ -33,7 +33,7 @@ class SeriesTest {
   }
 
   @Test
-  void passed_noRuns_no() {
+  void passed_noRuns_isFalse() {
     assertThat(series(List.of()).passed()).isFalse();
   }
 
@@ -46,20 +46,20 @@ class SeriesTest {
   }
 
   @Test
-  void select_unknownName_listsTheKnown() {
+  void select_unknownName_listsTheKnownNames() {
     assertThatThrownBy(() -> Scenarios.select(List.of("F99"), false))
         .hasMessageStartingWith("no scenario F99; there are F1, F2, F3");
   }
 
   @Test
-  void select_names_inTheirOrder() {
+  void select_names_keepsTheirOrder() {
     assertThat(Scenarios.select(List.of("f8", "F1"), false))
         .extracting(Scenario::id)
         .containsExactly("F8", "F1");
   }
 
   @Test
-  void select_nothing_everyRowOfTheTable() {
+  void select_noNames_returnsEveryScenario() {
     assertThat(Scenarios.select(List.of(), false))
         .extracting(Scenario::id)
         .startsWith("F1", "F2")

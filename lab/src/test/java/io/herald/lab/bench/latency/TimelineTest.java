@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 
 class TimelineTest {
   @Test
-  void stages_ofAnyTimeline_addUpToTheWholeWay() {
+  void stages_anyTimeline_addUpToTheTotal() {
     var timeline = new Timeline("web", "192.168.1.21", at(0, 150, 240, 300, 360, 565, 566));
     assertThat(timeline.stages().values().stream().mapToDouble(d -> d).sum())
         .isCloseTo(timeline.millis(Moment.APPLY, Moment.ANSWERED), within(1e-9));
@@ -23,7 +23,7 @@ class TimelineTest {
   }
 
   @Test
-  void timeline_withoutAMoment_isRefused() {
+  void timeline_missingTimestamp_isRejected() {
     var at = at(0, 1, 2, 3, 4, 5, 6);
     at.remove(Moment.PLACED);
     assertThatThrownBy(() -> new Timeline("web", "192.168.1.21", at))
@@ -31,7 +31,7 @@ class TimelineTest {
   }
 
   @Test
-  void page_medianAboveTarget_saysMissed() {
+  void page_medianAboveTarget_reportsMissed() {
     var slow = new Timeline("web", "192.168.1.21", at(0, 150, 240, 300, 360, 565, 700));
     var page = new LatencyPage(3, List.of(slow)).markdown();
     assertThat(page).contains("median 700 ms, worst 700 ms").contains("**missed**");

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 
 class SeriesComparisonTest {
   @Test
-  void ratio_isTheMedianOverHeralds() {
+  void ratio_isTheMedianDividedByHeraldsMedian() {
     var series =
         series(measurement("Herald", 300), measurement("Herald", 500), measurement("slow", 4000));
     assertThat(series.ratio("slow", Measure.TAKEOVER)).isEqualTo(10);
@@ -17,7 +17,7 @@ class SeriesComparisonTest {
   }
 
   @Test
-  void better_everythingQuicker_namesEachMeasure() {
+  void better_fasterInEveryMeasure_namesEachMeasure() {
     var series = series(measurement("Herald", 300), measurement("quick", 100));
     assertThat(series.better("quick"))
         .containsExactly(
@@ -25,7 +25,7 @@ class SeriesComparisonTest {
   }
 
   @Test
-  void better_onlyTheWorstIsQuicker_saysSo() {
+  void better_onlyTheWorstCaseIsFaster_reportsTheWorstCase() {
     var series =
         series(
             measurement("Herald", 100),
@@ -38,14 +38,14 @@ class SeriesComparisonTest {
   }
 
   @Test
-  void better_fewerMillisWithTwoAnswerers_isNamed() {
+  void better_shorterTimeWithTwoResponders_isReported() {
     var series =
         series(new Measurement("Herald", 1, 1, 1, 0, 50), new Measurement("single", 2, 2, 2, 0, 0));
     assertThat(series.better("single")).containsExactly("two answerers");
   }
 
   @Test
-  void page_whoNeverTookOver_saysNever() {
+  void page_productNeverTookOver_showsNever() {
     var series = series(measurement("Herald", 300), measurement("dead", Double.POSITIVE_INFINITY));
     assertThat(new PeersPage(List.of(series), List.of()).markdown())
         .contains("| F1 | idle | dead    |    1 | never");
@@ -60,7 +60,7 @@ class SeriesComparisonTest {
   }
 
   @Test
-  void keepalived_configuration_holdsIntervalPriorityAndAddress() {
+  void keepalived_configuration_containsIntervalPriorityAndAddress() {
     var keepalived = new Keepalived(List.of(), Path.of("/tmp"), 0.1, "10.20.90.2", 52);
     assertThat(keepalived.configuration("k8s-node", 100))
         .contains("advert_int 0.10", "priority 100", "10.20.90.2/32 dev eth0", "vrrp_version 3");

@@ -23,7 +23,7 @@ class ProcessUsageTest {
       """;
 
   @Test
-  void parse_rollup_readsWhatIsPrivate() {
+  void parse_rollup_readsPrivateMemory() {
     assertThat(ProcessMemory.parse(ROLLUP))
         .isEqualTo(new ProcessMemory(155000, 106000, 86672, 4368 + 86676));
   }
