@@ -1,4 +1,4 @@
-# The configuration of the article, as MetalLB 0.9 read it: one pool, announced on layer 2.
+# The introductory configuration, in the format of MetalLB 0.9: one pool, announced on layer 2.
 apiVersion: v1
 kind: ConfigMap
 metadata:

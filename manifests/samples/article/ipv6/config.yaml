@@ -1,4 +1,4 @@
-# The article's configuration with a second pool, of IPv6 addresses.
+# The introductory configuration with a second pool, of IPv6 addresses.
 apiVersion: v1
 kind: ConfigMap
 metadata:

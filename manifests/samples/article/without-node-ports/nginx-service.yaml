@@ -1,4 +1,4 @@
-# The article's Service without the node port that nobody needs: the address leads to the pods by itself.
+# The introductory Service without a node port, which is not needed because the address leads to the pods.
 apiVersion: v1
 kind: Service
 metadata:

@@ -150,11 +150,13 @@ final class ModuleRules {
           .should()
           .callMethod(NodeFeed.class, "publish", NodeView.class);
 
+  /** The generated message classes are named after the types that they carry. */
   @ArchTest
   static void productClasses_haveUniqueNames(JavaClasses all) {
     assertThat(
             all.that(resideOutsideOfPackages(LAB)).stream()
                 .filter(JavaClass::isTopLevelClass)
+                .filter(type -> !type.getPackageName().endsWith(".proto"))
                 .map(JavaClass::getSimpleName)
                 .filter(name -> !name.equals("package-info")))
         .doesNotHaveDuplicates();

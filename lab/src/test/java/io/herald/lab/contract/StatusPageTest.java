@@ -31,7 +31,8 @@ class StatusPageTest {
   @Test
   void reason_each_appearsInTheCode() throws IOException {
     var code = new StringBuilder();
-    for (var module : List.of("allocator", "kubernetes", "cluster-bootstrap", "commands")) {
+    for (var module :
+        List.of("allocator", "health", "kubernetes", "cluster-bootstrap", "commands")) {
       try (Stream<Path> files = Files.walk(Checkout.file(module).resolve("src/main/java"))) {
         for (Path file : files.filter(each -> each.toString().endsWith(".java")).toList()) {
           code.append(Files.readString(file));

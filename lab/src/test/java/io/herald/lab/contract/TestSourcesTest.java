@@ -62,8 +62,8 @@ class TestSourcesTest {
     assertThat(new TestSources().modulesOf("ClaimsTest"))
         .containsExactlyInAnyOrder("lab", "announcer");
     assertThat(new TestSources().testsOf("announcer", "ClaimsTest"))
-        .contains("ownerOutOfReach_isToldAllTheSame_thenGivenItsAddressBack");
+        .contains("ownerUnreachable_isStillSentTheClaim_thenGetsItsAddressBack");
     assertThat(new TestSources().testsOf("lab", "ClaimsTest"))
-        .doesNotContain("ownerOutOfReach_isToldAllTheSame_thenGivenItsAddressBack");
+        .doesNotContain("ownerUnreachable_isStillSentTheClaim_thenGetsItsAddressBack");
   }
 }
