@@ -1,9 +1,9 @@
 package io.herald.bootstrap;
 
 import io.herald.actors.spread.Ports;
+import io.herald.announcer.frame.Endpoint;
 import io.herald.announcer.frame.IpFrames;
 import io.herald.announcer.frame.TcpSegment;
-import io.herald.announcer.frame.TcpSegment.Endpoint;
 import io.herald.announcer.wire.Wire;
 import io.herald.datapath.rules.PathProbe;
 import java.util.List;

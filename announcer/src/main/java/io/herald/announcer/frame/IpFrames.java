@@ -1,6 +1,5 @@
 package io.herald.announcer.frame;
 
-import io.herald.announcer.frame.TcpSegment.Endpoint;
 import java.nio.ByteBuffer;
 
 /** Puts TCP and UDP headers into IPv4 or IPv6 packets, in Ethernet frames. */

@@ -22,9 +22,6 @@ public record TcpSegment(
     int flags,
     int hopLimit) {
 
-  /** One end of a segment, on all three layers. */
-  public record Endpoint(MacAddress mac, IpAddress address, int port) {}
-
   public static final int SYN = 0x02;
   public static final int RST = 0x04;
   public static final int ACK = 0x10;

@@ -5,8 +5,8 @@ import static io.herald.announcer.frame.TcpSegment.RST;
 import static io.herald.announcer.frame.TcpSegment.SYN;
 
 import io.herald.actors.plan.PodReach;
+import io.herald.announcer.frame.Endpoint;
 import io.herald.announcer.frame.TcpSegment;
-import io.herald.announcer.frame.TcpSegment.Endpoint;
 import io.herald.announcer.standin.Port;
 import io.herald.health.forwarding.ProbeWire;
 import java.time.Duration;

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.herald.actors.net.IpAddress;
 import io.herald.actors.net.MacAddress;
-import io.herald.announcer.frame.TcpSegment.Endpoint;
 import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -4,6 +4,7 @@ import io.herald.actors.net.IpAddress;
 import io.herald.actors.net.IpFamily;
 import io.herald.actors.net.MacAddress;
 import io.herald.actors.watchdog.Threads;
+import io.herald.announcer.frame.Endpoint;
 import io.herald.announcer.frame.TcpSegment;
 import io.herald.lab.network.LabDirectory;
 import io.herald.lab.network.Namespace;
@@ -263,10 +264,10 @@ final class SpreadNetwork implements AutoCloseable {
             "-")
         .orThrow("nft");
     IpAddress source = IpAddress.parse(family == IpFamily.IPV4 ? "10.1.0.1" : "fd01::1");
-    var to = new TcpSegment.Endpoint(mac("a"), address(family), port);
+    var to = new Endpoint(mac("a"), address(family), port);
     String frames =
         IntStream.range(20_000, 20_100)
-            .mapToObj(from -> new TcpSegment.Endpoint(mac("z"), source, from))
+            .mapToObj(from -> new Endpoint(mac("z"), source, from))
             .map(
                 from ->
                     HexFormat.of().formatHex(new TcpSegment(from, to, 1, 1, flags, 64).encode()))
