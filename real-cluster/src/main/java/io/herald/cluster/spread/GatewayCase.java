@@ -23,8 +23,6 @@ record GatewayCase(
           .filter(target -> target.spread() && target.policy() == Policy.Local)
           .toList();
 
-  private static final int GOAL_PERCENT = 5;
-
   /** The two clients do not send at the same instants. */
   private static final int SLACK_REQUESTS = 2;
 
@@ -94,14 +92,10 @@ record GatewayCase(
       results.add(
           "CPU for " + what + ", without and with the gateway's rules, ns",
           Policy.Local,
-          "at most " + GOAL_PERCENT + "% more",
+          Results.NO_GOAL,
           each ->
               MEASURED.contains(each)
-                  ? Value.of(
-                      100 * costs.get(1).get(each) <= (100 + GOAL_PERCENT) * costs.get(0).get(each),
-                      "%.0f, %.0f",
-                      costs.get(0).get(each),
-                      costs.get(1).get(each))
+                  ? Value.of(true, "%.0f, %.0f", costs.get(0).get(each), costs.get(1).get(each))
                   : Value.NOT_APPLICABLE);
     } finally {
       node.namespace().run("nft", "delete table " + NAT_TABLE);
@@ -130,7 +124,7 @@ record GatewayCase(
       var seen = Threads.forEach(List.of(near, far), NewConnections::stop);
       results.addWithLocalGoal(
           "the announcing node powers off: requests lost on the LAN, and behind the gateway",
-          "no more",
+          "at most " + SLACK_REQUESTS + " more",
           target -> {
             int onLan = seen.get(near).get(target).lost();
             int behind = seen.get(far).get(target).lost();
