@@ -32,7 +32,7 @@ import picocli.CommandLine.Option;
       "Compares Services that have the annotation herald.io/spread with the same Services without it,"
           + " on a real Kubernetes of three nodes, for both traffic policies and IP families.",
       "",
-      "It takes about ten minutes, and writes target/bench/spread-MODE.md with the logs beside it."
+      "It takes about 17 minutes, and writes target/bench/spread-MODE.md with the logs beside it."
           + " The exit status is 0 if every case was measured and met its goal, and otherwise 1."
     })
 public final class SpreadCommand implements Callable<Integer> {
