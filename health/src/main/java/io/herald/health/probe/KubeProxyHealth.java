@@ -72,6 +72,8 @@ public final class KubeProxyHealth {
     }
     // The metrics port reveals a kube-proxy whose health port was moved or turned off.
     var ports = Stream.concat(endpoints.stream(), metricsEndpoints.stream()).toList();
-    return ports.stream().anyMatch(port -> KubeProxyClient.accepts(port, timeout)) ? ProxyAnswer.RUNS : ProxyAnswer.ONLY_EBPF;
+    return ports.stream().anyMatch(port -> KubeProxyClient.accepts(port, timeout))
+        ? ProxyAnswer.RUNS
+        : ProxyAnswer.ONLY_EBPF;
   }
 }
