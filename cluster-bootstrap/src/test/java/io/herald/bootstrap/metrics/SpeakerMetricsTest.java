@@ -121,10 +121,11 @@ class SpeakerMetricsTest {
   @Test
   void state_sections_showPlanAnnouncementsAndAllocator() throws Exception {
     publish(assignment(VIP, "node-1"));
-    await().until(() -> announces(1, VIP));
+    // An earlier test may have left the address announced, so only the version shows the new plan.
+    String version = "\"plan\":{\"version\":{\"term\":1,\"sequence\":" + sequence + "}";
+    await().until(() -> get(1, "state").contains(version) && announces(1, VIP));
 
     assertThat(get(1, "state"))
-        .contains("\"plan\":{\"version\":{\"term\":1,\"sequence\":" + sequence + "}")
         .contains("{\"address\":\"" + VIP + "\",\"epoch\":")
         .contains("\"provisional\":false,\"services\":[\"default/web\"]}")
         .contains("\"speakers\":[{\"node\":\"node-1\",")
