@@ -94,8 +94,9 @@ public final class StandInTargets {
     Set<List<String>> candidates = new HashSet<>();
     // Once the speaker is back, the other stand-ins stop at slightly different times.
     boolean othersStandIn = states.get(node).isSpeakerDown();
+    Predicate<IpAddress> isNew = newSinceReturn(node, states.get(node));
     for (Assignment planned : plan.assignments().values()) {
-      if (planned.isOwnedBy(node)) {
+      if (planned.isOwnedBy(node) && !isNew.test(planned.address())) {
         if (isWithItsOwner.test(planned)) {
           planned.owner().ifPresent(owner -> addresses.put(planned.address(), owner.links()));
           candidates.add(planned.candidates().stream().map(Candidate::node).toList());
@@ -134,6 +135,21 @@ public final class StandInTargets {
         report.lane().port(),
         turn,
         turn.standby() && states.get(node).kernelAnswers());
+  }
+
+  /**
+   * A speaker that is back must first probe a new address itself, because another host may hold it.
+   */
+  private Predicate<IpAddress> newSinceReturn(String node, NodeState state) {
+    Optional<StandInTarget> before =
+        current.stream()
+            .flatMap(List::stream)
+            .filter(target -> target.node().equals(node))
+            .findAny();
+    return address ->
+        state.hello() == HelloStatus.HEARD
+            && before.isPresent()
+            && !before.get().addresses().containsKey(address);
   }
 
   /**

@@ -105,6 +105,21 @@ class StandInTargetsTest {
     assertThat(target.otherStandIns()).isEmpty();
   }
 
+  /** The owner probes the LAN first, because another host may hold the new address. */
+  @ParameterizedTest
+  @CsvSource({"NO_PROCESS, true", "HEARD, false"})
+  void newAddress_isAnsweredForOnlyUntilItsSpeakerIsBack(HelloStatus hello, boolean answered) {
+    targets.update(
+        Plan.of(PLAN.version(), List.of(assignment(FIRST)), List.of()), REPORTS, any -> true);
+    nodes.hello("a", hello, 0);
+    told.clear();
+
+    targets.update(PLAN, REPORTS, any -> true);
+
+    assertThat(told.stream().anyMatch(target -> target.addresses().containsKey(SECOND)))
+        .isEqualTo(answered);
+  }
+
   @ParameterizedTest(name = "{0}")
   @CsvSource({
     "another node retires, c a b, true, true, HEARD, true",
