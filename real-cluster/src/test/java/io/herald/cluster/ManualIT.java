@@ -55,6 +55,9 @@ class ManualIT {
           entry("ip neighbor ", "ServicesIT asks for the same, on the client"),
           entry("kubectl herald", "OperatorIT, but for the README's"),
           entry("ln ", "OperatorIT"),
+          entry("kubectl apply -f manifests/samples/api-server/", "ApiServerAddressIT"),
+          entry("kubectl --server=", "ApiServerAddressIT, on the client"),
+          entry("kubectl annotate service web metallb.io/address-pool=dmz", "it needs a DMZ"),
           entry("kubectl -n herald-system create rolebinding", "OperatorIT"),
           entry("kubectl create clusterrolebinding", "OperatorIT"));
 
