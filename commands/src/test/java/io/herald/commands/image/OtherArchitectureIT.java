@@ -24,7 +24,7 @@ class OtherArchitectureIT {
   private static final String SCRIPT =
       """
       work=$1 architecture=$2 emulator=$3 root=$1/root
-      ln -s "$PWD"/target/herald.jar "$PWD"/target/lib "$PWD"/target/test-classes "$work/"
+      ln -s "$PWD"/target/herald.jar "$PWD"/target/lib "$work/"
       PRELOAD=no image/assemble "$work" "$architecture" test
       mkdir -p "$root/proc"
       for layer in system libraries program; do cp -al "$work/image/$layer/." "$root/"; done
