@@ -12,7 +12,7 @@ import picocli.CommandLine.Option;
     name = "ui",
     description = {
       "Shows the cluster in a browser, live: nodes, addresses with their owners and standbys,"
-          + " pools, takeovers, and what is wrong.",
+          + " pools, recent moves, and what is wrong.",
       "",
       "It serves the page on this machine's loopback interface until you press Ctrl-C. It asks the"
           + " speakers through the API server, so you need the permission to get pods/proxy."

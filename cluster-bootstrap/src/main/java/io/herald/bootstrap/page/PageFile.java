@@ -1,5 +1,6 @@
 package io.herald.bootstrap.page;
 
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -7,9 +8,11 @@ import java.util.Map;
 
 /** A static file of the status page, which polls {@link #DATA}. */
 public enum PageFile {
-  INDEX("", "index.html", "text/html"),
-  STYLE("page.css", "page.css", "text/css"),
-  SCRIPT("page.js", "page.js", "text/javascript");
+  INDEX("", "text/html", "index.html"),
+  STYLE("page.css", "text/css", "page.css"),
+
+  /** The scripts are served as one, because released plugins pass on only these three paths. */
+  SCRIPT("page.js", "text/javascript", "model.js elements.js moves.js picture.js page.js");
 
   /** The path of the data that the page shows. */
   public static final String DATA = "cluster";
@@ -26,12 +29,12 @@ public enum PageFile {
           "no-store");
 
   private final String path;
-  private final String resource;
+  private final String resources;
   private final String type;
 
-  PageFile(String path, String resource, String type) {
+  PageFile(String path, String type, String resources) {
     this.path = path;
-    this.resource = resource;
+    this.resources = resources;
     this.type = type;
   }
 
@@ -44,6 +47,14 @@ public enum PageFile {
   }
 
   byte[] read() {
+    ByteArrayOutputStream all = new ByteArrayOutputStream();
+    for (String resource : resources.split(" ", -1)) {
+      all.writeBytes(read(resource));
+    }
+    return all.toByteArray();
+  }
+
+  private static byte[] read(String resource) {
     try (InputStream file = PageFile.class.getResourceAsStream("/page/" + resource)) {
       if (file == null) {
         throw new IllegalStateException("/page/" + resource + " is not on the class path");

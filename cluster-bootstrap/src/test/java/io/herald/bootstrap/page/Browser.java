@@ -71,6 +71,21 @@ final class Browser implements AutoCloseable {
     return String.valueOf(text).replaceAll("[ \\t]+", " ").strip();
   }
 
+  /** Returns the visible text of an element as one line. */
+  String line(String selector) {
+    return text(selector).replaceAll("\\s+", " ");
+  }
+
+  long count(String selector) {
+    return (Long)
+        driver.executeScript("return document.querySelectorAll(arguments[0]).length", selector);
+  }
+
+  /** Clicks in one call, because the page may redraw the element at any moment. */
+  void click(String selector) {
+    driver.executeScript("document.querySelector(arguments[0]).click()", selector);
+  }
+
   /** Returns the element that has the keyboard focus. */
   WebElement focused() {
     return driver.switchTo().activeElement();

@@ -97,20 +97,30 @@ class PageTest {
     browser.open("http://%s:%d/herald/ui".formatted(Loopback.host(1), NETWORK.managementPort()));
     await().until(() -> browser.text("#freshness").equals("Live"));
     // The speaker caches its overview, which may still show the previous test's state.
-    await().until(() -> "(2) Herald".equals(browser.run("return document.title")));
+    await()
+        .untilAsserted(
+            () -> {
+              assertThat(browser.run("return document.title")).isEqualTo("(2) Herald");
+              assertThat(browser.line("main"))
+                  .contains("default/web node-1 node-2", "node-2 ready", HOSTILE);
+            });
   }
 
   @Test
   void cluster_isShown_withItsProblems() {
     assertThat(browser.text("#summary")).isEqualTo("2 nodes, 3 addresses; node-2 allocates");
-    assertThat(browser.text("#nodes tbody")).contains("node-1 ready 1", "node-2 ready 1");
+    assertThat(browser.line("#cards"))
+        .contains(
+            "node-1 ready",
+            "Announces 1 192.168.1.210 default/web First standby for 1 192.168.1.211 node-2 ready allocator",
+            HOSTILE);
     assertThat(browser.text("#addresses tbody").lines())
         .containsExactly(
             "192.168.1.210 default/web node-1 node-2",
             "192.168.1.211 shop/" + HOSTILE + " node-2 node-1",
             "fd00:192:168:1::210 default/web nobody –");
     assertThat(browser.text("#pools tbody")).contains("2 in use, 9 free", "1 in use, plenty free");
-    assertThat(browser.text("#moves tbody")).contains("192.168.1.211", "node-1 was silent");
+    assertThat(browser.text("#moves ol")).contains("192.168.1.211", "node-1 was silent");
     assertThat(browser.text("#problems tbody"))
         .contains("no address: no available IPs", "no node may announce it");
     assertThat(browser.run("return document.images.length")).as("texts stay text").isEqualTo(0L);
@@ -134,8 +144,8 @@ class PageTest {
         .contains(
             "node-1 it fails the forwarding check; check kube-proxy's rules",
             "node-3 the node is down; it fails the kubelet check");
-    assertThat(browser.text("#nodes tbody"))
-        .contains("node-1 ready; the node fails the forwarding check", "node-2 ready 1");
+    assertThat(browser.line("#cards"))
+        .contains("The node fails the forwarding check", "node-2 ready");
     browser.picture(PICTURES.resolve("failed-check.png"));
   }
 
@@ -156,7 +166,7 @@ class PageTest {
     assertThat(browser.text("#problems tbody"))
         .containsOnlyOnce("node-3")
         .contains("node-3 the node is down", "power");
-    assertThat(browser.text("#nodes tbody")).contains("node-3 down 0");
+    assertThat(browser.line("#cards")).contains("node-3 down");
     assertThat(browser.text("#addresses tbody")).contains("node-1 node-3 (down), node-2");
   }
 
@@ -172,14 +182,15 @@ class PageTest {
     await().until(() -> browser.text("#problems tbody").contains("it answers 500"));
     assertThat(browser.text("#summary")).endsWith("the allocator is unknown");
     assertThat(browser.text("#problems tbody")).doesNotContain("no speaker allocates");
-    assertThat(browser.text("#nodes tbody")).contains("node-2 unknown unknown");
+    assertThat(browser.line("#cards"))
+        .contains("node-2 unknown", "Planned owner of 1 192.168.1.211");
     assertThat(browser.text("#addresses tbody")).contains("unknown (planned: node-2) node-1");
   }
 
   @Test
   void speakerThatIsNotReady_isLabeledAsInStatus() {
     say(second, "ready", "false");
-    await().until(() -> browser.text("#nodes tbody").contains("node-2 not ready"));
+    await().until(() -> browser.line("#cards").contains("node-2 not ready"));
   }
 
   @Test
@@ -196,7 +207,7 @@ class PageTest {
   }
 
   @Test
-  void pool_withNothingLeft_looksFull() {
+  void pool_withNothingLeft_looksFull_unlessItHasNoAddresses() {
     say(
         second,
         "allocator",
@@ -204,10 +215,13 @@ class PageTest {
         {"holding": true, "term": 3, "pools": [
           {"pool": "full", "assignedIPv4": 2, "availableIPv4": 0,
            "assignedIPv6": 0, "availableIPv6": 0},
+          {"pool": "empty", "assignedIPv4": 0, "availableIPv4": 0,
+           "assignedIPv6": 0, "availableIPv6": 0},
           {"pool": "free", "assignedIPv4": 2, "availableIPv4": 1,
            "assignedIPv6": 0, "availableIPv6": 0}]}
         """);
     await().until(() -> browser.text("#pools tbody").contains("2 in use, 0 free"));
+    assertThat(browser.text("#pools tbody")).contains("empty – –");
     assertThat(browser.run("return document.querySelectorAll('progress.full').length"))
         .isEqualTo(1L);
   }

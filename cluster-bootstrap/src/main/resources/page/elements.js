@@ -1,0 +1,67 @@
+// Builds elements. To prevent injection, data from the cluster is only ever inserted as text.
+
+const MAX_ROWS = 300;
+
+/** Each child is an element, or a string that becomes text. Empty ones are left out. */
+function element(name, className, ...children) {
+  const created = document.createElement(name);
+  if (className) {
+    created.className = className;
+  }
+  created.append(...children.filter(child => child));
+  return created;
+}
+
+/** Replaces only the children that differ, so that the focus and selected text survive a poll. */
+function update(parent, children) {
+  const old = [...parent.children];
+  children.forEach((child, i) => {
+    if (!old[i]) {
+      parent.append(child);
+    } else if (!old[i].isEqualNode(child)) {
+      old[i].replaceWith(child);
+    }
+  });
+  old.slice(children.length).forEach(child => child.remove());
+}
+
+function setText(selector, text) {
+  const target = document.querySelector(selector);
+  if (target.textContent !== text) {
+    target.textContent = text;
+  }
+}
+
+/** Fills a section's table. `cells` returns the strings or elements of an item's row. */
+function fill(id, items, cells) {
+  const labels = [...document.querySelectorAll(`#${id} th`)].map(th => th.textContent);
+  update(document.querySelector(`#${id} tbody`), items.slice(0, MAX_ROWS).map(item =>
+    element('tr', '', ...cells(item).map((content, i) => {
+      const cell = element('td', '', content || '–');
+      cell.dataset.label = labels[i];
+      return cell;
+    }))));
+  setText(`#${id} .note`, items.length > MAX_ROWS ? `${items.length - MAX_ROWS} more are not shown.`
+    : items.length === 0 ? 'None.' : '');
+}
+
+/** The text beside a bar gives its value, so screen readers skip it. */
+function bar(value, max, className) {
+  const created = element('progress', className);
+  created.max = max;
+  created.value = value;
+  created.setAttribute('aria-hidden', 'true');
+  return created;
+}
+
+function count(number, one, many) {
+  return `${number} ${number === 1 ? one : many}`;
+}
+
+function countAddresses(number) {
+  return count(number, 'address', 'addresses');
+}
+
+function firstFew(names) {
+  return names.slice(0, 3).join(', ') + (names.length > 3 ? ` and ${names.length - 3} more` : '');
+}

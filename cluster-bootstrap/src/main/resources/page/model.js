@@ -1,0 +1,197 @@
+'use strict';
+
+// Turns the speakers' answers into nodes, addresses and problems. It does not touch the document.
+
+const CHECK_NODE =
+  'check whether that node has lost power or its network, hangs, or has Kubernetes stopped';
+
+function list(value) {
+  return Array.isArray(value) ? value : [];
+}
+
+/** Returns the cluster's members and the nodes that are down, sorted by name. */
+function nodes(cluster) {
+  const named = new Map(list(cluster.speakers).map(report => [
+    report.lane.replace(/:\d+#.*$/, '').replace(/^\[|\]$/g, ''), report.node]));
+  const all = list(cluster.members).map(member =>
+    describeNode(named.get(member.host) || member.host, member.state || {}, member.silence || ''));
+  // A node that is down soon stops being a member.
+  downNodes(cluster, all).forEach((evidence, name) => {
+    if (!all.some(node => node.name === name)) {
+      all.push(describeNode(name, {}, evidence));
+    }
+    all.filter(node => node.name === name && node.silence).forEach(node => node.down = evidence);
+  });
+  for (const node of all.filter(one => one.silence)) {
+    const away = all.some(other => other.standsInFor.includes(node.name));
+    node.status = node.down ? 'down' : away ? 'silent' : 'unknown';
+  }
+  const failed = failures(all);
+  all.forEach(node => node.failure = node.down ? undefined : failed.get(node.name));
+  return all.sort((a, b) => a.name.localeCompare(b.name, 'en', {numeric: true}));
+}
+
+/** The values of `status` are those of `herald status`. */
+function describeNode(name, state, silence) {
+  return {
+    name: (state.speaker && state.speaker.node) || name,
+    silence,
+    down: '',
+    status: state.ready === false ? 'not ready' : 'ready',
+    version: (state.speaker && state.speaker.version) || '',
+    announced: list(state.announced).map(one => one.address),
+    routes: list(state.bgp && state.bgp.routes).map(one => one.prefix),
+    problems: [...list(state.wire), ...list(state.apiWrites)],
+    shares: list(state.spread && state.spread.addresses),
+    spreadProblem: (state.spread && state.spread.problem) || '',
+    downNodes: list(state.downNodes),
+    failedNodes: list(state.failedNodes),
+    standsInFor: list(state.standsInFor),
+    allocator: state.allocator && (state.allocator.holding || state.allocator.planning)
+      ? state.allocator : null,
+  };
+}
+
+/** Returns the most detailed evidence for each node that a speaker considers down. */
+function downNodes(cluster, all) {
+  return new Map([
+    ...all.flatMap(node => node.downNodes).map(name => [name, 'no speaker hears it']),
+    ...[...failures(all).values()].filter(one => one.check === 'kubelet')
+      .map(one => [one.node, one.message]),
+    ...list(cluster.deadNodes).map(one => [one.node, one.message]),
+  ]);
+}
+
+function hasStatus(all, name, status) {
+  return all.some(node => node.name === name && node.status === status);
+}
+
+/** A speaker that cannot be asked may be the allocator. */
+function anyUnknown(all) {
+  return all.some(node => node.status === 'unknown');
+}
+
+/** Collects failed node checks from all speakers, because a failing node may not respond. */
+function failures(all) {
+  return new Map(all.flatMap(node => node.failedNodes).map(one => [one.node, one]));
+}
+
+function problems(cluster, all, allocator) {
+  const found = [];
+  const isUp = one => !hasStatus(all, one.node, 'down');
+  [...failures(all).values()].filter(isUp)
+    .forEach(one => found.push([one.node, `${one.message}; ${one.fix}`]));
+  if (allocator ? !allocator.holding : !anyUnknown(all)) {
+    found.push(['cluster', 'no speaker allocates: new Services get no address']);
+  }
+  for (const node of all) {
+    if (node.down) {
+      found.push([node.name, `the node is down; ${node.down}; ${CHECK_NODE}`]);
+    } else if (node.status === 'unknown') {
+      found.push([node.name, `the state of its speaker is unknown: ${node.silence}`]);
+    } else if (node.silence) {
+      found.push([node.name, `its speaker is silent: ${node.silence}`]);
+    }
+    node.problems.forEach(one => found.push([node.name, `${one.message}; ${one.fix}`]));
+    if (node.spreadProblem) {
+      found.push([node.name, `it cannot spread addresses: ${node.spreadProblem}`]);
+    }
+  }
+  list(cluster.deadNodes).filter(isUp).forEach(one => found.push([one.node, one.message]));
+  if (allocator) {
+    list(allocator.problems).forEach(one => found.push([
+      one.object, [one.field, one.message].filter(text => text).join(': ') + `; ${one.fix}`]));
+    list(allocator.unassigned).forEach(one => found.push([
+      `Service ${one.service}`, `no address: ${one.reason}`]));
+    list(allocator.unannounced).forEach(one => found.push([one.address, one.reason]));
+  }
+  return found;
+}
+
+/** Returns a key that sorts IPv4 addresses numerically, and before IPv6 addresses. */
+function sortable(address) {
+  return address.includes(':') ? `~${address}`
+    : address.split('.').map(part => part.padStart(6, '0')).join('.');
+}
+
+/**
+ * Returns all addresses in order. `announcers` say that they announce one. If nobody does, `presumed`
+ * is the planned owner that probably still serves it, and `presumption` says why.
+ */
+function addresses(cluster, all) {
+  const rows = new Map();
+  const row = address => {
+    if (!rows.has(address)) {
+      rows.set(address, {address, services: [], candidates: [], announcers: [], routers: [], shares: []});
+    }
+    return rows.get(address);
+  };
+  for (const one of list(cluster.plan && cluster.plan.assignments)) {
+    row(one.address).services = list(one.services);
+    row(one.address).candidates = list(one.candidates).map(candidate => candidate.node);
+  }
+  for (const node of all) {
+    node.announced.forEach(address => row(address).announcers.push(node.name));
+    node.routes.forEach(prefix => row(prefix.replace(/\/(32|128)$/, '')).routers.push(node.name));
+  }
+  for (const node of all) {
+    node.shares.filter(share => share.percent > 0 || rows.has(share.address))
+      .forEach(share => row(share.address).shares.push({...share, node: node.name}));
+  }
+  for (const one of rows.values()) {
+    if (one.announcers.length === 0) {
+      presumeOwner(one, all);
+    }
+    one.owners = one.presumed ? [one.presumed] : one.announcers;
+    one.standbys = one.candidates.filter(name => !one.owners.includes(name));
+    one.liveStandbys = one.standbys.filter(name => !hasStatus(all, name, 'down'));
+    // A spread address without candidates can be part of an aggregated BGP route.
+    one.unserved = one.owners.length + one.routers.length === 0
+      && (one.candidates.length > 0 || one.shares.length === 0);
+    evenOut(one.shares);
+  }
+  return [...rows.values()].sort((a, b) => sortable(a.address) < sortable(b.address) ? -1 : 1);
+}
+
+function presumeOwner(row, all) {
+  const owner = row.candidates[0];
+  const standIns = all.filter(node => node.standsInFor.includes(owner)).map(node => node.name);
+  if (hasStatus(all, owner, 'unknown')) {
+    row.presumed = owner;
+    row.presumption = `unknown (planned: ${owner})`;
+  } else if (standIns.length > 0 && !hasStatus(all, owner, 'down')) {
+    row.presumed = owner;
+    row.presumption = `${owner} (standing in: ${standIns.join(', ')})`;
+  }
+}
+
+/** Each speaker rounds its own share. This removes the error of the sum, as `herald explain` does. */
+function evenOut(shares) {
+  const excess = shares.reduce((sum, share) => sum + share.percent, 0) - 100;
+  const largest = shares.filter(share => share.percent > 0).sort((a, b) => b.percent - a.percent);
+  if (2 * Math.abs(excess) <= largest.length) {
+    largest.slice(0, Math.abs(excess)).forEach(share => share.percent -= Math.sign(excess));
+  }
+}
+
+function describeCluster(cluster) {
+  const all = nodes(cluster);
+  const allocatorNode = all.find(node => node.allocator);
+  const allocator = allocatorNode && allocatorNode.allocator;
+  return {
+    nodes: all,
+    allocatorNode,
+    addresses: addresses(cluster, all),
+    problems: problems(cluster, all, allocator),
+    pools: list(allocator && allocator.pools),
+    moves: list(allocator && allocator.moves),
+  };
+}
+
+/** A complete address or node name matches only itself, so 10.0.0.1 does not find 10.0.0.10. */
+function search(rows, query) {
+  const names = row => [row.address, ...row.owners, ...row.standbys, ...row.routers];
+  const exact = rows.filter(row => names(row).includes(query));
+  return exact.length > 0 ? exact : rows.filter(row =>
+    [...names(row), ...row.services].some(text => text.toLowerCase().includes(query)));
+}

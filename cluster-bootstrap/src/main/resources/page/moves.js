@@ -1,0 +1,95 @@
+// Remembers the moves of addresses, and draws their timeline.
+
+const RECENT_MILLIS = 60000;
+const SAME_EVENT_MILLIS = 10000;
+const MAX_MOVES = 20000;
+const MAX_EVENTS = 30;
+
+/**
+ * The allocator knows why an address moved. But it keeps only the last move, and it may have died
+ * with the node. So the page also notes the moves that it sees, until the allocator explains them.
+ */
+class MoveLog {
+  moves = [];
+  latest = new Map();
+  recorded = new Map();
+  owners = null;
+
+  update(view, now) {
+    view.moves.filter(move => this.recorded.get(move.address) !== move.at)
+      .forEach(move => this.record(move, now));
+    const owners = new Map();
+    for (const {address, announcers} of view.addresses) {
+      const from = this.owners?.get(address);
+      const to = announcers.length === 1 ? announcers[0] : from;
+      owners.set(address, to);
+      if (from && from !== to && this.latest.get(address)?.to !== to) {
+        this.add({address, from, to, time: now, seen: now, observed: true, reason: ''});
+      }
+    }
+    this.owners = owners;
+    this.recent(now).filter(move => move.observed && hasStatus(view.nodes, move.from, 'down'))
+      .forEach(move => move.reason = `${move.from} went down`);
+    this.moves = this.moves.slice(-MAX_MOVES);
+  }
+
+  record({address, from, to, at, reason}, now) {
+    this.recorded.set(address, at);
+    const time = Date.parse(at);
+    const last = this.latest.get(address);
+    if (last?.observed && last.to === to) {
+      Object.assign(last, {time: Math.min(time, last.time), reason, observed: false});
+    } else {
+      // The clocks of the browser and the cluster may differ, so a move that is seen live counts from now.
+      const live = this.owners?.get(address) === from;
+      this.add({address, from, to, time, reason, seen: live ? now : Math.min(time, now)});
+    }
+  }
+
+  add(move) {
+    this.moves.push(move);
+    this.latest.set(move.address, move);
+  }
+
+  /** Returns the last move of each address that has just moved. */
+  recent(now) {
+    return [...this.latest.values()].filter(move => now - move.seen < RECENT_MILLIS);
+  }
+}
+
+/** Joins the moves that left one node at one time for one reason. The newest event comes first. */
+function events(moves) {
+  const all = [];
+  const open = new Map();
+  for (const move of [...moves].sort((a, b) => b.time - a.time)) {
+    const reason = move.reason.replace(`${move.to} took over from `, 'Taken over from ');
+    const key = `${move.from} ${reason}`;
+    if (!open.has(key) || open.get(key).time - move.time > SAME_EVENT_MILLIS) {
+      open.set(key, {time: move.time, from: move.from, reason, moves: []});
+      all.push(open.get(key));
+    }
+    open.get(key).moves.push(move);
+  }
+  return all;
+}
+
+function drawEvent(event, recent) {
+  const date = new Date(event.time);
+  const today = date.toDateString() === new Date().toDateString();
+  const distinct = field => [...new Set(event.moves.map(move => move[field] || 'nobody'))];
+  const targets = distinct('to');
+  return element('li', event.moves.some(move => recent.has(move)) ? 'recent' : '',
+    element('time', 'quiet', today ? date.toLocaleTimeString() : date.toLocaleString()),
+    element('strong', '',
+      `${event.from} → ${targets.length > 3 ? `${targets.length} nodes` : targets.join(', ')}`),
+    element('span', 'address', firstFew(distinct('address'))),
+    element('span', 'quiet', event.reason || 'The allocator has not reported the reason.'));
+}
+
+function drawTimeline(moves, recent) {
+  const all = events(moves);
+  const marked = new Set(recent);
+  update(document.querySelector('#moves ol'), all.slice(0, MAX_EVENTS).map(one => drawEvent(one, marked)));
+  setText('#moves .note', all.length === 0 ? 'No moves are known.'
+    : all.length > MAX_EVENTS ? 'Older moves are not shown.' : '');
+}
