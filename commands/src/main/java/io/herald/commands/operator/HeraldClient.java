@@ -294,23 +294,30 @@ public final class HeraldClient implements AutoCloseable {
         Comparator.comparing((SpeakerPod pod) -> pod.name().equals(last))
             .thenComparing(SpeakerPod::ready)
             .reversed());
-    IOException failure = new IOException("no speaker runs in namespace " + namespace);
-    for (SpeakerPod pod : pods) {
-      try {
-        String page = client.page(pod, path);
-        pagePod = pod.name();
-        return page;
-      } catch (AccessException e) {
-        failure =
-            new IOException(
-                SpeakerClient.isForbidden(e.reason())
-                    ? client.explainForbidden(namespace, e.reason())
-                    : "no speaker can be reached: " + describeError(e.reason()),
-                e);
-      }
+    if (pods.isEmpty()) {
+      throw new IOException("no speaker runs in namespace " + namespace);
     }
-    throw failure;
+    PageReply reply = scatterGather.askInTurn(pods, pod -> page(pod, path), PageReply::served);
+    if (!reply.served()) {
+      throw new IOException(
+          SpeakerClient.isForbidden(reply.text())
+              ? client.explainForbidden(namespace, reply.text())
+              : "no speaker can be reached: " + describeError(reply.text()));
+    }
+    pagePod = reply.pod();
+    return reply.text();
   }
+
+  private PageReply page(SpeakerPod pod, String path) {
+    try {
+      return new PageReply(pod.name(), true, client.page(pod, path));
+    } catch (AccessException e) {
+      return new PageReply(pod.name(), false, e.reason());
+    }
+  }
+
+  /** A file of the page, or the reason why a pod did not serve it. */
+  private record PageReply(String pod, boolean served, String text) {}
 
   /** Computes the allocator's decisions for the current state of the cluster. */
   public AllocatorDecisions decisions(Speakers speakers) throws IOException {

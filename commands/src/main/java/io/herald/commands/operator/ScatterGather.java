@@ -2,6 +2,7 @@ package io.herald.commands.operator;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -20,6 +21,9 @@ import java.util.function.Predicate;
  * the first response and {@code linger} for each further one.
  */
 record ScatterGather(ExecutorService threads, Duration timeout, Duration linger) {
+
+  /** More open requests for the same answer would only congest a slow network. */
+  private static final int MAX_IN_TURN = 3;
 
   /**
    * Sends all requests, and returns the results that arrived in time.
@@ -56,5 +60,40 @@ record ScatterGather(ExecutorService threads, Duration timeout, Duration linger)
       all.forEach(one -> one.cancel(true));
     }
     return results;
+  }
+
+  /**
+   * Returns the first answer, or else the last error. The targets are asked in order, and the next
+   * one is asked after an error or after {@code linger}. Each request must have its own timeout.
+   *
+   * @param targets at least one
+   */
+  <A, B> B askInTurn(List<A> targets, Function<A, B> request, Predicate<B> isAnswer)
+      throws IOException {
+    var running = new ExecutorCompletionService<B>(threads);
+    List<Future<B>> all = new ArrayList<>();
+    int finished = 0;
+    try {
+      while (true) {
+        if (all.size() < Math.min(targets.size(), finished + MAX_IN_TURN)) {
+          A target = targets.get(all.size());
+          all.add(running.submit(() -> request.apply(target)));
+        }
+        Future<B> next = running.poll(linger.toNanos(), TimeUnit.NANOSECONDS);
+        if (next != null) {
+          finished++;
+          if (isAnswer.test(next.get()) || finished == targets.size()) {
+            return next.get();
+          }
+        }
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new IOException("interrupted", e);
+    } catch (ExecutionException e) {
+      throw new IllegalStateException(e.getCause());
+    } finally {
+      all.forEach(one -> one.cancel(true));
+    }
   }
 }

@@ -66,4 +66,16 @@ class ScatterGatherTest {
   void noSpeakerToQuery_givesNoAnswer() throws IOException {
     assertThat(ask(LONG, LONG)).isEmpty();
   }
+
+  private String askInTurn(Duration linger, String... nodes) throws IOException {
+    return new ScatterGather(threads, LONG, linger)
+        .askInTurn(List.of(nodes), ScatterGatherTest::answer, text -> !text.equals("refused"));
+  }
+
+  @Test
+  void askInTurn_passesOverDeadAndRefusingNodes_butWaitsForASlowOne() throws IOException {
+    assertThat(askInTurn(SHORT, "dead", "refusing", "a")).isEqualTo("I am a");
+    assertThat(askInTurn(LONG, "slow", "a")).isEqualTo("I am slow");
+    assertThat(askInTurn(LONG, "refusing", "refusing")).isEqualTo("refused");
+  }
 }
