@@ -127,7 +127,7 @@ public final class Attendance {
               "cluster",
               "the state of the speakers is unknown: none can be reached (%s: %s)"
                   .formatted(first.node(), first.error()),
-              openPort(first)));
+              advice(first)));
     }
     return unknown().stream()
         .map(
@@ -138,11 +138,15 @@ public final class Attendance {
                         .formatted(
                             heard.contains(view.node()) ? ", but others hear it" : "",
                             view.error()),
-                    openPort(view)))
+                    advice(view)))
         .toList();
   }
 
-  static String openPort(SpeakerView view) {
-    return "let the API server reach TCP %d on the nodes".formatted(view.pod().port());
+  /** A slow speaker and a firewall that drops packets both cause a timeout. */
+  static String advice(SpeakerView view) {
+    String open = "let the API server reach TCP %d on the nodes".formatted(view.pod().port());
+    return view.error().matches("(?is).*(no answer|timeout|timed out).*")
+        ? "try again, and check whether the speaker is short of CPU time; otherwise " + open
+        : open;
   }
 }

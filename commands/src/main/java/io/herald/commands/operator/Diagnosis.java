@@ -129,7 +129,7 @@ public record Diagnosis(String cause, String message, String fix) {
     return new Diagnosis(
         UNKNOWN,
         "%s: %s (%s: %s)".formatted(subject, why, example.node(), example.error()),
-        Attendance.openPort(example));
+        Attendance.advice(example));
   }
 
   /** Returns a result if the allocator may be among the speakers that cannot be reached. */
