@@ -25,7 +25,7 @@ import picocli.CommandLine.Option;
       "It compares with the running cluster, or with one in files (--cluster), such as the output"
           + " of 'kubectl get services,nodes,endpointslices,servicel2statuses -A -o yaml'. From the files given with -f it uses only the configuration, and lists the kinds that it ignores.",
       "",
-      "The present node of an address is known from ServiceL2Status objects and events. '?' is an"
+      "The present node of an address is known from ServiceL2Status objects and events. In JSON, '?' is an"
           + " unknown node, and '-' is none. The command assumes that every Node has a speaker that"
           + " reaches every address, and that there are endpoints everywhere if there is no"
           + " EndpointSlice.",
@@ -110,13 +110,16 @@ final class PlanCommand extends Subcommand {
     Documents all = then.with(given);
     List<Map<String, Object>> found =
         problems.stream().map(one -> ConfigurationChecks.row(one, all)).toList();
-    List<Map<String, Object>> changes =
+    List<ServiceChange> changes =
         new Preview(cluster.preview(), before.announcers())
-            .changes(before.snapshot(), after.snapshot()).stream().map(PlanCommand::row).toList();
+            .changes(before.snapshot(), after.snapshot());
     if (output.isTable()) {
       print(isInvalid, found, changes, after.snapshot().services().size());
     } else {
-      output.print(out(), Output.row("problems", found, "changes", changes));
+      output.print(
+          out(),
+          Output.row(
+              "problems", found, "changes", changes.stream().map(PlanCommand::row).toList()));
     }
     if (isInvalid) {
       return INVALID_INPUT;
@@ -127,20 +130,23 @@ final class PlanCommand extends Subcommand {
   private void print(
       boolean isInvalid,
       List<Map<String, Object>> problems,
-      List<Map<String, Object>> changes,
+      List<ServiceChange> changes,
       int services) {
     if (!problems.isEmpty()) {
       printLine(
           isInvalid
               ? "The new configuration is invalid; its invalid parts keep their last valid state."
               : "These parts of the new configuration are ignored, and the rest takes effect:");
-      Output.table(out(), problems);
+      problems.forEach(problem -> PlanText.problem(problem).forEach(this::printLine));
       out().println();
     }
     if (changes.isEmpty()) {
       printLine("Nothing would change for " + count(services, "Service") + ".");
+    } else {
+      changes.forEach(change -> PlanText.change(change).forEach(this::printLine));
+      out().println();
+      printLine(count(changes.size(), "Service") + " would change.");
     }
-    Output.table(out(), changes);
   }
 
   private static Map<String, Object> row(ServiceChange change) {

@@ -193,7 +193,8 @@ class MistakesInFilesTest {
     for (String command : List.of("check", "convert", "plan")) {
       assertThat(run(command, text)).as(command).isPositive();
     }
-    assertThat((commands.out() + commands.err()).lines().filter(line -> line.contains(reason)))
+    String unwrapped = (commands.out() + commands.err()).replaceAll("\n +", " ");
+    assertThat(unwrapped.lines().filter(line -> line.contains(reason)))
         .hasSize(3)
         .allMatch(line -> line.contains(fix));
     assertThat(commands.out()).doesNotContain("there is no configuration");

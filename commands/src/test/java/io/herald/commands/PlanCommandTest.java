@@ -38,10 +38,14 @@ class PlanCommandTest {
 
     assertThat(commands.herald("plan", "-f", wanted, "--cluster", cluster)).isEqualTo(1);
     assertThat(commands.out())
-        .contains("SERVICE", "NEW ADDRESS")
-        .containsPattern("default/dns +192.168.1.215 +192.168.1.211 ")
-        .contains("current IP for \"default/dns\" not allowed by config")
-        .doesNotContain("default/web");
+        .isEqualTo(
+            """
+            default/dns
+              address  192.168.1.215 -> 192.168.1.211
+              reason   ["192.168.1.215"] is not allowed in config
+
+            1 Service would change.
+            """);
   }
 
   @Test
@@ -69,7 +73,7 @@ class PlanCommandTest {
 
     assertThat(commands.herald("plan", "-f", wanted, "--cluster", cluster)).isEqualTo(1);
     assertThat(commands.out())
-        .containsPattern("default/web .* n1 +- ")
+        .contains("n1 -> none")
         .contains("no L2Advertisement covers pool default for default/web");
   }
 
@@ -136,7 +140,7 @@ class PlanCommandTest {
     assertThat(commands.herald("plan", "-f", wanted, "--cluster", cluster)).isEqualTo(2);
     assertThat(commands.out())
         .contains("there is no BFDProfile \"gone\"")
-        .containsPattern("default/dns +192.168.1.215 +192.168.1.211 ");
+        .contains("default/dns", "192.168.1.215 -> 192.168.1.211");
   }
 
   @Test
@@ -156,7 +160,7 @@ class PlanCommandTest {
 
     String bare = commands.file("bare.yaml", pool.substring(pool.indexOf('\n') + 1));
     assertThat(commands.herald("plan", "-f", bare, "--cluster", cluster)).isEqualTo(2);
-    assertThat(commands.out()).contains("such as metallb.io/v1beta1");
+    assertThat(commands.out()).containsIgnoringWhitespaces("such as metallb.io/v1beta1");
   }
 
   @Test
@@ -209,7 +213,7 @@ class PlanCommandTest {
         .as(commands.out())
         .isZero();
     assertThat(commands.herald("plan", "-f", wanted, "--cluster", cluster, "--prune")).isEqualTo(1);
-    assertThat(commands.out()).containsPattern("default/web +192.168.1.210 +10.0.0.");
+    assertThat(commands.out()).contains("192.168.1.210 -> 10.0.0.");
   }
 
   @ParameterizedTest
@@ -224,6 +228,19 @@ class PlanCommandTest {
     assertThat(commands.out()).isEmpty();
 
     assertThat(commands.herald("plan", "-f", empty, "--cluster", now, "--prune")).isEqualTo(2);
-    assertThat(commands.out()).containsPattern("default/web +192.168.1.210 +- ");
+    assertThat(commands.out()).contains("192.168.1.210 -> none");
+  }
+
+  @Test
+  void plan_withLongReasonsAndProblems_fitsEightyColumns() throws Exception {
+    String pool = POOL.formatted("a", "10.0.0.1/32\n  - 127.0.0.1/32");
+    String now = commands.file("now.yaml", CLUSTER, CONFIG_MAP.formatted("layer2"));
+
+    assertThat(commands.herald("plan", "-f", commands.file("new.yaml", pool), "--cluster", now))
+        .isEqualTo(1);
+    assertThat(commands.out())
+        .containsIgnoringWhitespaces("127.0.0.1/32", "no available IPs; add addresses to a pool");
+    assertThat(commands.out().replace(folder.toString(), "").lines())
+        .allMatch(line -> line.length() <= 80);
   }
 }
