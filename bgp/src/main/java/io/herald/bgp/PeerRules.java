@@ -6,6 +6,7 @@ import io.herald.actors.routing.NodeRouting;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /** Validates a BGPPeer as a node would, without needing FRR. */
 public final class PeerRules {
@@ -17,13 +18,34 @@ public final class PeerRules {
    * its BFD profile are assumed to exist.
    */
   public static Optional<String> refusal(BgpPeer peer) {
-    boolean hasSecret = peer.authentication().orElse(null) instanceof BgpPeer.Authentication.Secret;
-    List<BfdProfile> profiles = peer.bfdProfile().map(PeerRules::profile).stream().toList();
-    NodeRouting alone =
+    return refusals(List.of(peer)).values().stream().findFirst();
+  }
+
+  /**
+   * Returns "reason; fix" by name for the valid peers that one node cannot have with the others.
+   */
+  public static Map<String, String> conflicts(List<BgpPeer> peers) {
+    return refusals(peers.stream().filter(peer -> refusal(peer).isEmpty()).toList());
+  }
+
+  private static Map<String, String> refusals(List<BgpPeer> peers) {
+    List<BfdProfile> profiles =
+        peers.stream().flatMap(peer -> peer.bfdProfile().stream()).map(PeerRules::profile).toList();
+    NodeRouting routing =
         new NodeRouting(
-            List.of(hasSecret ? peer.withPassword("any") : peer), profiles, List.of(), "");
-    return new PeerSelection(alone, Map.of())
-        .refusals.stream().findFirst().map(text -> text.substring(text.indexOf(": ") + 2));
+            peers.stream().map(PeerRules::withoutSecret).toList(), profiles, List.of(), "");
+    Map<String, String> byName = new TreeMap<>();
+    for (String refusal : new PeerSelection(routing, Map.of()).refusals) {
+      String[] parts = refusal.substring("BGPPeer ".length()).split(": ", 2);
+      byName.put(parts[0], parts[1]);
+    }
+    return byName;
+  }
+
+  private static BgpPeer withoutSecret(BgpPeer peer) {
+    return peer.authentication().orElse(null) instanceof BgpPeer.Authentication.Secret
+        ? peer.withPassword("any")
+        : peer;
   }
 
   private static BfdProfile profile(String name) {

@@ -25,7 +25,7 @@ import picocli.CommandLine.Option;
           + " its addresses; without these it gets IPv4, or IPv6 if the pools have nothing else.",
       "",
       "Files without an IPAddressPool are checked as part of a configuration. Standard error says"
-          + " which namespace was assumed and which files of a directory were skipped."
+          + " which namespace was assumed and which files and subdirectories were skipped."
     },
     exitCodeList = {
       "0:no errors; there may be warnings",

@@ -1,13 +1,17 @@
 package io.herald.commands;
 
+import io.herald.actors.config.BgpConfiguration;
+import io.herald.actors.config.BgpPeer;
 import io.herald.actors.config.ConfigurationProblem;
 import io.herald.actors.meta.ObjectRef;
 import io.herald.actors.snapshot.ClusterSnapshot;
 import io.herald.actors.snapshot.ServiceKey;
+import io.herald.allocator.placement.Unannounced;
 import io.herald.commands.preview.AllocatorDecisions;
 import io.herald.commands.preview.Preview;
 import io.herald.commands.preview.PreviewSettings;
 import io.herald.kubernetes.configuration.ConfigurationReader;
+import io.herald.kubernetes.configuration.CustomResourceReader;
 import io.herald.kubernetes.configuration.MistypedRanges;
 import io.herald.kubernetes.configuration.ResourceSource;
 import io.herald.kubernetes.documents.ClusterReading;
@@ -17,6 +21,7 @@ import io.herald.kubernetes.documents.DocumentProblems;
 import io.herald.kubernetes.documents.Documents;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -32,6 +37,9 @@ final class ConfigurationChecks {
   private static final Pattern UNMET = Pattern.compile("(?:(metadata\\.\\S+) )?(.*?); (.*)");
 
   private static final Pattern LINE_OF_TEXT = Pattern.compile("line ([0-9]{1,9}): (.*)");
+
+  private static final String VARIABLE_FIX =
+      "substitute the variable first, for example with envsubst";
 
   private ConfigurationChecks() {}
 
@@ -54,8 +62,14 @@ final class ConfigurationChecks {
     problems.addAll(likelyMistakes(documents.seenBy(namespace, configMap)));
     problems.addAll(LabelChecks.of(snapshot));
     problems.addAll(SpreadChecks.ofValues(snapshot));
+    AllocatorDecisions decisions = new Preview(settings, moment.announcers()).decisions(snapshot);
+    Map<BgpPeer, ObjectRef> peers = peers(documents.seenBy(namespace, configMap), snapshot);
+    problems.addAll(PeerLimits.of(peers, snapshot.nodes().values()));
+    MessageLimits.ofBgp(documents, namespace, peers.keySet()).ifPresent(problems::add);
+    problems.addAll(ClusterLimits.of(documents, decisions));
     if (snapshot.configuration().isPresent()) {
-      AllocatorDecisions decisions = new Preview(settings, moment.announcers()).decisions(snapshot);
+      MessageLimits.ofPools(snapshot.configuration().get().pools(), namespace)
+          .ifPresent(problems::add);
       for (ServiceKey service : new TreeSet<>(snapshot.services().keySet())) {
         problems.addAll(ofService(service, decisions));
       }
@@ -63,6 +77,22 @@ final class ConfigurationChecks {
     }
     problems.sort(Comparator.comparing(problem -> !problem.isError()));
     return problems;
+  }
+
+  /** Returns the peers with their objects, even from files without a pool. */
+  private static Map<BgpPeer, ObjectRef> peers(Documents seen, ClusterSnapshot snapshot) {
+    Map<BgpPeer, ObjectRef> peers = new LinkedHashMap<>();
+    if (snapshot.configuration().isPresent()) {
+      BgpConfiguration bgp = snapshot.configuration().get().bgp();
+      bgp.peers()
+          .forEach(
+              peer -> peers.put(peer, Objects.requireNonNull(bgp.peerObjects().get(peer.name()))));
+    } else {
+      for (ResourceSource source : seen.resources("BGPPeer")) {
+        CustomResourceReader.peer(source).ifPresent(peer -> peers.put(peer, source.ref()));
+      }
+    }
+    return peers;
   }
 
   /**
@@ -74,6 +104,7 @@ final class ConfigurationChecks {
     Optional<Document> first =
         documents.needingPools().stream().filter(Document::asWritten).findFirst();
     if (first.isEmpty()) {
+      problems.replaceAll(problem -> ofUnrelatedFiles(problem, documents));
       return problems;
     }
     List<ConfigurationProblem> downgraded = new ArrayList<>();
@@ -94,6 +125,27 @@ final class ConfigurationChecks {
       }
     }
     return downgraded;
+  }
+
+  /** The speakers' own message names a ConfigMap, which the author of the files may not know. */
+  private static ConfigurationProblem ofUnrelatedFiles(
+      ConfigurationProblem problem, Documents documents) {
+    if (!ConfigurationReader.isLackOfPools(problem)
+        || documents.find(problem.object()).isPresent()) {
+      return problem;
+    }
+    return documents.all().stream()
+        .filter(Document::asWritten)
+        .findFirst()
+        .map(
+            first ->
+                new ConfigurationProblem(
+                    first.ref(),
+                    "",
+                    "there is no configuration of pools in the files",
+                    "add the file or directory of your IPAddressPool with -f, or " + problem.fix(),
+                    problem.severity()))
+        .orElse(problem);
   }
 
   private static ConfigurationProblem withFileHint(
@@ -181,11 +233,14 @@ final class ConfigurationChecks {
                                 service,
                                 why.field(),
                                 "has no address: " + why.reason(),
-                                why.fix())))
+                                why.reason().contains("${") ? VARIABLE_FIX : why.fix())))
         .ifPresent(problems::add);
     decisions
         .unannounced(key)
-        .filter(why -> !snapshot.nodes().isEmpty())
+        .filter(
+            why ->
+                !snapshot.nodes().isEmpty()
+                    || why.cause() == Unannounced.Cause.SHARED_IP_WITH_SERVICE_SELECTOR)
         .map(
             why ->
                 ConfigurationProblem.warning(

@@ -47,7 +47,7 @@ final class FileOptions {
         String text = DocumentReader.decode(STDIN, in.readAllBytes());
         documents.addAll(objects(STDIN, text, DocumentReader.read(STDIN, text), configMap, notes));
       } else {
-        for (Path file : files(Path.of(name))) {
+        for (Path file : files(Path.of(name), names, notes)) {
           String text = DocumentReader.decode(file.toString(), content(file));
           List<Document> found = DocumentReader.read(file.toString(), text);
           if (Files.isDirectory(Path.of(name)) && isOfAnotherTool(file, found)) {
@@ -132,17 +132,36 @@ final class FileOptions {
     }
   }
 
-  private static List<Path> files(Path path) throws IOException {
+  private static List<Path> files(Path path, List<String> given, Consumer<String> notes)
+      throws IOException {
     if (!Files.isDirectory(path)) {
       return List.of(path);
     }
     try (Stream<Path> found = Files.list(path)) {
-      List<Path> files = found.filter(FileOptions::isManifest).sorted().toList();
+      List<Path> entries = found.sorted().toList();
+      entries.stream()
+          .filter(entry -> isSkippedDirectory(entry, given))
+          .forEach(
+              entry ->
+                  notes.accept(
+                      "skipped the subdirectory "
+                          + entry
+                          + ": name it as well to include its files"));
+      List<Path> files = entries.stream().filter(FileOptions::isManifest).toList();
       if (files.isEmpty()) {
         throw new IOException(path + ": no file in it ends in .yaml, .yml or .json");
       }
       return files;
     }
+  }
+
+  /** Hidden directories, such as .git, are not worth a note. */
+  private static boolean isSkippedDirectory(Path entry, List<String> given) {
+    Path absolute = entry.toAbsolutePath().normalize();
+    return Files.isDirectory(entry)
+        && !entry.getFileName().toString().startsWith(".")
+        && given.stream()
+            .noneMatch(name -> Path.of(name).toAbsolutePath().normalize().equals(absolute));
   }
 
   private static boolean isManifest(Path file) {

@@ -4,6 +4,7 @@ import static io.herald.commands.Commands.ADVERTISEMENT;
 import static io.herald.commands.Commands.POOL;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -115,5 +116,32 @@ class RepositoryFilesTest {
 
     assertThat(commands.out()).contains("write address-pools");
     assertThat(commands.err()).contains("read as the content of MetalLB's ConfigMap");
+  }
+
+  @Test
+  void subdirectory_isReportedAsSkipped_unlessItIsGivenToo() throws Exception {
+    String inner = Files.createDirectory(folder.resolve("config")).toString();
+    Files.createDirectory(folder.resolve(".git"));
+    commands.file("config/pool.yaml", WHOLE);
+    commands.file(
+        "release.yaml",
+        "{apiVersion: helm.toolkit.fluxcd.io/v2, kind: HelmRelease, metadata: {name: a}}");
+
+    assertThat(commands.herald("check", "-f", folder.toString(), "-f", inner)).isZero();
+    assertThat(commands.err()).doesNotContain("skipped");
+
+    assertThat(commands.herald("check", "-f", folder.toString())).isEqualTo(1);
+    assertThat(commands.err()).contains("skipped the subdirectory " + inner);
+    assertThat(commands.out()).contains("IPAddressPool with -f").doesNotContain("ConfigMap");
+  }
+
+  @Test
+  void variable_inAService_isExplained() throws Exception {
+    assertThat(
+            check(
+                WHOLE,
+                "{apiVersion: v1, kind: Service, metadata: {name: w}, spec: {type: LoadBalancer, loadBalancerIP: '${IP}', ports: [{port: 80}]}}"))
+        .isEqualTo(1);
+    assertThat(commands.out()).contains("substitute the variable");
   }
 }

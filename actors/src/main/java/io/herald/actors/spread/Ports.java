@@ -19,7 +19,7 @@ public record Ports(List<ServicePort> listed, boolean complete) {
   public static final Ports UNKNOWN = new Ports(List.of(), false);
 
   /** Limits the size of a table entry. */
-  private static final int MAX_LISTED = 64;
+  public static final int MAX_LISTED = 64;
 
   public Ports {
     listed =

@@ -29,10 +29,10 @@ import java.util.stream.Stream;
 /** Lists the announced addresses with their pods and source ranges. Made for one pass. */
 public final class ServedTable {
   /** The most pods and source ranges in one part of the table, so that it fits into a message. */
-  static final int MAX_PER_PART = 3000;
+  public static final int MAX_PER_PART = 3000;
 
   /** The most pods of one Service, counted once for each port. */
-  private static final int MAX_PER_SERVICE = 1000;
+  public static final int MAX_PER_SERVICE = 1000;
 
   private final ClusterSnapshot snapshot;
   private final SortedMap<IpAddress, Set<ServiceKey>> users = new TreeMap<>();

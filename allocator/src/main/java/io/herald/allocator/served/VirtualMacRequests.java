@@ -31,7 +31,7 @@ import java.util.stream.Stream;
  */
 public final class VirtualMacRequests {
   /** Each costs broadcasts, and an entry in the network card's unicast filter. */
-  static final int MAX_ADDRESSES = 64;
+  public static final int MAX_ADDRESSES = 64;
 
   private final SpreadInput input;
   private final Set<String> pools;

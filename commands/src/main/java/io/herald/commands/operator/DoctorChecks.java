@@ -23,9 +23,9 @@ public final class DoctorChecks {
   private static final int MIN_FRAMES = 20;
 
   /** The supported size, as docs/limits.md states it. */
-  static final int MAX_SPEAKERS = 24;
+  public static final int MAX_SPEAKERS = 24;
 
-  static final int MAX_NODES = 100;
+  public static final int MAX_NODES = 100;
 
   private final Evidence evidence;
   private final Speakers speakers;

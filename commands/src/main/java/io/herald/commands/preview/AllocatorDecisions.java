@@ -52,6 +52,7 @@ public final class AllocatorDecisions {
   private final AllocationSettings allocationSettings;
   private final PlacementSettings placementSettings;
   private final AllocationResult allocation;
+  private final Map<ServiceKey, List<IpAddress>> announced;
   private final PlacementInput input;
   private final PlacementResult placement;
   private final RoutingResult routing;
@@ -97,7 +98,7 @@ public final class AllocatorDecisions {
             PlacementSettings.DEFAULT_MAX_CANDIDATES,
             NODE);
     allocation = Allocation.reconcile(facts.snapshot(), Ledger.EMPTY, allocationSettings);
-    Map<ServiceKey, List<IpAddress>> announced = allocation.announced();
+    announced = allocation.announced();
     ClusterSnapshot observed = observed(facts);
     input = new PlacementInput(observed, announced, facts.speakers(), facts.plan(), Set.of());
     placement = Placement.place(input, placementSettings, new PlanVersion(1, 1));
@@ -133,6 +134,11 @@ public final class AllocatorDecisions {
   /** Returns the addresses that Herald allocates to a Service. */
   public List<IpAddress> held(ServiceKey service) {
     return allocation.addressesByService().getOrDefault(service, List.of());
+  }
+
+  /** Returns the addresses that Herald announces for a Service, whoever has assigned them. */
+  public List<IpAddress> announced(ServiceKey service) {
+    return announced.getOrDefault(service, List.of());
   }
 
   /** Returns the messages of the events that the allocator would publish for a Service. */
