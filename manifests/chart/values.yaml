@@ -41,6 +41,7 @@ speaker:
   # These apply to the pods.
   labels: {}
   podAnnotations: {}
+  # The containers run as root, so runAsNonRoot is refused.
   securityContext: {}
   runtimeClassName: ""
   # Empty: system-node-critical.

@@ -25,6 +25,7 @@ WARNING: speaker.{{ $probe }} may fail on a busy node. Remove it to get timeoutS
 {{- if hasSuffix "metallb/speaker" $speaker.image.repository }}
 WARNING: speaker.image.repository is {{ $speaker.image.repository }}, which looks like MetalLB's image. Set it to the repository of Herald's image.
 {{- end }}
+{{- include "herald.startNotes" . }}
 {{- with .Values.controller }}
 Without effect, since Herald has no controller:{{ range $name, $_ := . }} controller.{{ $name }}{{ end }}
 {{- end }}

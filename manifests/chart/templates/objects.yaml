@@ -26,6 +26,9 @@
 {{- $object := fromYaml . }}
 {{- if eq $object.kind "DaemonSet" }}
 {{- include "herald.speaker" (dict "object" $object "settings" $settings "Values" $.Values "Chart" $.Chart) }}
+{{- with print (include "herald.podProblems" $object) (include "herald.settingProblems" $) }}
+{{- fail (print "the speakers could not start with these values:" .) }}
+{{- end }}
 {{- else if eq $object.kind "ServiceAccount" }}
 {{- $_ := set $object.metadata "name" ($speaker.serviceAccount.name | default $object.metadata.name) }}
 {{- with $speaker.serviceAccount.annotations }}

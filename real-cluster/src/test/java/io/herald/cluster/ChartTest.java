@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.herald.bootstrap.settings.SettingsException;
+import io.herald.bootstrap.settings.SettingsLoader;
 import io.herald.lab.Checkout;
 import io.herald.lab.Kubectl;
 import io.herald.lab.apiserver.json.Json;
@@ -14,7 +16,13 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -23,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.aggregator.ArgumentsAccessor;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests how Helm renders the chart, without a cluster. */
 @Tag("io")
@@ -207,7 +216,8 @@ final class ChartTest {
       speaker.readinessProbe.enabled=true,speaker.readinessProbe.timeoutSeconds=9 | DaemonSet | containers/0/readinessProbe | {"httpGet":{"path":"/ready","port":"management"},"periodSeconds":4,"timeoutSeconds":9,"failureThreshold":4}
       speaker.runtimeClassName=crun | DaemonSet | runtimeClassName | "crun"
       speaker.securityContext.fsGroup=7 | DaemonSet | securityContext | {"fsGroup":7}
-      speaker.extraContainers[0].name=more | DaemonSet | containers/1 | {"name":"more"}
+      speaker.extraContainers[0].name=more,speaker.extraContainers[0].image=a | DaemonSet | containers/1 | {"name":"more","image":"a"}
+      speaker.image.repository=r:5000/h,speaker.image.tag=1@sha256:ab | DaemonSet | containers/0/image | "r:5000/h:1@sha256:ab"
       speaker.serviceAccount.annotations.team=net | ServiceAccount | /metadata/annotations | {"team":"net"}
       speaker.memberlist.mlBindPort=17946 | ConfigMap | /data | {"HERALD_NETWORK_MESH_PORT":"17946"}
       imagePullSecrets[0].name=key | DaemonSet | imagePullSecrets | [{"name":"key"}]
@@ -330,6 +340,98 @@ final class ChartTest {
     var refused = template("--set " + value);
     assertThat(refused.succeeded()).isFalse();
     assertThat(refused.output()).contains(message);
+  }
+
+  @ParameterizedTest(name = "{0}")
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+      speaker.securityContext.runAsNonRoot=true | false | runAsNonRoot is true
+      speaker.securityContext.sysctls[0].name=net.ipv4.ip_forward | false | set it on the nodes
+      speaker.labels.app\\.kubernetes\\.io/name=metallb | false | speaker.labels changes
+      speaker.nodeSelector.kubernetes\\.io/os=windows | false | only on linux
+      speaker.resources.requests.memory=512Mi | false | more than the limit of 320Mi
+      speaker.livenessProbe.successThreshold=2 | false | successThreshold must be 1
+      speaker.image.repository=r.example/herald:1.0 | false | invalid image
+      speaker.image.tag=sha256:ab | false | invalid image
+      speaker.extraContainers[0].name=speaker | false | repeats the name speaker
+      speaker.extraContainers[0].name=a | false | a name and an image
+      speaker.extraContainers[0].ports[0].containerPort=8558 | false | 8558/TCP of speaker
+      prometheus.metricsPort=8558 | false | are both 8558
+      speaker.securityContext.runAsUser=1500 | true | must run as root
+      speaker.securityContext.readOnlyRootFilesystem=true | true | is not a field of a pod
+      speaker.nodeSelector.kubernetes\\.io/arch=arm | true | has no image
+      prometheus.metricsPort=80 | true | prometheus.metricsPort is 80
+      settings.HERALD_METRICS_TLS_FOLDER=/tls | true | mounts nothing there
+      settings.HERALD_NETWORK_BIND_HOST=127.0.0.1 | true | applies to all nodes
+      speaker.extraContainers[0].name=a,speaker.extraContainers[0].image=a,speaker.extraContainers[0].volumeMounts[0].name=b | true | which the pod lacks
+      speaker.serviceAccount.create=false | true | only if the ServiceAccount exists
+      speaker.runtimeClassName=kata | true | only if the RuntimeClass exists
+      """)
+  void value_thatKeepsThePodFromStarting_isRefusedOrExplained(
+      String value, boolean accepted, String message) {
+    var result = template("--set crds.enabled=false," + value);
+    assertThat(result.output()).contains(message);
+    assertThat(result.succeeded()).isEqualTo(accepted);
+  }
+
+  /** Gives each setting that has a rule the same value, and compares which ones are refused. */
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "on", "True", "-", "0", "9", "19", "20", "99", "100", "499", "0.5s", "999ms", "1second",
+        "5s", "5001", "1m", "60001", "65536", "5m", "301s", "10m", "601s", "1h", "61m", "1m30s"
+      })
+  void settingRules_agreeWithTheSpeaker(String value) throws IOException {
+    var rules = Files.readString(Checkout.file("manifests/chart/setting-rules.yaml"));
+    var names =
+        Pattern.compile("HERALD_\\w+").matcher(rules).results().map(MatchResult::group).toList();
+    var output = template(options(names.stream().map(name -> name + "=" + value))).output();
+
+    for (var name : names) {
+      var ownProblems =
+          speakerProblems(name + "=" + value).stream()
+              .filter(one -> !one.contains("is less than"))
+              .toList();
+      assertThat(output.contains("settings." + name + " is "))
+          .as("%s: %s%n%s", name, ownProblems, output)
+          .isEqualTo(!ownProblems.isEmpty());
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "HERALD_LIVENESS_HELLO_INTERVAL=51ms, false",
+    "HERALD_LIVENESS_HELLO_INTERVAL=300ms HERALD_LIVENESS_HELLO_DEADLINE=1.5s, true",
+    "HERALD_LIVENESS_HELLO_DEADLINE=1501ms, false",
+    "HERALD_ALLOCATOR_LEASE_DURATION=2s, true",
+    "HERALD_ALLOCATOR_LEASE_DURATION=2s HERALD_ALLOCATOR_LEASE_RETRY_PERIOD=2s, false",
+    "HERALD_NETWORK_MESH_PORT=8558, false",
+    "HERALD_NETWORK_EXCLUDED_INTERFACES=*wlan, false",
+    "HERALD_DISCOVERY_METHOD=list, false"
+  })
+  void settingsTogether_areAcceptedExactlyIfTheSpeakerAcceptsThem(String settings, boolean valid) {
+    assertThat(speakerProblems(settings.split(" ")).isEmpty()).isEqualTo(valid);
+    assertThat(template(options(Stream.of(settings.split(" ")))).output())
+        .contains(valid ? "kind: DaemonSet" : "could not start");
+  }
+
+  private static String options(Stream<String> settings) {
+    return settings.collect(
+        Collectors.joining(",settings.", "--set crds.enabled=false --set-string settings.", ""));
+  }
+
+  private static List<String> speakerProblems(String... settings) {
+    var variables =
+        new HashMap<>(Map.of("HERALD_NODE_NAME", "a", "HERALD_NETWORK_HOST", "192.0.2.1"));
+    Stream.of(settings).map(one -> one.split("=", 2)).forEach(one -> variables.put(one[0], one[1]));
+    try {
+      new SettingsLoader(variables, Map.of(), Optional.empty()).load();
+      return List.of();
+    } catch (SettingsException e) {
+      return e.problems();
+    }
   }
 
   @Test
