@@ -6,9 +6,11 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.herald.actors.testing.NeedsRoot;
 import io.herald.lab.Checkout;
 import io.herald.lab.network.ProgramResult;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer.OrderAnnotation;
@@ -18,6 +20,7 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Tests {@code bin/load} and {@code bin/install} on an API server without nodes. The programs that
@@ -48,7 +51,9 @@ class InstallIT {
       cd ../programs
       echo 'echo "${0##*/} $*"' | tee skopeo >kind
       echo 'echo "${0##*/} $*"; case $* in *import* | load) tar -xO manifest.json ;; esac' |
-        tee k3s k0s microk8s podman >ctr
+        tee k3s k0s podman >ctr
+      # microk8s adds an option of its own, so the real ctr checks that it accepts both.
+      { echo "'%s/ctr'"' --namespace k8s.io "$2" "$3" help >/dev/null || exit'; cat ctr; } >microk8s
       cat >ssh <<'END'
       host=$1; shift
       [ "$1" != uname ] || { [ $host = pi ] && echo aarch64 || echo x86_64; exit; }
@@ -70,7 +75,7 @@ class InstallIT {
         mkdir -p /var/lib/rancher/rke2/bin && cp "${0%%/*}/ctr" /var/lib/rancher/rke2/bin/
         PATH=/usr/bin:/bin
       fi
-      exec sh -c "$2"
+      exec "${LOGIN_SHELL:-sh}" -c "$2"
       END
       sed -i '1i #!/bin/sh' * && chmod +x *
       """;
@@ -114,7 +119,10 @@ class InstallIT {
     started = Optional.of(RealCluster.start(ClusterOptions.withoutNodes("")));
     terminal = new Terminal(started.orElseThrow(), folder);
     terminal
-        .run("set -e\n" + COPY.formatted(Checkout.file("target/manifests").toAbsolutePath()))
+        .run(
+            "set -e\n"
+                + COPY.formatted(
+                    Checkout.file("target/manifests").toAbsolutePath(), Programs.folder()))
         .orThrow("copying the checkout");
   }
 
@@ -149,7 +157,8 @@ class InstallIT {
   @Order(1)
   void load_withEachMethod_givesTheImageANameWithAHost() {
     assertThat(succeed("bin/load --built --ssh k3s,root@two"))
-        .containsSubsequence("ssh k3s", "k3s ctr -n k8s.io images import -", "ssh root@two")
+        .containsSubsequence(
+            "ssh k3s", "k3s ctr --namespace k8s.io images import -", "ssh root@two")
         .contains("[\"localhost/herald:1.2.3\",\"herald:0.3.0\"]");
     assertThat(succeed("bin/load --built --kind test"))
         .contains("kind load image-archive --name test ");
@@ -171,8 +180,26 @@ class InstallIT {
   void load_bySsh_usesTheKubeletsContainerd_andPinsTheImage(String host, String ctr) {
     assertThat(succeed("bin/load --built --ssh " + host).lines())
         .contains(
-            ctr + " -n k8s.io images import -",
-            ctr + " -n k8s.io images label localhost/herald:1.2.3 io.cri-containerd.pinned=pinned");
+            ctr + " --namespace k8s.io images import -",
+            ctr
+                + " --namespace k8s.io images label localhost/herald:1.2.3 io.cri-containerd.pinned=pinned");
+  }
+
+  @Test
+  @Order(0)
+  void load_bySsh_worksIfTheLoginShellIsZsh() {
+    assumeTrue(terminal.run("command -v zsh").succeeded(), "install zsh first");
+
+    assertThat(terminal.succeed("LOGIN_SHELL=zsh copy/bin/load --built --ssh k3s"))
+        .contains("k3s ctr --namespace k8s.io images label localhost/herald:1.2.3");
+  }
+
+  @Test
+  @Order(0)
+  void release_toDockerHub_isRefusedBeforeAnythingIsPushed() {
+    assertThat(fail(64, "bin/release 1.2.3 --built --push --registry docker.io/team"))
+        .contains("Docker Hub")
+        .doesNotContain("skopeo");
   }
 
   @Test
@@ -323,6 +350,37 @@ class InstallIT {
 
   @Test
   @Order(6)
+  void install_forcedOverAnOverlay_keepsIt() {
+    kubectl("apply -k manifests/overlays/bgp-spread");
+
+    succeed("bin/install --force");
+
+    assertThat(succeed("bin/installed-overlay")).isEqualToIgnoringNewLines("overlays/bgp-spread");
+  }
+
+  static Stream<String> overlays() throws IOException {
+    try (var folders = Files.list(Checkout.file("manifests/overlays"))) {
+      var names = folders.map(overlay -> "overlays/" + overlay.getFileName()).sorted().toList();
+      return Stream.concat(Stream.of("base"), names.stream());
+    }
+  }
+
+  /** This runs last, because it replaces the installation. */
+  @ParameterizedTest
+  @MethodSource("overlays")
+  void installedOverlay_namesTheAppliedDirectory_andItsFileInARelease(String overlay) {
+    kubectl("delete daemonsets -A -l app.kubernetes.io/name=herald");
+    assertThat(fail(1, "bin/installed-overlay")).contains("not installed");
+
+    kubectl("apply -k manifests/" + overlay);
+
+    var file = overlay.replace("base", "herald").replace("overlays/", "herald-") + ".yaml";
+    assertThat(succeed("bin/installed-overlay").strip()).isEqualTo(overlay);
+    assertThat(succeed("bin/installed-overlay --file").strip()).isEqualTo(file);
+  }
+
+  @Test
+  @Order(7)
   void install_withAnImage_needsNoBuild() {
     terminal.run("rm -r copy/target copy/cluster-bootstrap").orThrow("rm");
     assertThat(fail(66, "bin/install")).contains("run bin/load first, or give --image");
