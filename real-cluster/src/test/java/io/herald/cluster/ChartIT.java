@@ -3,63 +3,106 @@ package io.herald.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.herald.lab.Checkout;
-import io.herald.lab.Kubectl;
 import io.herald.lab.apiserver.json.Json;
 import io.herald.lab.probe.ProbeSpec;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.MethodOrderer.OrderAnnotation;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Installs Herald from the release folder only, with and without Helm. This class runs late,
- * because uninstalled speakers lose their permissions before they terminate.
+ * Installs Herald from a release as docs/releases.md describes, with and without Helm. This class
+ * runs late, because uninstalled speakers lose their permissions before they terminate.
  */
 @OnCluster(nodes = 2)
+@TestMethodOrder(OrderAnnotation.class)
 class ChartIT {
-  private static final Path FRR = Checkout.file("cluster-bootstrap/target/herald-frr-image.tar");
-  private static final Path RELEASE = Checkout.file("real-cluster/target/release");
+  private static final Manual PAGE = new Manual("docs/releases.md");
 
   private final TestCluster herald;
+
+  @TempDir Path folder;
+  @AutoClose private LoopbackRegistry registry;
+  private Terminal terminal;
+  private Path release;
 
   ChartIT(TestCluster herald) {
     this.herald = herald;
   }
 
-  @Test
-  void release_installedUpgradedAndRemovedByHelm_losesNoRequestAndKeepsThePools(
-      @TempDir Path folder) throws IOException {
-    var helm = Chart.helm(herald.cluster().controlPlane().kubeconfig());
-    assumeTrue(helm.isPresent(), Chart.MISSING);
-    assumeTrue(Files.exists(FRR), "run bin/image frr first");
+  @BeforeEach
+  void startRegistry() throws IOException {
+    assumeTrue(Files.exists(TestCluster.FRR_IMAGE), "run bin/image frr first");
     assumeTrue(Files.exists(LoopbackRegistry.PROGRAM), "install docker-registry first");
-    String image;
-    try (var registry = new LoopbackRegistry(folder)) {
-      image = pushAndPull(registry.host() + "/team", helm.get(), folder);
+    terminal = Terminal.inCopy(herald.cluster(), folder.resolve("herald")).withHelm();
+    release = folder.resolve("herald/target/release");
+    registry = new LoopbackRegistry(folder);
+  }
+
+  @Test
+  @Order(1)
+  void load_intoARegistry_pushesEveryImageThatTheChartAndTheKustomizationsName()
+      throws IOException {
+    terminal.succeed(
+        registry.adapt("bin/load --registry registry.example/team --bgp --built --insecure"));
+
+    var rendered = new ArrayList<String>();
+    rendered.add(
+        terminal.succeed("helm template \"$(bin/chart --built)\" --set speaker.frr.enabled=true"));
+    for (var page : List.of("docs/image.md", Manual.MIGRATION.toString())) {
+      var kustomization = new Manual(page).yaml().replace("/base]", "/overlays/bgp]");
+      Files.writeString(folder.resolve("kustomization.yaml"), registry.adapt(kustomization));
+      rendered.add(terminal.succeed("kubectl kustomize .."));
     }
-    commandsOfTheRelease_run(folder);
+
+    for (var objects : rendered) {
+      var images =
+          Json.readAll(objects).stream()
+              .flatMap(object -> object.findValuesAsText("image").stream());
+      assertThat(images.distinct()).hasSize(2).allSatisfy(this::assertPushed);
+    }
+  }
+
+  @Test
+  @Order(2)
+  void release_installedUpgradedAndRemovedByHelm_losesNoRequestAndKeepsThePools()
+      throws IOException {
+    registry.release(terminal);
+    var image = registry.host() + "/team/herald:1.2.3";
+    assertPushed(image);
+    assertPushed(registry.host() + "/team/herald-frr:1.2.3");
+    commandsOfTheRelease_run();
     billOfMaterials_listsJarsAndDebianPackages();
+    filesForReplacingMetalLb_useOnlyItsNamespace();
+    assertThat(release.resolve("NOTES.md")).content().doesNotContain("](docs/");
+    // The nodes do not reach this machine's loopback interface.
+    terminal.succeed(
+        "skopeo copy --src-tls-verify=false docker://%1$s docker-archive:../pulled.tar:%1$s"
+            .formatted(image));
     herald.cluster().load(folder.resolve("pulled.tar"));
     herald.pool("192.168.1.210-192.168.1.219");
     herald.web("web", 2);
     var address = herald.awaitAddress("web");
 
-    var chart = folder.resolve("herald-9.8.7.tgz").toString();
     // Helm adopts the objects that kustomize has installed.
-    var notes =
-        helm(
-            helm.get(),
-            "install herald " + chart + " --take-ownership --set controller.logLevel=info");
+    var notes = helm(PAGE.script("Install with Helm"), "--set controller.logLevel=info");
     assertThat(notes).contains("Without effect").contains("controller.logLevel");
     assertThat(speaker("{.spec.template.spec.containers[0].image}")).isEqualTo(image);
     assertThat(herald.awaitPage(address)).startsWith("web-");
 
     // The speakers restart one after the other, while a client keeps sending requests.
     var probe = herald.cluster().client().start(ProbeSpec.tcp(address, 80).every(20).timeout(3000));
-    helm(helm.get(), "upgrade herald " + chart + " --set speaker.logLevel=debug");
+    helm(
+        new Manual("docs/upgrade.md").script("Upgrade a release with Helm"),
+        "--set speaker.logLevel=debug");
     var result = probe.stop();
     assertThat(result.answered()).isPositive();
     assertThat(result.lost() - result.cut()).as("%s", result).isZero();
@@ -72,49 +115,39 @@ class ChartIT {
         .filteredOn(name -> name.endsWith("/herald-dead-endpoints"))
         .hasSize(2);
 
-    helm(helm.get(), "uninstall herald");
+    helm("helm uninstall herald", "-n herald-system");
     assertThat(herald.kubectl(permission)).doesNotContain("herald-dead-endpoints");
     assertThat(herald.kubectl("-n herald-system get daemonsets,ipaddresspools -o name").lines())
         .containsExactly("ipaddresspool.metallb.io/lan");
 
     // The same release is now installed without Helm.
-    herald.kubectl("apply -f " + RELEASE.resolve("herald.yaml"));
-    herald.awaitSpeakers();
+    terminal.succeed("cd target/release\n" + PAGE.script("Install with kubectl"));
     assertThat(speaker("{.spec.template.spec.containers[0].image}")).isEqualTo(image);
     herald.service("second", "web");
     assertThat(herald.awaitPage(herald.awaitAddress("second"))).startsWith("web-");
     assertThat(herald.addresses("web")).containsExactly(address);
   }
 
-  /**
-   * Pushes a release, and pulls its image and its chart into the folder, since the nodes do not
-   * reach this machine's loopback interface.
-   *
-   * @return the image's name
-   */
-  private static String pushAndPull(String registry, Kubectl helm, Path folder) {
-    var release =
-        "v9.8.7 --built --push --insecure --registry %s --to %s".formatted(registry, RELEASE);
-    Chart.script("release", release.split(" ")).orThrow("bin/release");
-    var image = registry + "/herald:9.8.7";
-    for (var name : List.of(image, registry + "/herald-frr:9.8.7")) {
-      var index = Chart.run("skopeo", "inspect", "--raw", "--tls-verify=false", "docker://" + name);
-      assertThat(Json.read(index.orThrow("skopeo inspect")).findValues("platform")).isNotEmpty();
-    }
-    var archive = "docker-archive:%s:%s".formatted(folder.resolve("pulled.tar"), image);
-    Chart.run("skopeo", "copy", "--src-tls-verify=false", "docker://" + image, archive)
-        .orThrow("skopeo copy");
-    var pull =
-        "pull oci://%s/charts/herald --version 9.8.7 --plain-http -d %s"
-            .formatted(registry, folder);
-    helm.run("", pull.split(" ")).orThrow("helm pull");
-    return image;
+  private void assertPushed(String image) {
+    assertThat(image).startsWith(registry.host() + "/");
+    var index = terminal.succeed("skopeo inspect --raw --tls-verify=false docker://" + image);
+    assertThat(Json.read(index).findValues("platform")).isNotEmpty();
   }
 
-  private void commandsOfTheRelease_run(Path folder) {
+  private void filesForReplacingMetalLb_useOnlyItsNamespace() throws IOException {
+    for (var command : PAGE.kubectl("Replace MetalLB")) {
+      var objects =
+          Json.readAll(Files.readString(release.resolve(command.replace("apply -f ", ""))));
+      assertThat(objects)
+          .flatMap(object -> object.path("subjects").findValuesAsText("namespace"))
+          .containsOnly("metallb-system");
+    }
+  }
+
+  private void commandsOfTheRelease_run() {
     var kubeconfig = "KUBECONFIG=" + herald.cluster().controlPlane().kubeconfig();
     var plugin = folder.resolve("kubectl-herald/kubectl-herald").toString();
-    var unpack = "tar -C %s -xf %s/kubectl-herald".formatted(folder, RELEASE);
+    var unpack = "tar -C %s -xf %s/kubectl-herald".formatted(folder, release);
 
     Chart.run("sh", "-c", unpack + ".tar.gz").orThrow("tar");
     assertThat(
@@ -134,15 +167,15 @@ class ChartIT {
         .contains("speakers in namespace herald-system");
   }
 
-  private static void billOfMaterials_listsJarsAndDebianPackages() throws IOException {
+  private void billOfMaterials_listsJarsAndDebianPackages() throws IOException {
     assertThat(
-            Json.read(Files.readString(RELEASE.resolve("herald.cdx.json")))
+            Json.read(Files.readString(release.resolve("herald.cdx.json")))
                 .findValuesAsText("purl"))
         .anyMatch(purl -> purl.startsWith("pkg:maven/com.typesafe.akka/akka-actor_2.13@2.8.5"))
         .anyMatch(purl -> purl.startsWith("pkg:deb/debian/libpcap0.8@"))
         .noneMatch(purl -> purl.contains("SNAPSHOT") || purl.contains("junit"));
     assertThat(
-            Json.read(Files.readString(RELEASE.resolve("herald-frr.cdx.json")))
+            Json.read(Files.readString(release.resolve("herald-frr.cdx.json")))
                 .findValuesAsText("name"))
         .contains("frr");
   }
@@ -151,8 +184,7 @@ class ChartIT {
     return herald.kubectl("-n herald-system get daemonset speaker -o jsonpath=" + path);
   }
 
-  private static String helm(Kubectl helm, String command) {
-    return helm.run("", (command + " -n herald-system --wait --timeout 3m").split(" "))
-        .orThrow("helm " + command);
+  private String helm(String command, String options) {
+    return terminal.succeed(registry.adapt(command).strip() + " --wait --timeout 3m " + options);
   }
 }

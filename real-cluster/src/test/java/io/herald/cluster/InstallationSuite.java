@@ -16,6 +16,7 @@ import org.junit.platform.suite.api.Suite;
   RightsIT.class,
   ManualIT.class,
   RoutedServicesIT.class,
+  UpgradePageIT.class,
   UninstallIT.class,
   ChartIT.class,
   MigrationIT.class

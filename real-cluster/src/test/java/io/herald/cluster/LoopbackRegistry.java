@@ -1,6 +1,8 @@
 package io.herald.cluster;
 
 import io.herald.actors.testing.FreePorts;
+import io.herald.lab.Checkout;
+import io.herald.lab.apiserver.json.Json;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -35,6 +37,29 @@ final class LoopbackRegistry implements AutoCloseable {
 
   String host() {
     return "127.0.0.1:" + port;
+  }
+
+  /** Rewrites the manual's commands, so that they use this registry instead of the example. */
+  String adapt(String commands) {
+    return commands
+        .replace("oci://registry.example", "--plain-http oci://registry.example")
+        .replace("registry.example", host());
+  }
+
+  /**
+   * Runs the release workflow's own command for version 1.2.3, with the images that are built. It
+   * writes the files to {@code target/release}.
+   */
+  void release(Terminal terminal) throws IOException {
+    var workflow = Json.read(Files.readString(Checkout.file(".github/workflows/release.yml")));
+    var command =
+        workflow.findValuesAsText("run").stream()
+            .filter(line -> line.startsWith("bin/release"))
+            .findFirst()
+            .orElseThrow();
+    terminal.succeed(
+        "GITHUB_REF_NAME=v1.2.3 REGISTRY=%s/team; %s --built --insecure"
+            .formatted(host(), command));
   }
 
   private boolean listens() {

@@ -1,5 +1,6 @@
 package io.herald.cluster;
 
+import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.herald.lab.Checkout;
@@ -21,7 +22,8 @@ final class Manual {
 
   /** Indented text that begins differently is a configuration, a diagram or command output. */
   private static final Pattern COMMAND =
-      Pattern.compile(" {4,}(\\$ )?((?:kubectl|helm|kind|curl|ip|ln|export|bin/\\w+)\\b.*)");
+      Pattern.compile(
+          " {4,}(\\$ )?((?:kubectl|helm|kind|curl|ip|ln|export|sha256sum|(?:\\.\\./previous/)?bin/\\w+)\\b.*)");
 
   private static final Pattern VARIABLE = Pattern.compile(" {4,}([A-Z]+=\\S+)");
 
@@ -128,6 +130,16 @@ final class Manual {
     var found = commands.stream().filter(each -> each.section().contains(begin)).toList();
     assertThat(found).as("commands of \"%s\" in %s", begin, page).isNotEmpty();
     return found;
+  }
+
+  /** Returns the commands of a section as one script, which stops at the first failure. */
+  String script(String begin) {
+    return commands(begin).stream().map(Command::text).collect(joining("\n", "set -e\n", "\n"));
+  }
+
+  /** Returns the content of the page's first YAML block. */
+  String yaml() throws IOException {
+    return Files.readString(Checkout.file(page)).split("```(yaml)?\n", -1)[1];
   }
 
   /** The arguments of each kubectl in a section, in order. */

@@ -3,7 +3,6 @@ package io.herald.cluster;
 import static java.util.Map.entry;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.herald.lab.Checkout;
 import io.herald.lab.cli.ControlServer;
 import io.herald.lab.network.ProgramResult;
 import java.nio.file.Files;
@@ -19,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Installs Herald as the README describes, and then runs the manual's commands in the README's
  * order, except those that run elsewhere. No example may change the reader's pool or undo the
- * installation.
+ * installation. The commands run on the cluster's client, so no example reaches a real host.
  */
 @OnCluster(installed = false, nodes = 2)
 class ManualIT {
@@ -29,16 +28,23 @@ class ManualIT {
   /** The reader's address range, which no sample uses. */
   private static final String RANGE = "192.168.7.10-192.168.7.20";
 
-  private static final Path FRR = Checkout.file("cluster-bootstrap/target/herald-frr-image.tar");
-
-  /** Sections that replace or remove the README's installation, and the test that runs each. */
+  /**
+   * Sections that replace or remove the README's installation, by prefix, and the test that runs
+   * each.
+   */
   private static final Map<String, String> OTHER_WAYS =
       Map.of(
           "README.md ### Remove it", "UninstallIT",
           "docs/install.md ## With kubectl", "TestCluster",
+          "docs/releases.md", "ChartIT",
+          "docs/upgrade.md ### Upgrade", "UpgradePageIT",
+          "docs/upgrade.md ### Go back", "UpgradePageIT",
           "docs/upgrade.md ### From Helm to kubectl", "OlderKubernetesIT",
           "docs/upgrade.md ### Keeping the pools", "UninstallIT and MigrationIT",
           "docs/upgrade.md ### Deleting the pools too", "UninstallIT");
+
+  /** These pages need a DHCP server or a router. */
+  private static final List<String> NETWORK_POOLS = List.of("docs/dhcp.md", "docs/ipv6-prefix.md");
 
   /** Maps a command prefix to the test that runs the command, or to the reason why none does. */
   private static final Map<String, String> ELSEWHERE =
@@ -48,7 +54,6 @@ class ManualIT {
           entry("bin/test", "runs this one"),
           entry("bin/cluster", "ToolsIT"),
           entry("bin/bench", "ToolsIT"),
-          entry("bin/release", "ChartIT"),
           entry("helm ", "ChartIT"),
           entry("curl -H", "SecurityIT, on the client"),
           entry("curl http://192.168.1.210", "this test asks for the page itself, on the client"),
@@ -85,8 +90,8 @@ class ManualIT {
   @Test
   void everyPage_inOrder_worksAndKeepsTheInstallation(@TempDir Path folder) throws Exception {
     var cluster = herald.cluster();
-    terminal = Terminal.inCopy(cluster, folder);
-    removeHerald();
+    terminal = Terminal.inCopy(cluster, folder).onClient();
+    herald.uninstall();
 
     var unused = new TreeSet<>(ELSEWHERE.keySet());
     unused.addAll(OTHER_WAYS.keySet());
@@ -141,16 +146,6 @@ class ManualIT {
     return installation;
   }
 
-  /** The README starts from a cluster without Herald. */
-  private void removeHerald() {
-    new Manual(Manual.README).kubectl("Remove it").forEach(herald::kubectl);
-    TestCluster.poll(
-        "the speakers' pods to end",
-        () ->
-            Optional.of(herald.api().list("/api/v1/namespaces/herald-system/pods"))
-                .filter(List::isEmpty));
-  }
-
   /** The next class deletes only Services, workloads, pools and L2Advertisements. */
   @AfterEach
   void removeTheExamples() {
@@ -164,11 +159,14 @@ class ManualIT {
   private static List<String> reasonsToSkip(Manual page, Manual.Command command) {
     var section = page + " " + command.section();
     var text = command.text();
-    if (OTHER_WAYS.containsKey(section)) {
-      return List.of(section);
+    var otherWays = OTHER_WAYS.keySet().stream().filter(section::startsWith).toList();
+    if (!otherWays.isEmpty()) {
+      return otherWays;
+    } else if (NETWORK_POOLS.contains(page.toString()) || text.matches("bin/install.* --dhcp.*")) {
+      return List.of("NetworkPoolsIT");
     } else if (page.toString().equals(Manual.MIGRATION.toString())) {
       return List.of("MigrationIT, and that of the lab");
-    } else if (text.contains(" --bgp") && !Files.exists(FRR)) {
+    } else if (text.contains(" --bgp") && !Files.exists(TestCluster.FRR_IMAGE)) {
       return List.of("run bin/image frr first");
     } else if (section.startsWith(Manual.README) && text.startsWith("kubectl herald")) {
       return List.of();

@@ -8,6 +8,7 @@ import io.herald.lab.Lab;
 import io.herald.lab.apiserver.json.Json;
 import io.herald.lab.bench.cluster.LightServices;
 import io.herald.lab.probe.RollCall;
+import io.herald.lab.router.BgpRouter;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,10 +18,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestReporter;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Follows MIGRATION.md word for word, in a cluster with MetalLB's CRDs, resources, statuses, roles,
@@ -78,6 +81,7 @@ class MigrationIT {
           .patch(SERVICES + "/" + Json.text(service, "metadata", "name") + "/status", status);
     }
     leaveManyServices();
+    leaveChartAndFrrK8s();
     startMetalLb();
   }
 
@@ -113,25 +117,88 @@ class MigrationIT {
     herald.apply(left("program.yaml").replaceAll("quay\\.io/[^\"]+", "localhost/box:1"));
   }
 
-  @Test
+  /** Adds the workloads as MetalLB's chart names them, and frr-k8s with its configuration. */
+  private void leaveChartAndFrrK8s() throws IOException {
+    herald.apply(left("chart.yaml"));
+    herald.kubectl("wait crd/frrconfigurations.frrk8s.metallb.io --for=condition=Established");
+    for (var name : List.of("metallb-k8s-node", "users-own")) {
+      herald.apply(
+          """
+          apiVersion: frrk8s.metallb.io/v1beta1
+          kind: FRRConfiguration
+          metadata: {name: %s, namespace: metallb-system}
+          """
+              .formatted(name));
+    }
+  }
+
+  /** Points MetalLB's BGPPeer at a real router, which must then learn the advertised address. */
+  private void assertRouted() {
+    var router = herald.router(1);
+    herald
+        .api()
+        .patch(
+            "/apis/metallb.io/v1beta2/namespaces/metallb-system/bgppeers/router",
+            Json.read(
+                "spec: {myASN: %d, peerASN: %d, peerAddress: %s}"
+                    .formatted(
+                        BgpRouter.NODES_ASN, BgpRouter.ASN, router.host().addresses().ipv4())));
+    herald.awaitRoutes(router, "192.168.1.230/32");
+    // Only the overlay's own Role allows the speakers to create these.
+    TestCluster.poll(
+        "a ServiceBGPStatus",
+        () ->
+            statuses("servicebgpstatuses")
+                .filter(
+                    status ->
+                        status.at("/metadata/managedFields").findValuesAsText("manager").stream()
+                            .noneMatch(name -> name.startsWith("kubectl")))
+                .findAny());
+  }
+
+  static List<String> overlays() {
+    return TestCluster.ALL_WAYS
+        ? List.of("metallb-system", "metallb-system-bgp")
+        : List.of("metallb-system");
+  }
+
+  @ParameterizedTest
+  @MethodSource("overlays")
   void fromMetalLb_andBack_everyServiceKeepsItsAddresses(
-      TestReporter reporter, @TempDir Path folder) throws Exception {
+      String overlay, TestReporter reporter, @TempDir Path folder) throws Exception {
+    boolean bgp = overlay.endsWith("-bgp");
+    if (bgp) {
+      herald.cluster().load(TestCluster.FRR_IMAGE);
+    }
     leaveMetalLb();
     var before = addresses();
     assertThat(before).hasSize(8 + MANY);
     var annotations = annotations();
 
     var page = new Manual(PAGE);
-    var terminal = new Terminal(herald.cluster(), folder);
+    var terminal = Terminal.inCopy(herald.cluster(), folder);
     for (var step : List.of("Look at the difference", "Carry over MetalLB's flags")) {
       page.commands(step).stream()
           .map(Manual.Command::text)
           .filter(text -> !text.contains("create configmap"))
           .forEach(text -> terminal.run(text).orThrow(text));
     }
-    for (var step : List.of("Stop MetalLB", "Start Herald", "Take MetalLB's rights away")) {
-      page.kubectl(step).forEach(herald::kubectl);
-    }
+    var steps =
+        Stream.of(
+                "Choose the manifests",
+                "Stop MetalLB",
+                "Stop frr-k8s",
+                "Start Herald",
+                "Take MetalLB's rights away")
+            .map(page::script)
+            .collect(Collectors.joining());
+    terminal.succeed(steps.replace("overlays/metallb-system", "overlays/" + overlay));
+    assertThat(
+            herald
+                .kubectl(
+                    "-n metallb-system get daemonsets,deployments,frrconfigurations,validatingwebhookconfigurations -o name")
+                .lines())
+        .containsExactly("daemonset.apps/speaker", "frrconfiguration.frrk8s.metallb.io/users-own");
     herald.kubectl("-n metallb-system rollout status daemonset/speaker --timeout=180s");
 
     long ready = System.nanoTime();
@@ -145,6 +212,11 @@ class MigrationIT {
     assertThat(herald.awaitPage("192.168.1.215", 8080)).startsWith("nginx-");
     assertThat(addresses()).isEqualTo(before);
     assertStatusObjects(before.keySet());
+    if (bgp) {
+      assertRouted();
+    } else {
+      assertThat(statuses("servicebgpstatuses")).isEmpty();
+    }
     // An older MetalLB used another name for this annotation.
     annotations.put("older", Map.of("metallb.io/ip-allocated-from-pool", "lan"));
     assertThat(annotations()).as("nothing else is written").isEqualTo(annotations);
@@ -178,10 +250,7 @@ class MigrationIT {
     herald.kubectl("delete namespace metallb-system many --ignore-not-found --timeout=600s");
   }
 
-  /**
-   * Asserts that each Service has a status object, and that none remains for deleted Services or
-   * BGP announcements.
-   */
+  /** Asserts that each Service has a status object, and that none remains for deleted Services. */
   private void assertStatusObjects(Set<String> services) {
     // The busier the API server is, the more slowly the objects are written.
     Lab.poll(
@@ -201,7 +270,6 @@ class MigrationIT {
                         .sorted()
                         .toList())
                 .filter(List.copyOf(services)::equals));
-    assertThat(statuses("servicebgpstatuses")).isEmpty();
     assertThat(statuses("configurationstates").map(state -> Json.text(state, "status", "result")))
         .isNotEmpty()
         .containsOnly("Valid");

@@ -62,7 +62,7 @@ class OlderKubernetesIT {
       }
       var pools = "apply -f manifests/samples/article/custom-resources";
       assertThat(cluster.kubectl(pools.split(" ")).output()).contains("failed calling webhook");
-      var terminal = new Terminal(cluster, folder);
+      var terminal = Terminal.inCopy(cluster, folder);
       for (var command : new Manual("docs/install.md").commands("MetalLB was removed")) {
         terminal.run(command.text()).orThrow(command.text());
       }
@@ -72,9 +72,9 @@ class OlderKubernetesIT {
       resources.areRefused();
 
       var kubeconfig = cluster.controlPlane().kubeconfig();
-      toHelmAndBack(cluster, Chart.helm(kubeconfig).orElseThrow(), "");
+      toHelmAndBack(cluster, terminal, Chart.helm(kubeconfig).orElseThrow(), "");
       var helm4 = new Kubectl(Programs.folder(version).resolve("helm").toString(), kubeconfig);
-      toHelmAndBack(cluster, helm4, " --server-side=false");
+      toHelmAndBack(cluster, terminal, helm4, " --server-side=false");
 
       new Manual("README.md").kubectl("Remove it").forEach(line -> kubectl(cluster, line));
       assertThat(kubectl(cluster, "get daemonsets,clusterroles,ipaddresspools -A -o name"))
@@ -94,7 +94,8 @@ class OlderKubernetesIT {
     return !version.startsWith("1.29.") || command.contains(TestCluster.BASE);
   }
 
-  private static void toHelmAndBack(RealCluster cluster, Kubectl helm, String options) {
+  private static void toHelmAndBack(
+      RealCluster cluster, Terminal terminal, Kubectl helm, String options) {
     var folder = Checkout.file("real-cluster/target").toString();
     var chart = Chart.script("chart", "--built", "--to", folder).orThrow("bin/chart").strip();
     var built = image(cluster);
@@ -105,7 +106,7 @@ class OlderKubernetesIT {
         "upgrade herald " + chart + " --reset-then-reuse-values --set speaker.image.tag=later");
     assertThat(image(cluster)).isEqualTo("herald:later");
 
-    new Manual("docs/upgrade.md").kubectl("From Helm").forEach(line -> kubectl(cluster, line));
+    terminal.succeed(new Manual("docs/upgrade.md").script("From Helm"));
     assertThat(image(cluster)).isEqualTo(built);
     assertThat(helm(helm, "list --short")).isBlank();
   }

@@ -15,7 +15,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeAll;
@@ -26,7 +25,6 @@ import org.junit.jupiter.api.TestInstance;
 @OnCluster(installed = false, nodes = 2)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class RoutedServicesIT {
-  private static final Path FRR = Checkout.file("cluster-bootstrap/target/herald-frr-image.tar");
   private static final Path EXAMPLE = Checkout.file("manifests/samples/bgp/configuration.yaml");
 
   private final TestCluster herald;
@@ -40,15 +38,8 @@ class RoutedServicesIT {
 
   @BeforeAll
   void plug() {
-    router = router(1);
+    router = herald.router(1);
     router.leads(herald.cluster().clientHost(), "10.99.0.0/24");
-  }
-
-  private BgpRouter router(int number) {
-    var cluster = herald.cluster();
-    var name = "router-" + number;
-    var host = cluster.lan().plug(name, cluster.addresses().bgpRouter(number));
-    return BgpRouter.frr(host, cluster.folder().resolve(name));
   }
 
   @AfterEach
@@ -69,8 +60,8 @@ class RoutedServicesIT {
 
   @Test
   void example_isReachedThroughTheRouter_viaEveryNode() throws IOException {
-    Assumptions.assumeTrue(Files.exists(FRR), "run bin/image frr first");
-    herald.cluster().load(FRR);
+    Assumptions.assumeTrue(Files.exists(TestCluster.FRR_IMAGE), "run bin/image frr first");
+    herald.cluster().load(TestCluster.FRR_IMAGE);
     install("target/manifests/overlays/bgp");
     assertRouted();
     herald.awaitEvents("routed", "nodeAssigned");
@@ -90,24 +81,24 @@ class RoutedServicesIT {
     } finally {
       undo.run();
     }
-    awaitEveryNode(router, prefix);
+    herald.awaitRoutes(router, prefix);
   }
 
   @Test
   void frrOfTheNodes_acceptsHeraldsConfiguration_andKeepsItsOwn() throws IOException {
-    var theirs = router(2);
+    var theirs = herald.router(2);
     var own = new ArrayList<NodesFrr>();
     try {
       for (var node : herald.cluster().nodes()) {
         own.add(new NodesFrr(herald.cluster(), node, theirs.host().addresses().ipv4()));
       }
-      awaitEveryNode(theirs, NodesFrr.PREFIX);
+      herald.awaitRoutes(theirs, NodesFrr.PREFIX);
       var before = configurations(own);
       install("target/manifests/overlays/bgp-frr-on-node");
       assertRouted();
       assertThat(configurations(own))
           .allSatisfy((frr, now) -> assertThat(now).containsAll(before.get(frr)));
-      awaitEveryNode(theirs, NodesFrr.PREFIX);
+      herald.awaitRoutes(theirs, NodesFrr.PREFIX);
       new Manual("README.md").kubectl("Remove it").forEach(herald::kubectl);
       TestCluster.poll(
           "Herald's part to go, and nothing else",
@@ -124,19 +115,8 @@ class RoutedServicesIT {
     herald.web("routed", 2);
     var address = herald.awaitAddress("routed");
     assertThat(address).startsWith("10.99.0.");
-    awaitEveryNode(router, address + "/32");
+    herald.awaitRoutes(router, address + "/32");
     assertThat(herald.awaitPage(address)).startsWith("routed-");
-  }
-
-  private void awaitEveryNode(BgpRouter router, String prefix) {
-    var nodes =
-        herald.cluster().nodes().stream()
-            .map(node -> node.host().addresses().ipv4())
-            .collect(Collectors.toSet());
-    Lab.poll(
-        "every node to be a next hop of " + prefix,
-        TestCluster.WAIT_TIMEOUT,
-        () -> Optional.of(router.nextHops(prefix)).filter(nodes::equals));
   }
 
   private static Map<NodesFrr, List<String>> configurations(List<NodesFrr> all) {

@@ -1,5 +1,7 @@
 package io.herald.cluster;
 
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
 import io.herald.lab.Checkout;
 import io.herald.lab.network.LabException;
 import io.herald.lab.network.ProgramResult;
@@ -19,6 +21,7 @@ final class Terminal {
   private final RealCluster cluster;
   private final Path folder;
   private final Path programs;
+  private boolean onClient;
 
   /**
    * @param folder an empty folder for the files that the commands write
@@ -28,7 +31,7 @@ final class Terminal {
     this.folder = folder;
     programs = folder.resolve("programs");
     try {
-      Files.createDirectory(programs);
+      Files.createDirectories(programs);
       for (var part : List.of("bin", "manifests", "cluster-bootstrap", "commands")) {
         Files.createSymbolicLink(folder.resolve(part), Checkout.file(part).toAbsolutePath());
       }
@@ -54,6 +57,25 @@ final class Terminal {
     return terminal;
   }
 
+  /** Runs all further commands on the cluster's client, which reaches only the test's LAN. */
+  Terminal onClient() {
+    onClient = true;
+    return this;
+  }
+
+  /** Puts Helm on the search path, or skips the test if it has not been built. */
+  Terminal withHelm() {
+    var helm = Programs.installedBy("real-cluster/helm/install");
+    assumeTrue(helm.isPresent(), Chart.MISSING);
+    succeed("ln -s '%s/helm' programs/".formatted(helm.orElseThrow()));
+    return this;
+  }
+
+  /** Runs a shell command that must succeed, and returns its output. */
+  String succeed(String line) {
+    return run(line).orThrow(line);
+  }
+
   /** Returns a folder on the search path, for kubectl plugins. */
   Path programs() {
     return programs;
@@ -61,9 +83,15 @@ final class Terminal {
 
   /** Runs a shell command to completion. */
   ProgramResult run(String line) {
-    var shell = new ProcessBuilder("bash", "-c", line).directory(folder.toFile());
+    var command = List.of("bash", "-c", line);
+    var kubeconfig = cluster.controlPlane().kubeconfig();
+    if (onClient) {
+      command = cluster.clientHost().namespace().inside(command);
+      kubeconfig = cluster.controlPlane().kubeconfigOnTheLan();
+    }
+    var shell = new ProcessBuilder(command).directory(folder.toFile());
     shell.redirectErrorStream(true);
-    shell.environment().put("KUBECONFIG", cluster.controlPlane().kubeconfig().toString());
+    shell.environment().put("KUBECONFIG", kubeconfig.toString());
     shell
         .environment()
         .merge(

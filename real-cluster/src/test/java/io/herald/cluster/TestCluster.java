@@ -9,6 +9,7 @@ import io.herald.lab.apiserver.json.Json;
 import io.herald.lab.network.Addresses;
 import io.herald.lab.network.Pages;
 import io.herald.lab.node.Node;
+import io.herald.lab.router.BgpRouter;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -17,6 +18,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
@@ -31,6 +33,11 @@ public final class TestCluster implements AutoCloseable {
   /** The image under test, which by default is the one that users get. */
   public static final Path IMAGE =
       Checkout.file(System.getProperty(OTHER_IMAGE, "cluster-bootstrap/target/herald-image.tar"));
+
+  static final Path FRR_IMAGE = Checkout.file("cluster-bootstrap/target/herald-frr-image.tar");
+
+  /** Whether to test every documented way of upgrading and migrating, which is too slow for CI. */
+  static final boolean ALL_WAYS = Boolean.getBoolean("herald.all-ways");
 
   /** The manifests that install the image. */
   public static final String BASE = "target/manifests/base";
@@ -48,6 +55,7 @@ public final class TestCluster implements AutoCloseable {
 
   private final RealCluster cluster;
   private final ClusterApi api;
+  private final Map<Integer, BgpRouter> routers = new TreeMap<>();
   private Map<String, String> installed = Map.of();
 
   private TestCluster(RealCluster cluster) {
@@ -146,6 +154,36 @@ public final class TestCluster implements AutoCloseable {
                   }
                 });
     installed = installed();
+  }
+
+  /** Removes Herald as the README describes, and waits until its pods are gone. */
+  void uninstall() {
+    new Manual(Manual.README).kubectl("Remove it").forEach(this::kubectl);
+    poll(
+        "the speakers' pods to end",
+        () -> Optional.of(api.list("/api/v1/namespaces/herald-system/pods")).filter(List::isEmpty));
+  }
+
+  /**
+   * Returns a BGP router on the LAN. It starts when it is first needed, and stays for later tests.
+   */
+  BgpRouter router(int number) {
+    return routers.computeIfAbsent(
+        number,
+        key -> {
+          var host = cluster.lan().plug("router-" + number, cluster.addresses().bgpRouter(number));
+          return BgpRouter.frr(host, cluster.folder().resolve(host.name()));
+        });
+  }
+
+  /** Waits until every node is one of a router's next hops for a prefix. */
+  void awaitRoutes(BgpRouter router, String prefix) {
+    var nodes = cluster.nodes().stream().map(node -> node.host().addresses().ipv4()).toList();
+    router.awaitNextHops(
+        "every node to be a next hop of " + prefix,
+        prefix,
+        Set.copyOf(nodes)::equals,
+        WAIT_TIMEOUT);
   }
 
   /** Applies a folder of this version's manifests, so that the speakers run {@link #IMAGE}. */

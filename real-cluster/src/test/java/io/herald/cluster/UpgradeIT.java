@@ -82,7 +82,8 @@ class UpgradeIT {
                 .filter(nodes -> nodes.stream().noneMatch(Workload::hasRules)));
   }
 
-  private static Path earlierImage(String commit) throws IOException, InterruptedException {
+  /** Builds the image of a released commit, or skips the test in a shallow clone. */
+  static Path earlierImage(String commit) throws IOException, InterruptedException {
     var known =
         new ProcessBuilder("git", "cat-file", "-e", commit)
             .directory(Checkout.file(".").toFile())

@@ -11,6 +11,7 @@ import java.nio.channels.Channels;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
@@ -24,6 +25,7 @@ public final class ControlServer implements AutoCloseable {
 
   private final Orders orders;
   private final ServerSocketChannel listener;
+  private final Path socket;
 
   /**
    * The result of a command.
@@ -33,9 +35,10 @@ public final class ControlServer implements AutoCloseable {
    */
   record Reply(boolean done, String text) {}
 
-  private ControlServer(Orders orders, ServerSocketChannel listener) {
+  private ControlServer(Orders orders, ServerSocketChannel listener, Path socket) {
     this.orders = orders;
     this.listener = listener;
+    this.socket = socket;
   }
 
   /**
@@ -48,7 +51,7 @@ public final class ControlServer implements AutoCloseable {
     try {
       var listener = ServerSocketChannel.open(StandardProtocolFamily.UNIX);
       listener.bind(UnixDomainSocketAddress.of(socket(folder)));
-      var server = new ControlServer(orders, listener);
+      var server = new ControlServer(orders, listener, socket(folder));
       var thread = new Thread(server::serve, "lab-control");
       thread.setDaemon(true);
       thread.start();
@@ -89,5 +92,7 @@ public final class ControlServer implements AutoCloseable {
   @Override
   public void close() throws IOException {
     listener.close();
+    // Otherwise no later server could listen in this folder.
+    Files.deleteIfExists(socket);
   }
 }

@@ -21,8 +21,7 @@ class ManualTest {
 
   /** A commit of Herald. A build's version ends with a digest after a hyphen, which is not one. */
   private static final Pattern COMMIT =
-      Pattern.compile(
-          "(?<![-\\w]|MetalLB commit `)(?=\\d*[a-f])(?=[a-f]*\\d)[0-9a-f]{7,40}\\b");
+      Pattern.compile("(?<![-\\w]|MetalLB commit `)(?=\\d*[a-f])(?=[a-f]*\\d)[0-9a-f]{7,40}\\b");
 
   private static final Pattern VERSION_ROW = Pattern.compile("(?m)^\\| \\d+\\.\\d+\\.\\d+ \\|.*$");
 

@@ -8,7 +8,8 @@ import java.util.List;
 
 /** The commands in MIGRATION.md, grouped by step. */
 final class MigrationPage {
-  private static final String FILE = "manifests/overlays/metallb-system/MIGRATION.md";
+  private static final String OVERLAY = "manifests/overlays/metallb-system";
+  private static final String FILE = OVERLAY + "/MIGRATION.md";
   private static final String KUBECTL = "       kubectl ";
 
   private final List<String> lines = Cluster.read(Checkout.file(FILE)).lines().toList();
@@ -25,7 +26,7 @@ final class MigrationPage {
       if (line.matches("\\d+\\. .*")) {
         inside = line.contains("**" + title);
       } else if (inside && line.startsWith(KUBECTL)) {
-        commands.add(line.substring(KUBECTL.length()));
+        commands.add(line.substring(KUBECTL.length()).replace("\"$MANIFESTS\"", OVERLAY));
       }
     }
     assertThat(commands).as("commands of the step \"%s\" in %s", title, FILE).isNotEmpty();

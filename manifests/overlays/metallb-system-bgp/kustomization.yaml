@@ -1,0 +1,6 @@
+# The overlay metallb-system, with an FRR in each speaker's pod. It replaces a MetalLB that announces over BGP.
+apiVersion: kustomize.config.k8s.io/v1beta1
+kind: Kustomization
+namespace: metallb-system
+resources:
+  - ../bgp

@@ -1,0 +1,233 @@
+package io.herald.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.herald.cluster.spread.OpenConnections;
+import io.herald.cluster.spread.Target;
+import io.herald.cluster.spread.Target.Policy;
+import io.herald.cluster.spread.Workload;
+import io.herald.lab.Checkout;
+import io.herald.lab.cli.ControlServer;
+import io.herald.lab.router.BgpRouter;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * Installs version 0.2.0 with BGP and spreading, and upgrades it with the commands of
+ * docs/upgrade.md while clients are connected. CI upgrades only with kubectl. With {@code
+ * -Dherald.all-ways}, every way upgrades and goes back.
+ */
+@OnCluster(installed = false, nodes = 2)
+class UpgradePageIT {
+  private static final String COMMIT = "c4d2f7ad";
+  private static final Manual PAGE = new Manual("docs/upgrade.md");
+
+  /** Spread addresses: two on layer 2, and one behind the router. */
+  private static final List<Target> TARGETS =
+      List.of(
+          new Target(Policy.Local, true, false, false),
+          new Target(Policy.Local, true, false, true),
+          new Target(Policy.Local, true, true, false));
+
+  private static final String ROUTE = "10.99.0.211/32";
+
+  /**
+   * Creates the earlier version's checkout as its bin/image would leave it. Its releases lack the
+   * plugin and the bills of materials, which the cached image cannot provide.
+   */
+  private static final String PREVIOUS =
+      """
+      source bin/.images
+      mkdir -p ../previous/cluster-bootstrap/target && cd ../previous
+      git -C '%s' archive %s bin commands/image docs manifests CHANGELOG.md pom.xml | tar -x
+      ln -s ../herald/real-cluster .
+      name_archive '%s' cluster-bootstrap/target/herald-image.tar herald:0.2.0-dev
+      name_archive '%s' cluster-bootstrap/target/herald-frr-image.tar herald-frr:0.2.0
+      commands/image/manifests 0.2.0-dev
+      ln -sf /bin/true commands/image/commands
+      ln -sf /bin/true commands/image/sbom
+      """;
+
+  private static final String BGP =
+      """
+      apiVersion: metallb.io/v1beta1
+      kind: IPAddressPool
+      metadata: {name: routed, namespace: herald-system}
+      spec: {addresses: [10.99.0.0/24, "fd00:99::/112"]}
+      ---
+      apiVersion: metallb.io/v1beta1
+      kind: BGPAdvertisement
+      metadata: {name: routed, namespace: herald-system}
+      spec: {ipAddressPools: [routed]}
+      ---
+      apiVersion: metallb.io/v1beta2
+      kind: BGPPeer
+      metadata: {name: router, namespace: herald-system}
+      spec: {myASN: %d, peerASN: %d, peerAddress: %s, dualStackAddressFamily: true, enableGracefulRestart: true}
+      """;
+
+  private static final String HELM_INSTALL =
+      "helm install herald -n herald-system --create-namespace --take-ownership"
+          + " --set speaker.frr.enabled=true,speaker.spread.enabled=true ";
+
+  /** How the earlier version was installed, and the page's sections for that way. */
+  enum Way {
+    KUBECTL(
+        "kubectl apply -k target/manifests/overlays/bgp-spread",
+        "Upgrade with kubectl",
+        "Go back with kubectl"),
+    SCRIPT("bin/install --bgp --spread", "Upgrade with bin/install", "Go back with bin/install"),
+    HELM(HELM_INSTALL + "$(bin/chart --built)", "Upgrade with Helm", "Go back with Helm"),
+    RELEASE_KUBECTL(
+        "kubectl apply -f herald-bgp-spread.yaml",
+        "Upgrade a release with kubectl",
+        "Go back to a release with kubectl"),
+    RELEASE_HELM(
+        HELM_INSTALL + "herald-0.2.0.tgz", "Upgrade a release with Helm", "Go back with Helm");
+
+    private final String install;
+    private final String upgrade;
+    private final String goBack;
+
+    Way(String install, String upgrade, String goBack) {
+      this.install = install;
+      this.upgrade = upgrade;
+      this.goBack = goBack;
+    }
+
+    boolean isRelease() {
+      return this == RELEASE_KUBECTL || this == RELEASE_HELM;
+    }
+  }
+
+  private final TestCluster herald;
+  private final RealCluster cluster;
+  private final Workload workload;
+
+  @TempDir Path folder;
+  @AutoClose private LoopbackRegistry registry;
+  private Terminal terminal;
+
+  UpgradePageIT(TestCluster herald) {
+    this.herald = herald;
+    cluster = herald.cluster();
+    workload = new Workload(cluster, herald.api());
+  }
+
+  @BeforeEach
+  void checkOutBothVersions() throws Exception {
+    assumeTrue(Files.exists(TestCluster.FRR_IMAGE), "run bin/image frr first");
+    assumeTrue(Files.exists(LoopbackRegistry.PROGRAM), "install docker-registry first");
+    terminal = Terminal.inCopy(cluster, folder.resolve("herald")).withHelm();
+    terminal.succeed(
+        PREVIOUS.formatted(
+            Checkout.file("."), COMMIT, UpgradeIT.earlierImage(COMMIT), TestCluster.FRR_IMAGE));
+    registry = new LoopbackRegistry(folder);
+    herald.uninstall();
+  }
+
+  @AfterEach
+  void removeHerald() {
+    herald.clean();
+    herald.api().delete("/apis/metallb.io/v1beta2/namespaces/herald-system/bgppeers");
+    herald.api().delete("/apis/metallb.io/v1beta1/namespaces/herald-system/bgpadvertisements");
+    herald.uninstall();
+    herald.kubectl("-n herald-system delete secret -l owner=helm");
+  }
+
+  static List<Way> ways() {
+    return TestCluster.ALL_WAYS ? List.of(Way.values()) : List.of(Way.KUBECTL);
+  }
+
+  @ParameterizedTest
+  @MethodSource("ways")
+  void upgrade_asThePageSays_keepsTheOverlayAndEveryConnection(Way way) throws Exception {
+    // bin/load sends its images to this server.
+    try (var orders = ControlServer.start(cluster.folder(), new ClusterOrders(cluster))) {
+      if (way.isRelease()) {
+        releaseBothVersions();
+      } else {
+        type(way, "../previous/bin/load --ssh node1,node2");
+      }
+      type(way, "cd ../previous && " + way.install);
+      createServices();
+      var before = images();
+      assertThat(before).allMatch(image -> image.contains(":0.2.0"));
+
+      follow(way, way.upgrade);
+      assertThat(images()).hasSameSizeAs(before).doesNotContainAnyElementsOf(before);
+
+      if (TestCluster.ALL_WAYS) {
+        follow(way, way.goBack);
+        assertThat(images()).isEqualTo(before);
+      }
+    }
+  }
+
+  /** The nodes get the releases' archives, because they do not reach the registry. */
+  private void releaseBothVersions() throws IOException {
+    terminal.succeed("../previous/bin/release 0.2.0 --built --to \"$PWD/target/previous\"");
+    registry.release(terminal);
+    for (var release : List.of("previous", "release")) {
+      for (var archive : List.of("herald-image.tar", "herald-frr-image.tar")) {
+        cluster.load(folder.resolve("herald/target").resolve(release).resolve(archive));
+      }
+    }
+  }
+
+  private void createServices() {
+    workload.create(TARGETS);
+    herald.kubectl("scale deployment/server --replicas=" + cluster.nodes().size());
+    var router = herald.router(1);
+    router.leads(cluster.clientHost(), "10.99.0.0/24");
+    herald.apply(
+        BGP.formatted(BgpRouter.NODES_ASN, BgpRouter.ASN, router.host().addresses().ipv4()));
+    awaitRoutedAndSpread();
+  }
+
+  private void follow(Way way, String section) {
+    try (var connections = OpenConnections.open(cluster.clientHost(), TARGETS, 20)) {
+      type(way, PAGE.script(section));
+      assertThat(terminal.succeed("bin/installed-overlay").strip())
+          .isEqualTo("overlays/bgp-spread");
+      awaitRoutedAndSpread();
+
+      var outcomes = connections.end();
+      var broken = outcomes.stream().filter(OpenConnections.Outcome::broken).toList();
+      Figures.print(
+          section, "%d of %d connections broke".formatted(broken.size(), outcomes.size()));
+      assertThat(broken).as(section).isEmpty();
+    }
+  }
+
+  private void awaitRoutedAndSpread() {
+    herald.kubectl("-n herald-system rollout status daemonset/speaker --timeout=360s");
+    herald.awaitRoutes(herald.router(1), ROUTE);
+    workload.awaitHealthy(TARGETS);
+  }
+
+  /** Runs commands in the new version's directory, with this cluster's options for bin/load. */
+  private void type(Way way, String commands) {
+    var own =
+        commands.replaceAll("bin/load .*", "bin/load --built --bgp --cluster " + cluster.id());
+    terminal.succeed((way.isRelease() ? "cd target/release\n" : "") + registry.adapt(own));
+  }
+
+  private List<String> images() {
+    return herald
+        .api()
+        .get("/apis/apps/v1/namespaces/herald-system/daemonsets/speaker")
+        .orElseThrow()
+        .path("spec")
+        .findValuesAsText("image");
+  }
+}
