@@ -9,10 +9,12 @@ import io.herald.cluster.spread.Target.Policy;
 import io.herald.cluster.spread.Workload;
 import io.herald.lab.Checkout;
 import io.herald.lab.cli.ControlServer;
+import io.herald.lab.network.Daemon;
 import io.herald.lab.router.BgpRouter;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
@@ -112,6 +114,7 @@ class UpgradePageIT {
   private final TestCluster herald;
   private final RealCluster cluster;
   private final Workload workload;
+  private final BgpRouter router;
 
   @TempDir Path folder;
   @AutoClose private LoopbackRegistry registry;
@@ -121,6 +124,7 @@ class UpgradePageIT {
     this.herald = herald;
     cluster = herald.cluster();
     workload = new Workload(cluster, herald.api());
+    router = herald.router(3);
   }
 
   @BeforeEach
@@ -137,6 +141,8 @@ class UpgradePageIT {
 
   @AfterEach
   void removeHerald() {
+    // FRR 8.4 can crash when the graceful restart of a dynamic neighbor times out.
+    router.daemons().forEach(daemon -> daemon.terminate(Duration.ofSeconds(5)));
     herald.clean();
     herald.api().delete("/apis/metallb.io/v1beta2/namespaces/herald-system/bgppeers");
     herald.api().delete("/apis/metallb.io/v1beta1/namespaces/herald-system/bgpadvertisements");
@@ -187,7 +193,7 @@ class UpgradePageIT {
   private void createServices() {
     workload.create(TARGETS);
     herald.kubectl("scale deployment/server --replicas=" + cluster.nodes().size());
-    var router = herald.router(1);
+    router.daemons().forEach(Daemon::start);
     router.leads(cluster.clientHost(), "10.99.0.0/24");
     herald.apply(
         BGP.formatted(BgpRouter.NODES_ASN, BgpRouter.ASN, router.host().addresses().ipv4()));
@@ -211,7 +217,7 @@ class UpgradePageIT {
 
   private void awaitRoutedAndSpread() {
     herald.kubectl("-n herald-system rollout status daemonset/speaker --timeout=360s");
-    herald.awaitRoutes(herald.router(1), ROUTE);
+    herald.awaitRoutes(router, ROUTE);
     workload.awaitHealthy(TARGETS);
   }
 
