@@ -5,5 +5,11 @@ import org.junit.platform.suite.api.Suite;
 
 /** The classes that start their own API servers. They use the time in which the others wait. */
 @Suite
-@SelectClasses({InstallIT.class, OlderKubernetesIT.class, ApiServerAddressIT.class})
+@SelectClasses({
+  InstallIT.class,
+  OlderKubernetesIT.class,
+  ApiServerAddressIT.class,
+  ManualYamlIT.class,
+  WalkThroughsIT.class
+})
 class ApiServerSuite {}

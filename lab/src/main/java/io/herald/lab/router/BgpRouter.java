@@ -71,6 +71,11 @@ public final class BgpRouter {
     return frr(host, folder, "");
   }
 
+  /** Creates an FRR router that accepts no session until it is configured with vtysh. */
+  public static BgpRouter unconfiguredFrr(Host host, Path folder) {
+    return new BgpRouter(host, daemons(host, folder, Frr.ofRouter(folder, "")));
+  }
+
   /**
    * Creates an FRR router with sessions at {@link #LOOPBACK4} and {@link #LOOPBACK6}, which are
    * outside the nodes' subnets.

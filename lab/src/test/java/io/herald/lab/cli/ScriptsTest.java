@@ -39,6 +39,7 @@ class ScriptsTest {
             "commands/image",
             "real-cluster/earlier-image",
             "real-cluster/conformance",
+            "real-cluster/examples",
             "real-cluster/ipvs")) {
       try (Stream<Path> files = Files.walk(Checkout.file(directory))) {
         files.filter(ScriptsTest::isScript).forEach(file -> command.add(file.toString()));

@@ -27,7 +27,8 @@ class ManualTest {
 
   static Stream<Path> pages() throws IOException {
     List<Path> pages = new ArrayList<>();
-    for (String folder : List.of(".", "docs", "manifests/overlays/metallb-system")) {
+    for (String folder :
+        List.of(".", "docs", "docs/examples", "manifests/overlays/metallb-system")) {
       try (Stream<Path> files = Files.list(Checkout.file(folder))) {
         files.filter(file -> file.toString().endsWith(".md")).forEach(pages::add);
       }
