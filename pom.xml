@@ -13,6 +13,7 @@
 
   <modules>
     <module>actors</module>
+    <module>pools</module>
     <module>allocator</module>
     <module>health</module>
     <module>announcer</module>
@@ -119,6 +120,11 @@
       <dependency>
         <groupId>io.herald</groupId>
         <artifactId>herald-allocator</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.herald</groupId>
+        <artifactId>herald-pools</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -18,6 +18,10 @@
       <artifactId>herald-actors</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.herald</groupId>
+      <artifactId>herald-pools</artifactId>
+    </dependency>
+    <dependency>
       <groupId>com.typesafe.akka</groupId>
       <artifactId>akka-actor-typed_${scala.binary.version}</artifactId>
     </dependency>

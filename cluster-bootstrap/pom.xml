@@ -24,6 +24,10 @@
     </dependency>
     <dependency>
       <groupId>io.herald</groupId>
+      <artifactId>herald-pools</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.herald</groupId>
       <artifactId>herald-health</artifactId>
     </dependency>
     <dependency>

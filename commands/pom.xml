@@ -22,6 +22,10 @@
       <artifactId>herald-cluster-bootstrap</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.herald</groupId>
+      <artifactId>herald-pools</artifactId>
+    </dependency>
+    <dependency>
       <groupId>info.picocli</groupId>
       <artifactId>picocli</artifactId>
     </dependency>

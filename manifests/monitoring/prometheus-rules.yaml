@@ -60,6 +60,13 @@ groups:
         annotations:
           summary: Pool {{ $labels.pool }} has no address left in {{ $value | humanizeDuration }}
           description: So it is if the pool fills as in the last hour.
+      - alert: HeraldDHCPLeaseExpires
+        expr: max by (pool, mac, ip) (herald_dhcp_lease_expiry_timestamp_seconds - herald_dhcp_lease_duration_seconds / 4) < time()
+        labels:
+          severity: warning
+        annotations:
+          summary: The DHCP lease of {{ $labels.ip }} is about to expire, or has expired
+          description: Herald cannot renew it. Run kubectl herald status, and check the DHCP server.
       - alert: HeraldServiceWithoutAddress
         expr: herald_allocator_services_without_address > 0
         for: 5m

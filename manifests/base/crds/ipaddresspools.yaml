@@ -57,7 +57,13 @@ spec:
               type: object
             spec:
               type: object
-              required: [addresses]
+              x-kubernetes-validations:
+                - rule: has(self.addresses) || has(self.dhcp) || has(self.ipv6Prefix)
+                  message: spec.addresses is required, unless the pool has spec.dhcp or spec.ipv6Prefix
+                - rule: "!has(self.dhcp) || !has(self.addresses) || self.addresses.all(a, a.contains(':'))"
+                  message: a pool with spec.dhcp cannot list IPv4 addresses, move them to another pool
+                - rule: "!has(self.ipv6Prefix) || !has(self.addresses) || self.addresses.all(a, !a.contains(':'))"
+                  message: a pool with spec.ipv6Prefix cannot list IPv6 addresses, move them to another pool
               properties:
                 addresses:
                   description: >-
@@ -82,6 +88,49 @@ spec:
                         message: an IPv6 address has eight groups of one to four hexadecimal digits, of which one run of zeros may be shortened to two colons
                       - rule: "!self.matches('[.].*:|:.*[.]') || self.matches('^ *[0-9A-Fa-f:]+(:(25[0-5]|2[0-4][0-9]|1[0-9][0-9]|[1-9]?[0-9])([.](25[0-5]|2[0-4][0-9]|1[0-9][0-9]|[1-9]?[0-9])){3})?( *- *[0-9A-Fa-f:]+(:(25[0-5]|2[0-4][0-9]|1[0-9][0-9]|[1-9]?[0-9])([.](25[0-5]|2[0-4][0-9]|1[0-9][0-9]|[1-9]?[0-9])){3})?)? *(/[0-9]+)?$')"
                         message: an IPv6 address can end as an IPv4 address, with four numbers up to 255 after a colon
+                dhcp:
+                  description: Leases an IPv4 address for each Service from the network's DHCP server. An empty object uses the defaults.
+                  type: object
+                  properties:
+                    subnet:
+                      description: The network in which to ask, such as 192.168.1.0/24. The default is that of the nodes' own addresses.
+                      type: string
+                      pattern: '^((25[0-5]|2[0-4][0-9]|1[0-9][0-9]|[1-9]?[0-9])[.]){3}(25[0-5]|2[0-4][0-9]|1[0-9][0-9]|[1-9]?[0-9])/(30|[12]?[0-9])$'
+                    maxLeases:
+                      description: The maximum number of leases. The default is 16.
+                      type: integer
+                      minimum: 1
+                      maximum: 256
+                    releaseAfterSeconds:
+                      description: How long a lease is kept after its last Service has gone. The default is 600.
+                      type: integer
+                      minimum: 1
+                      maximum: 604800
+                    clusterID:
+                      description: A name that no other cluster on this network uses. With it, a rebuilt cluster derives the same MAC addresses.
+                      type: string
+                ipv6Prefix:
+                  description: Forms IPv6 addresses from the /64 prefix that the router advertises, and follows changes of that prefix.
+                  type: object
+                  required: [suffixes]
+                  properties:
+                    suffixes:
+                      description: The last 64 bits of the addresses, as ranges such as "::1000-::1fff".
+                      type: array
+                      minItems: 1
+                      maxItems: 32
+                      items:
+                        type: string
+                        maxLength: 90
+                        pattern: '^ *[0:][0-9A-Fa-f:]+( *- *[0:][0-9A-Fa-f:]+|/[0-9]{2,3})? *$'
+                    within:
+                      description: Only prefixes in this network are followed. The default is 2000::/3, the global addresses.
+                      type: string
+                      pattern: '^[0-9A-Fa-f:]+/(6[0-4]|[1-5]?[0-9])$'
+                    interface:
+                      description: The interface that receives the advertisements. The default is the one with the node's own address.
+                      type: string
+                      maxLength: 15
                 autoAssign:
                   description: False keeps the pool for Services that ask for it or for one of its addresses.
                   type: boolean
@@ -208,6 +257,60 @@ spec:
                 availableIPv6:
                   type: integer
                   format: int64
+                network:
+                  description: What the pool has got from the network. Herald reads it again after a restart of all nodes.
+                  type: object
+                  properties:
+                    subnet:
+                      description: The network in which leases are requested.
+                      type: string
+                    ipv6Prefix:
+                      description: The current IPv6 prefix.
+                      type: string
+                    leases:
+                      type: array
+                      items:
+                        type: object
+                        properties:
+                          service:
+                            description: The Service for which the lease was requested.
+                            type: string
+                          mac:
+                            description: The MAC address by which the DHCP server knows the lease.
+                            type: string
+                          address:
+                            description: The leased address.
+                            type: string
+                          previousAddress:
+                            description: The address before the last renumbering.
+                            type: string
+                          expires:
+                            description: The time at which the lease ends unless it is renewed.
+                            type: string
+                          seconds:
+                            description: The whole duration of the lease.
+                            type: integer
+                            format: int64
+                          server:
+                            description: The address of the DHCP server.
+                            type: string
+                          serverMAC:
+                            description: The MAC address of the server or its relay.
+                            type: string
+                          node:
+                            description: The node that last contacted the server.
+                            type: string
+                          failures:
+                            description: The number of consecutive attempts that failed.
+                            type: integer
+                            format: int64
+                          problem:
+                            description: The reason why the last attempt failed.
+                            type: string
+                          revision:
+                            description: A number that grows with each change of the lease.
+                            type: integer
+                            format: int64
                 conditions:
                   description: Each is there only while something is wrong, and says what. Valid is False while Herald cannot use the object as it is, WarningsAbsent while it can, but part of it has no effect.
                   type: array

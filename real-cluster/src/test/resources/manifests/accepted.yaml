@@ -23,3 +23,6 @@
 - {case: priority of more than 32 bits, kind: IPAddressPool, spec: {addresses: [10.0.0.0/24], serviceAllocation: {priority: 9223372036854775807}}}
 - {case: aliases with colons and without a name, kind: Community, spec: {communities: [{value: "1:1"}, {name: "a:b", value: "1:2"}]}}
 - {case: aliases, kind: Community, spec: {communities: [{name: vpn-only, value: "1234:1"}, {name: large, value: "large:1:2:3"}]}}
+- {case: leases with the defaults, kind: IPAddressPool, spec: {dhcp: {}}}
+- {case: fixed IPv4 addresses and a prefix, kind: IPAddressPool, spec: {addresses: [10.0.0.0/24], ipv6Prefix: {suffixes: ["::1000-::1fff"]}}}
+- {case: every field of leases and prefixes, kind: IPAddressPool, spec: {dhcp: {subnet: 10.0.0.0/24, maxLeases: 32, releaseAfterSeconds: 60, clusterID: home}, ipv6Prefix: {suffixes: ["::53", "::1:0/112", "::a - ::f"], within: "fd00::/8", interface: eth1}}}

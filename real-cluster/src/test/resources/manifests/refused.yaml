@@ -15,7 +15,6 @@
 - {case: IPv6 with nine groups, kind: IPAddressPool, by: cel, field: "spec.addresses[0]", message: hexadecimal digits, spec: {addresses: ["1:2:3:4:5:6:7:8::/64"]}}
 - {case: IPv6 with an octet over 255 at its end, kind: IPAddressPool, by: cel, field: "spec.addresses[0]", message: can end as an IPv4 address, spec: {addresses: ["::999.1.1.1/128"]}}
 - {case: IPv6 with three octets at its end, kind: IPAddressPool, by: cel, field: "spec.addresses[0]", message: can end as an IPv4 address, spec: {addresses: ["2001:db8::1-2001:db8::1.2.3"]}}
-- {case: no addresses, kind: IPAddressPool, by: schema, field: spec.addresses, message: "", spec: {autoAssign: true}}
 - {case: empty addresses, kind: IPAddressPool, by: schema, field: spec.addresses, message: "", spec: {addresses: []}}
 - {case: same address twice, kind: IPAddressPool, by: schema, field: "spec.addresses[1]", message: Duplicate, spec: {addresses: [10.0.0.0/24, 10.0.0.0/24]}}
 - {case: same namespace twice, kind: IPAddressPool, by: schema, field: "spec.serviceAllocation.namespaces[1]", message: Duplicate, spec: {addresses: [10.0.0.0/24], serviceAllocation: {namespaces: [a, a]}}}
@@ -90,3 +89,7 @@
 - {case: value of an alias that is an alias, kind: Community, by: cel, field: "spec.communities[0].value", message: must be two numbers, spec: {communities: [{name: a, value: b}]}}
 - {case: alias without a value, kind: Community, by: schema, field: "spec.communities[0].value", message: Required, spec: {communities: [{name: a}]}}
 - {case: same alias twice, kind: Community, by: schema, field: "spec.communities[1]", message: Duplicate, spec: {communities: [{name: a, value: "1:1"}, {name: a, value: "1:2"}]}}
+- {case: pool without any source of addresses, kind: IPAddressPool, by: cel, field: spec, message: spec.addresses is required, spec: {autoAssign: true}}
+- {case: leases beside IPv4 addresses, kind: IPAddressPool, by: cel, field: spec, message: cannot list IPv4 addresses, spec: {dhcp: {}, addresses: [10.0.0.0/24]}}
+- {case: prefix beside IPv6 addresses, kind: IPAddressPool, by: cel, field: spec, message: cannot list IPv6 addresses, spec: {ipv6Prefix: {suffixes: ["::53"]}, addresses: ["fd00::/120"]}}
+- {case: suffix with a prefix, kind: IPAddressPool, by: schema, field: "spec.ipv6Prefix.suffixes[0]", message: should match, spec: {ipv6Prefix: {suffixes: ["2001:db8::53"]}}}

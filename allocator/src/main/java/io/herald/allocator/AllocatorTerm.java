@@ -27,6 +27,10 @@ import io.herald.actors.snapshot.ServiceKey;
 import io.herald.allocator.observation.LocalTraffic;
 import io.herald.allocator.observation.SpeakerWatch;
 import io.herald.allocator.routing.RoutingTerm;
+import io.herald.pools.PoolReplicas;
+import io.herald.pools.ReplicaWriter;
+import io.herald.pools.tracking.PoolDemand;
+import io.herald.pools.tracking.PoolReport;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -66,6 +70,10 @@ final class AllocatorTerm {
 
   private record Routed(RoutingTerm.State state) implements AllocatorCommand {}
 
+  private record PoolsReported(Map<String, PoolReport> reports) implements AllocatorCommand {}
+
+  private record DemandStored(PoolDemand demand) implements AllocatorCommand {}
+
   private record PlanSizeMeasured(double share) implements AllocatorCommand {}
 
   private record Spread(Map<ServiceKey, List<ServiceCondition>> conditions)
@@ -80,6 +88,7 @@ final class AllocatorTerm {
   private final AllocatorPorts ports;
   private final WriteBacklog backlog = new WriteBacklog();
   private final NodeListReplica nodeList;
+  private final ReplicaWriter<PoolDemand> poolDemand;
   private final ActorRef<SpeakerWatch.Command> speakerWatch;
   private final TermInputs inputs;
   private final PassSchedule schedule;
@@ -104,6 +113,7 @@ final class AllocatorTerm {
 
     ActorSystem<?> system = context.getSystem();
     nodeList = new NodeListReplica(system);
+    poolDemand = PoolReplicas.demandWriter(system);
     speakerWatch =
         spawn(
             SpeakerWatch.create(context.messageAdapter(SpeakerWatch.Live.class, Speakers::new)),
@@ -143,6 +153,8 @@ final class AllocatorTerm {
         .onMessage(Previous.class, this::onPrevious)
         .onMessage(PlanSizeMeasured.class, this::onPlanSizeMeasured)
         .onMessage(Routed.class, this::onRouted)
+        .onMessage(PoolsReported.class, this::onPoolsReported)
+        .onMessage(DemandStored.class, this::onDemandStored)
         .onMessage(CheckProxy.class, due -> checkProxy(due.check()))
         .onMessage(ProxyChecked.class, this::onProxyChecked)
         .onMessage(Spread.class, this::onSpread)
@@ -242,6 +254,17 @@ final class AllocatorTerm {
     return Behaviors.same();
   }
 
+  private Behavior<AllocatorCommand> onPoolsReported(PoolsReported changed) {
+    inputs.updatePoolReports(changed.reports());
+    schedule.request();
+    return Behaviors.same();
+  }
+
+  private Behavior<AllocatorCommand> onDemandStored(DemandStored stored) {
+    poolDemand.onStored(stored.demand());
+    return Behaviors.same();
+  }
+
   private Behavior<AllocatorCommand> checkProxy(LocalTraffic.ProxyCheck check) {
     context.pipeToSelf(
         ports.proxies().servesAll(check),
@@ -306,6 +329,9 @@ final class AllocatorTerm {
     if (watch.mayAllocate()) {
       // This waits for a periodic pass, since the configuration may be applied with the Service.
       inputs.snapshot().ifPresent(reports::reportUnconfigured);
+      inputs
+          .departedPoolReporters()
+          .forEach(node -> PoolReplicas.forgetReport(context.getSystem(), node));
     }
   }
 
@@ -355,11 +381,14 @@ final class AllocatorTerm {
                 plan -> self.tell(new Previous(plan)),
                 share -> self.tell(new PlanSizeMeasured(share))),
             "plan");
+    spawn(PoolReplicas.REPORTS.follow(all -> self.tell(new PoolsReported(all))), "pool-reports");
+    spawn(PoolReplicas.followDemand(demand -> self.tell(new DemandStored(demand))), "pool-demand");
     return new TermPlanning.Outputs(
         this::write,
         plan -> plans.tell(new PlanPublisher.Publish(plan)),
         routing::tell,
-        input -> spreading.tell(new SpreadTerm.Update(input)));
+        input -> spreading.tell(new SpreadTerm.Update(input)),
+        poolDemand::write);
   }
 
   /** Spawns and watches a child. Its termination is not handled, so it fails the term too. */

@@ -37,6 +37,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -71,12 +73,16 @@ final class Decisions {
   /** The addresses that count as in use after the last pass. */
   private Ledger usage = Ledger.EMPTY;
 
-  /** The result of a pass: reasons for unassigned and unannounced addresses, and BGP routes. */
+  /**
+   * The result of a pass: reasons for unassigned and unannounced addresses, BGP routes, and the
+   * Services that need a DHCP lease.
+   */
   record Outcome(
       Map<ServiceKey, String> unassigned,
       Map<IpAddress, Unannounced> unannounced,
-      List<RoutedAddress> routed) {
-    static final Outcome NOTHING = new Outcome(Map.of(), Map.of(), List.of());
+      List<RoutedAddress> routed,
+      Map<String, Set<ServiceKey>> waitingForLeases) {
+    static final Outcome NOTHING = new Outcome(Map.of(), Map.of(), List.of(), Map.of());
   }
 
   /**
@@ -168,7 +174,8 @@ final class Decisions {
     return new Outcome(
         unassigned,
         placement.map(placed -> Reasons.ofAddresses(placed, routing)).orElse(Map.of()),
-        routing.addresses());
+        routing.addresses(),
+        allocation.waitingForLeases());
   }
 
   /** Predicts which Services would not be announced at the addresses about to be written. */
@@ -262,6 +269,13 @@ final class Decisions {
   /** Updates the {@code Spread} conditions, and returns whether a pass has to write them. */
   boolean recordSpreadConditions(Map<ServiceKey, List<ServiceCondition>> next) {
     return conditions.spread(next);
+  }
+
+  /** Returns the addresses that Services have after the last pass. */
+  Set<IpAddress> usedAddresses() {
+    return Stream.concat(usage.held().values().stream(), usage.foreignAddresses().values().stream())
+        .flatMap(List::stream)
+        .collect(Collectors.toSet());
   }
 
   /** Returns the usage of each pool; other hosts use the {@code occupied} addresses. */

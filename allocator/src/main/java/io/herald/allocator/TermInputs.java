@@ -8,6 +8,7 @@ import io.herald.allocator.observation.LocalTraffic;
 import io.herald.allocator.observation.ObservedNodes;
 import io.herald.allocator.observation.SpeakerWatch;
 import io.herald.allocator.routing.RoutingTerm;
+import io.herald.pools.tracking.PoolReport;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -39,6 +40,7 @@ final class TermInputs {
   private SpeakerWatch.Live live = SpeakerWatch.Live.NONE;
   private RoutingTerm.State routing = RoutingTerm.State.NONE;
   private NodeView view;
+  private Map<String, PoolReport> poolReports = Map.of();
 
   TermInputs(NodeView view) {
     this.view = view;
@@ -97,6 +99,24 @@ final class TermInputs {
 
   boolean isConfigured() {
     return snapshot.flatMap(ClusterSnapshot::configuration).isPresent();
+  }
+
+  void updatePoolReports(Map<String, PoolReport> next) {
+    poolReports = next;
+  }
+
+  Collection<PoolReport> poolReports() {
+    return poolReports.values();
+  }
+
+  /**
+   * Returns the nodes that have left a report about pools, but have neither a Node nor a speaker.
+   */
+  List<String> departedPoolReporters() {
+    return poolReports.keySet().stream()
+        .filter(node -> !speakers.containsKey(node))
+        .filter(node -> snapshot.filter(now -> !now.nodes().containsKey(node)).isPresent())
+        .toList();
   }
 
   NodeView view() {

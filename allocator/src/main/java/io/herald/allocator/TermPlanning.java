@@ -16,6 +16,7 @@ import io.herald.actors.replication.Members;
 import io.herald.actors.snapshot.ClusterSnapshot;
 import io.herald.actors.snapshot.ServiceCondition;
 import io.herald.actors.snapshot.ServiceKey;
+import io.herald.allocator.allocation.Allocation;
 import io.herald.allocator.allocation.MultiAddressGate;
 import io.herald.allocator.allocation.Occupant;
 import io.herald.allocator.allocation.PoolUsage;
@@ -25,6 +26,10 @@ import io.herald.allocator.plan.Planner;
 import io.herald.allocator.report.ReportedClaims;
 import io.herald.allocator.routing.RoutingTerm;
 import io.herald.allocator.spread.SpreadInput;
+import io.herald.pools.tracking.PoolDemand;
+import io.herald.pools.tracking.PoolFacts;
+import io.herald.pools.tracking.PoolTracker;
+import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -46,7 +51,8 @@ final class TermPlanning {
       Consumer<StatusUpdate> statuses,
       Consumer<Plan> plans,
       Consumer<RoutingTerm.Decided> routes,
-      Consumer<SpreadInput> spreading) {}
+      Consumer<SpreadInput> spreading,
+      Consumer<PoolDemand> pools) {}
 
   private final AllocatorSettings settings;
   private final KubernetesApi api;
@@ -56,6 +62,7 @@ final class TermPlanning {
   private final Quarantine quarantine;
   private final ReportedClaims claims;
   private final Decisions decisions;
+  private final PoolTracker networkPools = new PoolTracker();
   private final PlacementStart start = new PlacementStart();
   private Optional<Planner> planner = Optional.empty();
   private Decisions.Outcome outcome = Decisions.Outcome.NOTHING;
@@ -136,7 +143,10 @@ final class TermPlanning {
     if (hasReadClusterAndPlan()) {
       claims.onConflict(conflict, planner.orElseThrow().plan(), inputs.snapshot().orElseThrow());
     }
-    if (!conflict.announced()) {
+    // The DHCP server may have given the address of an expired lease to that host.
+    if (!conflict.announced()
+        || (networkPools.isExpired(conflict.address(), Instant.now())
+            && !inputs.isSpeaker(conflict.mac()))) {
       quarantine.add(conflict.address(), new Occupant(conflict.mac(), Optional.empty()));
       schedule.request();
     }
@@ -163,9 +173,11 @@ final class TermPlanning {
   }
 
   /** Places addresses, and allocates them if permitted. Call it only if {@link #canDecide}. */
-  void decide(ClusterSnapshot now, boolean mayAllocate) {
+  void decide(ClusterSnapshot observed, boolean mayAllocate) {
     Planner plans = planner.orElseThrow();
     Collection<SpeakerReport> speakers = inputs.speakers().values();
+    networkPools.update(observed, poolFacts(observed), mayAllocate);
+    ClusterSnapshot now = networkPools.resolve(observed);
     quarantine.update(now, speakers);
     outcome =
         decisions.decide(
@@ -177,6 +189,11 @@ final class TermPlanning {
             inputs.routing().routers(),
             quarantine.addresses(),
             System.nanoTime());
+    if (mayAllocate) {
+      networkPools.settle(
+          outcome.waitingForLeases(), decisions::usedAddresses, Instant.now(), System.nanoTime());
+    }
+    outputs.pools().accept(networkPools.demand());
     if (start.hasStarted()) {
       outputs
           .spreading()
@@ -188,6 +205,15 @@ final class TermPlanning {
                   plans.observedPlan(),
                   outcome.routed()));
     }
+  }
+
+  private PoolFacts poolFacts(ClusterSnapshot now) {
+    return new PoolFacts(
+        inputs.speakers().values(),
+        inputs.poolReports(),
+        quarantine.ofOtherHosts(),
+        pool -> Allocation.holders(now, pool, settings.loadBalancerClass()),
+        Instant.now());
   }
 
   /** Returns whether a plan may be made. If not yet, starts the timer that ends the wait. */
@@ -231,7 +257,7 @@ final class TermPlanning {
   }
 
   List<PoolUsage> pools(ClusterSnapshot now) {
-    return decisions.pools(now.configuration(), quarantined().keySet());
+    return decisions.pools(networkPools.resolve(now).configuration(), quarantined().keySet());
   }
 
   /** Determines whether the members' releases support Services with several addresses. */

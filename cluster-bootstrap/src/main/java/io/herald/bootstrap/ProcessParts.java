@@ -19,6 +19,7 @@ import io.herald.bootstrap.metrics.AnnouncementMetrics;
 import io.herald.bootstrap.metrics.ApiTraffic;
 import io.herald.bootstrap.metrics.BgpMetrics;
 import io.herald.bootstrap.metrics.Catalogue;
+import io.herald.bootstrap.metrics.DhcpMetrics;
 import io.herald.bootstrap.metrics.HelloMetrics;
 import io.herald.bootstrap.metrics.Registrar;
 import io.herald.bootstrap.metrics.SpeakerState;
@@ -63,6 +64,7 @@ public final class ProcessParts implements AutoCloseable {
   final SpeakerState speakerState = new SpeakerState(clusterState);
   final WireEvents wireEvents = new WireEvents(speakerState);
   final ApiTraffic apiTraffic = new ApiTraffic();
+  final DhcpMetrics dhcpMetrics = new DhcpMetrics();
   final AllocatorHealth allocatorHealth = new AllocatorHealth();
   final WithdrawnPods deadNodes = new WithdrawnPods();
   private final LabWire labWire = new LabWire();
@@ -155,6 +157,7 @@ public final class ProcessParts implements AutoCloseable {
     AllocatorMetrics.register(registrar, speakerState);
     AnnouncementMetrics.register(registrar, speakerState, context.settings().node().name());
     apiTraffic.register(registrar);
+    dhcpMetrics.register(registrar);
     HelloMetrics.register(registrar, hello().service()::stats, peers);
     WireMetrics.register(
         registrar,

@@ -17,6 +17,7 @@ import io.herald.actors.watchdog.FailureInterceptor;
 import io.herald.actors.watchdog.Threads;
 import io.herald.announcer.AnnouncementController;
 import io.herald.announcer.ControllerCommand;
+import io.herald.announcer.wire.PolledCaptures;
 import io.herald.announcer.wire.Wire;
 import io.herald.bootstrap.allocation.AllocatorWiring;
 import io.herald.bootstrap.http.StateSections;
@@ -34,6 +35,7 @@ import io.herald.health.peers.HelloKeys;
 import io.herald.health.probe.KubeProxyHealth;
 import io.herald.health.probe.KubeletClient;
 import io.herald.kubernetes.endpoints.ApiPodWithdrawal;
+import io.herald.pools.PoolAgent;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -56,6 +58,10 @@ public final class SpeakerGuardian {
   /** For actors that have urgent work just when the allocator and the announcers are busiest. */
   private static final DispatcherSelector URGENT =
       DispatcherSelector.fromConfig("akka.actor.internal-dispatcher");
+
+  /** For an actor that blocks. The thread ends while the actor is idle. */
+  private static final DispatcherSelector OWN_THREAD =
+      DispatcherSelector.fromConfig("akka.actor.herald-pinned-dispatcher");
 
   private final ActorContext<Command> context;
   private final ActorSystem<?> system;
@@ -91,6 +97,7 @@ public final class SpeakerGuardian {
     var health = startHealthMonitor(courier);
     startAnnouncing(startAllocator(), health, courier, readiness);
     children.spawn(deadNodes(health), "dead-nodes", URGENT);
+    parts.wire().ifPresent(this::startPoolAgent);
     startMembership();
     return Behaviors.receive(Command.class)
         .onMessage(Ping.class, SpeakerGuardian::onPing)
@@ -252,6 +259,16 @@ public final class SpeakerGuardian {
     return new ApiPodWithdrawal(
         AllocatorWiring.kubernetesSettings(settings),
         Threads.pool("herald-dead-pods", 8, Integer.MAX_VALUE));
+  }
+
+  private void startPoolAgent(Wire wire) {
+    var setup =
+        new PoolAgent.Setup(
+            node,
+            new PoolWireAdapter(wire, new PolledCaptures()),
+            address -> parts.clusterState.plan().assignment(address).isPresent(),
+            parts.dhcpMetrics::update);
+    children.spawn(PoolAgent.create(setup), "pools", OWN_THREAD);
   }
 
   private void startMembership() {

@@ -6,6 +6,7 @@ import io.herald.actors.config.ConfigurationProblem;
 import io.herald.actors.meta.ObjectRef;
 import io.herald.actors.snapshot.ClusterSnapshot;
 import io.herald.actors.snapshot.ServiceKey;
+import io.herald.allocator.allocation.Unassigned;
 import io.herald.allocator.placement.Unannounced;
 import io.herald.commands.preview.AllocatorDecisions;
 import io.herald.commands.preview.Preview;
@@ -223,6 +224,7 @@ final class ConfigurationChecks {
     ClusterSnapshot snapshot = decisions.facts().snapshot();
     decisions
         .unassigned(key)
+        .filter(why -> why.cause() != Unassigned.Cause.WAITING_FOR_NETWORK)
         .map(
             why ->
                 Optional.ofNullable(snapshot.services().get(key))

@@ -96,6 +96,7 @@ final class ExplainCommand extends OperatorCommand {
             : List.of();
     List<Map<String, Object>> shares =
         SpreadStatus.shares(found, speakers).stream().map(ExplainCommand::share).toList();
+    List<Map<String, Object>> leases = new NetworkRows(speakers.allocation()).leases(found);
     List<String> replies =
         ReplyPaths.explain(found, cluster.facts().snapshot().configuration(), speakers);
     Recorded recorded =
@@ -109,7 +110,8 @@ final class ExplainCommand extends OperatorCommand {
       RulesStatus.explain(found, speakers).forEach(this::printLine);
       replies.forEach(this::printLine);
       if (!speakers.attendance().isAllUnknown()) {
-        List.of(pools, addresses, shares, nodes).forEach(rows -> Output.section(out(), rows));
+        List.of(pools, addresses, leases, shares, nodes)
+            .forEach(rows -> Output.section(out(), rows));
       }
       recorded.print(out());
       externalIps.ifPresent(this::printLine);
@@ -132,6 +134,8 @@ final class ExplainCommand extends OperatorCommand {
                   nodes,
                   "pools",
                   pools,
+                  "leases",
+                  leases,
                   "shares",
                   shares,
                   "rules",

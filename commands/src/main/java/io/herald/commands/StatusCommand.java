@@ -53,10 +53,12 @@ final class StatusCommand extends OperatorCommand {
     List<Map<String, Object>> retiring =
         DepartingNodes.retiring(speakers).stream().map(StatusCommand::retiring).toList();
     ReportedChecks checks = new ReportedChecks(speakers);
+    NetworkRows network = new NetworkRows(speakers.allocation());
     Recorded recorded = Recorded.read(client, progress, attendance);
     if (output.isTable()) {
       printLine(summary(client.namespace(), speakers, attendance));
-      List.of(nodes, pools, retiring, problems).forEach(rows -> Output.section(out(), rows));
+      List.of(nodes, pools, network.leases(), network.prefixes(), retiring, problems)
+          .forEach(rows -> Output.section(out(), rows));
       recorded.print(out());
       checks.note().ifPresent(note -> out().printf("%n%s%n", note));
     } else {
@@ -72,6 +74,10 @@ final class StatusCommand extends OperatorCommand {
               nodes,
               "pools",
               pools,
+              "leases",
+              network.leases(),
+              "prefixes",
+              network.prefixes(),
               "retiring",
               retiring,
               "failedNodes",
@@ -194,6 +200,9 @@ final class StatusCommand extends OperatorCommand {
     for (Tree one : allocator.objects("unassigned")) {
       problems.add(problem("Service " + one.text("service"), "no address: " + one.text("reason")));
     }
+    new NetworkRows(allocator)
+        .problems()
+        .forEach((address, text) -> problems.add(problem(address, text)));
     for (Tree one : allocator.objects("unannounced")) {
       problems.add(problem(one.text("address"), one.text("reason")));
     }

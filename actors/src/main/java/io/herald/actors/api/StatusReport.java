@@ -1,5 +1,6 @@
 package io.herald.actors.api;
 
+import io.herald.actors.config.NetworkState;
 import java.util.Map;
 import java.util.Set;
 
@@ -26,5 +27,16 @@ public record StatusReport(
    * Numbers that exceed a {@code long} are {@link Long#MAX_VALUE}.
    */
   public record PoolStatus(
-      long assignedIpv4, long assignedIpv6, long availableIpv4, long availableIpv6) {}
+      long assignedIpv4,
+      long assignedIpv6,
+      long availableIpv4,
+      long availableIpv6,
+      NetworkState network) {
+
+    /** Creates the status of a pool with fixed ranges. */
+    public PoolStatus(
+        long assignedIpv4, long assignedIpv6, long availableIpv4, long availableIpv6) {
+      this(assignedIpv4, assignedIpv6, availableIpv4, availableIpv6, NetworkState.NONE);
+    }
+  }
 }

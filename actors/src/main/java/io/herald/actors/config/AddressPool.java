@@ -17,6 +17,8 @@ import java.util.Set;
  * @param autoAssign whether it is used for Services that request no pool or address
  * @param serviceAllocation the Services that may use it; empty for all
  * @param gateways where replies from its addresses are sent, at most one of each IP family
+ * @param network the addresses that it gets from the network; the allocator adds them to {@code
+ *     ranges}
  */
 public record AddressPool(
     String name,
@@ -25,7 +27,8 @@ public record AddressPool(
     boolean autoAssign,
     boolean avoidBuggyIps,
     Optional<ServiceAllocation> serviceAllocation,
-    List<IpAddress> gateways) {
+    List<IpAddress> gateways,
+    PoolNetwork network) {
 
   /** The annotation that names a pool's gateways. */
   public static final String GATEWAY = "herald.io/gateway";
@@ -44,7 +47,27 @@ public record AddressPool(
       boolean autoAssign,
       boolean avoidBuggyIps,
       Optional<ServiceAllocation> serviceAllocation) {
-    this(name, labels, ranges, autoAssign, avoidBuggyIps, serviceAllocation, List.of());
+    this(
+        name,
+        labels,
+        ranges,
+        autoAssign,
+        avoidBuggyIps,
+        serviceAllocation,
+        List.of(),
+        PoolNetwork.NONE);
+  }
+
+  public AddressPool with(List<IpRange> nextRanges, PoolNetwork nextNetwork) {
+    return new AddressPool(
+        name,
+        labels,
+        nextRanges,
+        autoAssign,
+        avoidBuggyIps,
+        serviceAllocation,
+        gateways,
+        nextNetwork);
   }
 
   public boolean contains(IpAddress address) {
@@ -60,7 +83,7 @@ public record AddressPool(
   }
 
   public boolean has(IpFamily family) {
-    return ranges.stream().anyMatch(range -> range.family() == family);
+    return network.provides(family) || ranges.stream().anyMatch(range -> range.family() == family);
   }
 
   /** Some old clients mistake IPv4 addresses that end in 0 or 255 for broadcast addresses. */

@@ -1,5 +1,7 @@
 package io.herald.actors.net;
 
+import java.util.Optional;
+
 /** A subnet, or an interface address with its prefix length. Host bits are preserved. */
 public record Cidr(IpAddress address, int prefixLength) {
 
@@ -19,6 +21,19 @@ public record Cidr(IpAddress address, int prefixLength) {
       throw new IllegalArgumentException("invalid CIDR \"" + text + "\"; give address/length");
     }
     return new Cidr(IpAddress.parse(text.substring(0, slash)), Integer.parseInt(length));
+  }
+
+  public static Optional<Cidr> tryParse(String text) {
+    try {
+      return Optional.of(parse(text));
+    } catch (IllegalArgumentException e) {
+      return Optional.empty();
+    }
+  }
+
+  /** Returns the subnet without host bits. */
+  public Cidr masked() {
+    return new Cidr(network(), prefixLength);
   }
 
   /** Returns the address with its host bits cleared. */

@@ -1,6 +1,8 @@
 package io.herald.actors.net;
 
 import java.math.BigInteger;
+import java.util.ArrayList;
+import java.util.List;
 
 /** An inclusive range of addresses of one family, from a CIDR or a {@code start-end} entry. */
 public record IpRange(IpAddress first, IpAddress last) implements Comparable<IpRange> {
@@ -36,6 +38,10 @@ public record IpRange(IpAddress first, IpAddress last) implements Comparable<IpR
     return Cidr.parse(text.strip()).range();
   }
 
+  public static IpRange of(IpAddress address) {
+    return new IpRange(address, address);
+  }
+
   public IpFamily family() {
     return first.family();
   }
@@ -61,6 +67,21 @@ public record IpRange(IpAddress first, IpAddress last) implements Comparable<IpR
     return new IpRange(
         first.compareTo(other.first) < 0 ? other.first : first,
         last.compareTo(other.last) < 0 ? last : other.last);
+  }
+
+  /** Returns the parts of this range that are not in {@code hole}. */
+  public List<IpRange> without(IpRange hole) {
+    if (!overlaps(hole)) {
+      return List.of(this);
+    }
+    List<IpRange> parts = new ArrayList<>();
+    if (first.compareTo(hole.first()) < 0) {
+      parts.add(new IpRange(first, hole.first().previous()));
+    }
+    if (hole.last().compareTo(last) < 0) {
+      parts.add(new IpRange(hole.last().next(), last));
+    }
+    return parts;
   }
 
   public BigInteger size() {

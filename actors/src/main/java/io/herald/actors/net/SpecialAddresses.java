@@ -1,6 +1,5 @@
 package io.herald.actors.net;
 
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -68,24 +67,10 @@ public enum SpecialAddresses {
     List<IpRange> left = List.of(range);
     for (SpecialAddresses special : values()) {
       for (IpRange unusable : special.usable ? List.<IpRange>of() : special.ranges) {
-        left = left.stream().flatMap(part -> without(part, unusable).stream()).toList();
+        left = left.stream().flatMap(part -> part.without(unusable).stream()).toList();
       }
     }
     return left;
-  }
-
-  private static List<IpRange> without(IpRange range, IpRange hole) {
-    if (!range.overlaps(hole)) {
-      return List.of(range);
-    }
-    List<IpRange> parts = new ArrayList<>();
-    if (range.first().compareTo(hole.first()) < 0) {
-      parts.add(new IpRange(range.first(), hole.first().previous()));
-    }
-    if (hole.last().compareTo(range.last()) < 0) {
-      parts.add(new IpRange(hole.last().next(), range.last()));
-    }
-    return parts;
   }
 
   /** Whether at least some clients can reach a Service there. */

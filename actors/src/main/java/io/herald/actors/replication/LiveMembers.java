@@ -9,8 +9,10 @@ import akka.cluster.Member;
 import akka.cluster.MemberStatus;
 import akka.cluster.ddata.typed.javadsl.Replicator;
 import io.herald.actors.nodes.NodeFeed;
+import io.herald.actors.plan.Lane;
 import java.time.Duration;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * Chooses consistency levels that count only responsive members. A dead or cut-off speaker stays a
@@ -43,6 +45,18 @@ public final class LiveMembers implements Extension {
   /** Returns the hosts whose speaker process is gone: they are silent, or run a new process. */
   public Set<String> lostHosts() {
     return nodes.current().lostHosts();
+  }
+
+  /** Returns the lanes of the members that respond. */
+  public Set<Lane> lanes() {
+    CurrentClusterState state = cluster.state();
+    Set<String> lost = lostHosts();
+    return Members.byAge(state).stream()
+        .filter(
+            member ->
+                !state.getUnreachable().contains(member) && !lost.contains(Members.host(member)))
+        .map(member -> Lane.of(member.uniqueAddress()))
+        .collect(Collectors.toSet());
   }
 
   /** Returns the consistency for writing to all reachable members. */

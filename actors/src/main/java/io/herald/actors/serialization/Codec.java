@@ -1,8 +1,12 @@
 package io.herald.actors.serialization;
 
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParseException;
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
+import io.herald.actors.json.Json;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.util.function.Function;
 
 /** Writes values of one type as bytes, and reads them. */
@@ -27,6 +31,21 @@ public record Codec<T>(Function<T, byte[]> writer, Reader<T> reader) {
     Codec<T> plain = of(toProto, parser, fromProto);
     return new Codec<>(
         value -> Gzip.pack(plain.write(value)), bytes -> plain.read(Gzip.unpack(bytes)));
+  }
+
+  /** Returns a codec that encodes values as compressed JSON. */
+  public static <T> Codec<T> json(
+      Function<T, JsonObject> toJson, Function<JsonObject, T> fromJson) {
+    return new Codec<>(
+        value -> Gzip.pack(toJson.apply(value).toString().getBytes(StandardCharsets.UTF_8)),
+        bytes -> {
+          try {
+            return fromJson.apply(
+                Json.parse(new String(Gzip.unpack(bytes), StandardCharsets.UTF_8)));
+          } catch (JsonParseException e) {
+            throw new IOException(e);
+          }
+        });
   }
 
   public byte[] write(T value) {

@@ -50,6 +50,11 @@ public record ClusterSnapshot(
         services, endpoints, others, namespaceLabels, configuration, problems, pending);
   }
 
+  public ClusterSnapshot withConfiguration(
+      Optional<Configuration> active, PendingConfiguration next) {
+    return new ClusterSnapshot(services, endpoints, nodes, namespaceLabels, active, problems, next);
+  }
+
   public Endpoints endpointsOf(ServiceKey service) {
     return endpoints.getOrDefault(service, Endpoints.NONE);
   }

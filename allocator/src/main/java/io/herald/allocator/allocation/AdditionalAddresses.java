@@ -170,23 +170,22 @@ final class AdditionalAddresses {
       long present = count(held, family);
       long reserved = count(missingAddresses(subject, held), family);
       while (present + reserved < count.get()) {
-        Optional<IpAddress> next = next(subject, family, pool);
-        if (next.isEmpty()) {
+        Choice next =
+            gate == MultiAddressGate.ALLOW
+                ? chooser.chooseAdditional(service, subject.request(), family, pool)
+                : new Choice.Later();
+        if (next instanceof Choice.None none && none.waits()) {
+          events.waiting(service, Unassigned.of(service, none));
+          break;
+        }
+        if (!(next instanceof Choice.Found found)) {
           warnOfShortage(service, family, present, count.get(), pool);
           break;
         }
-        take.accept(next.get());
+        take.accept(found.addresses().get(0));
         present++;
       }
     }
-  }
-
-  private Optional<IpAddress> next(Subject subject, IpFamily family, String pool) {
-    return gate == MultiAddressGate.ALLOW
-            && chooser.chooseAdditional(subject.service(), subject.request(), family, pool)
-                instanceof Choice.Found found
-        ? Optional.of(found.addresses().get(0))
-        : Optional.empty();
   }
 
   private void warnOfInvalidCount(Service service, String text) {

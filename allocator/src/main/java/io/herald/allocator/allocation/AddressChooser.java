@@ -5,10 +5,13 @@ import io.herald.actors.net.IpAddress;
 import io.herald.actors.net.IpFamily;
 import io.herald.actors.snapshot.IpFamilyPolicy;
 import io.herald.actors.snapshot.Service;
+import io.herald.actors.snapshot.ServiceKey;
 import io.herald.allocator.allocation.Unassigned.Cause;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -25,11 +28,23 @@ final class AddressChooser {
   private final PoolIndex pools;
   private final PendingPools pendingPools;
   private final AddressTable table;
+  private final NetworkAddresses network;
 
   AddressChooser(PoolIndex pools, PendingPools pendingPools, AddressTable table) {
     this.pools = pools;
     this.pendingPools = pendingPools;
     this.table = table;
+    network = new NetworkAddresses(table);
+  }
+
+  /** Returns the Services that were told to wait for a DHCP lease, by pool. */
+  Map<String, Set<ServiceKey>> waitingForLeases() {
+    return network.waiting();
+  }
+
+  /** Returns why a Service cannot start to use an address that is leased for another one. */
+  Optional<Choice.None> reservation(Service service, IpAddress address) {
+    return pools.covering(address).flatMap(pool -> network.reservation(pool, service, address));
   }
 
   /** Finds addresses for a Service without any; {@code stack} is that of its cluster IPs. */
@@ -48,15 +63,9 @@ final class AddressChooser {
     if (request.pool().isPresent()) {
       return chooseFrom(request.pool().get(), service, request, stack);
     }
-    for (Stack wanted : alternatives(service, stack)) {
-      Optional<Choice.Found> found =
-          pools
-              .automaticFor(service)
-              .flatMap(pool -> find(service, request, pool, wanted).stream())
-              .findFirst();
-      if (found.isPresent()) {
-        return found.get();
-      }
+    Optional<Choice> found = search(service, request, () -> pools.automaticFor(service), stack);
+    if (found.isPresent()) {
+      return found.get();
     }
     return new Choice.None(
         shortage(service, stack),
@@ -111,10 +120,7 @@ final class AddressChooser {
 
   /** Finds one more address in the pool of the Service's other addresses. */
   Choice chooseAdditional(Service service, Request request, IpFamily family, String pool) {
-    return pools
-        .named(pool)
-        .flatMap(found -> find(service, request, found, Stack.of(family)))
-        .<Choice>map(found -> found)
+    return search(service, request, pools.named(pool)::stream, Stack.of(family))
         .orElseGet(() -> exhausted(pool, Stack.of(family)));
   }
 
@@ -131,7 +137,8 @@ final class AddressChooser {
                     error,
                     "ask for another address, and take this one out of the pool"))
         .or(() -> table.conflict(address, service.key(), key, service.ports()))
-        .or(() -> has ? Optional.empty() : table.unknownPorts(address, service.ports()));
+        .or(() -> has ? Optional.empty() : table.unknownPorts(address, service.ports()))
+        .or(() -> has ? Optional.empty() : reservation(service, address));
   }
 
   private Choice chooseSpecific(Service service, Request request, Stack stack) {
@@ -142,6 +149,14 @@ final class AddressChooser {
           Cause.WRONG_FAMILY,
           requested + " does not match the ipFamily of the service",
           "ask for one address of each of spec.ipFamilies in " + WHERE_REQUESTED);
+    }
+    // A suffix that is still incomplete belongs to a pool without a prefix.
+    Optional<AddressPool> withoutPrefix =
+        wanted.stream()
+            .flatMap(address -> pools.ofSuffix(address, service, request.pool()).stream())
+            .findFirst();
+    if (withoutPrefix.isPresent()) {
+      return NetworkAddresses.awaitPrefix(withoutPrefix.get());
     }
     Choice choice = checkAddresses(service, wanted, false);
     if (choice instanceof Choice.Found found
@@ -172,13 +187,57 @@ final class AddressChooser {
     if (!pools.isFor(pool.get(), service)) {
       return incompatible(pool.get());
     }
-    for (Stack wanted : alternatives(service, stack)) {
-      Optional<Choice.Found> found = find(service, request, pool.get(), wanted);
-      if (found.isPresent()) {
-        return found.get();
+    return search(service, request, pool::stream, stack).orElseGet(() -> exhausted(name, stack));
+  }
+
+  /**
+   * Tries the pools in order. A Service waits for a pool that expects an address from the network.
+   * One that only prefers dual stack takes either family meanwhile, and gets the other one later.
+   */
+  private Optional<Choice> search(
+      Service service, Request request, Supplier<Stream<AddressPool>> candidates, Stack stack) {
+    List<Stack> acceptable = alternatives(service, stack);
+    for (Stack wanted : acceptable) {
+      List<Stack> meanwhile = wanted == Stack.DUAL ? acceptable : List.of();
+      Optional<Choice> choice =
+          candidates
+              .get()
+              .<Choice>flatMap(
+                  pool -> findOrAwait(service, request, pool, wanted, meanwhile).stream())
+              .findFirst();
+      if (choice.isPresent()) {
+        return choice;
       }
     }
-    return exhausted(name, stack);
+    return Optional.empty();
+  }
+
+  private Optional<? extends Choice> findOrAwait(
+      Service service, Request request, AddressPool pool, Stack wanted, List<Stack> meanwhile) {
+    Optional<Choice.Found> found = find(service, request, pool, wanted);
+    Optional<Choice.None> wait =
+        found.isPresent() ? Optional.empty() : await(service, pool, wanted);
+    if (wait.isEmpty()) {
+      return found;
+    }
+    Optional<Choice.Found> partial =
+        meanwhile.stream().flatMap(one -> find(service, request, pool, one).stream()).findFirst();
+    return partial.isPresent() ? partial : wait;
+  }
+
+  /** Makes the Service wait if the network can provide all that the pool lacks for it. */
+  Optional<Choice.None> await(Service service, AddressPool pool, Stack stack) {
+    if (!pool.network().isUsed() || !pendingPools.mayGrow(pool)) {
+      return Optional.empty();
+    }
+    List<IpFamily> missing =
+        Stream.of(IpFamily.values())
+            .filter(family -> stack == Stack.DUAL || stack == Stack.of(family))
+            .filter(family -> find(service, pool, family).isEmpty())
+            .toList();
+    return missing.stream().allMatch(family -> network.isExpected(pool, service, family))
+        ? missing.stream().findFirst().map(family -> network.await(pool, service, family))
+        : Optional.empty();
   }
 
   /** The acceptable families, the best first. Only PreferDualStack leaves a choice. */
@@ -217,7 +276,12 @@ final class AddressChooser {
   }
 
   private Optional<IpAddress> find(Service service, AddressPool pool, IpFamily family) {
-    return table.firstFor(pool, family, SharingKey.of(service), Set.copyOf(service.ports()));
+    boolean leased = family == IpFamily.IPV4 && pool.network().provides(family);
+    return table.firstFor(
+        leased ? network.usablePart(pool, service) : pool,
+        family,
+        SharingKey.of(service),
+        Set.copyOf(service.ports()));
   }
 
   private static Choice.None incompatible(AddressPool pool) {
@@ -235,10 +299,10 @@ final class AddressChooser {
         "add addresses to the pool, or ask for another one" + occupied(pools.named(pool).stream()));
   }
 
-  /** Explains why a pool that seems to have a free address has none: another host uses it. */
+  /** Explains why a pool that seems to have a free address has none. */
   private String occupied(Stream<AddressPool> searched) {
     return searched
-        .flatMap(pool -> table.occupied(pool).stream())
+        .flatMap(pool -> table.occupied(pool).or(() -> network.limit(pool)).stream())
         .findFirst()
         .map(text -> "; " + text)
         .orElse("");

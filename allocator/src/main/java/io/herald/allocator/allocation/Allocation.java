@@ -4,6 +4,7 @@ import io.herald.actors.net.IpAddress;
 import io.herald.actors.snapshot.ClusterSnapshot;
 import io.herald.actors.snapshot.Service;
 import io.herald.actors.snapshot.ServiceKey;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -35,6 +36,18 @@ public final class Allocation {
     return service.loadBalancer() && service.loadBalancerClass().equals(loadBalancerClass);
   }
 
+  /** Returns the Services whose addresses were allocated from a pool, the oldest first. */
+  public static List<Service> holders(
+      ClusterSnapshot snapshot, String pool, Optional<String> loadBalancerClass) {
+    return snapshot.services().values().stream()
+        .filter(
+            service ->
+                isOurs(service, loadBalancerClass)
+                    && Annotations.allocatedFrom(service).equals(Optional.of(pool)))
+        .sorted(Comparator.comparing(Service::created).thenComparing(Service::key))
+        .toList();
+  }
+
   /** Returns for each pool, sorted by name, whether it could give {@code service} an address. */
   public static List<PoolVerdict> judgePools(
       Service service,
@@ -58,6 +71,6 @@ public final class Allocation {
       }
     }
     return new AllocationResult(
-        ledger, List.of(), List.of(), held, Set.of(), Map.of(), Map.of(), Map.of());
+        ledger, List.of(), List.of(), held, Set.of(), Map.of(), Map.of(), Map.of(), Map.of());
   }
 }

@@ -33,6 +33,7 @@ final class AllocationPass {
   private final EventRecorder events;
   private final ForeignAddresses foreignAddresses;
   private final AdditionalAddresses additionalAddresses;
+  private final NetworkChanges networkChanges;
 
   private final Map<ServiceKey, Holding> holdings = new HashMap<>();
   private final Map<ServiceKey, PendingWrite> decisions = new HashMap<>();
@@ -54,6 +55,7 @@ final class AllocationPass {
     events = new EventRecorder(ledger.publishedEvents(), settings.node());
     foreignAddresses = new ForeignAddresses(settings, chooser, table, events);
     additionalAddresses = new AdditionalAddresses(settings.gate(), chooser, events);
+    networkChanges = new NetworkChanges(pools, ledger, events);
   }
 
   AllocationResult run() {
@@ -63,7 +65,7 @@ final class AllocationPass {
       if (!service.loadBalancer()) {
         clearFormer(service);
       } else if (Allocation.isOurs(service, settings.loadBalancerClass())) {
-        managedServices.add(Subject.of(service, ledger));
+        managedServices.add(networkChanges.renumber(Subject.of(service, ledger)));
       } else {
         others.add(service);
       }
@@ -81,7 +83,8 @@ final class AllocationPass {
         adopted,
         unassigned,
         foreignAddresses.announced(),
-        foreignAddresses.refusalReasons());
+        foreignAddresses.refusalReasons(),
+        chooser.waitingForLeases());
   }
 
   /** Earlier steps have the first claim on an address, so their order is the specification. */
@@ -431,7 +434,11 @@ final class AllocationPass {
       Unassigned why = Unassigned.of(service, none);
       String message =
           "Failed to allocate IP for %s: %s".formatted(Texts.quoted(subject.key()), why);
-      warn(subject, "AllocationFailed", message);
+      if (none.waits()) {
+        events.waiting(service, why);
+      } else {
+        warn(subject, "AllocationFailed", message);
+      }
       unassigned.put(subject.key(), why);
     } else {
       // Earlier warnings may still apply, so they are kept until the decision is made.
@@ -460,6 +467,9 @@ final class AllocationPass {
             ? write(service, List.of(), Optional.empty())
             : write(service, holding.addresses(), Optional.of(holding.pool()));
     warnOfDeprecated(service, written);
+    if (holding != null) {
+      networkChanges.report(service, holding);
+    }
   }
 
   private boolean write(Service service, List<IpAddress> ingress, Optional<String> pool) {

@@ -22,6 +22,7 @@ import java.util.stream.Stream;
  * @param foreignAddresses other controllers' addresses and {@code externalIPs} that Herald
  *     announces
  * @param foreignRefused the reasons why other foreign addresses are not announced
+ * @param waitingForLeases the Services that need a DHCP lease, by pool
  */
 public record AllocationResult(
     Ledger ledger,
@@ -31,7 +32,8 @@ public record AllocationResult(
     Set<IpAddress> adoptedAddresses,
     Map<ServiceKey, Unassigned> unassigned,
     Map<ServiceKey, List<IpAddress>> foreignAddresses,
-    Map<ServiceKey, String> foreignRefused) {
+    Map<ServiceKey, String> foreignRefused,
+    Map<String, Set<ServiceKey>> waitingForLeases) {
 
   /** Returns the addresses to announce: the held and the foreign ones. */
   public Map<ServiceKey, List<IpAddress>> announced() {

@@ -14,6 +14,11 @@ sealed interface Choice {
     None(Unassigned.Cause cause, String error, String fix) {
       this(cause, error, "", fix);
     }
+
+    /** Whether the address is expected from the network, which is no failure. */
+    boolean waits() {
+      return cause == Unassigned.Cause.WAITING_FOR_NETWORK;
+    }
   }
 
   /** The decision is deferred, because a pending configuration might remove the address. */

@@ -39,6 +39,10 @@ final class EventRecorder {
     current.computeIfAbsent(service.ref(), unused -> new HashSet<>()).add(published);
   }
 
+  void waiting(Service service, Unassigned why) {
+    persistent(service, Event.Type.NORMAL, "WaitingForNetwork", why.toString());
+  }
+
   boolean wasPublished(Service service, PublishedEvent published) {
     return previousEvents.getOrDefault(service.ref(), Set.of()).contains(published);
   }

@@ -103,7 +103,11 @@ final class ForeignAddresses {
   }
 
   private boolean reserve(Service service, IpAddress address) {
-    Choice choice = chooser.checkAddresses(service, List.of(address));
+    Choice choice =
+        chooser
+            .reservation(service, address)
+            .<Choice>map(none -> none)
+            .orElseGet(() -> chooser.checkAddresses(service, List.of(address)));
     if (choice instanceof Choice.None none) {
       Unassigned why = Unassigned.of(service, none);
       refuse(

@@ -48,6 +48,11 @@ final class PendingPools {
         .orElseGet(() -> List.of(pool));
   }
 
+  /** Whether a pool may get further addresses from the network, since no change affects it. */
+  boolean mayGrow(AddressPool pool) {
+    return successor.isEmpty() || successor.get().named(pool.name()).equals(Optional.of(pool));
+  }
+
   /** Whether the requested addresses remain valid for the Service after the change. */
   boolean allows(Service service, List<IpAddress> addresses, Optional<String> requested) {
     return successor.isEmpty()

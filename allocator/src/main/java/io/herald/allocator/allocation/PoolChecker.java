@@ -27,7 +27,7 @@ final class PoolChecker {
       Service service) {
     this.pools = new PoolIndex(pools, snapshot.namespaceLabels());
     this.service = service;
-    request = Request.of(service);
+    request = Request.of(service).withPrefixes(this.pools, service);
     table = new AddressTable(quarantined);
     held.forEach(
         (key, addresses) -> {
@@ -68,7 +68,11 @@ final class PoolChecker {
     if (wanted.stream().noneMatch(one -> AddressChooser.has(pool, one))) {
       return Optional.of("it has no addresses of the Service's family");
     }
-    return wanted.stream().anyMatch(one -> chooser.find(service, pool, one).isPresent())
+    return wanted.stream()
+            .anyMatch(
+                one ->
+                    chooser.find(service, pool, one).isPresent()
+                        || chooser.await(service, pool, one).isPresent())
         ? Optional.empty()
         : Optional.of("all of its addresses that the Service could have are in use");
   }

@@ -26,6 +26,7 @@ public final class PoolIndex {
   private final Map<String, AddressPool> byName = new HashMap<>();
   private final NavigableMap<IpAddress, Part> byFirstAddress = new TreeMap<>();
   private final List<AddressPool> autoAssignPools;
+  private final List<AddressPool> networkPools;
   private final Map<String, Map<String, String>> namespaceLabels;
 
   /** Indexes pools with disjoint ranges; {@code namespaceLabels} is keyed by namespace. */
@@ -35,6 +36,7 @@ public final class PoolIndex {
       byName.put(pool.name(), pool);
       pool.ranges().forEach(range -> byFirstAddress.put(range.first(), new Part(range, pool)));
     }
+    networkPools = pools.stream().filter(pool -> pool.network().isUsed()).toList();
     autoAssignPools =
         pools.stream()
             .filter(AddressPool::autoAssign)
@@ -53,6 +55,23 @@ public final class PoolIndex {
 
   boolean isEmpty() {
     return byName.isEmpty();
+  }
+
+  /** Whether any pool gets addresses from the network. */
+  boolean followNetwork() {
+    return !networkPools.isEmpty();
+  }
+
+  /** Returns the pool that is meant if a Service requests only a suffix, such as {@code ::1000}. */
+  Optional<AddressPool> ofSuffix(IpAddress suffix, Service service, Optional<String> requested) {
+    return networkPools.stream()
+        .filter(
+            pool ->
+                suffix.high() == 0
+                    && requested.map(pool.name()::equals).orElseGet(() -> isFor(pool, service)))
+        .filter(
+            pool -> pool.network().prefix().filter(spec -> spec.hasSuffixOf(suffix)).isPresent())
+        .findFirst();
   }
 
   List<AddressPool> all() {
@@ -111,7 +130,9 @@ public final class PoolIndex {
                     part.getValue(),
                     pool.autoAssign(),
                     pool.avoidBuggyIps() || part.getKey().avoidBuggyIps(),
-                    pool.serviceAllocation()))
+                    pool.serviceAllocation(),
+                    pool.gateways(),
+                    pool.network()))
         .toList();
   }
 

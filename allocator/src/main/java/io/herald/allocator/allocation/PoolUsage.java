@@ -2,6 +2,7 @@ package io.herald.allocator.allocation;
 
 import io.herald.actors.config.AddressPool;
 import io.herald.actors.config.Configuration;
+import io.herald.actors.config.NetworkState;
 import io.herald.actors.net.IpAddress;
 import io.herald.actors.net.IpFamily;
 import io.herald.actors.net.IpRange;
@@ -19,9 +20,20 @@ import java.util.Set;
  * available. Numbers that exceed a {@code long} are {@link Long#MAX_VALUE}.
  */
 public record PoolUsage(
-    String pool, long assignedIpv4, long assignedIpv6, long availableIpv4, long availableIpv6) {
+    String pool,
+    long assignedIpv4,
+    long assignedIpv6,
+    long availableIpv4,
+    long availableIpv6,
+    NetworkState network) {
 
   private static final BigInteger MAX = BigInteger.valueOf(Long.MAX_VALUE);
+
+  /** Creates the usage of a pool with fixed ranges. */
+  public PoolUsage(
+      String pool, long assignedIpv4, long assignedIpv6, long availableIpv4, long availableIpv6) {
+    this(pool, assignedIpv4, assignedIpv6, availableIpv4, availableIpv6, NetworkState.NONE);
+  }
 
   /**
    * Computes the usage of one pool.
@@ -36,8 +48,11 @@ public record PoolUsage(
         pool.name(),
         count(pool, inUse, IpFamily.IPV4),
         count(pool, inUse, IpFamily.IPV6),
-        availableCount(pool, taken, IpFamily.IPV4),
-        availableCount(pool, taken, IpFamily.IPV6));
+        pool.network().dhcp().isPresent()
+            ? pool.network().freeLeases()
+            : availableCount(pool, taken, IpFamily.IPV4),
+        availableCount(pool, taken, IpFamily.IPV6),
+        pool.network().state());
   }
 
   private static long availableCount(AddressPool pool, Set<IpAddress> taken, IpFamily family) {

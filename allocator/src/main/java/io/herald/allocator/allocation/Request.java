@@ -11,6 +11,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.UnaryOperator;
 
 /**
  * The addresses and the pool that a Service requests.
@@ -38,6 +39,21 @@ record Request(
   /** The request for one of the additional addresses. */
   Request only(IpAddress address) {
     return new Request(List.of(address), List.of(), pool, problem);
+  }
+
+  /** Completes each requested suffix with the current prefix of its pool. */
+  Request withPrefixes(PoolIndex pools, Service service) {
+    UnaryOperator<IpAddress> complete =
+        address ->
+            pools
+                .ofSuffix(address, service, pool)
+                .flatMap(found -> found.network().successorOf(address))
+                .orElse(address);
+    return new Request(
+        addresses.stream().map(complete).toList(),
+        additional.stream().map(complete).toList(),
+        pool,
+        problem);
   }
 
   static Request of(Service service) {

@@ -30,6 +30,8 @@ public record Unassigned(Cause cause, String field, String error, String detail,
     OCCUPIED,
     /** The pool is in a configuration that was refused. */
     CONFIGURATION_REFUSED,
+    /** The pool waits for a DHCP lease or an IPv6 prefix. */
+    WAITING_FOR_NETWORK,
     IMPOSSIBLE_REQUEST
   }
 

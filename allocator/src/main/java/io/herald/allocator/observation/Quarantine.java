@@ -12,6 +12,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -75,6 +76,11 @@ public final class Quarantine {
     return nodes.size() < 2
         || (nodes.stream().noneMatch(node -> node.addresses().isEmpty())
             && nodes.stream().map(Node::addresses).distinct().count() == 1);
+  }
+
+  /** Returns the addresses of hosts that are not nodes. */
+  public Set<IpAddress> ofOtherHosts() {
+    return Set.copyOf(entries.keySet());
   }
 
   public Map<IpAddress, Occupant> addresses() {

@@ -99,7 +99,8 @@ public final class StatusReports {
               pool.assignedIpv4(),
               pool.assignedIpv6(),
               pool.availableIpv4(),
-              pool.availableIpv6()));
+              pool.availableIpv6(),
+              pool.network()));
     }
     return statuses;
   }

@@ -39,6 +39,7 @@ final class Apiserver {
   Map<ServiceKey, List<IpAddress>> announced = Map.of();
   Set<IpAddress> adopted = Set.of();
   Map<ServiceKey, String> unassigned = Map.of();
+  Map<String, Set<ServiceKey>> waitingForLeases = Map.of();
   private long version = 1000;
 
   static Apiserver with(AddressPool... pools) {
@@ -108,6 +109,7 @@ final class Apiserver {
     events.addAll(result.events());
     held = result.addressesByService();
     announced = result.announced();
+    waitingForLeases = result.waitingForLeases();
     adopted = result.adoptedAddresses();
     unassigned =
         result.unassigned().entrySet().stream()

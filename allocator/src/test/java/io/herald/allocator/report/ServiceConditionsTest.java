@@ -234,7 +234,15 @@ class ServiceConditionsTest {
             .toList();
     allocation =
         new AllocationResult(
-            Ledger.EMPTY, written, List.of(), Map.of(), Set.of(), Map.of(), Map.of(), Map.of());
+            Ledger.EMPTY,
+            written,
+            List.of(),
+            Map.of(),
+            Set.of(),
+            Map.of(),
+            Map.of(),
+            Map.of(),
+            Map.of());
     complete(Optional.empty());
 
     assertThat(due(ALL_WELL, 0)).hasSize(ServiceConditions.COMPLETION_BATCH);
@@ -328,7 +336,15 @@ class ServiceConditionsTest {
     snapshot = snapshot(many);
     allocation =
         new AllocationResult(
-            Ledger.EMPTY, List.of(), List.of(), Map.of(), Set.of(), Map.of(), Map.of(), Map.of());
+            Ledger.EMPTY,
+            List.of(),
+            List.of(),
+            Map.of(),
+            Set.of(),
+            Map.of(),
+            Map.of(),
+            Map.of(),
+            Map.of());
     assertThat(due(ALL_WELL, 0)).isEmpty();
     Set<ServiceKey> written = new HashSet<>();
     long interval = ServiceConditions.ADOPTION_INTERVAL.toNanos();

@@ -1,8 +1,10 @@
 package io.herald.announcer.frame;
 
+import io.herald.actors.net.IpAddress;
+import io.herald.actors.net.MacAddress;
 import java.nio.ByteBuffer;
 
-/** Puts TCP and UDP headers into IPv4 or IPv6 packets, in Ethernet frames. */
+/** Puts TCP, UDP and ICMPv6 messages into IPv4 or IPv6 packets, in Ethernet frames. */
 public final class IpFrames {
   static final int TYPE_IPV4 = 0x0800;
   static final int IPV4_HEADER_LENGTH = 20;
@@ -13,16 +15,35 @@ public final class IpFrames {
   private static final int UDP_HEADER_LENGTH = 8;
   private static final int UDP_CHECKSUM_OFFSET = 6;
 
+  private static final int ICMPV6 = 58;
+  private static final int ICMP_CHECKSUM_OFFSET = 2;
+  private static final Endpoint ALL_ROUTERS =
+      new Endpoint(new MacAddress(0x3333_0000_0002L), IpAddress.parse("ff02::2"), 0);
+
   private IpFrames() {}
+
+  /** A router solicitation with the sender's link-layer address (RFC 4861, 4.1). */
+  public static byte[] routerSolicitation(MacAddress mac, IpAddress linkLocal) {
+    byte[] header = {(byte) 133, 0, 0, 0, 0, 0, 0, 0};
+    byte[] message =
+        ByteBuffer.allocate(16).put(header).put((byte) 1).put((byte) 1).put(mac.toBytes()).array();
+    return encode(
+        new Endpoint(mac, linkLocal, 0), ALL_ROUTERS, 255, ICMPV6, message, ICMP_CHECKSUM_OFFSET);
+  }
 
   /** A UDP datagram without data. */
   public static byte[] emptyDatagram(Endpoint source, Endpoint destination, int hopLimit) {
-    ByteBuffer header = ByteBuffer.allocate(UDP_HEADER_LENGTH);
-    header
-        .putShort((short) source.port())
+    return datagram(source, destination, hopLimit, new byte[0]);
+  }
+
+  /** A UDP datagram, whose data must have an even length. */
+  public static byte[] datagram(Endpoint source, Endpoint destination, int hopLimit, byte[] data) {
+    ByteBuffer udp = ByteBuffer.allocate(UDP_HEADER_LENGTH + data.length);
+    udp.putShort((short) source.port())
         .putShort((short) destination.port())
-        .putShort((short) UDP_HEADER_LENGTH);
-    return encode(source, destination, hopLimit, UDP, header.array(), UDP_CHECKSUM_OFFSET);
+        .putShort((short) udp.capacity())
+        .put(UDP_HEADER_LENGTH, data);
+    return encode(source, destination, hopLimit, UDP, udp.array(), UDP_CHECKSUM_OFFSET);
   }
 
   static byte[] encode(

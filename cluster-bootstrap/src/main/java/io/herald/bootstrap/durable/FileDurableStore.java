@@ -12,6 +12,7 @@ import io.herald.actors.replication.MeshSecret;
 import io.herald.actors.replication.PlanParts;
 import io.herald.actors.replication.ReplicatedReports;
 import io.herald.actors.replication.TableReplica;
+import io.herald.pools.PoolReplicas;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.NotSerializableException;
@@ -51,6 +52,7 @@ public final class FileDurableStore extends AbstractActor {
           TableReplica.ROUTING.prefix() + WILDCARD,
           TableReplica.SPREAD.prefix() + WILDCARD,
           TableReplica.SERVED.prefix() + WILDCARD,
+          PoolReplicas.PREFIX + WILDCARD,
           MeshSecret.KEY.id());
 
   private static final Logger log = LoggerFactory.getLogger(FileDurableStore.class);
@@ -164,7 +166,8 @@ public final class FileDurableStore extends AbstractActor {
 
   /** Files of removed nodes are deleted, or new node names would fill the small volume. */
   private static boolean isForgotten(String key, DurableDataEnvelope envelope) {
-    return ReplicatedReports.SPEAKERS.isForgotten(key, envelope.data());
+    return ReplicatedReports.SPEAKERS.isForgotten(key, envelope.data())
+        || PoolReplicas.REPORTS.isForgotten(key, envelope.data());
   }
 
   /**

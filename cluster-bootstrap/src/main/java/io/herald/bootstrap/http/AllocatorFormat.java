@@ -7,7 +7,9 @@ import static io.herald.actors.json.Json.object;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import io.herald.actors.config.ConfigurationProblem;
+import io.herald.actors.config.NetworkState;
 import io.herald.actors.net.IpAddress;
+import io.herald.actors.state.NetworkStateJson;
 import io.herald.allocator.AllocatorStatus;
 import io.herald.allocator.allocation.PoolUsage;
 import io.herald.allocator.placement.Unannounced;
@@ -63,12 +65,17 @@ final class AllocatorFormat {
   }
 
   private static JsonElement pool(PoolUsage usage) {
-    return object(
-        field("pool", usage.pool()),
-        field("assignedIPv4", usage.assignedIpv4()),
-        field("assignedIPv6", usage.assignedIpv6()),
-        field("availableIPv4", usage.availableIpv4()),
-        field("availableIPv6", usage.availableIpv6()));
+    JsonObject pool =
+        object(
+            field("pool", usage.pool()),
+            field("assignedIPv4", usage.assignedIpv4()),
+            field("assignedIPv6", usage.assignedIpv6()),
+            field("availableIPv4", usage.availableIpv4()),
+            field("availableIPv6", usage.availableIpv6()));
+    if (!usage.network().equals(NetworkState.NONE)) {
+      pool.add("network", NetworkStateJson.write(usage.network()));
+    }
+    return pool;
   }
 
   private static <K extends Comparable<K>, V> JsonElement reasons(

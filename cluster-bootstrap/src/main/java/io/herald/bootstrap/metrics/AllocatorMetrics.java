@@ -86,6 +86,15 @@ public final class AllocatorMetrics {
     ofPools(Catalogue.POOL_IPV4_IN_USE, PoolUsage::assignedIpv4);
     ofPools(Catalogue.POOL_IPV6_ADDRESSES, PoolUsage::totalIpv6);
     ofPools(Catalogue.POOL_IPV6_IN_USE, PoolUsage::assignedIpv6);
+    registrar.perItem(
+        Catalogue.POOL_PREFIX,
+        () ->
+            status.get().pools().stream()
+                .filter(pool -> pool.network().prefix().isPresent())
+                .toList(),
+        pool -> 1,
+        PoolUsage::pool,
+        pool -> pool.network().prefix().orElseThrow());
     registrar.series(
         Catalogue.EXHAUSTION,
         series -> {

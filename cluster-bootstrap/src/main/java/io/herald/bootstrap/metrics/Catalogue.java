@@ -128,6 +128,29 @@ public final class Catalogue {
   public static final Metric PING_ADDRESSES =
       SPREAD.gauge("herald_ping_addresses", "Addresses for which this node would answer ping");
 
+  private static final Group DHCP = group("DHCP leases", "Exported by every node for each lease.");
+  public static final Metric LEASE_EXPIRY =
+      DHCP.gauge(
+          "herald_dhcp_lease_expiry_timestamp_seconds",
+          "Unix time at which the lease expires",
+          "pool",
+          "mac",
+          "ip");
+  public static final Metric LEASE_DURATION =
+      DHCP.gauge(
+          "herald_dhcp_lease_duration_seconds",
+          "Duration for which the server granted the lease",
+          "pool",
+          "mac",
+          "ip");
+  public static final Metric LEASE_FAILURES =
+      DHCP.gauge(
+          "herald_dhcp_lease_failures",
+          "Consecutive failed attempts to obtain or renew the lease",
+          "pool",
+          "mac",
+          "ip");
+
   private static final Group ALLOCATOR = group("Allocator", ONE_NODE);
 
   public static final Metric EXHAUSTION =
@@ -135,6 +158,12 @@ public final class Catalogue {
           "herald_pool_exhaustion_seconds",
           "Seconds until the pool runs out of an IP family at the last hour's rate; absent while usage is not growing",
           "pool");
+  public static final Metric POOL_PREFIX =
+      ALLOCATOR.gauge(
+          "herald_pool_ipv6_prefix",
+          "1 for the IPv6 prefix that the pool follows",
+          "pool",
+          "prefix");
   public static final Metric UNASSIGNED =
       ALLOCATOR.gauge(
           "herald_allocator_services_without_address", "Services waiting for an address");

@@ -9,6 +9,7 @@ import akka.actor.typed.javadsl.Behaviors;
 import akka.cluster.ddata.DurableStore;
 import akka.cluster.ddata.LWWRegister;
 import com.typesafe.config.ConfigFactory;
+import io.herald.actors.net.Cidr;
 import io.herald.actors.net.IpAddress;
 import io.herald.actors.plan.Assignment;
 import io.herald.actors.plan.Candidate;
@@ -20,6 +21,7 @@ import io.herald.actors.replication.PlanParts;
 import io.herald.actors.replication.ReplicatedReports;
 import io.herald.actors.replication.TableReplica;
 import io.herald.actors.serialization.ReplicatedBytes;
+import io.herald.actors.served.ServedAddress;
 import io.herald.actors.spread.Backend;
 import io.herald.actors.testing.ReleasedFiles;
 import java.io.IOException;
@@ -47,7 +49,7 @@ class ReleasedStateFolderTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"60071ebb", "97b6f8d2", "91a824d9"})
+  @ValueSource(strings = {"60071ebb", "97b6f8d2", "91a824d9", "c4d2f7ad"})
   void files_giveThePlanTheRoutesAndTheReport(String release, @TempDir Path folder)
       throws Exception {
     DurableStore.LoadData loaded = load(release, folder);
@@ -87,6 +89,21 @@ class ReleasedStateFolderTest {
     assertThat(part.entries().get(0).backends())
         .extracting(Backend::node)
         .containsExactly("n1", "n2", "n3");
+  }
+
+  @Test
+  void files_giveTheServedAddresses(@TempDir Path folder) throws Exception {
+    var part =
+        ReplicatedBytes.SERVED_PART.read(
+            bytes(load("c4d2f7ad", folder), TableReplica.SERVED.prefix() + 0));
+
+    assertThat(part.entries())
+        .containsExactly(
+            new ServedAddress(
+                IpAddress.parse("192.168.1.210"),
+                true,
+                List.of(Cidr.parse("10.0.0.0/8")),
+                List.of()));
   }
 
   private static DurableStore.LoadData load(String release, Path folder) throws IOException {

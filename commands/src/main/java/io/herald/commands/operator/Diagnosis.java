@@ -225,6 +225,7 @@ public record Diagnosis(String cause, String message, String fix) {
       case PORT_IN_USE -> "PortInUse";
       case OCCUPIED -> "AddressOccupied";
       case CONFIGURATION_REFUSED -> "InvalidConfiguration";
+      case WAITING_FOR_NETWORK -> "WaitingForNetwork";
       case IMPOSSIBLE_REQUEST -> "ImpossibleRequest";
     };
   }

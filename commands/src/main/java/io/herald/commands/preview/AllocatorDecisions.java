@@ -32,6 +32,9 @@ import io.herald.allocator.placement.Refusal;
 import io.herald.allocator.placement.Unannounced;
 import io.herald.allocator.routing.RoutingDecision;
 import io.herald.allocator.routing.RoutingResult;
+import io.herald.pools.tracking.PoolFacts;
+import io.herald.pools.tracking.PoolTracker;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -74,7 +77,24 @@ public final class AllocatorDecisions {
       Plan plan,
       Set<IpAddress> quarantined,
       Optional<Set<String>> routers,
-      PreviewSettings settings) {}
+      PreviewSettings settings) {
+
+    /** Adds the leased addresses and the prefixes that the statuses record to the pools. */
+    public Facts {
+      ClusterSnapshot read = snapshot;
+      PoolTracker tracker = new PoolTracker();
+      tracker.update(
+          read,
+          new PoolFacts(
+              speakers,
+              List.of(),
+              Set.of(),
+              pool -> Allocation.holders(read, pool, settings.loadBalancerClass()),
+              Instant.EPOCH),
+          false);
+      snapshot = tracker.resolve(read);
+    }
+  }
 
   /** Runs allocation, placement and routing once. */
   public AllocatorDecisions(Facts facts) {

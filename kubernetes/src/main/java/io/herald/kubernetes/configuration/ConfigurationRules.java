@@ -68,7 +68,23 @@ public final class ConfigurationRules {
 
   /** Returns whether the change removes an address or stops announcing a pool. */
   public static boolean losesSomething(Configuration before, Configuration after) {
-    return losesAddresses(before, after) || losesAnnouncing(before, after);
+    return losesAddresses(before, after)
+        || losesNetworkAddresses(before, after)
+        || losesAnnouncing(before, after);
+  }
+
+  /** The addresses from the network are not known here, so any change of their settings counts. */
+  private static boolean losesNetworkAddresses(Configuration before, Configuration after) {
+    return before.pools().stream()
+        .filter(pool -> pool.network().isUsed())
+        .anyMatch(
+            old ->
+                after
+                    .pool(old.name())
+                    .filter(
+                        next ->
+                            next.network().withState(old.network().state()).equals(old.network()))
+                    .isEmpty());
   }
 
   private static boolean losesAddresses(Configuration before, Configuration after) {

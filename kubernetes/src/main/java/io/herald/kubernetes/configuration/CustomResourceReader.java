@@ -84,6 +84,7 @@ public final class CustomResourceReader {
     Configuration read = new Configuration(pools, l2Advertisements, bgp());
     References references = new References(input);
     problems.addAll(references.check(read));
+    PoolNetworkReader.checkTotal(pools, references).ifPresent(problems::add);
     // Check the valid objects now, so that users see all errors in one pass.
     problems.addAll(
         new BgpRules(references, input.nodeLabels().values()).check(withoutInvalid(read)));

@@ -2,6 +2,7 @@ package io.herald.kubernetes.configuration;
 
 import io.herald.actors.config.AddressPool;
 import io.herald.actors.config.ConfigurationProblem;
+import io.herald.actors.config.PoolNetwork;
 import io.herald.actors.meta.ObjectRef;
 import io.herald.actors.net.IpAddress;
 import io.herald.actors.net.IpRange;
@@ -24,7 +25,10 @@ final class GatewayReader {
 
   /** Returns the usable gateways, and passes on a problem for each other one. */
   static List<IpAddress> read(
-      ResourceSource pool, List<IpRange> ranges, Consumer<ConfigurationProblem> problems) {
+      ResourceSource pool,
+      List<IpRange> ranges,
+      PoolNetwork network,
+      Consumer<ConfigurationProblem> problems) {
     List<String> words =
         Stream.of(pool.gateway().split("[,\\s]+", -1))
             .filter(word -> !word.isEmpty())
@@ -37,7 +41,7 @@ final class GatewayReader {
       Optional<String> objection =
           address.isEmpty()
               ? Optional.of("is not an IP address")
-              : objection(address.get(), ranges, words);
+              : objection(address.get(), ranges, network, words);
       objection.ifPresentOrElse(
           reason ->
               problems.accept(
@@ -52,13 +56,14 @@ final class GatewayReader {
   }
 
   private static Optional<String> objection(
-      IpAddress gateway, List<IpRange> ranges, List<String> words) {
+      IpAddress gateway, List<IpRange> ranges, PoolNetwork network, List<String> words) {
     if (words.stream()
         .flatMap(word -> IpAddress.tryParse(word).stream())
         .anyMatch(other -> other.family() == gateway.family() && !other.equals(gateway))) {
       return Optional.of("is one of several " + gateway.family() + " gateways");
     }
-    if (ranges.stream().noneMatch(range -> range.family() == gateway.family())) {
+    if (!network.provides(gateway.family())
+        && ranges.stream().noneMatch(range -> range.family() == gateway.family())) {
       return Optional.of("is of an IP family in which the pool has no addresses");
     }
     if (ranges.stream().anyMatch(range -> range.contains(gateway))) {

@@ -2,6 +2,7 @@ package io.herald.kubernetes.configuration;
 
 import io.herald.actors.config.AddressPool;
 import io.herald.actors.config.ConfigurationProblem;
+import io.herald.actors.config.PoolNetwork;
 import io.herald.actors.config.ServiceAllocation;
 import io.herald.actors.meta.LabelSelector;
 import io.herald.actors.net.IpRange;
@@ -25,7 +26,12 @@ final class PoolReader {
       List<ConfigurationRules.Entry> entries,
       Consumer<ConfigurationProblem> problems) {
     String name = source.ref().name();
-    List<IpRange> ranges = AddressReader.ranges(source.ref(), name, spec, entries);
+    PoolNetwork network = PoolNetworkReader.read(source, spec);
+    List<IpRange> ranges =
+        network.isUsed() && !spec.has("addresses")
+            ? List.of()
+            : AddressReader.ranges(source.ref(), name, spec, entries);
+    PoolNetworkReader.checkRanges(network, ranges, spec);
     return new AddressPool(
         name,
         source.labels(),
@@ -33,7 +39,8 @@ final class PoolReader {
         spec.flag("autoAssign").orElse(true),
         spec.flag("avoidBuggyIPs").orElse(false),
         spec.map("serviceAllocation").map(fields -> serviceAllocation(fields, source.asWritten())),
-        GatewayReader.read(source, ranges, problems));
+        GatewayReader.read(source, ranges, network, problems),
+        network);
   }
 
   private static ServiceAllocation serviceAllocation(Fields fields, boolean strict) {

@@ -1,6 +1,7 @@
 package io.herald.kubernetes.configuration;
 
 import com.google.gson.JsonObject;
+import io.herald.actors.config.NetworkState;
 import io.herald.actors.meta.ObjectRef;
 import java.util.Map;
 
@@ -8,11 +9,17 @@ import java.util.Map;
  * A custom resource of group {@code metallb.io}.
  *
  * @param gateway the text of the annotation {@code herald.io/gateway}, or an empty string
+ * @param network the leases and the prefix in the status of a pool
  * @param asWritten whether it comes from a file rather than an API server, in which case an unknown
  *     field is an error, as with {@code kubectl}
  */
 public record ResourceSource(
-    ObjectRef ref, Map<String, String> labels, String gateway, Value spec, boolean asWritten) {
+    ObjectRef ref,
+    Map<String, String> labels,
+    String gateway,
+    NetworkState network,
+    Value spec,
+    boolean asWritten) {
 
   public ResourceSource {
     labels = Map.copyOf(labels);
@@ -24,10 +31,14 @@ public record ResourceSource(
   }
 
   public ResourceSource(ObjectRef ref, Map<String, String> labels, Value spec, boolean asWritten) {
-    this(ref, labels, "", spec, asWritten);
+    this(ref, labels, "", NetworkState.NONE, spec, asWritten);
   }
 
   public ResourceSource withGateway(String text) {
-    return new ResourceSource(ref, labels, text, spec, asWritten);
+    return new ResourceSource(ref, labels, text, network, spec, asWritten);
+  }
+
+  public ResourceSource withNetwork(NetworkState state) {
+    return new ResourceSource(ref, labels, gateway, state, spec, asWritten);
   }
 }

@@ -31,7 +31,8 @@ final class ResourceLimits {
           Map.entry("nodeSelectors", 1024),
           Map.entry("peers", 1024),
           Map.entry("preferredNodeSelectors", 1024),
-          Map.entry("serviceSelectors", 1024));
+          Map.entry("serviceSelectors", 1024),
+          Map.entry("suffixes", 32));
 
   /** For a list, the limit applies to each item. */
   private static final Map<String, Integer> MAX_LENGTH =
@@ -50,6 +51,7 @@ final class ResourceLimits {
           Map.entry("namespaces", 63),
           Map.entry("password", 1024),
           Map.entry("peers", 253),
+          Map.entry("suffixes", 90),
           Map.entry("vrf", 15));
 
   private static final Set<String> DURATIONS = Set.of("connectTime", "holdTime", "keepaliveTime");

@@ -6,6 +6,7 @@ import static io.herald.actors.json.Json.object;
 import com.google.gson.JsonObject;
 import io.herald.actors.api.StatusReport.PoolStatus;
 import io.herald.actors.json.Json;
+import io.herald.actors.state.NetworkStateJson;
 import java.math.BigDecimal;
 
 /** Reads and writes the {@code status} of an IPAddressPool as JSON. */
@@ -25,7 +26,8 @@ final class PoolStatusObject {
         number(status, ASSIGNED_IPV4),
         number(status, ASSIGNED_IPV6),
         number(status, AVAILABLE_IPV4),
-        number(status, AVAILABLE_IPV6));
+        number(status, AVAILABLE_IPV6),
+        NetworkStateJson.read(Json.child(status, "network")));
   }
 
   private static long number(JsonObject status, String field) {
@@ -36,13 +38,16 @@ final class PoolStatusObject {
     }
   }
 
-  static JsonObject patch(PoolStatus status) {
+  static JsonObject patch(PoolStatus before, PoolStatus status) {
     JsonObject fields =
         object(
             field(ASSIGNED_IPV4, status.assignedIpv4()),
             field(ASSIGNED_IPV6, status.assignedIpv6()),
             field(AVAILABLE_IPV4, status.availableIpv4()),
             field(AVAILABLE_IPV6, status.availableIpv6()));
+    if (!status.network().equals(before.network())) {
+      fields.add("network", NetworkStateJson.write(status.network()));
+    }
     return object(field("status", fields));
   }
 }

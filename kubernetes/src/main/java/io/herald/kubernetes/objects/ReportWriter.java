@@ -132,14 +132,15 @@ public final class ReportWriter implements AutoCloseable {
     for (Map.Entry<String, PoolStatus> pool : new TreeMap<>(wanted).entrySet()) {
       PoolStatus before = present.get(pool.getKey());
       if (before != null && !before.equals(pool.getValue()) && !loop.isClosed()) {
-        unlessRefused(pool, () -> write(pool.getKey(), pool.getValue()));
+        unlessRefused(pool, () -> write(pool.getKey(), before, pool.getValue()));
       }
     }
   }
 
-  private void write(String pool, PoolStatus status) throws ApiException, FenceClosedException {
+  private void write(String pool, PoolStatus before, PoolStatus status)
+      throws ApiException, FenceClosedException {
     fencedWrites
-        .patchStatus(path("ipaddresspools") + "/" + pool, PoolStatusObject.patch(status))
+        .patchStatus(path("ipaddresspools") + "/" + pool, PoolStatusObject.patch(before, status))
         .ifPresentOrElse(answer -> pools.wrote(status, answer), () -> pools.deleted(pool));
   }
 

@@ -11,6 +11,7 @@ import io.herald.actors.snapshot.Labels;
 import io.herald.actors.snapshot.Node;
 import io.herald.actors.snapshot.ReadyPods;
 import io.herald.actors.snapshot.ServiceKey;
+import io.herald.actors.state.NetworkStateJson;
 import io.herald.kubernetes.client.Selection;
 import io.herald.kubernetes.configuration.ConfigMapSource;
 import io.herald.kubernetes.configuration.ResourceKind;
@@ -63,7 +64,7 @@ public final class ObjectReader {
       Selection.of("data " + ConfigMapSource.KEY, "binaryData " + ConfigMapSource.KEY);
 
   static final Selection RESOURCE =
-      LABELS.and("spec", "metadata annotations " + AddressPool.GATEWAY);
+      LABELS.and("spec", "status network", "metadata annotations " + AddressPool.GATEWAY);
 
   private ObjectReader() {}
 
@@ -231,7 +232,8 @@ public final class ObjectReader {
     String known = asWritten && !written.isEmpty() ? written : "metallb.io/" + kind.version();
     return new ResourceSource(
             ref(known, kind.kind(), object), labels(object), Json.child(object, "spec"), asWritten)
-        .withGateway(Json.text(Json.child(metadata(object), "annotations"), AddressPool.GATEWAY));
+        .withGateway(Json.text(Json.child(metadata(object), "annotations"), AddressPool.GATEWAY))
+        .withNetwork(NetworkStateJson.read(Json.child(Json.child(object, "status"), "network")));
   }
 
   private static ObjectRef ref(String apiVersion, String kind, JsonObject object) {

@@ -25,7 +25,7 @@ class ObjectCacheTest {
         JsonParser.parseString(
                 "{\"metadata\":{\"name\":\"lan\",\"resourceVersion\":\"%d\"}}".formatted(version))
             .getAsJsonObject();
-    object.add("status", PoolStatusObject.patch(status(assigned)).get("status"));
+    object.add("status", PoolStatusObject.patch(status(0), status(assigned)).get("status"));
     return object;
   }
 

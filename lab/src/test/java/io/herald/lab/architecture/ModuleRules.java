@@ -35,6 +35,8 @@ final class ModuleRules {
           .definedBy("io.herald.actors..")
           .layer("allocator")
           .definedBy("io.herald.allocator..")
+          .layer("pools")
+          .definedBy("io.herald.pools..")
           .layer("health")
           .definedBy("io.herald.health..")
           .layer("announcer")
@@ -53,8 +55,10 @@ final class ModuleRules {
           .definedBy("io.herald.lab..")
           .whereLayer("actors")
           .mayNotAccessAnyLayer()
-          .whereLayer("allocator")
+          .whereLayer("pools")
           .mayOnlyAccessLayers("actors")
+          .whereLayer("allocator")
+          .mayOnlyAccessLayers("actors", "pools")
           .whereLayer("health")
           .mayOnlyAccessLayers("actors")
           .whereLayer("announcer")
@@ -67,7 +71,14 @@ final class ModuleRules {
           .mayOnlyAccessLayers("actors")
           .whereLayer("cluster-bootstrap")
           .mayOnlyAccessLayers(
-              "actors", "allocator", "announcer", "bgp", "datapath", "health", "kubernetes")
+              "actors",
+              "allocator",
+              "announcer",
+              "bgp",
+              "datapath",
+              "health",
+              "kubernetes",
+              "pools")
           .whereLayer("commands")
           .mayOnlyBeAccessedByLayers("lab")
           .ensureAllClassesAreContainedInArchitecture();

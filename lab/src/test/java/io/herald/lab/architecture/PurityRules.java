@@ -46,6 +46,9 @@ final class PurityRules {
     "io.herald.health.deadnodes.verdict..",
     "io.herald.announcer.takeover..",
     "io.herald.datapath.rules..",
+    "io.herald.pools.dhcp..",
+    "io.herald.pools.prefix..",
+    "io.herald.pools.tracking..",
   };
 
   /**

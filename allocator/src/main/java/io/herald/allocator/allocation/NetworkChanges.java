@@ -1,0 +1,97 @@
+package io.herald.allocator.allocation;
+
+import io.herald.actors.api.Event;
+import io.herald.actors.config.AddressPool;
+import io.herald.actors.config.DhcpLease;
+import io.herald.actors.config.PoolNetwork;
+import io.herald.actors.net.IpAddress;
+import io.herald.actors.snapshot.Service;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Applies changes of leases and prefixes to the Services that have addresses. Used for one pass.
+ */
+final class NetworkChanges {
+  private final PoolIndex pools;
+  private final Ledger ledger;
+  private final EventRecorder events;
+
+  NetworkChanges(PoolIndex pools, Ledger ledger, EventRecorder events) {
+    this.pools = pools;
+    this.ledger = ledger;
+    this.events = events;
+  }
+
+  /**
+   * Replaces each outdated address by its successor before any other rule applies. So a Service
+   * keeps its suffix, its other addresses, and the Services that it shares with.
+   */
+  Subject renumber(Subject subject) {
+    if (!pools.followNetwork() || subject.priority() == Subject.Priority.IN_FLIGHT) {
+      return subject;
+    }
+    Service service = subject.service();
+    PoolNetwork network =
+        network(
+            Optional.ofNullable(ledger.holdings().get(subject.key()))
+                .map(Holding::pool)
+                .or(() -> Annotations.allocatedFrom(service)));
+    List<IpAddress> next =
+        subject.current().stream()
+            .map(
+                old -> pools.covering(old).isPresent() ? old : network.successorOf(old).orElse(old))
+            .toList();
+    // Unlike an adopted address, a new one has to be probed before it is announced.
+    return new Subject(
+        service,
+        subject.request().withPrefixes(pools, service),
+        next,
+        next.equals(subject.current()) ? subject.priority() : Subject.Priority.CHANGED);
+  }
+
+  /** Publishes the events for a Service's addresses after the pass has decided them. */
+  void report(Service service, Holding holding) {
+    PoolNetwork network = network(Optional.of(holding.pool()));
+    if (!network.isUsed()) {
+      return;
+    }
+    for (IpAddress old : service.ingress()) {
+      network
+          .successorOf(old)
+          .filter(next -> holding.addresses().contains(next) && !holding.addresses().contains(old))
+          .ifPresent(next -> reportRenumbering(service, old, next));
+    }
+    holding.addresses().stream()
+        .flatMap(address -> network.state().leaseOf(address).stream())
+        .filter(lease -> lease.attempt().failures() > 0)
+        .forEach(lease -> reportFailure(service, lease));
+  }
+
+  private void reportRenumbering(Service service, IpAddress old, IpAddress next) {
+    events.persistent(
+        service,
+        Event.Type.WARNING,
+        "AddressRenumbered",
+        "%s replaces %s, because %s; update the DNS records and firewall rules that name it"
+            .formatted(
+                next,
+                old,
+                old.isIpv4()
+                    ? "the DHCP server no longer grants that address"
+                    : "the IPv6 prefix has changed"));
+  }
+
+  private void reportFailure(Service service, DhcpLease lease) {
+    events.persistent(
+        service,
+        Event.Type.WARNING,
+        "DHCPRenewalFailed",
+        "the lease of %s with MAC %s was not renewed: %s; the address stays announced; check the DHCP server"
+            .formatted(lease.address().orElseThrow(), lease.mac(), lease.attempt().problem()));
+  }
+
+  private PoolNetwork network(Optional<String> pool) {
+    return pool.flatMap(pools::named).map(AddressPool::network).orElse(PoolNetwork.NONE);
+  }
+}

@@ -1,0 +1,280 @@
+package io.herald.allocator.allocation;
+
+import static io.herald.allocator.ServiceBuilder.service;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.herald.actors.api.Event;
+import io.herald.actors.config.AddressPool;
+import io.herald.actors.config.DhcpLease;
+import io.herald.actors.config.NetworkState;
+import io.herald.actors.config.PoolNetwork;
+import io.herald.actors.net.Cidr;
+import io.herald.actors.net.IpAddress;
+import io.herald.actors.net.IpRange;
+import io.herald.actors.net.Link;
+import io.herald.actors.net.MacAddress;
+import io.herald.actors.plan.Lane;
+import io.herald.actors.plan.SpeakerReport;
+import io.herald.actors.snapshot.ClusterSnapshot;
+import io.herald.actors.snapshot.IpFamilyPolicy;
+import io.herald.actors.snapshot.Node;
+import io.herald.allocator.Pools;
+import io.herald.allocator.ServiceBuilder;
+import io.herald.pools.prefix.PrefixSighting;
+import io.herald.pools.tracking.PoolDemand;
+import io.herald.pools.tracking.PoolFacts;
+import io.herald.pools.tracking.PoolReport;
+import io.herald.pools.tracking.PoolTracker;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Allocation from pools that follow the network. The tests play the speakers' part. */
+class NetworkPoolsTest {
+  private static final Lane LANE = new Lane("10.0.0.11:7946#1");
+
+  private static final Node NODE =
+      new Node("n1", Map.of(), false, false, Set.of(IpAddress.parse("10.0.0.11")));
+  private static final PoolNetwork NETWORK =
+      new PoolNetwork(
+          Optional.of(new PoolNetwork.Dhcp(Optional.empty(), 2, "", Duration.ofMinutes(10))),
+          Optional.of(
+              new PoolNetwork.Prefix(
+                  List.of(IpRange.parse("::10-::1f")), PoolNetwork.Prefix.GLOBAL, "")),
+          NetworkState.NONE);
+  private static final AddressPool LAN = Pools.pool("lan").with(List.of(), NETWORK);
+
+  private final Apiserver api = Apiserver.with(LAN);
+  private final List<DhcpLease> granted = new ArrayList<>();
+  private PoolTracker tracker = new PoolTracker();
+  private List<PrefixSighting> seen = List.of();
+  private Set<IpAddress> occupied = Set.of();
+  private Cidr nodeAddress = Cidr.parse("10.0.0.11/24");
+  private Instant time = Instant.EPOCH;
+
+  @Test
+  void eachService_getsOnlyItsOwnLease() {
+    apply(service("a"), service("b"));
+    grant(1, "10.0.0.101");
+
+    assertThat(api.status("a")).isEmpty();
+    assertThat(api.unassigned.values()).containsExactly("pool \"lan\" waits for a DHCP lease");
+    assertThat(api.status("b")).containsExactly("10.0.0.101");
+    assertThat(api.events).noneMatch(event -> event.type() == Event.Type.WARNING);
+  }
+
+  @Test
+  void servicesBeyondTheLimit_getNoLease_butUseTheNextPool() {
+    apply(service("a"), service("b"), service("c"));
+    assertThat(leases()).hasSize(2);
+    assertThat(api.events).anyMatch(event -> event.message().contains("raise spec.dhcp.maxLeases"));
+
+    api.pools(LAN, Pools.pool("spare", "10.0.0.200/30"));
+    apply();
+    assertThat(api.status("a")).isEmpty();
+    assertThat(api.status("c")).containsExactly("10.0.0.200");
+    assertThat(tracker.demand().dhcp().get(0).excluded())
+        .containsExactly(IpRange.parse("10.0.0.11/32"), IpRange.parse("10.0.0.200/30"));
+  }
+
+  @Test
+  void sharedLease_outlivesItsFirstService_andIsReleasedAfterTheLast() {
+    apply(service("a").sharing("key").ports(80), service("b").sharing("key").ports(81));
+    grant(0, "10.0.0.100");
+    assertThat(leases()).hasSize(1);
+    api.delete("a");
+    passMinutes(60);
+    assertThat(api.status("b")).containsExactly("10.0.0.100");
+
+    api.delete("b");
+    passMinutes(9);
+    assertThat(leases()).hasSize(1);
+    passMinutes(1);
+    assertThat(leases()).isEmpty();
+
+    // A dead speaker's report of the released lease must not count.
+    apply(service("a"));
+    assertThat(api.status("a")).isEmpty();
+    assertThat(leases().get(0).mac()).isEqualTo(granted.get(0).mac());
+  }
+
+  @Test
+  void leaseOfADeletedService_isKeptForIt() {
+    apply(service("a"));
+    grant(0, "10.0.0.100");
+    api.delete("a");
+    apply(
+        service("any"),
+        service("asks").loadBalancerIp("10.0.0.100"),
+        service("foreign").noLoadBalancer().externalIps("10.0.0.100").announcingForeign());
+    assertThat(api.announced).isEmpty();
+
+    apply(service("a"));
+    assertThat(api.status("a")).containsExactly("10.0.0.100");
+  }
+
+  @Test
+  void severalAddresses_haveALeaseEach() {
+    apply(service("a").annotation(Annotations.ADDRESSES, "2"));
+    grant(0, "10.0.0.100");
+    grant(1, "10.0.0.101");
+
+    assertThat(api.status("a")).containsExactly("10.0.0.100", "10.0.0.101");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void restartWithALateOrLostPoolStatus_changesNothing(boolean late) {
+    advertise("2001:db8:b::/64");
+    apply(service("a").dual(IpFamilyPolicy.REQUIRE_DUAL_STACK));
+    var outdated = new NetworkState(Optional.empty(), leases(), Cidr.tryParse("2001:db8:a::/64"));
+    grant(0, "10.0.0.100");
+    api.published();
+
+    api.restart().pools(LAN.with(List.of(), late ? NETWORK.withState(outdated) : NETWORK));
+    tracker = new PoolTracker();
+    granted.clear();
+    seen = List.of();
+    apply();
+
+    assertThat(api.status("a")).containsExactly("10.0.0.100", "2001:db8:b::10");
+    assertThat(api.published()).isEmpty();
+    assertThat(leases()).extracting(DhcpLease::mac).containsExactly(outdated.leases().get(0).mac());
+  }
+
+  @Test
+  void renumbering_keepsTheSuffixAndTheOtherFamily() {
+    advertise("2001:db8:a::/64");
+    apply(
+        service("first").ipv6(),
+        service("pinned").ipv6().loadBalancerIp("::1a"),
+        service("both").dual(IpFamilyPolicy.REQUIRE_DUAL_STACK));
+    grant(0, "10.0.0.100");
+    api.delete("first").published();
+
+    advertise("2001:db8:b::/64");
+    assertThat(api.status("both")).containsExactly("10.0.0.100", "2001:db8:b::11");
+    assertThat(api.status("pinned")).containsExactly("2001:db8:b::1a");
+    grant(0, "10.0.0.53");
+    assertThat(api.status("both")).containsExactly("10.0.0.53", "2001:db8:b::11");
+    assertThat(api.published()).hasSize(3).allMatch(event -> event.startsWith("AddressRenumbered"));
+  }
+
+  @Test
+  void preferDualStack_doesNotWaitForTheSecondFamily() {
+    apply(service("a").dual(IpFamilyPolicy.PREFER_DUAL_STACK));
+    grant(0, "10.0.0.100");
+    assertThat(api.status("a")).containsExactly("10.0.0.100");
+
+    advertise("2001:db8:a::/64");
+    assertThat(api.status("a")).containsExactly("10.0.0.100", "2001:db8:a::10");
+  }
+
+  @Test
+  void expiredLease_staysUntilAnotherHostHasItsAddress() {
+    apply(service("a"));
+    grant(0, "10.0.0.100");
+    var address = IpAddress.parse("10.0.0.100");
+    assertThat(tracker.isExpired(address, time)).isFalse();
+    passMinutes(60);
+    assertThat(tracker.isExpired(address, time)).isTrue();
+    assertThat(api.status("a")).containsExactly("10.0.0.100");
+
+    occupied = Set.of(address);
+    apply();
+    assertThat(api.status("a")).isEmpty();
+    grant(0, "10.0.0.101");
+    assertThat(api.status("a")).containsExactly("10.0.0.101");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "10.0.0.11/32, 10.0.0.0/24",
+    "10.9.0.11/24, 10.0.0.0/24",
+    "10.0.0.11/22, 10.0.0.0/22"
+  })
+  void speakerWithAnotherSubnet_invalidatesNoLease(String address, String subnet) {
+    apply(service("a"));
+    grant(0, "10.0.0.100");
+    nodeAddress = Cidr.parse(address);
+    apply();
+
+    assertThat(api.status("a")).containsExactly("10.0.0.100");
+    assertThat(tracker.demand().dhcp().get(0).subnet()).hasToString(subnet);
+  }
+
+  @Test
+  void fixedRangeInThePrefix_isLeftOut() {
+    api.pools(LAN, Pools.manual(Pools.pool("spare", "2001:db8:a::10/127")));
+    advertise("2001:db8:a::/64");
+    apply(service("a").ipv6());
+
+    assertThat(api.status("a")).containsExactly("2001:db8:a::12");
+  }
+
+  @Test
+  void fixedPools_askNothingOfTheSpeakers() {
+    api.pools(Pools.pool("spare", "10.0.0.200/30"));
+    apply(service("a"));
+
+    assertThat(tracker.demand()).isEqualTo(PoolDemand.NONE);
+  }
+
+  private List<DhcpLease> leases() {
+    return tracker.demand().dhcp().get(0).leases();
+  }
+
+  private void grant(int lease, String address) {
+    var grant =
+        new DhcpLease.Grant(
+            IpAddress.parse("10.0.0.1"), MacAddress.ZERO, time.plusSeconds(120), 120);
+    granted.add(leases().get(lease).granted(IpAddress.parse(address), grant, "n1"));
+    apply();
+  }
+
+  private void advertise(String prefix) {
+    seen = List.of(new PrefixSighting(Cidr.parse(prefix), MacAddress.ZERO, 0, true));
+    apply();
+  }
+
+  private void passMinutes(int minutes) {
+    apply();
+    time = time.plus(Duration.ofMinutes(minutes));
+    apply();
+  }
+
+  /** Applies Services, and runs enough passes for everything to settle. */
+  private void apply(ServiceBuilder... services) {
+    api.apply(services);
+    var link = new Link("eth0", 1, MacAddress.ZERO, true, true, List.of(nodeAddress));
+    var speaker = new SpeakerReport("n1", LANE, List.of(link), false);
+    for (int pass = 0; pass < 3; pass++) {
+      ClusterSnapshot now = api.snapshot().withNodes(Map.of("n1", NODE));
+      var report = new PoolReport(LANE, List.of(), granted, Map.of("", seen));
+      tracker.update(
+          now,
+          new PoolFacts(
+              List.of(speaker),
+              List.of(report),
+              occupied,
+              pool -> Allocation.holders(now, pool, Optional.empty()),
+              time),
+          true);
+      api.decide(tracker.resolve(now)).forEach(api::write);
+      tracker.settle(
+          api.waitingForLeases,
+          () -> api.announced.values().stream().flatMap(List::stream).collect(Collectors.toSet()),
+          time,
+          time.toEpochMilli() * 1_000_000);
+    }
+  }
+}

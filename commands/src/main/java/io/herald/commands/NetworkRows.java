@@ -1,0 +1,79 @@
+package io.herald.commands;
+
+import io.herald.actors.json.Records;
+import io.herald.actors.snapshot.Service;
+import io.herald.kubernetes.access.Tree;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/** The rows that {@code status} and {@code explain} show for pools that follow the network. */
+final class NetworkRows {
+  private final List<Tree> pools;
+
+  /** Reads the pools from the allocator's section of {@code /state}. */
+  NetworkRows(Tree allocator) {
+    pools = allocator.objects("pools");
+  }
+
+  List<Map<String, Object>> leases() {
+    return leases(lease -> true);
+  }
+
+  /** Returns the leases that a Service uses or waits for. */
+  List<Map<String, Object>> leases(Service service) {
+    List<String> addresses = Records.texts(service.ingress());
+    return leases(
+        lease ->
+            lease.text("service").equals(service.key().toString())
+                || addresses.contains(lease.text("address")));
+  }
+
+  private List<Map<String, Object>> leases(Predicate<Tree> wanted) {
+    return pools.stream()
+        .flatMap(pool -> leasesOf(pool).filter(wanted).map(lease -> row(pool, lease)))
+        .toList();
+  }
+
+  private static Map<String, Object> row(Tree pool, Tree lease) {
+    return Output.row(
+        "leaseFor", lease.text("service"),
+        "pool", pool.text("pool"),
+        "address", lease.text("address"),
+        "mac", lease.text("mac"),
+        "server", lease.text("server"),
+        "expires", lease.text("expires"));
+  }
+
+  List<Map<String, Object>> prefixes() {
+    return pools.stream()
+        .filter(pool -> !pool.at("network").text("ipv6Prefix").isEmpty())
+        .map(
+            pool ->
+                Output.row(
+                    "pool", pool.text("pool"), "ipv6Prefix", pool.at("network").text("ipv6Prefix")))
+        .toList();
+  }
+
+  /** Returns why leases were not renewed, by address. */
+  Map<String, String> problems() {
+    Map<String, String> problems = new TreeMap<>();
+    pools.stream()
+        .flatMap(NetworkRows::leasesOf)
+        .filter(lease -> lease.has("address") && lease.has("problem"))
+        .forEach(
+            lease ->
+                problems.put(
+                    lease.text("address"),
+                    "its lease was not renewed: "
+                        + lease.text("problem")
+                        + "; check the DHCP server"));
+    return problems;
+  }
+
+  private static Stream<Tree> leasesOf(Tree pool) {
+    return pool.at("network").objects("leases").stream();
+  }
+}

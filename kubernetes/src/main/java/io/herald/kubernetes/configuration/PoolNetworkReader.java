@@ -1,0 +1,132 @@
+package io.herald.kubernetes.configuration;
+
+import io.herald.actors.config.AddressPool;
+import io.herald.actors.config.ConfigurationProblem;
+import io.herald.actors.config.PoolNetwork;
+import io.herald.actors.net.Cidr;
+import io.herald.actors.net.IpAddress;
+import io.herald.actors.net.IpFamily;
+import io.herald.actors.net.IpRange;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Reads a pool's fields {@code dhcp} and {@code ipv6Prefix}. */
+final class PoolNetworkReader {
+  private static final int MAX_RELEASE_SECONDS = 7 * 24 * 3600;
+  private static final String SUFFIX_FIX =
+      "give the last 64 bits of the addresses, such as \"::1000-::1fff\"";
+
+  private PoolNetworkReader() {}
+
+  static PoolNetwork read(ResourceSource source, Fields spec) {
+    Optional<Fields> dhcp = spec.map("dhcp");
+    Optional<Fields> prefix = spec.map("ipv6Prefix");
+    var network =
+        new PoolNetwork(
+            dhcp.map(PoolNetworkReader::dhcp),
+            prefix.map(PoolNetworkReader::prefix),
+            source.network());
+    if (source.asWritten()) {
+      dhcp.ifPresent(Fields::rejectUnknown);
+      prefix.ifPresent(Fields::rejectUnknown);
+    }
+    return network.isUsed() ? network : PoolNetwork.NONE;
+  }
+
+  /** Reports fixed ranges of a family that the pool gets from the network. */
+  static void checkRanges(PoolNetwork network, List<IpRange> ranges, Fields spec) {
+    ranges.stream()
+        .map(IpRange::family)
+        .distinct()
+        .filter(network::provides)
+        .forEach(
+            family ->
+                spec.problem(
+                    "addresses",
+                    "has %s addresses, which this pool gets from %s"
+                        .formatted(
+                            family, spec.path(family == IpFamily.IPV4 ? "dhcp" : "ipv6Prefix")),
+                    "move them to another pool"));
+  }
+
+  /** Returns a problem for the pool with which the leases of all pools exceed the limit. */
+  static Optional<ConfigurationProblem> checkTotal(List<AddressPool> pools, References references) {
+    int total = 0;
+    for (AddressPool pool : pools) {
+      total += pool.network().dhcp().map(PoolNetwork.Dhcp::maxLeases).orElse(0);
+      if (total > PoolNetwork.Dhcp.MAX_LEASES) {
+        return Optional.of(
+            new ConfigurationProblem(
+                references.ref("IPAddressPool", pool.name()),
+                "spec.dhcp.maxLeases",
+                "all pools together allow more than %d leases"
+                    .formatted(PoolNetwork.Dhcp.MAX_LEASES),
+                "lower maxLeases in this pool or another one"));
+      }
+    }
+    return Optional.empty();
+  }
+
+  private static PoolNetwork.Dhcp dhcp(Fields fields) {
+    var defaults = PoolNetwork.Dhcp.DEFAULT;
+    return new PoolNetwork.Dhcp(
+        network(fields, "subnet", IpFamily.IPV4, 30, "192.168.1.0/24"),
+        fields
+            .number("maxLeases", 1, PoolNetwork.Dhcp.MAX_LEASES)
+            .map(Long::intValue)
+            .orElse(defaults.maxLeases()),
+        fields.text("clusterID").orElse(defaults.clusterId()),
+        fields
+            .number("releaseAfterSeconds", 1, MAX_RELEASE_SECONDS)
+            .map(Duration::ofSeconds)
+            .orElse(defaults.releaseAfter()));
+  }
+
+  private static PoolNetwork.Prefix prefix(Fields fields) {
+    List<String> texts = fields.requiredTexts("suffixes", SUFFIX_FIX);
+    List<IpRange> suffixes = new ArrayList<>();
+    for (int i = 0; i < texts.size(); i++) {
+      try {
+        suffixes.add(suffixes(texts.get(i).strip()));
+      } catch (IllegalArgumentException e) {
+        fields.itemProblem(
+            "suffixes",
+            i,
+            "\"" + Value.shorten(texts.get(i)) + "\" is not a range of suffixes",
+            SUFFIX_FIX);
+      }
+    }
+    return new PoolNetwork.Prefix(
+        List.copyOf(suffixes),
+        network(fields, "within", IpFamily.IPV6, PoolNetwork.Prefix.LENGTH, "2001:db8::/32")
+            .orElse(PoolNetwork.Prefix.GLOBAL),
+        fields.text("interface").orElse(""));
+  }
+
+  private static IpRange suffixes(String text) {
+    IpRange range = IpAddress.tryParse(text).map(IpRange::of).orElseGet(() -> IpRange.parse(text));
+    if (range.family() != IpFamily.IPV6 || range.last().high() != 0) {
+      throw new IllegalArgumentException("more than the last 64 bits of IPv6 addresses");
+    }
+    // The suffix 0 is the routers' anycast address (RFC 4291, 2.6.1).
+    return range.first().low() == 0 ? new IpRange(range.first().next(), range.last()) : range;
+  }
+
+  private static Optional<Cidr> network(
+      Fields fields, String field, IpFamily family, int maxLength, String example) {
+    Optional<String> text = fields.text(field);
+    Optional<Cidr> network =
+        text.flatMap(Cidr::tryParse)
+            .filter(one -> one.address().family() == family && one.prefixLength() <= maxLength);
+    if (text.isPresent() && network.isEmpty()) {
+      fields.problem(
+          field,
+          "\"%s\" is not an %s network of size /%d or larger"
+              .formatted(Value.shorten(text.get()), family, maxLength),
+          "give a CIDR such as " + example + ", or remove the field");
+    }
+    return network.map(Cidr::masked);
+  }
+}

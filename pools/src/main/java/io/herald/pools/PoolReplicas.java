@@ -1,0 +1,143 @@
+package io.herald.pools;
+
+import static io.herald.actors.json.Json.field;
+
+import akka.actor.typed.ActorSystem;
+import akka.actor.typed.Behavior;
+import akka.cluster.ddata.typed.javadsl.DistributedData;
+import com.google.gson.JsonObject;
+import io.herald.actors.json.Json;
+import io.herald.actors.net.Cidr;
+import io.herald.actors.net.IpRange;
+import io.herald.actors.net.MacAddress;
+import io.herald.actors.plan.Lane;
+import io.herald.actors.replication.LiveMembers;
+import io.herald.actors.replication.ReplicatedReports;
+import io.herald.actors.replication.ReplicatedTable;
+import io.herald.actors.serialization.Codec;
+import io.herald.actors.state.NetworkStateJson;
+import io.herald.pools.dhcp.DhcpPool;
+import io.herald.pools.prefix.PrefixSighting;
+import io.herald.pools.tracking.PoolDemand;
+import io.herald.pools.tracking.PoolReport;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+
+/**
+ * The replicated demand and reports, and their formats. Nothing is written unless a pool needs it.
+ */
+public final class PoolReplicas {
+  /** The prefix of all keys. */
+  public static final String PREFIX = "pools-";
+
+  static final ReplicatedReports<PoolDemand> DEMAND =
+      new ReplicatedReports<>(
+          new ReplicatedTable(PREFIX + "demand-"),
+          Codec.json(PoolReplicas::writeDemand, PoolReplicas::readDemand));
+
+  /** The speakers' reports, by node. */
+  public static final ReplicatedReports<PoolReport> REPORTS =
+      new ReplicatedReports<>(
+          new ReplicatedTable(PREFIX + "report-"),
+          Codec.json(PoolReplicas::writeReport, PoolReplicas::readReport));
+
+  private static final String ALL = "all";
+
+  private PoolReplicas() {}
+
+  /** Returns an actor that passes the current demand and every later one to the listener. */
+  public static Behavior<?> followDemand(Consumer<PoolDemand> listener) {
+    return DEMAND.follow(values -> listener.accept(values.getOrDefault(ALL, PoolDemand.NONE)));
+  }
+
+  /** Removes the report of a deleted node, which would otherwise stay in every state directory. */
+  public static void forgetReport(ActorSystem<?> system, String node) {
+    DistributedData data = DistributedData.get(system);
+    data.replicator()
+        .tell(
+            REPORTS.forget(
+                data.selfUniqueAddress(),
+                node,
+                LiveMembers.of(system).write(ReplicatedTable.TIMEOUT),
+                system.ignoreRef()));
+  }
+
+  /** Returns a writer for the demand. */
+  public static ReplicaWriter<PoolDemand> demandWriter(ActorSystem<?> system) {
+    return new ReplicaWriter<>(system, DEMAND, ALL, PoolDemand.NONE);
+  }
+
+  private static JsonObject writeDemand(PoolDemand demand) {
+    return Json.object(
+        field("dhcp", Json.array(demand.dhcp(), PoolReplicas::writePool)),
+        field("prefixLinks", demand.prefixLinks()));
+  }
+
+  private static PoolDemand readDemand(JsonObject json) {
+    return new PoolDemand(
+        Json.objects(json, "dhcp").stream().map(PoolReplicas::readPool).toList(),
+        Json.texts(json, "prefixLinks"));
+  }
+
+  private static JsonObject writePool(DhcpPool pool) {
+    return Json.object(
+        field("name", pool.name()),
+        field("subnet", pool.subnet()),
+        field("avoidBuggyIPs", pool.avoidBuggyIps()),
+        field("excluded", pool.excluded()),
+        field("leases", Json.array(pool.leases(), NetworkStateJson::write)));
+  }
+
+  private static DhcpPool readPool(JsonObject json) {
+    return new DhcpPool(
+        Json.text(json, "name"),
+        Cidr.parse(Json.text(json, "subnet")),
+        Boolean.parseBoolean(Json.text(json, "avoidBuggyIPs")),
+        Json.texts(json, "excluded").stream().map(IpRange::parse).toList(),
+        NetworkStateJson.leases(json));
+  }
+
+  private static JsonObject writeReport(PoolReport report) {
+    JsonObject links = new JsonObject();
+    report
+        .prefixes()
+        .forEach((link, seen) -> links.add(link, Json.array(seen, PoolReplicas::writeSighting)));
+    return Json.object(
+        field("lane", report.lane()),
+        field("subnets", report.subnets()),
+        field("leases", Json.array(report.leases(), NetworkStateJson::write)),
+        field("prefixes", links));
+  }
+
+  private static PoolReport readReport(JsonObject json) {
+    JsonObject links = Json.child(json, "prefixes");
+    Map<String, List<PrefixSighting>> prefixes = new HashMap<>();
+    for (String link : links.keySet()) {
+      prefixes.put(
+          link, Json.objects(links, link).stream().map(PoolReplicas::readSighting).toList());
+    }
+    return new PoolReport(
+        new Lane(Json.text(json, "lane")),
+        Json.texts(json, "subnets").stream().map(Cidr::parse).toList(),
+        NetworkStateJson.leases(json),
+        prefixes);
+  }
+
+  private static JsonObject writeSighting(PrefixSighting seen) {
+    return Json.object(
+        field("prefix", seen.prefix()),
+        field("router", seen.router()),
+        field("since", seen.since()),
+        field("steady", seen.steady()));
+  }
+
+  private static PrefixSighting readSighting(JsonObject json) {
+    return new PrefixSighting(
+        Cidr.parse(Json.text(json, "prefix")),
+        MacAddress.parse(Json.text(json, "router")),
+        Long.parseLong(Json.text(json, "since")),
+        Boolean.parseBoolean(Json.text(json, "steady")));
+  }
+}

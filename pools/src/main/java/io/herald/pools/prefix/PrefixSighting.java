@@ -1,0 +1,12 @@
+package io.herald.pools.prefix;
+
+import io.herald.actors.net.Cidr;
+import io.herald.actors.net.MacAddress;
+
+/**
+ * A prefix that a router advertises to one node.
+ *
+ * @param since when it appeared, in that node's monotonic milliseconds
+ * @param steady whether it has been advertised for long enough to be used
+ */
+public record PrefixSighting(Cidr prefix, MacAddress router, long since, boolean steady) {}
