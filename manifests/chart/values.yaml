@@ -68,6 +68,11 @@ speaker:
 rbac:
   create: true
 
+# Creates the pool "dhcp", which leases an address for each Service from the network's DHCP server.
+# Install with --wait, so that the CRD is ready in time. The chart never changes or deletes that pool.
+dhcp:
+  enabled: false
+
 # "helm uninstall" keeps the CRDs, and therefore your pools.
 crds:
   enabled: true
