@@ -7,6 +7,7 @@ import org.junit.platform.suite.api.Suite;
 @Suite
 @SelectClasses({
   InstallIT.class,
+  ChartDhcpIT.class,
   OlderKubernetesIT.class,
   ApiServerAddressIT.class,
   ManualYamlIT.class,

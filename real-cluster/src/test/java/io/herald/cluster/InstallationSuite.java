@@ -18,6 +18,7 @@ import org.junit.platform.suite.api.Suite;
   RoutedServicesIT.class,
   UpgradePageIT.class,
   UninstallIT.class,
+  NetworkPoolsIT.class,
   ChartIT.class,
   MigrationIT.class
 })

@@ -1,0 +1,49 @@
+package io.herald.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.herald.actors.testing.NeedsRoot;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Installs the chart with a DHCP pool on an API server that does not have the CRDs yet. */
+@NeedsRoot
+class ChartDhcpIT {
+  @Test
+  void pool_isCreatedWithItsCrd_andLeftAloneByUpgrades(@TempDir Path folder) {
+    assumeTrue(Programs.installed().isPresent(), "run real-cluster/programs/install first");
+    try (var cluster = RealCluster.start(ClusterOptions.withoutNodes(""))) {
+      var helm = Chart.helm(cluster.controlPlane().kubeconfig());
+      assumeTrue(helm.isPresent(), Chart.MISSING);
+      var chart = Chart.script("chart", "--to", folder.toString()).orThrow("bin/chart").strip();
+      var install =
+          ("upgrade --install herald "
+                  + chart
+                  + " -n lb --create-namespace --wait --set dhcp.enabled=true")
+              .split(" ", -1);
+
+      helm.get().run("", install).orThrow("helm install");
+      cluster
+          .kubectl(
+              "-n",
+              "lb",
+              "patch",
+              "ipaddresspool",
+              "dhcp",
+              "--type=merge",
+              "-p",
+              "{\"spec\": {\"autoAssign\": false}}")
+          .orThrow("kubectl patch");
+      helm.get().run("", install).orThrow("helm upgrade");
+
+      assertThat(
+              cluster
+                  .kubectl(
+                      "-n", "lb", "get", "ipaddresspool/dhcp", "l2advertisement/dhcp", "-o", "yaml")
+                  .orThrow("kubectl get"))
+          .contains("dhcp: {}", "autoAssign: false");
+    }
+  }
+}
