@@ -20,10 +20,13 @@ final class NodeLeases {
       """
       #!/bin/sh
       case $1 in
-        bound | renew) ip addr replace "$ip/24" dev eth0; echo "lease: $ip" ;;
+        bound | renew) ip addr replace "$ip/24" dev eth0; echo "-r $ip" >"$LAST"; echo "lease: $ip" ;;
         nak) echo "lease: refused" ;;
       esac
       """;
+
+  /** Like other clients, it asks for its last address after a reboot. The hook saves the option. */
+  private static final String CLIENT = "exec busybox udhcpc \"$@\" $(cat \"$LAST\" 2>/dev/null)";
 
   private final Map<Node, Daemon> clients = new LinkedHashMap<>();
 
@@ -34,7 +37,9 @@ final class NodeLeases {
       var command =
           new ArrayList<>(
               List.of(
-                  "busybox",
+                  "sh",
+                  "-c",
+                  CLIENT,
                   "udhcpc",
                   "-f",
                   "-A",
@@ -49,7 +54,8 @@ final class NodeLeases {
         // Servers match a lease without a client identifier by its MAC address alone.
         command.add("-C");
       }
-      clients.put(node, node.daemon("udhcpc", command, Map.of()));
+      var last = lab.folder().resolve("udhcpc-" + node).toString();
+      clients.put(node, node.daemon("udhcpc", command, Map.of("LAST", last)));
       clients.get(node).start();
       await().atMost(Cluster.WAIT_TIMEOUT).until(() -> !results(node).isEmpty());
     }
