@@ -238,7 +238,7 @@ class NodeFailuresIT {
   private void assertNothingChanges(int seconds, Function<Node, Runnable> event) throws Exception {
     var address = serve(cluster, "Cluster", "IPv4");
     var owner = lab.awaitAnnouncer(address, TIMEOUT);
-    var podsBefore = lab.nodes().stream().map(this::pod).toList();
+    var podsBefore = lab.nodes().stream().map(this::awaitRunningPod).toList();
     long since = System.nanoTime();
     try (var held = HeldConnections.open(lab.clientHost(), address, Cluster.PORT);
         var questions = cluster.client().start(ProbeSpec.neighbor(address).every(50))) {
@@ -319,6 +319,16 @@ class NodeFailuresIT {
 
   private JsonNode pod(Node node) {
     return lab.api().get("v1", "Pod", "default", "web-" + node).orElseThrow();
+  }
+
+  /** The previous test's pods can still answer while the new ones are pending. */
+  private JsonNode awaitRunningPod(Node node) {
+    return Lab.poll(
+        "a running pod on " + node,
+        TIMEOUT,
+        () ->
+            Optional.of(pod(node))
+                .filter(pod -> pod.at("/status/phase").asText().equals("Running")));
   }
 
   private static boolean isMarkedByHerald(JsonNode pod) {
