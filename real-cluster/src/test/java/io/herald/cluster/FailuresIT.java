@@ -207,6 +207,11 @@ class FailuresIT {
     herald.kubectl("delete node " + owner);
     herald.cluster().readdress(owner, herald.cluster().addresses().node(50));
     owner.powerOn();
+    // On a busy machine, the kubelet alone can take most of the usual timeout to start.
+    Lab.poll(
+        "the Node to register",
+        TestCluster.WAIT_TIMEOUT.multipliedBy(2),
+        () -> herald.api().get("/api/v1/nodes/" + owner));
     herald.awaitStandbys(ADDRESS);
     assertThat(herald.kubectl("get node " + owner + " -o jsonpath={.status.addresses[0].address}"))
         .isEqualTo("192.168.0.60");
