@@ -3,6 +3,7 @@ package io.herald.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.herald.actors.testing.LongRunning;
 import io.herald.cluster.spread.OpenConnections;
 import io.herald.cluster.spread.Target;
 import io.herald.cluster.spread.Target.Policy;
@@ -25,10 +26,11 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Installs version 0.2.0 with BGP and spreading, and upgrades it with the commands of
- * docs/upgrade.md while clients are connected. CI upgrades only with kubectl. With {@code
- * -Dherald.all-ways}, every way upgrades and goes back.
+ * docs/upgrade.md while clients are connected. By default it upgrades only with kubectl. With
+ * {@code -Dherald.all-ways}, every way upgrades and goes back.
  */
 @OnCluster(installed = false, nodes = 2)
+@LongRunning
 class UpgradePageIT {
   private static final String COMMIT = "c4d2f7ad";
   private static final Manual PAGE = new Manual("docs/upgrade.md");

@@ -3,6 +3,7 @@ package io.herald.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.herald.actors.testing.LongRunning;
 import io.herald.lab.Checkout;
 import io.herald.lab.network.Host;
 import io.herald.lab.network.HostAddresses;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Follows docs/examples on an empty cluster, with a real Traefik and two real routers. */
 @Tag("cluster")
+@LongRunning
 class WalkThroughsIT {
   private static final Path FRR = Checkout.file("cluster-bootstrap/target/herald-frr-image.tar");
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.herald.actors.testing.LongRunning;
 import io.herald.actors.testing.NeedsRoot;
 import io.herald.lab.Lab;
 import io.herald.lab.LabOptions;
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.Timeout;
  * herald.dhcp} and {@code herald.dhcp.seconds} select the server and the lease time.
  */
 @NeedsRoot
+@LongRunning
 class DhcpIT {
   private static final DhcpServer.Kind KIND =
       DhcpServer.Kind.valueOf(System.getProperty("herald.dhcp", "kea").toUpperCase(Locale.ROOT));

@@ -3,6 +3,7 @@ package io.herald.lab.e2e;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.herald.actors.testing.LongRunning;
 import io.herald.actors.testing.NeedsRoot;
 import io.herald.lab.router.Radvd;
 import java.io.IOException;
@@ -14,6 +15,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Tests a pool that follows the IPv6 prefix, with the real radvd. */
 @NeedsRoot
+@LongRunning
 class PrefixIT {
   /** The target is 60 s. */
   private static final Duration LIMIT = Duration.ofMinutes(2);
