@@ -88,6 +88,9 @@ final class ClusterLimits {
               found ->
                   problems.addAll(ServiceLimits.of(service, Tree.of(found.content()), snapshot)));
     }
+    snapshot
+        .configuration()
+        .ifPresent(all -> problems.addAll(PrefixLimits.ofRequests(all.pools(), services)));
     if (services.size() > MAX_SERVICES) {
       warn(
           services.get(MAX_SERVICES).ref(),

@@ -1,5 +1,6 @@
 package io.herald.commands;
 
+import io.herald.actors.config.AddressPool;
 import io.herald.actors.config.BgpConfiguration;
 import io.herald.actors.config.BgpPeer;
 import io.herald.actors.config.ConfigurationProblem;
@@ -69,8 +70,9 @@ final class ConfigurationChecks {
     MessageLimits.ofBgp(documents, namespace, peers.keySet()).ifPresent(problems::add);
     problems.addAll(ClusterLimits.of(documents, decisions));
     if (snapshot.configuration().isPresent()) {
-      MessageLimits.ofPools(snapshot.configuration().get().pools(), namespace)
-          .ifPresent(problems::add);
+      List<AddressPool> pools = snapshot.configuration().get().pools();
+      MessageLimits.ofPools(pools, namespace).ifPresent(problems::add);
+      problems.addAll(PrefixLimits.ofPools(pools, namespace));
       for (ServiceKey service : new TreeSet<>(snapshot.services().keySet())) {
         problems.addAll(ofService(service, decisions));
       }

@@ -234,4 +234,71 @@ class CheckLimitsTest {
     assertThat(check(LAN, selective, restricted(1, 1)))
         .contains("remove the annotation or the serviceSelectors");
   }
+
+  private static String pool(String name, String spec) {
+    return """
+        {apiVersion: metallb.io/v1beta1, kind: IPAddressPool,
+         metadata: {name: %s, namespace: metallb-system}, spec: {%s}}
+        """
+        .formatted(name, spec);
+  }
+
+  @Test
+  void moreServicesThanLeases_isAnError() throws IOException {
+    String leased = pool("a", "dhcp: {maxLeases: 2}");
+    assertThat(check(leased, ALL, services(2, ""))).startsWith("No problems");
+
+    Commands commands = new Commands(folder);
+    String file = commands.file("b.yaml", leased, ALL, services(3, ""));
+    assertThat(commands.herald("check", "-f", file)).isOne();
+    assertThat(commands.out()).containsPattern("default/s3 .*raise spec.dhcp.maxLeases");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "2001:db8:a::1080, true",
+    "::1080, false",
+    "2001:db8:a::80, false",
+    "2001:db8:f::1080, false",
+    "fd00::1080, false"
+  })
+  void requestedAddress_isAWarningIfItsPrefixCanChange(String address, boolean warns)
+      throws IOException {
+    Commands commands = new Commands(folder);
+    String file =
+        commands.file(
+            "a.yaml",
+            pool("a", "ipv6Prefix: {suffixes: ['::1000-::1fff']}"),
+            pool("b", "addresses: ['2001:db8:f::/64']"),
+            ALL,
+            service(
+                1,
+                "metallb.io/loadBalancerIPs: '" + address + "'",
+                "ipFamilies: [IPv6], " + port(1)));
+
+    assertThat(commands.herald("check", "-f", file)).as(commands.err()).isLessThan(2);
+
+    assertThat(commands.out().lines())
+        .filteredOn(line -> line.contains("when the prefix changes"))
+        .hasSize(warns ? 1 : 0)
+        .allMatch(line -> line.matches(".*metallb.io/loadBalancerIPs .*the suffix ::1080.*"));
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+      suffixes: ["::1fff-::2fff"]               | true
+      suffixes: ["::1-::1000"]                  | true
+      suffixes: ["::2000-::2fff"]               | false
+      suffixes: ["::1080"], within: "fd00::/8"  | false
+      suffixes: ["::1080"], interface: eth1     | false
+      """)
+  void suffixesOfTwoPools_overlapOnlyInOnePrefix(String second, boolean warns) throws IOException {
+    String first = pool("a", "ipv6Prefix: {suffixes: ['::1000-::1fff', '::1001']}");
+    assertThat(check(first, pool("b", "ipv6Prefix: {" + second + "}"), ALL))
+        .containsPattern(
+            warns ? "metallb-system/b .*overlaps with pool a.*a.yaml:" : "^No problems");
+  }
 }

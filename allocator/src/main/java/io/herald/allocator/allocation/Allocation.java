@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** Decides which addresses the Services have. Pure; allocator/DESIGN.md has the rules. */
 public final class Allocation {
@@ -72,5 +73,16 @@ public final class Allocation {
     }
     return new AllocationResult(
         ledger, List.of(), List.of(), held, Set.of(), Map.of(), Map.of(), Map.of(), Map.of());
+  }
+
+  /** Returns the specific addresses that a Service asks for, or none if its request is invalid. */
+  public static List<IpAddress> requestedAddresses(Service service) {
+    Request request = Request.of(service);
+    return Stream.concat(request.addresses().stream(), request.additional().stream()).toList();
+  }
+
+  /** Returns the path of the field with the {@link #requestedAddresses}. */
+  public static String requestField(Service service) {
+    return Request.field(service);
   }
 }
