@@ -3,6 +3,7 @@ package io.herald.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.herald.actors.testing.LongRunning;
 import io.herald.lab.Checkout;
 import io.herald.lab.Lab;
 import io.herald.lab.apiserver.json.Json;
@@ -20,10 +21,9 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.TestReporter;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Follows MIGRATION.md word for word, in a cluster with MetalLB's CRDs, resources, statuses, roles,
@@ -32,7 +32,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 @OnCluster(installed = false, nodes = 2)
 class MigrationIT {
-  private static final String PAGE = "manifests/overlays/metallb-system/MIGRATION.md";
+  private static final Manual PAGE = new Manual(Manual.MIGRATION.toString());
   private static final String SERVICES = "/api/v1/namespaces/default/services";
 
   /**
@@ -47,8 +47,16 @@ class MigrationIT {
 
   private final TestCluster herald;
 
+  @TempDir Path folder;
+  private Terminal terminal;
+
   MigrationIT(TestCluster herald) {
     this.herald = herald;
+  }
+
+  @BeforeEach
+  void openTerminal() {
+    terminal = Terminal.inCopy(herald.cluster(), folder);
   }
 
   private static String left(String file) throws IOException {
@@ -156,43 +164,59 @@ class MigrationIT {
                 .findAny());
   }
 
-  static List<String> overlays() {
-    return TestCluster.ALL_WAYS
-        ? List.of("metallb-system", "metallb-system-bgp")
-        : List.of("metallb-system");
+  @Test
+  void fromMetalLb_andBack_everyServiceKeepsItsAddresses() throws IOException {
+    migrateAndGoBack(steps(), false);
   }
 
-  @ParameterizedTest
-  @MethodSource("overlays")
-  void fromMetalLb_andBack_everyServiceKeepsItsAddresses(
-      String overlay, TestReporter reporter, @TempDir Path folder) throws Exception {
-    boolean bgp = overlay.endsWith("-bgp");
-    if (bgp) {
-      herald.cluster().load(TestCluster.FRR_IMAGE);
-    }
+  @Test
+  @LongRunning
+  void withBgp_theRouterLearnsTheAddresses() throws IOException {
+    herald.cluster().load(TestCluster.FRR_IMAGE);
+    migrateAndGoBack(
+        steps().replace("overlays/metallb-system", "overlays/metallb-system-bgp"), true);
+  }
+
+  /** Changes the steps as docs/releases.md describes, and runs them outside the checkout. */
+  @Test
+  @LongRunning
+  void withARelease_needsOnlyItsFiles() throws IOException {
+    terminal.succeed("bin/release 1.2.3 --built --registry localhost/team --to release");
+    terminal.succeed(
+        "tar -xf release/kubectl-herald.tar.gz && ln -s ../kubectl-herald/kubectl-herald programs/");
+    herald.cluster().load(folder.resolve("release/herald-image.tar"));
+    var steps =
+        steps()
+            .replace("bin/herald ", "kubectl herald ")
+            .replaceAll("--image=.* -- ", "--image=localhost/team/herald:1.2.3 -- ")
+            .replace(
+                PAGE.script("Start Herald"),
+                new Manual("docs/releases.md").script("Replace MetalLB"));
+    migrateAndGoBack("cd release\n" + steps, false);
+  }
+
+  /** Returns the page's steps as a script, for a MetalLB that has no flags to carry over. */
+  private static String steps() {
+    return Stream.of(
+            "Look at the difference",
+            "Carry over MetalLB's flags",
+            "Choose the manifests",
+            "Stop MetalLB",
+            "Stop frr-k8s",
+            "Start Herald",
+            "Take MetalLB's rights away")
+        .map(PAGE::script)
+        .collect(Collectors.joining())
+        .replaceAll(".* create configmap .*", "");
+  }
+
+  private void migrateAndGoBack(String steps, boolean bgp) throws IOException {
     leaveMetalLb();
     var before = addresses();
     assertThat(before).hasSize(8 + MANY);
     var annotations = annotations();
 
-    var page = new Manual(PAGE);
-    var terminal = Terminal.inCopy(herald.cluster(), folder);
-    for (var step : List.of("Look at the difference", "Carry over MetalLB's flags")) {
-      page.commands(step).stream()
-          .map(Manual.Command::text)
-          .filter(text -> !text.contains("create configmap"))
-          .forEach(text -> terminal.run(text).orThrow(text));
-    }
-    var steps =
-        Stream.of(
-                "Choose the manifests",
-                "Stop MetalLB",
-                "Stop frr-k8s",
-                "Start Herald",
-                "Take MetalLB's rights away")
-            .map(page::script)
-            .collect(Collectors.joining());
-    terminal.succeed(steps.replace("overlays/metallb-system", "overlays/" + overlay));
+    terminal.succeed(steps);
     assertThat(
             herald
                 .kubectl(
@@ -205,7 +229,7 @@ class MigrationIT {
     var held = before.values().stream().flatMap(List::stream).distinct().toList();
     var answered = herald.cluster().client().hold(new RollCall(held, "", WAIT_TIMEOUT.toMillis()));
     assertThat(answered).hasSameSizeAs(held);
-    reporter.publishEntry(
+    Figures.print(
         held.size() + " addresses answered",
         answered.values().stream().mapToLong(at -> (at - ready) / 1_000_000).max().orElse(0)
             + " ms after the speakers were ready");
@@ -239,8 +263,7 @@ class MigrationIT {
   }
 
   /**
-   * Removes what an earlier attempt has left. No class runs after this one, so it need not clean
-   * up.
+   * Removes what an earlier test has left. No class runs after this one, so it need not clean up.
    */
   private void removeMetalLb() throws IOException {
     herald

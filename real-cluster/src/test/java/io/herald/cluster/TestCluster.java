@@ -36,9 +36,6 @@ public final class TestCluster implements AutoCloseable {
 
   static final Path FRR_IMAGE = Checkout.file("cluster-bootstrap/target/herald-frr-image.tar");
 
-  /** Whether to test every documented way of upgrading and migrating, which is too slow for CI. */
-  static final boolean ALL_WAYS = Boolean.getBoolean("herald.all-ways");
-
   /** The manifests that install the image. */
   public static final String BASE = "target/manifests/base";
 

@@ -16,18 +16,18 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * Installs version 0.2.0 with BGP and spreading, and upgrades it with the commands of
- * docs/upgrade.md while clients are connected. By default it upgrades only with kubectl. With
- * {@code -Dherald.all-ways}, every way upgrades and goes back.
+ * docs/upgrade.md while clients are connected. It then goes back in the same way.
  */
 @OnCluster(installed = false, nodes = 2)
 @LongRunning
@@ -89,8 +89,16 @@ class UpgradePageIT {
         "kubectl apply -k target/manifests/overlays/bgp-spread",
         "Upgrade with kubectl",
         "Go back with kubectl"),
+    KUBECTL_FRR_ON_NODE(
+        "kubectl apply -k target/manifests/overlays/bgp-frr-on-node-spread",
+        "Upgrade with kubectl",
+        "Go back with kubectl"),
     SCRIPT("bin/install --bgp --spread", "Upgrade with bin/install", "Go back with bin/install"),
     HELM(HELM_INSTALL + "$(bin/chart --built)", "Upgrade with Helm", "Go back with Helm"),
+    RELEASE_SCRIPT(
+        "bin/install --bgp --spread --image registry.example/team/herald:0.2.0",
+        "Upgrade a release with bin/install",
+        "Go back to a release with bin/install"),
     RELEASE_KUBECTL(
         "kubectl apply -f herald-bgp-spread.yaml",
         "Upgrade a release with kubectl",
@@ -108,7 +116,15 @@ class UpgradePageIT {
       this.goBack = goBack;
     }
 
+    String overlay() {
+      return this == KUBECTL_FRR_ON_NODE ? "bgp-frr-on-node-spread" : "bgp-spread";
+    }
+
     boolean isRelease() {
+      return this == RELEASE_SCRIPT || usesReleaseFiles();
+    }
+
+    boolean usesReleaseFiles() {
       return this == RELEASE_KUBECTL || this == RELEASE_HELM;
     }
   }
@@ -117,6 +133,7 @@ class UpgradePageIT {
   private final RealCluster cluster;
   private final Workload workload;
   private final BgpRouter router;
+  private final List<NodesFrr> frrOfNodes = new ArrayList<>();
 
   @TempDir Path folder;
   @AutoClose private LoopbackRegistry registry;
@@ -150,15 +167,16 @@ class UpgradePageIT {
     herald.api().delete("/apis/metallb.io/v1beta1/namespaces/herald-system/bgpadvertisements");
     herald.uninstall();
     herald.kubectl("-n herald-system delete secret -l owner=helm");
-  }
-
-  static List<Way> ways() {
-    return TestCluster.ALL_WAYS ? List.of(Way.values()) : List.of(Way.KUBECTL);
+    frrOfNodes.forEach(NodesFrr::close);
   }
 
   @ParameterizedTest
-  @MethodSource("ways")
+  @EnumSource
   void upgrade_asThePageSays_keepsTheOverlayAndEveryConnection(Way way) throws Exception {
+    if (way == Way.KUBECTL_FRR_ON_NODE) {
+      var neighbor = herald.router(2).host().addresses().ipv4();
+      cluster.nodes().forEach(node -> frrOfNodes.add(new NodesFrr(cluster, node, neighbor)));
+    }
     // bin/load sends its images to this server.
     try (var orders = ControlServer.start(cluster.folder(), new ClusterOrders(cluster))) {
       if (way.isRelease()) {
@@ -174,16 +192,17 @@ class UpgradePageIT {
       follow(way, way.upgrade);
       assertThat(images()).hasSameSizeAs(before).doesNotContainAnyElementsOf(before);
 
-      if (TestCluster.ALL_WAYS) {
-        follow(way, way.goBack);
-        assertThat(images()).isEqualTo(before);
-      }
+      follow(way, way.goBack);
+      assertThat(images()).isEqualTo(before);
     }
   }
 
   /** The nodes get the releases' archives, because they do not reach the registry. */
   private void releaseBothVersions() throws IOException {
-    terminal.succeed("../previous/bin/release 0.2.0 --built --to \"$PWD/target/previous\"");
+    terminal.succeed(
+        registry.adapt(
+            "../previous/bin/release 0.2.0 --built --registry registry.example/team"
+                + " --to \"$PWD/target/previous\""));
     registry.release(terminal);
     for (var release : List.of("previous", "release")) {
       for (var archive : List.of("herald-image.tar", "herald-frr-image.tar")) {
@@ -206,13 +225,14 @@ class UpgradePageIT {
     try (var connections = OpenConnections.open(cluster.clientHost(), TARGETS, 20)) {
       type(way, PAGE.script(section));
       assertThat(terminal.succeed("bin/installed-overlay").strip())
-          .isEqualTo("overlays/bgp-spread");
+          .isEqualTo("overlays/" + way.overlay());
       awaitRoutedAndSpread();
 
       var outcomes = connections.end();
       var broken = outcomes.stream().filter(OpenConnections.Outcome::broken).toList();
       Figures.print(
-          section, "%d of %d connections broke".formatted(broken.size(), outcomes.size()));
+          section + ", " + way.overlay(),
+          "%d of %d connections broke".formatted(broken.size(), outcomes.size()));
       assertThat(broken).as(section).isEmpty();
     }
   }
@@ -227,7 +247,7 @@ class UpgradePageIT {
   private void type(Way way, String commands) {
     var own =
         commands.replaceAll("bin/load .*", "bin/load --built --bgp --cluster " + cluster.id());
-    terminal.succeed((way.isRelease() ? "cd target/release\n" : "") + registry.adapt(own));
+    terminal.succeed((way.usesReleaseFiles() ? "cd target/release\n" : "") + registry.adapt(own));
   }
 
   private List<String> images() {
