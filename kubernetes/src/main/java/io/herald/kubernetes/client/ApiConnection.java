@@ -22,6 +22,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import okhttp3.Call;
 import okhttp3.Dispatcher;
@@ -295,14 +296,20 @@ public final class ApiConnection implements AutoCloseable {
    *
    * @param idleTimeout the watch fails if it receives nothing for this long
    */
-  public Call watchCall(String path, Map<String, String> query, Duration idleTimeout)
+  public WatchCall watchCall(String path, Map<String, String> query, Duration idleTimeout)
       throws ApiException {
     Call call = call("GET", path, query, null, json(OBJECT));
-    return bulk.client().newBuilder().readTimeout(idleTimeout).build().newCall(call.request());
+    OkHttpClient used = bulk.client();
+    return new WatchCall(
+        used, used.newBuilder().readTimeout(idleTimeout).build().newCall(call.request()));
   }
 
-  public EventStream watch(Call call, Selection selection) throws ApiException {
-    return track(bulk, bulk.client(), () -> new EventStream(accepted(call.execute()), selection));
+  public EventStream watch(WatchCall call, Selection selection) throws ApiException {
+    return track(
+        bulk,
+        call.client(),
+        call::isCancelled,
+        () -> new EventStream(accepted(call.execute()), selection));
   }
 
   private <T> T exchange(
@@ -324,6 +331,7 @@ public final class ApiConnection implements AutoCloseable {
         return track(
             channel,
             used,
+            () -> false,
             () -> {
               try (Response response = accepted(call.execute())) {
                 return content.read(response.body());
@@ -381,7 +389,9 @@ public final class ApiConnection implements AutoCloseable {
     }
   }
 
-  private <T> T track(Channel channel, OkHttpClient used, Request<T> request) throws ApiException {
+  private <T> T track(
+      Channel channel, OkHttpClient used, BooleanSupplier cancelled, Request<T> request)
+      throws ApiException {
     try {
       long sent = System.nanoTime();
       T result = request.send();
@@ -393,7 +403,13 @@ public final class ApiConnection implements AutoCloseable {
       throw new JsonParseException(server() + " did not return JSON: " + e.getMessage(), e);
     } catch (IOException e) {
       // OkHttp reports a missed ping by resetting the streams of the connection.
-      failed(channel, used, ApiProblem.unreachable(e), e instanceof StreamResetException);
+      boolean missedPing = e instanceof StreamResetException;
+      if (cancelled.getAsBoolean()) {
+        // The caller suspects the connection, but has learned nothing about the server.
+        channel.abandon(used, missedPing, System.nanoTime());
+      } else {
+        failed(channel, used, ApiProblem.unreachable(e), missedPing);
+      }
       throw new ApiException(e);
     } catch (ApiException e) {
       ApiProblem problem = ApiProblem.of(e);

@@ -10,6 +10,7 @@ import io.herald.kubernetes.client.BackOff;
 import io.herald.kubernetes.client.EventStream;
 import io.herald.kubernetes.client.KubernetesSettings.WatchSettings;
 import io.herald.kubernetes.client.Timeouts;
+import io.herald.kubernetes.client.WatchCall;
 import io.kubernetes.client.openapi.ApiException;
 import java.io.IOException;
 import java.time.Duration;
@@ -22,7 +23,6 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import okhttp3.Call;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -59,7 +59,7 @@ public final class ListWatch<T> implements AutoCloseable {
   private final Consumer<Boolean> reachabilityListener = this::onReachable;
 
   private volatile boolean closed;
-  private volatile @Nullable Call running;
+  private volatile @Nullable WatchCall running;
   private volatile boolean answered;
   private volatile boolean outage;
 
@@ -132,7 +132,7 @@ public final class ListWatch<T> implements AutoCloseable {
     query.put("allowWatchBookmarks", "true");
     query.put("resourceVersion", version == null ? "" : version);
     query.put("timeoutSeconds", Long.toString(serverTimeout().toSeconds()));
-    Call call = connection.watchCall(kind.path(), query, settings.idleTimeout());
+    WatchCall call = connection.watchCall(kind.path(), query, settings.idleTimeout());
     answered = false;
     running = call;
     if (closed) {
@@ -272,7 +272,7 @@ public final class ListWatch<T> implements AutoCloseable {
 
   /** Cancels a call whose connection may be dead, and ends the backoff on recovery. Thread-safe. */
   private void onReachable(boolean reachable) {
-    Call call = running;
+    WatchCall call = running;
     boolean suspect = !(reachable && (answered || loop.isCurrent()));
     if (call != null && suspect) {
       call.cancel();
