@@ -7,6 +7,7 @@ import com.google.gson.JsonParser;
 import io.herald.kubernetes.client.ApiConnection;
 import io.herald.kubernetes.client.Kubeconfig;
 import io.herald.kubernetes.client.Selection;
+import io.herald.kubernetes.client.WatchCall;
 import io.herald.lab.apiserver.json.Json;
 import io.herald.lab.network.LabException;
 import io.kubernetes.client.openapi.ApiException;
@@ -69,14 +70,10 @@ public final class ClusterApi implements AutoCloseable {
 
   /** The text at a path that holds no object, for example a kubelet's metrics. */
   public String text(String path) {
-    try (var response = connection.watchCall(path, Map.of(), LIMIT).execute()) {
-      var body = response.body().string();
-      if (!response.isSuccessful()) {
-        throw new LabException("GET " + path + ": " + response.code() + " " + body);
-      }
-      return body;
-    } catch (ApiException | IOException e) {
-      throw new LabException("GET " + path + ": " + e.getMessage(), e);
+    try {
+      return connection.text(path, Map.of(), Map.of(), LIMIT);
+    } catch (ApiException e) {
+      throw refused("GET", path, e);
     }
   }
 
@@ -139,7 +136,7 @@ public final class ClusterApi implements AutoCloseable {
     private final Selection selection;
     private final BiConsumer<String, ObjectNode> listener;
     private volatile boolean closed;
-    private volatile okhttp3.@Nullable Call call;
+    private volatile @Nullable WatchCall call;
 
     Watching(String path, Selection selection, BiConsumer<String, ObjectNode> listener) {
       this.path = path;
