@@ -8,10 +8,12 @@ import io.kubernetes.client.openapi.ApiException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@Tag("io")
 class WatchCallTest {
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
