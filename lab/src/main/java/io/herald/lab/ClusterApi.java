@@ -50,7 +50,9 @@ public final class ClusterApi implements AutoCloseable {
    */
   public static ClusterApi open(Optional<Path> kubeconfig) {
     try {
-      return new ClusterApi(ApiConnection.open(new Kubeconfig(kubeconfig, Optional.empty())));
+      // A speaker's short ping timeout would fail requests on a busy machine, and tests do not
+      // repeat them.
+      return new ClusterApi(ApiConnection.openForCli(new Kubeconfig(kubeconfig, Optional.empty())));
     } catch (IOException e) {
       throw new LabException("cannot read the kubeconfig: " + e.getMessage(), e);
     }
