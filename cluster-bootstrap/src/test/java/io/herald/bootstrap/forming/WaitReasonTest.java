@@ -55,16 +55,16 @@ class WaitReasonTest {
 
   @Test
   void waitLog_askedEverySecond_logsOnlyChangesAndNotAtFirst() {
-    var logger = new LoggerContext().getLogger("test");
+    var log = new LoggerContext().getLogger("test");
     var lines = new ListAppender<ILoggingEvent>();
     lines.start();
-    logger.addAppender(lines);
+    log.addAppender(lines);
     var now = new AtomicLong();
-    var log = new WaitLog(logger, now::get);
+    var waits = new WaitLog(log, now::get);
 
     for (int second = 0; second < 600; second++) {
       now.set(TimeUnit.SECONDS.toNanos(second));
-      log.waitsFor(second < 4 ? "nothing much" : second < 100 ? "a" : "b");
+      waits.waitsFor(second < 4 ? "nothing much" : second < 100 ? "a" : "b");
     }
 
     assertThat(lines.list)

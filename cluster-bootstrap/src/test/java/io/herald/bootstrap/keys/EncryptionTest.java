@@ -35,7 +35,7 @@ import org.slf4j.LoggerFactory;
 @Tag("actors")
 class EncryptionTest {
   private static final Duration QUIET = Duration.ofSeconds(6);
-  private static final Logger logger = (Logger) LoggerFactory.getLogger("io.herald.bootstrap");
+  private static final Logger log = (Logger) LoggerFactory.getLogger("io.herald.bootstrap");
 
   @TempDir private Path folder;
   private final Loopback network = new Loopback();
@@ -45,15 +45,15 @@ class EncryptionTest {
   @BeforeEach
   void listen() {
     captured.start();
-    logger.setLevel(Level.WARN);
-    logger.addAppender(captured);
+    log.setLevel(Level.WARN);
+    log.addAppender(captured);
   }
 
   @AfterEach
   void close() {
     speakers.forEach(SpeakerThread::close);
-    logger.detachAppender(captured);
-    logger.setLevel(null);
+    log.detachAppender(captured);
+    log.setLevel(null);
   }
 
   private SpeakerThread start(int number, Map<String, byte[]> key) throws IOException {

@@ -39,8 +39,8 @@ class JsonLineEncoderTest {
   }
 
   private static LoggingEvent event(String message, @Nullable Throwable cause) {
-    var logger = new LoggerContext().getLogger("io.herald.announcer.Takeover");
-    var event = new LoggingEvent("", logger, Level.WARN, message, cause, null);
+    var log = new LoggerContext().getLogger("io.herald.announcer.Takeover");
+    var event = new LoggingEvent("", log, Level.WARN, message, cause, null);
     event.setInstant(TIME);
     return event;
   }

@@ -37,7 +37,7 @@ class OutsiderWatchTest {
   private static final AtomicInteger ANSWERED = new AtomicInteger();
   private static volatile boolean failing;
 
-  private final Logger logger = (Logger) LoggerFactory.getLogger(OutsiderWatch.class);
+  private final Logger log = (Logger) LoggerFactory.getLogger(OutsiderWatch.class);
   private final Queue<ILoggingEvent> lines = new ConcurrentLinkedQueue<>();
   private final AppenderBase<ILoggingEvent> appender =
       new AppenderBase<>() {
@@ -73,17 +73,17 @@ class OutsiderWatchTest {
 
   @BeforeEach
   void listen() {
-    appender.setContext(logger.getLoggerContext());
+    appender.setContext(log.getLoggerContext());
     appender.start();
-    logger.addAppender(appender);
+    log.addAppender(appender);
     // Another test may have changed the level of all loggers.
-    logger.setLevel(Level.INFO);
+    log.setLevel(Level.INFO);
   }
 
   @AfterEach
   void stopListening() {
-    logger.detachAppender(appender);
-    logger.setLevel(null);
+    log.detachAppender(appender);
+    log.setLevel(null);
     failing = false;
   }
 
