@@ -8,6 +8,7 @@ import io.herald.lab.LabOptions;
 import io.herald.lab.ServiceUsers;
 import io.herald.lab.SpeakerExpectations;
 import io.herald.lab.apiserver.json.Json;
+import io.herald.lab.cli.Orders;
 import io.herald.lab.fault.Fault;
 import io.herald.lab.fault.NetworkPolicies;
 import io.herald.lab.fault.NodeSoftware;
@@ -16,6 +17,9 @@ import io.herald.lab.probe.AnswerReport.Stretch;
 import io.herald.lab.probe.HeldConnections;
 import io.herald.lab.probe.ProbeSpec;
 import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.net.SocketTimeoutException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -74,6 +78,11 @@ class NodeFailuresIT {
    * answers.
    */
   private static final int FIRST_PROBES_SECONDS = 4;
+
+  /** Five times Akka's default backlog. */
+  private static final int MANY_CONNECTIONS = 500;
+
+  private static final int CONNECT_TIMEOUT_MILLIS = 5000;
 
   private final Cluster cluster;
   private final Lab lab;
@@ -232,13 +241,44 @@ class NodeFailuresIT {
         });
   }
 
+  /** The other speakers connect to this port to distinguish a paused speaker from a dead node. */
+  @Test
+  void pausedSpeaker_withManyWaitingConnections_stillAnswersProbes() {
+    var node = lab.nodes().get(1);
+    var port = new InetSocketAddress(node.host().clusterAddresses().ipv4(), Orders.SPEAKERS_PORT);
+
+    lab.speaker(node).pause();
+    try {
+      int connected = lab.nodes().get(0).namespace().call(() -> connect(port, MANY_CONNECTIONS));
+
+      assertThat(connected).isEqualTo(MANY_CONNECTIONS);
+    } finally {
+      lab.speaker(node).resume();
+    }
+  }
+
+  /**
+   * Connects repeatedly, and returns the number of connections before the first timeout. A closed
+   * connection stays in the listener's backlog until it is accepted.
+   */
+  private static int connect(InetSocketAddress port, int times) throws IOException {
+    for (int i = 0; i < times; i++) {
+      try (var socket = new Socket()) {
+        socket.connect(port, CONNECT_TIMEOUT_MILLIS);
+      } catch (SocketTimeoutException e) {
+        return i;
+      }
+    }
+    return times;
+  }
+
   /**
    * @param event receives the announcing node, and returns an action that ends the event
    */
   private void assertNothingChanges(int seconds, Function<Node, Runnable> event) throws Exception {
     var address = serve(cluster, "Cluster", "IPv4");
     var owner = lab.awaitAnnouncer(address, TIMEOUT);
-    var podsBefore = lab.nodes().stream().map(this::awaitRunningPod).toList();
+    var podsBefore = lab.nodes().stream().map(this::pod).toList();
     long since = System.nanoTime();
     try (var held = HeldConnections.open(lab.clientHost(), address, Cluster.PORT);
         var questions = cluster.client().start(ProbeSpec.neighbor(address).every(50))) {
@@ -265,10 +305,26 @@ class NodeFailuresIT {
   private static String serve(Cluster cluster, String policy, String family) {
     cluster.lab().nodes().forEach(node -> cluster.configure(POD.formatted(node)));
     cluster.configure(SERVICE.formatted(policy, family, Cluster.PORT));
+    awaitEndpoints(cluster.lab());
     var address = cluster.serve("web");
     awaitHealthy(cluster, address);
     ServiceUsers.awaitNoLoss(cluster.client(), address, Cluster.PORT, TIMEOUT);
     return address;
+  }
+
+  /** Until the new pods are endpoints, the previous test's pods can still answer, and then exit. */
+  private static void awaitEndpoints(Lab lab) {
+    for (var node : lab.nodes()) {
+      var pod = lab.api().get("v1", "Pod", "default", "web-" + node).orElseThrow();
+      var uid = Json.text(pod, "metadata", "uid");
+      Lab.poll(
+          "the pod on " + node + " to be an endpoint",
+          TIMEOUT,
+          () ->
+              lab.api().list("discovery.k8s.io/v1", "EndpointSlice", "default").stream()
+                  .filter(slice -> slice.findValuesAsText("uid").contains(uid))
+                  .findFirst());
+    }
   }
 
   /**
@@ -319,16 +375,6 @@ class NodeFailuresIT {
 
   private JsonNode pod(Node node) {
     return lab.api().get("v1", "Pod", "default", "web-" + node).orElseThrow();
-  }
-
-  /** The previous test's pods can still answer while the new ones are pending. */
-  private JsonNode awaitRunningPod(Node node) {
-    return Lab.poll(
-        "a running pod on " + node,
-        TIMEOUT,
-        () ->
-            Optional.of(pod(node))
-                .filter(pod -> pod.at("/status/phase").asText().equals("Running")));
   }
 
   private static boolean isMarkedByHerald(JsonNode pod) {

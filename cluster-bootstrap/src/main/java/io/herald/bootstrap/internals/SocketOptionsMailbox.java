@@ -17,33 +17,46 @@ import scala.Option;
 import scala.jdk.javaapi.CollectionConverters;
 
 /**
- * Adds {@link KeepAlive} to every TCP connection that an actor system opens or accepts.
+ * Adds {@link KeepAlive} to every TCP connection that an actor system opens or accepts, and gives
+ * the remoting port the longest backlog that the kernel allows.
  *
  * <p>Akka's remoting has no setting for socket options. However, it sends its requests for sockets
  * to the TCP manager, as Akka HTTP does, and {@code herald-akka.conf} gives that actor this
  * mailbox.
  */
-public final class KeepAliveMailbox
+public final class SocketOptionsMailbox
     implements MailboxType, ProducesMessageQueue<UnboundedMailbox.MessageQueue> {
 
+  /**
+   * Other speakers connect to the remoting port to distinguish a paused speaker from a dead node,
+   * and the kernel ignores them while the backlog is full. The kernel reduces this value to {@code
+   * net.core.somaxconn}.
+   */
+  private static final int REMOTING_BACKLOG = Integer.MAX_VALUE;
+
+  private final String remotingPort;
+
   /** Akka calls this constructor by reflection. */
-  public KeepAliveMailbox(ActorSystem.Settings settings, Config config) {}
+  public SocketOptionsMailbox(ActorSystem.Settings settings, Config config) {
+    // The value is empty in an actor system that has no such port.
+    remotingPort = settings.config().getString("akka.remote.artery.bind.port");
+  }
 
   @Override
   public MessageQueue create(Option<ActorRef> owner, Option<ActorSystem> system) {
     return new Requests();
   }
 
-  private static final class Requests extends UnboundedMailbox.MessageQueue {
+  private final class Requests extends UnboundedMailbox.MessageQueue {
     private static final long serialVersionUID = 1;
 
     @Override
     public void enqueue(ActorRef receiver, Envelope envelope) {
-      super.enqueue(receiver, envelope.copy(withKeepAlive(envelope.message()), envelope.sender()));
+      super.enqueue(receiver, envelope.copy(withOptions(envelope.message()), envelope.sender()));
     }
   }
 
-  private static Object withKeepAlive(Object request) {
+  private Object withOptions(Object request) {
     if (request instanceof Tcp.Connect connect) {
       return new Tcp.Connect(
           connect.remoteAddress(),
@@ -52,10 +65,11 @@ public final class KeepAliveMailbox
           connect.timeout(),
           connect.pullMode());
     } else if (request instanceof Tcp.Bind bind) {
+      boolean remoting = remotingPort.equals(Integer.toString(bind.localAddress().getPort()));
       return new Tcp.Bind(
           bind.handler(),
           bind.localAddress(),
-          bind.backlog(),
+          remoting ? REMOTING_BACKLOG : bind.backlog(),
           extended(bind.options()),
           bind.pullMode());
     }
