@@ -6,10 +6,16 @@ on:
     tags: ["v*"]
 
 permissions:
-  contents: write
+  contents: read
 
 jobs:
+  test:
+    uses: ./.github/workflows/all-tests.yml
+
   release:
+    needs: test
+    permissions:
+      contents: write
     runs-on: ubuntu-latest
     timeout-minutes: 60
     env:
@@ -27,4 +33,13 @@ jobs:
       - name: Attach the files
         env:
           GH_TOKEN: ${{ github.token }}
-        run: gh release create "$GITHUB_REF_NAME" --notes-file target/release/NOTES.md target/release/*
+        run: |
+          prerelease=false
+          [[ $GITHUB_REF_NAME != *-* ]] || prerelease=true
+          # The release exists already if it was published on GitHub, which also creates the tag.
+          if gh release view "$GITHUB_REF_NAME" >/dev/null 2>&1; then
+            gh release upload "$GITHUB_REF_NAME" --clobber target/release/*
+            [ $prerelease = false ] || gh release edit "$GITHUB_REF_NAME" --prerelease
+          else
+            gh release create "$GITHUB_REF_NAME" --prerelease=$prerelease --notes-file target/release/NOTES.md target/release/*
+          fi

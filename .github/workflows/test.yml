@@ -4,6 +4,12 @@ on:
   push:
     branches: [main]
   pull_request:
+  workflow_call:
+    inputs:
+      kind:
+        description: The argument of bin/test
+        type: string
+        required: true
 
 permissions:
   contents: read
@@ -11,15 +17,23 @@ permissions:
 jobs:
   test:
     runs-on: ubuntu-latest
-    timeout-minutes: 120
+    timeout-minutes: ${{ inputs.kind && 240 || 60 }}
     steps:
       - uses: actions/checkout@v4
         with:
           # The upgrade test builds an earlier release.
           fetch-depth: 0
-      # The tests need root on Debian 12, and Go to build Kubernetes. Their nodes keep containers under /var/tmp, which
-      # must not be on overlayfs, and runc cannot start a pod in a private cgroup namespace.
-      - run: |
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          micromamba-binary-path: ${{ runner.temp }}/bin/micromamba
+          init-shell: none
+      # The tests need root on Debian 12, and the long runs build Kubernetes with Go. The nodes keep containers under
+      # /var/tmp, which must not be on overlayfs, and runc cannot start a pod in a private cgroup namespace.
+      - env:
+          KIND: ${{ inputs.kind || 'ci' }}
+        run: |
+          sudo modprobe br_netfilter
           sudo chown -R root: .
           docker run --rm --privileged --cgroupns=host --volume /var/tmp --env CI=true \
-            --volume "$PWD:/herald" golang:1-bookworm /herald/.ci/run
+            --volume "$RUNNER_TEMP/bin/micromamba:/usr/local/bin/micromamba:ro" \
+            --volume "$PWD:/herald" golang:1-bookworm /herald/.ci/run "$KIND"
