@@ -174,9 +174,7 @@ public final class Machine implements NodeSoftware {
             "PODS6", pods.ipv6());
     Templates.write("machine", disk.resolve("machine"), Map.of());
     var lib = disk.resolve("lib");
-    for (var file : List.of("containerd.toml", "kubelet.yaml")) {
-      Templates.write(file, lib.resolve(file), values);
-    }
+    Templates.write("kubelet.yaml", lib.resolve("kubelet.yaml"), values);
     writeProxyConfiguration();
     Templates.write("pods.conflist", lib.resolve("cni/pods.conflist"), values);
     Templates.write(lib.resolve("node-ip"), addresses.ipv4() + "," + addresses.ipv6());

@@ -7,7 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/** The programs of a Kubernetes cluster, which {@code real-cluster/programs/install} builds. */
+/** The programs of a Kubernetes cluster, which {@code real-cluster/programs/install} provides. */
 public final class Programs {
   private Programs() {}
 
