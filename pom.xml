@@ -35,6 +35,8 @@
 
     <!-- Further options of Error Prone. -->
     <error-prone.options></error-prone.options>
+    <!-- Error Prone's warnings are off, because they double its run time. These find real faults, and fail the build. -->
+    <error-prone.checks>-XepDisableAllWarnings -Xep:DefaultCharset:ERROR -Xep:IntLongMath:ERROR -Xep:MissingCasesInEnumSwitch:ERROR -Xep:MissingOverride:ERROR -Xep:NonAtomicVolatileUpdate:ERROR -Xep:StreamResourceLeak:ERROR -Xep:StringCaseLocaleUsage:ERROR -Xep:UnusedMethod:ERROR -Xep:UnusedVariable:ERROR</error-prone.checks>
 
     <!-- Every version of the build stands here and nowhere else. -->
     <scala.binary.version>2.13</scala.binary.version>
@@ -94,6 +96,8 @@
     <test.jvm>
       -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote
     </test.jvm>
+    <test.skip-compiling>${maven.test.skip}</test.skip-compiling>
+    <maven.test.skip>false</maven.test.skip>
     <!-- Each costs seconds to warm up: a module sets more only if its tests mostly wait. -->
     <test.forks>3</test.forks>
     <!-- The same for the integration tests that measure no time. -->
@@ -516,22 +520,34 @@
           <artifactId>maven-compiler-plugin</artifactId>
           <version>${maven-compiler-plugin.version}</version>
           <configuration>
+            <!-- This skips only the tests. maven.test.skip would omit a jar that Maven then looks for. -->
+            <skip>${test.skip-compiling}</skip>
             <showWarnings>true</showWarnings>
             <compilerArgs>
               <arg>-parameters</arg>
-              <arg>-Xlint:all,-processing,-serial,-classfile</arg>
-              <arg>-XDcompilePolicy=simple</arg>
-              <arg>--should-stop=ifError=FLOW</arg>
-              <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-sources/.* ${error-prone.options}</arg>
+              <arg>-Xlint:all,-processing,-serial,-classfile,-path,-try</arg>
+              <arg>-Werror</arg>
             </compilerArgs>
-            <annotationProcessorPaths>
-              <path>
-                <groupId>com.google.errorprone</groupId>
-                <artifactId>error_prone_core</artifactId>
-                <version>${error-prone.version}</version>
-              </path>
-            </annotationProcessorPaths>
           </configuration>
+          <executions>
+            <execution>
+              <id>default-compile</id>
+              <configuration>
+                <compilerArgs combine.children="append">
+                  <arg>-XDcompilePolicy=simple</arg>
+                  <arg>--should-stop=ifError=FLOW</arg>
+                  <arg>-Xplugin:ErrorProne -XepExcludedPaths:.*/target/generated-sources/.* ${error-prone.checks} ${error-prone.options}</arg>
+                </compilerArgs>
+                <annotationProcessorPaths>
+                  <path>
+                    <groupId>com.google.errorprone</groupId>
+                    <artifactId>error_prone_core</artifactId>
+                    <version>${error-prone.version}</version>
+                  </path>
+                </annotationProcessorPaths>
+              </configuration>
+            </execution>
+          </executions>
         </plugin>
         <!-- *Test: units and several actor systems in one JVM. *IT: real frames in network namespaces. -->
         <plugin>
@@ -582,6 +598,13 @@
                 <!-- A class can have tests of both kinds, and each execution writes a report for it. -->
                 <reportsDirectory>${project.build.directory}/failsafe-reports/timed</reportsDirectory>
                 <forkCount>2</forkCount>
+              </configuration>
+            </execution>
+            <!-- bin/test ci calls this execution. It has one JVM for each module, so the classes share one lab. -->
+            <execution>
+              <id>gate</id>
+              <configuration>
+                <groups>gate</groups>
               </configuration>
             </execution>
           </executions>
@@ -671,20 +694,50 @@
       <properties>
         <skipTests>false</skipTests>
         <spotless.check.skip>true</spotless.check.skip>
+        <test.skip-compiling>${skipTests}</test.skip-compiling>
       </properties>
       <build>
         <plugins>
           <plugin>
             <artifactId>maven-compiler-plugin</artifactId>
             <configuration>
-              <!-- This skips only the tests. maven.test.skip would omit a jar that Maven then looks for. -->
-              <skip>${skipTests}</skip>
               <proc>none</proc>
               <showWarnings>false</showWarnings>
               <compilerArgs combine.self="override">
                 <arg>-parameters</arg>
               </compilerArgs>
-              <annotationProcessorPaths combine.self="override"/>
+            </configuration>
+            <executions>
+              <execution>
+                <id>default-compile</id>
+                <configuration>
+                  <compilerArgs combine.self="override">
+                    <arg>-parameters</arg>
+                  </compilerArgs>
+                  <annotationProcessorPaths combine.self="override"/>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <!-- Uses the classes of the last build and writes none, so that two runs of Maven can test them at once. -->
+    <profile>
+      <id>built</id>
+      <properties>
+        <enforcer.skip>true</enforcer.skip>
+        <spotless.check.skip>true</spotless.check.skip>
+        <protobuf.skip>true</protobuf.skip>
+        <maven.main.skip>true</maven.main.skip>
+        <test.skip-compiling>true</test.skip-compiling>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-resources-plugin</artifactId>
+            <configuration>
+              <skip>true</skip>
             </configuration>
           </plugin>
         </plugins>

@@ -12,6 +12,11 @@
   <artifactId>herald-lab</artifactId>
   <description>A small network on one machine, for the demo, the end-to-end tests and the benchmarks.</description>
 
+  <properties>
+    <skipITs>false</skipITs>
+    <test.skip-archive>${skipITs}</test.skip-archive>
+  </properties>
+
   <dependencies>
     <!-- First: packaged, the speaker's jar names the lite runtime of the same packages as its own library. -->
     <dependency>
@@ -149,7 +154,7 @@
               <goal>run</goal>
             </goals>
             <configuration>
-              <skip>${skipITs}</skip>
+              <skip>${test.skip-archive}</skip>
               <target>
                 <property name="built" value="${maven.multiModuleProjectDirectory}/commands"/>
                 <exec executable="${built}/image/preload" failonerror="true">

@@ -56,6 +56,12 @@
       <!-- The suites run side by side, each with clusters of its own. -->
       <plugin>
         <artifactId>maven-failsafe-plugin</artifactId>
+        <configuration>
+          <!-- Kubernetes' programs then collect their garbage less often: memory for processor time. -->
+          <environmentVariables>
+            <GOGC>300</GOGC>
+          </environmentVariables>
+        </configuration>
         <executions>
           <execution>
             <id>default</id>
@@ -63,10 +69,16 @@
               <includes>
                 <include>**/*Suite.java</include>
               </includes>
-              <!-- Kubernetes' programs then collect their garbage less often: memory for processor time. -->
-              <environmentVariables>
-                <GOGC>300</GOGC>
-              </environmentVariables>
+            </configuration>
+          </execution>
+          <execution>
+            <id>gate</id>
+            <configuration>
+              <!-- bin/test ci skips the other modules' tests here, because a second Maven runs them. -->
+              <skipITs>false</skipITs>
+              <includes>
+                <include>**/Gate.java</include>
+              </includes>
             </configuration>
           </execution>
           <execution>

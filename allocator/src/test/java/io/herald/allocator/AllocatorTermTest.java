@@ -56,6 +56,7 @@ import org.junit.jupiter.api.Test;
  * nodes. The plan outlives each test, as it outlives terms.
  */
 @Tag("actors")
+@Tag("slow")
 class AllocatorTermTest {
 
   private static final IpAddress FIRST = IpAddress.parse("192.0.2.10");

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests gaining and losing the Lease in quick succession. */
 @Tag("actors")
+@Tag("slow")
 class AllocatorTest {
 
   /** A child actor does not run until its parent has processed its pending messages. */

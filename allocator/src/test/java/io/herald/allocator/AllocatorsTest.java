@@ -33,6 +33,7 @@ import org.junit.jupiter.api.TestMethodOrder;
  */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Tag("actors")
+@Tag("slow")
 class AllocatorsTest {
 
   private static final IpAddress FIRST = IpAddress.parse("192.0.2.10");

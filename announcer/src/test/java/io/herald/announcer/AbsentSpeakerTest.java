@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 
 /** A speaker is absent, and the others know whether its node is alive. */
 @Tag("actors")
+@Tag("slow")
 class AbsentSpeakerTest extends ThreeSpeakers {
 
   private void ownerIsKilled() {

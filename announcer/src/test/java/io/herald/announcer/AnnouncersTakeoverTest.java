@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests which node answers for an address when its owner is silent, and when the owner returns. */
 @Tag("actors")
+@Tag("slow")
 class AnnouncersTakeoverTest extends ThreeSpeakers {
   @Test
   void ownerSuspected_onlyFirstLiveStandbyTakesOver_withNextEpoch() {

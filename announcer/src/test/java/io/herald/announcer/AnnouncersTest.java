@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests which node answers for an address as plans arrive and speakers leave. */
 @Tag("actors")
+@Tag("slow")
 class AnnouncersTest extends ThreeSpeakers {
   @Test
   void newAddress_probedThenAnnouncedByItsOwner() {

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.Test;
  * not list b.
  */
 @Tag("actors")
+@Tag("slow")
 class ShardedHandOverTest extends ThreeSpeakers {
 
   @Test

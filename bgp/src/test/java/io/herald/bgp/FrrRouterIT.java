@@ -26,6 +26,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -233,6 +234,7 @@ class FrrRouterIT {
   }
 
   @Test
+  @Tag("gate")
   void sessions_ofEveryKind_areSeenWithTheirReasons() {
     assertThat(heard.problem()).isEmpty();
     await()
@@ -298,6 +300,7 @@ class FrrRouterIT {
   }
 
   @Test
+  @Tag("gate")
   void routes_reachThePeersTheyAreFor_withTheirAttributes() {
     router.apply(
         routing(

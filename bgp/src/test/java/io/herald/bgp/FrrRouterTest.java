@@ -23,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** These tests run without a responding FRR. */
 @Tag("io")
+@Tag("slow")
 class FrrRouterTest {
 
   private static final NodeRouting ROUTING = RoutingCases.ALL.get("plain");

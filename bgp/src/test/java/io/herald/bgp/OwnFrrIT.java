@@ -19,6 +19,7 @@ import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -182,6 +183,7 @@ class OwnFrrIT {
   }
 
   @Test
+  @Tag("gate")
   void frrOfTheNode_keepsItsOwnConfiguration_throughUseReloadAndRemoval() throws Exception {
     init("start");
     awaitRoutes(THEIRS);

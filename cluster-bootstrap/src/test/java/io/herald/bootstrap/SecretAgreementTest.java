@@ -16,6 +16,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** When the speakers have no keys, any client that can connect can write their hello secret. */
 @Tag("actors")
+@Tag("slow")
 class SecretAgreementTest {
 
   /**

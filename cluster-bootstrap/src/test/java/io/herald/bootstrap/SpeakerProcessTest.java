@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Tag("actors")
+@Tag("slow")
 class SpeakerProcessTest {
   private final Loopback network = new Loopback();
 

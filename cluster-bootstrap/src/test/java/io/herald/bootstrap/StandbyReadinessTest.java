@@ -32,6 +32,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Tag("actors")
+@Tag("slow")
 class StandbyReadinessTest {
   private static final HttpClient HTTP = HttpClient.newHttpClient();
   private static final Lane LANE = new Lane("127.0.0.1:7946#2");

@@ -10,6 +10,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParseResult;
 
 /** MetalLB's flags that have no effect. They are only logged, so old manifests still work. */
+@SuppressWarnings("unused") // Picocli sets the fields.
 final class MetalLbOptions {
   @Option(
       names = {

@@ -43,6 +43,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests a single cluster member that has reports from other speakers that are not running. */
 @Tag("actors")
+@Tag("slow")
 class HealthMonitorTest {
   private static final String CONFIG =
       """

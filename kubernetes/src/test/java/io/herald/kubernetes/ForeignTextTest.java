@@ -20,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
  * process with the image's JVM options, which has a 128 MB heap and exits when the heap is full.
  */
 @Tag("io")
+@Tag("scale")
 class ForeignTextTest {
 
   private static final Path FLAGS = Path.of("..", "commands", "image", "flags");

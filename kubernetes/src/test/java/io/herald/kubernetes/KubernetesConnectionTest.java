@@ -35,6 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Watch, status, events and Lease together, over real HTTP. */
 @Tag("io")
+@Tag("slow")
 class KubernetesConnectionTest {
 
   private static final String LEASES = "/apis/coordination.k8s.io/";

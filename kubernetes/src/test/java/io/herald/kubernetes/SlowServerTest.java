@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 @Tag("io")
+@Tag("slow")
 class SlowServerTest {
 
   /** The requests run at the same time, so that the test waits only once. */

@@ -16,6 +16,7 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests failures of nodes, speakers and the API server while a client uses an address. */
@@ -121,6 +122,7 @@ class FailuresIT {
 
   /** A taint keeps the speaker off the node, but the workload's pod stays. */
   @Test
+  @Tag("gate")
   void nodeWithoutSpeaker_podsAreWithdrawnWhenItIsSilent_andRestoredAfterAPartition() {
     var owner = serve();
     var node = herald.cluster().nodes().stream().filter(n -> n != owner).findFirst().orElseThrow();

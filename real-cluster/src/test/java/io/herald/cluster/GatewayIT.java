@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -44,6 +45,17 @@ class GatewayIT {
   @AfterEach
   void returnToOneNetwork() {
     network.close();
+  }
+
+  @Test
+  @Tag("gate")
+  void gateway_makesRepliesPassTheFirewall() {
+    assertThat(network.ask(network.outside()).answered()).isEmpty();
+
+    network.annotate(SecondNetwork.GATEWAYS);
+    network.awaitServing();
+
+    assertAllAnswered("with the gateway");
   }
 
   /** The steps share one installation, which takes longer than any of them. */

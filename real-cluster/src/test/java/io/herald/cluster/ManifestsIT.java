@@ -7,6 +7,7 @@ import io.herald.lab.apiserver.json.Json;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.TestInstance;
  */
 @OnCluster(nodes = 2)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("gate")
 class ManifestsIT {
   private static final String KINDS =
       "ipaddresspools,l2advertisements,bgppeers,bgpadvertisements,bfdprofiles,communities,"

@@ -22,6 +22,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -56,7 +57,7 @@ class MigrationIT {
 
   @BeforeEach
   void openTerminal() {
-    terminal = Terminal.inCopy(herald.cluster(), folder);
+    terminal = Terminal.inCopy(herald.cluster(), folder).onClient();
   }
 
   private static String left(String file) throws IOException {
@@ -165,6 +166,7 @@ class MigrationIT {
   }
 
   @Test
+  @Tag("gate")
   void fromMetalLb_andBack_everyServiceKeepsItsAddresses() throws IOException {
     migrateAndGoBack(steps(), false);
   }

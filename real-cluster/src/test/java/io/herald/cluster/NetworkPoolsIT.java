@@ -11,11 +11,13 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Follows the manual's pages about DHCP and the IPv6 prefix, with dnsmasq and radvd. */
 @OnCluster(nodes = 2, installed = false)
+@Tag("gate")
 class NetworkPoolsIT {
   private static final String PLUGIN = "PATH=$PATH:$PWD/bin; ";
 
@@ -30,7 +32,7 @@ class NetworkPoolsIT {
       throws IOException {
     var cluster = herald.cluster();
     var router = cluster.lan().plug("home-router", cluster.addresses().bgpRouter(4));
-    var terminal = new Terminal(cluster, folder);
+    var terminal = new Terminal(cluster, folder).onClient();
     var hosts =
         Stream.concat(cluster.nodes().stream().map(Node::host), Stream.of(cluster.clientHost()))
             .toList();

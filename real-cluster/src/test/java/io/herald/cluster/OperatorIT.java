@@ -26,6 +26,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -96,8 +97,9 @@ class OperatorIT {
 
   /** Runs the examples of the manual's page, and checks that their output is accurate. */
   @Test
+  @Tag("gate")
   void examplesInTheManual_behaveAsDocumented(@TempDir Path folder) throws IOException {
-    var terminal = new Terminal(herald.cluster(), folder);
+    var terminal = new Terminal(herald.cluster(), folder).onClient();
     Files.writeString(folder.resolve("pool.yaml"), LAN);
     prepareExamples();
     for (var section : List.of("# Commands", "## status", "## explain")) {

@@ -3,22 +3,31 @@ package io.herald.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.herald.lab.apiserver.json.Json;
 import io.herald.lab.network.ProgramResult;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Checks the API server's audit log for the speakers' service account, after the earlier classes of
  * each suite have run. {@code RbacIT} shows in the lab that most permissions are used.
  */
 @OnCluster(nodes = 2)
+@Tag("gate")
 class RightsIT {
   private static final String SPEAKER = "system:serviceaccount:herald-system:speaker";
 
   private final TestCluster herald;
+
+  @TempDir Path folder;
 
   RightsIT(TestCluster herald) {
     this.herald = herald;
@@ -67,7 +76,7 @@ class RightsIT {
 
   /** The pod is bound to no real node, so that no kubelet writes its status. */
   @Test
-  void policy_letsASpeakerRemoveItsMark_onlyWhileThePodIsOtherwiseReady() {
+  void policy_letsASpeakerRemoveItsMark_onlyWhileThePodIsOtherwiseReady() throws IOException {
     herald.apply(
         """
         apiVersion: v1
@@ -95,7 +104,7 @@ class RightsIT {
   }
 
   /** Gives the pod these conditions, and then marks it ready as the speaker of another node. */
-  private ProgramResult takeBack(String reason, String containers, String gate) {
+  private ProgramResult takeBack(String reason, String containers, String gate) throws IOException {
     var patch = "patch pod gated --subresource=status -p {\"status\":{\"conditions\":[%s]}}";
     var condition = "{\"type\":\"%s\",\"status\":\"%s\",\"reason\":\"%s\"}";
     herald.kubectl(
@@ -105,13 +114,20 @@ class RightsIT {
                 condition.formatted("Ready", "False", reason),
                 condition.formatted("ContainersReady", containers, "Test"),
                 condition.formatted("example.com/gate", gate, "Test"))));
+    var markReady = patch.formatted(condition.formatted("Ready", "True", ""));
+    return herald
+        .cluster()
+        .kubectl((markReady + " --kubeconfig=" + speakerOfAnotherNode()).split(" "));
+  }
+
+  /** Returns a kubeconfig, because kubectl 1.34 has no flag that impersonates a user's node. */
+  private Path speakerOfAnotherNode() throws IOException {
+    var config = Json.read(herald.kubectl("config view --raw --flatten -o json"));
+    var user = ((ObjectNode) config.at("/users/0/user")).put("as", SPEAKER);
     // kubectl reads the status first, which a speaker may not do. The policy applies to any group.
-    var asSpeaker =
-        patch.formatted(condition.formatted("Ready", "True", ""))
-            + " --as="
-            + SPEAKER
-            + " --as-group=system:masters --as-user-extra=authentication.kubernetes.io/node-name=other";
-    return herald.cluster().kubectl(asSpeaker.split(" "));
+    user.putArray("as-groups").add("system:masters");
+    user.putObject("as-user-extra").putArray("authentication.kubernetes.io/node-name").add("other");
+    return Files.writeString(folder.resolve("speaker.json"), config.toString());
   }
 
   private static String describe(JsonNode request) {

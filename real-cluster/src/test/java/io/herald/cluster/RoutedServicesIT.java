@@ -18,8 +18,10 @@ import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Tests Herald with FRR in both setups of docs/bgp.md, with routers next to the nodes. */
 @OnCluster(installed = false, nodes = 2)
@@ -67,6 +69,25 @@ class RoutedServicesIT {
     herald.awaitEvents("routed", "nodeAssigned");
     assertThat(vtysh("show bgp summary")).contains(router.host().addresses().ipv4());
     assertWithdrawnWithoutRules(herald.awaitAddress("routed") + "/32");
+  }
+
+  @Test
+  @Tag("gate")
+  void chart_withFrr_servesTheExample(@TempDir Path folder) throws IOException {
+    Assumptions.assumeTrue(Files.exists(TestCluster.FRR_IMAGE), "run bin/image frr first");
+    var terminal = Terminal.inCopy(herald.cluster(), folder).withHelm().onClient();
+    herald.cluster().load(TestCluster.FRR_IMAGE);
+    herald.uninstall();
+
+    terminal.succeed(
+        new Manual("docs/install.md").script("With Helm").strip()
+            + " --set speaker.frr.enabled=true");
+    try {
+      herald.awaitSpeakers();
+      assertRouted();
+    } finally {
+      terminal.succeed("helm uninstall herald -n herald-system --cascade foreground --wait");
+    }
   }
 
   private void assertWithdrawnWithoutRules(String prefix) {

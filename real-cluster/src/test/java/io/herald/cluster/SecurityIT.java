@@ -20,6 +20,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -35,6 +36,7 @@ class SecurityIT {
   }
 
   @Test
+  @Tag("gate")
   void unauthenticatedClient_getsProbesAndMetrics_andNothingElse() {
     var address = herald.cluster().nodes().get(0).host().addresses().ipv4();
 
@@ -163,6 +165,7 @@ class SecurityIT {
   }
 
   @Test
+  @Tag("gate")
   void policy_letsOnlyTheAllocatorWriteTheStatusOfServices() {
     herald.pool("192.168.1.230-192.168.1.239");
     herald.kubectl("apply -k real-cluster/src/test/resources/allocator-only");

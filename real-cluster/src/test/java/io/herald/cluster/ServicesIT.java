@@ -7,6 +7,7 @@ import io.herald.lab.apiserver.json.Json;
 import io.herald.lab.probe.ProbeSpec;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests common user operations on Services and pools. */
@@ -19,6 +20,7 @@ class ServicesIT {
   }
 
   @Test
+  @Tag("gate")
   void ipv6AndDualStack_samples_areReached() {
     herald.kubectl("apply -f manifests/samples/article/nginx-deployment.yaml");
     herald.kubectl("apply -f manifests/samples/article/ipv6/");
@@ -39,6 +41,7 @@ class ServicesIT {
    * serve.
    */
   @Test
+  @Tag("gate")
   void localTrafficPolicy_addressIsWhereAPodServes() {
     herald.pool("192.168.1.210-192.168.1.219");
     herald.web("local", 1, "externalTrafficPolicy: Local");

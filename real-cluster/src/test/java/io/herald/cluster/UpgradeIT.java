@@ -25,6 +25,7 @@ import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
@@ -41,6 +42,7 @@ class UpgradeIT {
 
   private static final Release RELEASE_0_1 = new Release("0.1.0", "91a824d9");
   private static final Release RELEASE_0_2 = new Release("0.2.0", "c4d2f7ad");
+  private static final Release LAST_RELEASE = new Release("0.3.0", "cf43331a");
 
   /** Version 0.2.0 cannot keep its Lease with this delay. */
   private static final Duration WRITE_DELAY = Duration.ofMillis(1200);
@@ -104,12 +106,24 @@ class UpgradeIT {
   @Order(1)
   void rollingUpgrade_andBack_movesNoServiceToAnotherAddressAndLosesNoRequest(@TempDir Path folder)
       throws Exception {
-    herald.cluster().load(earlierImage(RELEASE_0_1.commit()));
-    var release = releaseManifests(RELEASE_0_1, folder);
+    upgradeAndGoBack(RELEASE_0_1, folder);
+  }
+
+  @Test
+  @Order(3)
+  @Tag("gate")
+  void lastRelease_isUpgradedAndRestored_withoutLosingARequest(@TempDir Path folder)
+      throws Exception {
+    upgradeAndGoBack(LAST_RELEASE, folder);
+  }
+
+  private void upgradeAndGoBack(Release earlier, Path folder) throws Exception {
+    herald.cluster().load(earlierImage(earlier.commit()));
+    var release = releaseManifests(earlier, folder);
     use(release, "overlays/spread");
     var workload = new Workload(herald.cluster(), herald.api());
     workload.create(SPREAD);
-    // Only this version knows the annotation, so the MAC address changes in each direction.
+    // Version 0.1.0 ignores the annotation, so there the MAC address changes in each direction.
     herald.kubectl("annotate service local-spread herald.io/virtual-mac=true");
     // The other Services must not take the addresses that this one requests.
     var spreadAddress = herald.awaitAddresses("local-spread", 2).get(0);

@@ -15,7 +15,7 @@ class LaneTest {
     "[fd00::13],   [fd00::13]:7946#42,   fd00::13"
   })
   void laneOfMember_namesHostPortAndUid(String host, String id, String literal) {
-    Lane lane = Lane.of(new UniqueAddress(new Address("akka", "herald", host, 7946), 42));
+    Lane lane = Lane.of(new UniqueAddress(new Address("akka", "herald", host, 7946), 42L));
 
     assertThat(lane.id()).isEqualTo(id);
     assertThat(lane.host()).isEqualTo(literal);

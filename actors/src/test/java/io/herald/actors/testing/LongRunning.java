@@ -4,7 +4,7 @@ import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
-/** A test that only {@code bin/test long} runs, because it would bring CI close to its timeout. */
+/** A test that only {@code bin/test long} runs, because it takes many minutes. */
 @Retention(RetentionPolicy.RUNTIME)
 @EnabledIfSystemProperty(
     named = "herald.long",

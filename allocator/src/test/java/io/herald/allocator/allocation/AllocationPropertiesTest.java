@@ -28,6 +28,7 @@ import net.jqwik.api.Property;
 import net.jqwik.api.constraints.IntRange;
 
 /** Tests the invariants that hold after every pass, regardless of history. */
+@net.jqwik.api.Tag("slow")
 class AllocationPropertiesTest {
 
   private static final List<AddressPool> POOLS =

@@ -27,6 +27,7 @@ import org.junit.jupiter.api.Test;
 
 /** One of two members dies without notice, and the cluster has not removed it yet. */
 @Tag("actors")
+@Tag("slow")
 class SpeakerWatchTest {
 
   private static final Config QUICK =

@@ -28,6 +28,7 @@ import net.jqwik.api.Property;
 import net.jqwik.api.constraints.IntRange;
 
 /** Tests the invariants that hold for every plan, regardless of the cluster's history. */
+@net.jqwik.api.Tag("slow")
 class PlacementPropertiesTest {
 
   @Property(tries = 30)

@@ -28,6 +28,7 @@ import org.junit.jupiter.api.Test;
 
 /** Uses real clusters on the loopback interface, with the maximum message size of speakers. */
 @Tag("actors")
+@Tag("scale")
 class PlanPublisherTest {
   private static final Config FRAME = FrameSize.CONFIG;
 

@@ -34,6 +34,7 @@ import org.junit.jupiter.api.Test;
 
 /** Uses real clusters on the loopback interface, with the maximum message size of speakers. */
 @Tag("actors")
+@Tag("slow")
 class RoutingPublisherTest {
   private static final Config LATER =
       ConfigFactory.parseString("akka.cluster.app-version = \"2.0.0\"")

@@ -31,7 +31,7 @@ public final class Exposition {
   public static byte[] scrape(PrometheusRegistry registry) {
     ByteArrayOutputStream out = new ByteArrayOutputStream(16384);
     try {
-      new PrometheusTextFormatWriter(false).write(out, registry.scrape());
+      PrometheusTextFormatWriter.create().write(out, registry.scrape());
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

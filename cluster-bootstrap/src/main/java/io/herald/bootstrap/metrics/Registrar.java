@@ -46,6 +46,7 @@ public final class Registrar {
 
   /** Registers a metric with a series for each item. */
   @SafeVarargs
+  @SuppressWarnings("varargs") // The array is only read.
   final <T> void perItem(
       Metric metric,
       Supplier<? extends Collection<T>> items,

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
  * second one can.
  */
 @Tag("actors")
+@Tag("slow")
 class AllocatorAlarmTest {
 
   private final Loopback network = new Loopback();

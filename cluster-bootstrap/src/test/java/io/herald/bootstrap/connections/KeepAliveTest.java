@@ -24,6 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks in the kernel's socket table that each kind of connection will be probed soon. */
 @Tag("actors")
+@Tag("slow")
 class KeepAliveTest {
 
   /** The columns of {@code /proc/net/tcp}. */

@@ -30,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests what a pod can do to a speaker by connecting to its ports and sending nothing. */
 @Tag("actors")
+@Tag("slow")
 class SilentCallersTest {
 
   /** More connections than Akka HTTP accepts at a time. */

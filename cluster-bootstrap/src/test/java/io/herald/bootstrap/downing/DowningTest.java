@@ -26,6 +26,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests real actor systems that die without notice; the survivors keep running. */
 @Tag("actors")
+@Tag("slow")
 class DowningTest {
 
   private final Loopback network = new Loopback();

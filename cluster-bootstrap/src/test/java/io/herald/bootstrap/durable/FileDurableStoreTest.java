@@ -33,6 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Runs consecutive speakers in the same folder, like a container that restarts. */
 @Tag("actors")
+@Tag("slow")
 class FileDurableStoreTest {
   private static final String DAMAGED = "no plan";
   private static final Plan PLAN = new Plan(new PlanVersion(3, 17), new TreeMap<>(), List.of());

@@ -35,6 +35,7 @@ import scala.jdk.javaapi.CollectionConverters;
 
 /** Speakers find each other through a list, even when some listed nodes are absent. */
 @Tag("actors")
+@Tag("slow")
 class ClusterFormingTest {
 
   private final Loopback network = new Loopback();

@@ -33,6 +33,7 @@ import org.slf4j.LoggerFactory;
 
 /** Tests which speakers can join an encrypted cluster. */
 @Tag("actors")
+@Tag("slow")
 class EncryptionTest {
   private static final Duration QUIET = Duration.ofSeconds(6);
   private static final Logger log = (Logger) LoggerFactory.getLogger("io.herald.bootstrap");

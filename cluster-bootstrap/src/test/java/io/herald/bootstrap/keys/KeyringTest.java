@@ -23,6 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 @Tag("io")
+@Tag("slow")
 class KeyringTest {
   /** Times are in minutes since the second key was created. */
   @ParameterizedTest

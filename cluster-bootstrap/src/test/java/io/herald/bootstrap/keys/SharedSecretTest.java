@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 @Tag("io")
+@Tag("slow")
 class SharedSecretTest {
   private static final Instant NOW = Instant.parse("2026-06-01T12:00:00Z");
 

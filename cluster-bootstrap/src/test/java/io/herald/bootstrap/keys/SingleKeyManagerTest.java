@@ -21,6 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 @Tag("io")
+@Tag("slow")
 class SingleKeyManagerTest {
   private static final char[] PASSWORD = "changeit".toCharArray();
 

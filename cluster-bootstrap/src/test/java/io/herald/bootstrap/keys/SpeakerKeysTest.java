@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 @Tag("io")
+@Tag("slow")
 class SpeakerKeysTest {
 
   /** The periodic read happens after two and a half minutes at the earliest. */

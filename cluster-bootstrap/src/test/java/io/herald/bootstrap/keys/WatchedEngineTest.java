@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Tag("io")
+@Tag("slow")
 class WatchedEngineTest {
   private static final int BUFFER_BYTES = 65_536;
 

@@ -25,6 +25,7 @@ import org.slf4j.LoggerFactory;
 
 /** The log of a real speaker that cannot reach the others. */
 @Tag("actors")
+@Tag("slow")
 class FormingLogTest {
 
   private final Loopback network = new Loopback();

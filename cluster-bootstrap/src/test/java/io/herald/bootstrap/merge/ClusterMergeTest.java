@@ -38,6 +38,7 @@ import scala.jdk.javaapi.FutureConverters;
 
 /** Speakers that could not reach each other merge into one cluster without manual intervention. */
 @Tag("actors")
+@Tag("slow")
 class ClusterMergeTest {
 
   private final Loopback network = new Loopback();

@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Test;
  * server. {@code -Dconvergence.seeds=100000} runs more seeds.
  */
 @Tag("simulation")
+@Tag("slow")
 class ConvergenceTest {
   /**
    * The limit in seconds. The slowest recovery is that of a speaker that is never admitted and

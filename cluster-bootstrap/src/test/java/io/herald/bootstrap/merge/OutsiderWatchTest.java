@@ -31,6 +31,7 @@ import scala.jdk.javaapi.FutureConverters;
 
 /** Tests what is logged when discovery fails. */
 @Tag("actors")
+@Tag("slow")
 class OutsiderWatchTest {
   private static final Loopback NETWORK = new Loopback();
   private static final AtomicInteger FAILED = new AtomicInteger();

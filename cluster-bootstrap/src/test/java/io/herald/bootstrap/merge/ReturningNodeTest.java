@@ -32,6 +32,7 @@ import scala.jdk.javaapi.FutureConverters;
  * data outlives its actor system.
  */
 @Tag("actors")
+@Tag("slow")
 class ReturningNodeTest {
 
   /** In this time each member has gossiped with the others several times. */

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.Test;
  * the members that disappear. There is no API server, so no Lease decides anything.
  */
 @Tag("actors")
+@Tag("slow")
 class StuckGroupTest {
   private static final String NEVER_REMOVES =
       "herald.cluster { remove-after = 10m, remove-silent-after = 10m }\n";

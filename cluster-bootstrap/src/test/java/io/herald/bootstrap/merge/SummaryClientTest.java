@@ -34,6 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
  * whole cluster: a pod on the node's network, or a host that answers ARP for the node.
  */
 @Tag("actors")
+@Tag("slow")
 class SummaryClientTest {
   private static final String STRONGER =
       "{\"identity\":\"f0000000-0000-0000-0000-000000000000\",\"members\":[\"10.0.0.9:7946#1\"]}";

@@ -31,6 +31,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests the metrics and state that two running speakers expose over HTTP. */
 @Tag("actors")
+@Tag("slow")
 class SpeakerMetricsTest {
   private static final IpAddress VIP = IpAddress.parse("192.0.2.10");
   private static final IpAddress OTHER = IpAddress.parse("192.0.2.11");

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Test;
  * working, as when the switch of a management network is restarted.
  */
 @Tag("simulation")
+@Tag("slow")
 class MeshCutTest {
   private static final long SETTLED = 20_000 * World.MS;
 

@@ -16,6 +16,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * fail.
  */
 @Tag("simulation")
+@Tag("scale")
 class PlantedBugTest {
 
   @ParameterizedTest

@@ -27,6 +27,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * timeline.
  */
 @Tag("simulation")
+@Tag("slow")
 class SimulationTest {
   private static final int DISTURBANCES = 25;
 
@@ -54,6 +55,7 @@ class SimulationTest {
   }
 
   /** The other bugs have dedicated tests, because random seeds find them too rarely. */
+  @Tag("scale")
   @ParameterizedTest
   @EnumSource(
       names = {
@@ -93,6 +95,7 @@ class SimulationTest {
 
   /** The order in which claims are read is random, so not every partition causes harm. */
   @Test
+  @Tag("scale")
   void partitionedNode_neverDoubtsItsClaims_isDetected() {
     assertThat(
             LongStream.rangeClosed(1, 20)
@@ -107,6 +110,7 @@ class SimulationTest {
   }
 
   @Test
+  @Tag("scale")
   void partitionedNode_plansWithoutTheOthers_isDetected() {
     World world = new World(1, 5, 10, Bug.PLAN_DROPS_UNREACHABLE_OWNERS);
     world.lease.server = world.machines.get(4);
@@ -122,6 +126,7 @@ class SimulationTest {
   }
 
   @Test
+  @Tag("scale")
   void partitionedNode_plansWithoutTheOthers_silencedAddressIsDetected() {
     assertThat(silencedByAPlan(new World(1, 3, 6, Bug.PLAN_DROPS_UNREACHABLE_OWNERS))).isTrue();
   }
@@ -158,6 +163,7 @@ class SimulationTest {
   }
 
   @Test
+  @Tag("scale")
   void partition_healed_claimsSentOnlyThroughTheCluster_isDetected() {
     assertThat(answeredTwice(new World(1, 5, 10, Bug.CLAIMS_NEED_THE_CLUSTER))).isNotEmpty();
   }
@@ -198,6 +204,7 @@ class SimulationTest {
   }
 
   @Test
+  @Tag("scale")
   void pausedOwner_keepsAnsweringAfterThePause_isDetected() {
     assertThat(answerersAfterPause(new World(1, 3, 6, Bug.ANSWERS_AFTER_A_PAUSE)).values())
         .anyMatch(names -> names.size() > 2);
@@ -234,6 +241,7 @@ class SimulationTest {
   }
 
   @Test
+  @Tag("scale")
   void silentlyAbandonedClaim_neverExpires_isDetected() {
     assertThat(darkAfterSilentClaim(new World(1, 3, 6, Bug.CLAIMS_NEVER_EXPIRE))).isTrue();
   }
@@ -304,6 +312,7 @@ class SimulationTest {
   }
 
   @Test
+  @Tag("scale")
   void speakersCrash_kubeletsAreNotProbed_isDetected() {
     assertThat(movedByCrashes(new World(1, 3, 6, Bug.KUBELETS_ARE_NOT_ASKED), 5_000, 10_000))
         .isNotEmpty();
@@ -336,6 +345,7 @@ class SimulationTest {
   }
 
   @Test
+  @Tag("scale")
   void speakersReplaced_withoutStandIns_isDetected() {
     World world = new World(1, 3, 6, Bug.NONE);
     world.standIns = false;
@@ -343,6 +353,7 @@ class SimulationTest {
   }
 
   @Test
+  @Tag("scale")
   void speakersReplacedAtOnce_withoutWaiting_isDetected() {
     assertThat(disturbedByRollout(new World(1, 3, 6, Bug.STOPS_WITHOUT_A_STAND_IN), 0))
         .isNotEmpty();
@@ -389,6 +400,7 @@ class SimulationTest {
   }
 
   @Test
+  @Tag("scale")
   void speakerKilled_thenItsNodeDies_standInIgnoresIt_isDetected() {
     assertThat(darkAfterNodeOfAbsentSpeakerDied(new World(1, 3, 6, Bug.STAND_IN_IGNORES_DEATH)))
         .isNotEmpty();
@@ -412,6 +424,7 @@ class SimulationTest {
   }
 
   @Test
+  @Tag("scale")
   void nodeBoots_getsAStandIn_isDetected() {
     assertThat(darkAfterBoot(new World(1, 2, 6, Bug.STANDS_IN_AFTER_A_BOOT))).isNotEmpty();
   }
@@ -449,6 +462,7 @@ class SimulationTest {
   }
 
   @Test
+  @Tag("scale")
   void nodeRetires_leavesNewClientsToDeadSuccessors_isDetected() {
     assertThat(unwelcoming(new World(1, 3, 6, Bug.RETIREMENT_NEVER_ENDS))).isNotEmpty();
   }
@@ -485,6 +499,7 @@ class SimulationTest {
   }
 
   @Test
+  @Tag("scale")
   void ownerWithoutCarrier_lossIsIgnored_isDetected() {
     assertThat(darkWithoutCarrier(new World(1, 3, 6, Bug.CARRIER_IS_NOT_REPORTED))).isNotEmpty();
   }

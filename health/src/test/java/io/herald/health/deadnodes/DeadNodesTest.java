@@ -62,6 +62,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 @Tag("actors")
+@Tag("slow")
 class DeadNodesTest {
 
   private static final ObjectRef POD = new ObjectRef("v1", "Pod", "default", "web-1", "uid-1");

@@ -25,6 +25,7 @@ import net.jqwik.api.Tag;
  * server restart and nodes break.
  */
 @Tag("simulation")
+@Tag("slow")
 class ForwardingPropertiesTest {
 
   private static final int EPISODES = 6;

@@ -33,6 +33,7 @@ import org.junit.jupiter.api.Test;
 
 /** Real datagrams and real ICMP between addresses of the loopback network. */
 @Tag("io")
+@Tag("slow")
 class HelloServiceTest {
   /** Each test has a port of its own, so that late datagrams of an earlier test do not count. */
   private final int port = FreePorts.next();

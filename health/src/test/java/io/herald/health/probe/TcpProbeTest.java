@@ -95,6 +95,7 @@ class TcpProbeTest {
   }
 
   @Test
+  @Tag("slow")
   void tls_peerTricklesBytes_endsAtTheTimeout() throws Exception {
     Handler trickle =
         connection -> {

@@ -71,6 +71,7 @@ public final class StoredCluster {
   }
 
   /** The schema of any custom resource. Gson sets the fields. */
+  @SuppressWarnings("unused")
   private static final class Resource {
     @Nullable V1ObjectMeta metadata;
     @Nullable JsonObject spec;

@@ -36,6 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
  * HTTP/2, so every further request would use the same dead connection.
  */
 @Tag("io")
+@Tag("slow")
 class DeadConnectionTest {
 
   /** Responds like a server with one Lease, and counts the renewals. */

@@ -33,6 +33,7 @@ import net.jqwik.api.statistics.Statistics;
 import net.jqwik.api.statistics.StatisticsReport;
 
 /** Reading the sources neither throws nor takes long, regardless of their content. */
+@net.jqwik.api.Tag("slow")
 class ReaderFuzzTest {
 
   private static final String SEED_TEXT =

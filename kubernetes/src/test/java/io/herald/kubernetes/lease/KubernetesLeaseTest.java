@@ -32,6 +32,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 @Tag("io")
+@Tag("slow")
 class KubernetesLeaseTest {
 
   private static final String PATH =

@@ -6,12 +6,14 @@ import com.google.gson.JsonParser;
 import io.herald.kubernetes.client.KubernetesSettings.LeaseSettings;
 import java.time.Duration;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** These tests run in virtual time, in milliseconds. */
+@Tag("slow")
 class LeaseViewTest {
   private static final Duration OWN = Duration.ofSeconds(5);
 

@@ -35,6 +35,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the watches against a server that misbehaves in every known way. */
 @Tag("io")
+@Tag("slow")
 class ClusterWatchTest {
 
   private static final ServiceKey NGINX = new ServiceKey("default", "nginx");

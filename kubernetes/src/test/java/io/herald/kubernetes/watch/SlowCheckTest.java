@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Tag("io")
+@Tag("slow")
 class SlowCheckTest {
 
   @Test

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 /** The messages between the lab and the probe process, one JSON object per line. */
 final class ProbeMessages {
   static final ObjectMapper JSON =
-      new ObjectMapper().setSerializationInclusion(JsonInclude.Include.NON_NULL);
+      new ObjectMapper().setDefaultPropertyInclusion(JsonInclude.Include.NON_NULL);
 
   private ProbeMessages() {}
 

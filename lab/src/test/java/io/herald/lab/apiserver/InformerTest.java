@@ -39,6 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the official Java client against the server, in normal operation and during failures. */
 @Tag("actors")
+@Tag("slow")
 class InformerTest {
 
   @TempDir Path folder;

@@ -21,6 +21,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Runs the commands that a user of the introductory sample types, with each installed kubectl. */
 @Tag("actors")
+@Tag("slow")
 class KubectlTest {
   @TempDir static Path credentials;
   private static ApiServer server;

@@ -40,6 +40,8 @@ class ScriptsTest {
             "real-cluster/earlier-image",
             "real-cluster/conformance",
             "real-cluster/examples",
+            "real-cluster/helm",
+            "real-cluster/programs",
             "real-cluster/ipvs")) {
       try (Stream<Path> files = Files.walk(Checkout.file(directory))) {
         files.filter(ScriptsTest::isScript).forEach(file -> command.add(file.toString()));
@@ -65,7 +67,17 @@ class ScriptsTest {
 
   @ParameterizedTest
   @ValueSource(
-      strings = {".setup", ".images", ".results", "test", "image", "load", "install", "herald"})
+      strings = {
+        ".setup",
+        ".images",
+        ".results",
+        ".selection",
+        "test",
+        "image",
+        "load",
+        "install",
+        "herald"
+      })
   void scriptsForAnyWorkstation_avoidWhatMacosLacks(String script) throws IOException {
     assertThat(read("bin/" + script)).doesNotContainPattern(NOT_ON_MACOS);
   }

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs {@code bin/test} without root, with a Maven that only prints its arguments. */
@@ -57,12 +58,14 @@ class TestScriptTest {
       """;
 
   @TempDir Path checkout;
+  private boolean inCi;
 
   private record Result(int status, String output, String log) {}
 
   @BeforeEach
   void makeCheckout() throws IOException {
-    for (var script : List.of("bin/test", "bin/.setup", "bin/.results", "pom.xml")) {
+    for (var script :
+        List.of("bin/test", "bin/.setup", "bin/.results", "bin/.selection", "pom.xml")) {
       write(script, Files.readString(Checkout.file(script)));
     }
     program("programs/id", "echo 1000");
@@ -234,6 +237,64 @@ class TestScriptTest {
     assertThat(result.output()).endsWith("no test matches these arguments\n");
   }
 
+  @ParameterizedTest
+  @CsvSource({"unit, test, MeshTest", "integration, it.test, MeshIT"})
+  void oneTest_buildsOnlyItsModule_withoutChecksOrTools(String kind, String property, String name)
+      throws Exception {
+    write("health/src/test/java/a/" + name + ".java", "package a;");
+
+    var result = run(kind, "-D" + property + "=a." + name + "#steady*");
+
+    assertThat(result.output())
+        .contains("-Punchecked", "-pl health -am")
+        .doesNotContain("built Helm", "image");
+  }
+
+  @Test
+  void gate_compilesWithChecks_runsBothEndToEndParts_andNamesSkippedTests() throws Exception {
+    report("failsafe", PASSED_AND_SKIPPED, Instant.now().plusSeconds(3600));
+    var uncheckedClass = write("lab/target/classes/A.class", "");
+    run("unit");
+
+    var result = run("ci");
+
+    assertThat(result.status()).isZero();
+    assertThat(uncheckedClass).doesNotExist();
+    assertThat(result.log())
+        .contains("pre-integration-test", "@gate -DskipITs", "@gate -pl !real-cluster")
+        .doesNotContain("unchecked");
+    assertThat(result.output()).contains("SKIPPED: a.MeshIT.rare\n  it needs root");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"pre-integration-test", "-DskipITs", "!real-cluster"})
+  void gate_failsWithAnyOfItsParts(String argument) throws Exception {
+    program("programs/mvn", "case \"$*\" in *'" + argument + "'*) exit 3; esac");
+
+    assertThat(run("ci").status()).isEqualTo(3);
+  }
+
+  @Test
+  void gate_inCi_failsIfItCannotRunEveryTest() throws Exception {
+    write("target/logs/test.log", "");
+    inCi = true;
+
+    var result = run("ci");
+
+    assertThat(result.status()).isEqualTo(69);
+    assertThat(result.output()).contains("not root");
+  }
+
+  @Test
+  void installingServers_disablesOnlyThoseThatTheUserHadNotEnabled() throws Exception {
+    write("target/logs/test.log", "");
+    program(
+        "programs/systemctl", "if [ $1 = is-enabled ]; then [ $3 = frr ]; else echo \"$@\"; fi");
+    write("bin/test", "source \"${0%/*}/.setup\"; need() { :; }; need_without_services 'frr bird'");
+
+    assertThat(run().output()).isEqualTo("disable --quiet bird\n");
+  }
+
   private void maven(int status) throws IOException {
     program("programs/mvn", "echo mvn \"$@\"; exit " + status);
   }
@@ -262,7 +323,7 @@ class TestScriptTest {
     var builder =
         new ProcessBuilder(line).redirectErrorStream(true).redirectOutput(output.toFile());
     builder.environment().put("PATH", checkout.resolve("programs") + ":/usr/bin:/bin");
-    builder.environment().remove("CI");
+    builder.environment().put("CI", Boolean.toString(inCi));
     var process = builder.start();
     assertThat(process.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
     return new Result(

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.TestInstance;
  */
 @InLab
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("gate")
 class BadInputIT {
   /** The exit status of a speaker that cannot start in its environment (EX_UNAVAILABLE). */
   private static final int UNAVAILABLE = 69;

@@ -9,6 +9,7 @@ import io.herald.lab.probe.ProbeSpec;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.Test;
  * deleted.
  */
 @InLab
+@Tag("gate")
 class ChainIT {
   private static final String SAMPLES = "manifests/samples/article/";
 

@@ -17,6 +17,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.awaitility.core.ThrowingRunnable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -26,7 +27,6 @@ import org.junit.jupiter.api.Timeout;
  * herald.dhcp} and {@code herald.dhcp.seconds} select the server and the lease time.
  */
 @NeedsRoot
-@LongRunning
 class DhcpIT {
   private static final DhcpServer.Kind KIND =
       DhcpServer.Kind.valueOf(System.getProperty("herald.dhcp", "kea").toUpperCase(Locale.ROOT));
@@ -58,10 +58,32 @@ class DhcpIT {
   private String address;
   private String mac;
 
+  @Test
+  @Tag("gate")
+  void lease_isRenewed_afterItsNodeDiesWithTheApiServer() throws Throwable {
+    withLeases(this::announcerDiesWithTheApiServer);
+  }
+
   /** The cases share one test, because each needs the leases of the one before. */
   @Test
+  @LongRunning
   @Timeout(value = 30, unit = TimeUnit.MINUTES)
-  void service_keepsItsLeaseThroughFailuresOfNodesAndServer() throws IOException {
+  void service_keepsItsLeaseThroughFailuresOfNodesAndServer() throws Throwable {
+    withLeases(
+        () -> {
+          serverLosesItsDatabase();
+          announcerDiesWithTheApiServer();
+          allNodesRestartWhileTheServerIsDown();
+          offerInAnotherPoolIsDeclined();
+          reservationRenumbers();
+          nodes.assertUndisturbed();
+          assertNodesKeepTheirNames();
+          lastServiceIsDeleted();
+          nodeIsDeleted();
+        });
+  }
+
+  private void withLeases(ThrowingRunnable steps) throws Throwable {
     try (var started =
         Cluster.start(LabOptions.defaults().withNodes(3).withControlPlaneOnMaster(true))) {
       cluster = started;
@@ -76,15 +98,7 @@ class DhcpIT {
         server.start();
         nodes = new NodeLeases(lab);
         servicesGetLeases();
-        serverLosesItsDatabase();
-        announcerDiesWithTheApiServer();
-        allNodesRestartWhileTheServerIsDown();
-        offerInAnotherPoolIsDeclined();
-        reservationRenumbers();
-        nodes.assertUndisturbed();
-        assertNodesKeepTheirNames();
-        lastServiceIsDeleted();
-        nodeIsDeleted();
+        steps.run();
       } catch (RuntimeException | AssertionError e) {
         cluster.keepLogs("DhcpIT-" + KIND);
         throw e;

@@ -72,6 +72,7 @@ class FailoverIT {
   }
 
   @Test
+  @Tag("gate")
   void f1_ownersNodePowersOff_standbyAnswersSoon_andKeepsTheAddressWhenTheNodeReturns() {
     var failover = begin("f1");
     Node newOwner;
@@ -105,6 +106,7 @@ class FailoverIT {
   }
 
   @Test
+  @Tag("gate")
   void f3_speakerIsKilled_othersAnswerOnItsBehalf_andNoConnectionBreaks() throws IOException {
     var failover = begin("f3");
     try (var held = HeldConnections.open(lab.clientHost(), failover.address(), Cluster.PORT)) {
@@ -164,6 +166,7 @@ class FailoverIT {
    * heals, so that plan stays in effect.
    */
   @Test
+  @Tag("gate")
   void f9_smallerSidePlansAlone_theLargerOneKeepsItsAddresses() {
     cluster.configure(Cluster.service("f9-local", "externalTrafficPolicy: Local"));
     cluster.serve("f9-local");
@@ -199,6 +202,7 @@ class FailoverIT {
   }
 
   @Test
+  @Tag("gate")
   void f12_otherHostHoldsAnAddress_itIsNeverAnnounced_andTheServiceGetsAnother() {
     var service = Cluster.annotated("f12", "metallb.io/address-pool: contested");
 

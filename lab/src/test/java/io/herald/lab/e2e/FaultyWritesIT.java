@@ -24,6 +24,7 @@ import java.util.Random;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -32,6 +33,7 @@ import org.junit.jupiter.api.Test;
  * processes interleave.
  */
 @NeedsRoot
+@Tag("gate")
 class FaultyWritesIT {
   private static final int STEPS = Integer.getInteger("herald.steps", 10);
 

@@ -26,6 +26,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -132,6 +133,7 @@ class NodeFailuresIT {
   }
 
   @Test
+  @Tag("gate")
   void announcingNodeOfAUdpServiceLosesItsRules_anotherAnswers_andTheNodeRecovers() {
     cluster.configure(POD.formatted(lab.nodes().get(0)));
     cluster.configure(

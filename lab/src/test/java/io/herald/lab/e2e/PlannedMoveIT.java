@@ -98,6 +98,7 @@ class PlannedMoveIT {
 
   /** Sets the same labels as {@code kubectl herald drain --wait}, one at a time. */
   @Test
+  @Tag("gate")
   void nodeRetires_existingClientsStay_newClientsUseAnotherNode_untilItIsExcluded()
       throws IOException {
     var address = serve("retiring", "externalTrafficPolicy: Cluster");

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -13,6 +14,7 @@ import org.junit.jupiter.api.Test;
  * class that they grant enough.
  */
 @InLab
+@Tag("gate")
 class RbacIT {
   /**
    * Permissions that are granted although no speaker in the lab uses them, each with the reason.

@@ -30,6 +30,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 
@@ -122,6 +123,7 @@ class ServedRulesIT {
 
   @Test
   @Order(1)
+  @Tag("gate")
   void ping_isAnsweredOnce_forAdmittedClients_andClosedPortsAreNotForwarded() {
     for (String address : BOTH) {
       assertThat(ping(address, "-I", Addresses.isIpv6(address) ? "fd00:77::1" : "10.77.0.1"))
@@ -171,6 +173,7 @@ class ServedRulesIT {
 
   @Test
   @Order(3)
+  @Tag("gate")
   void killedSpeaker_keepsItsMac_untilAnotherNodeTakesIt_evenIfTheSwitchFloods()
       throws IOException {
     pinNeighbors();
@@ -202,6 +205,7 @@ class ServedRulesIT {
    */
   @Test
   @Order(4)
+  @Tag("gate")
   void withoutTheApiServer_aSilentNodesPodsAreSkipped_untilItReturns() throws IOException {
     List<DatagramSocket> flows = new ArrayList<>();
     try (var held = HeldConnections.open(lab.clientHost(), OPEN.get(0), Workload.TCP_PORT)) {

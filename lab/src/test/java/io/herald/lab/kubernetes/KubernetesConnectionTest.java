@@ -50,6 +50,7 @@ import org.junit.jupiter.api.io.TempDir;
  * faults.
  */
 @Tag("actors")
+@Tag("slow")
 class KubernetesConnectionTest {
 
   private static final String NAMESPACE = "herald-system";

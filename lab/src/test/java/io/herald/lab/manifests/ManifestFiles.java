@@ -19,7 +19,7 @@ final class ManifestFiles {
   static final Path ROOT = Path.of("..", "manifests").toAbsolutePath().normalize();
 
   private static final ObjectMapper JSON =
-      new ObjectMapper().setNodeFactory(JsonNodeFactory.withExactBigDecimals(true));
+      new ObjectMapper().setNodeFactory(new JsonNodeFactory(true));
 
   private ManifestFiles() {}
 

@@ -6,11 +6,13 @@ import io.herald.health.deadnodes.verdict.SimulatedCluster.Condemnation;
 import io.herald.health.liveness.SpeakerlessNodes;
 import java.util.Random;
 import java.util.function.Predicate;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The properties of {@link Verdicts} under seeded random partitions. */
+@Tag("slow")
 class VerdictSimulationTest {
   private static final int SEEDS = 25;
 

@@ -1,0 +1,20 @@
+package io.herald.cluster;
+
+import org.junit.platform.suite.api.IncludeTags;
+import org.junit.platform.suite.api.SelectClasses;
+import org.junit.platform.suite.api.Suite;
+
+/**
+ * The acceptance tests of {@code bin/test ci}. They share one cluster of three nodes, and this
+ * order replaces its speakers as rarely as possible.
+ */
+@Suite
+@IncludeTags("gate")
+@SelectClasses({
+  UpgradeIT.class, ServicesIT.class, ManifestsIT.class, SecurityIT.class, OperatorIT.class,
+      ApiWritesIT.class,
+  FailuresIT.class, RecoveryIT.class, RightsIT.class, GatewayIT.class, SpreadIT.class,
+      NetworkPoolsIT.class,
+  RoutedServicesIT.class, MigrationIT.class
+})
+class Gate {}
