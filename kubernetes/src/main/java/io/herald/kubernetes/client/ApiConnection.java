@@ -128,11 +128,12 @@ public final class ApiConnection implements AutoCloseable {
             .getHttpClient()
             .newBuilder()
             .connectTimeout(Timeouts.CONNECT)
-            .eventListenerFactory(call -> new HandshakeLimit(call, HANDSHAKE_TIMEOUT))
             // Trying two addresses at once takes a thread for each new connection.
             .fastFallback(false)
             // Every call is synchronous, so this dispatcher never starts a thread.
             .dispatcher(new Dispatcher());
+    // It comes first so that it runs once for each call, however often the others retry.
+    http.interceptors().add(0, HandshakeLimit.of(HANDSHAKE_TIMEOUT));
     http.interceptors().addAll(List.of(retries));
     client.setHttpClient(http.build());
     return client;

@@ -9,6 +9,7 @@ import java.io.InterruptedIOException;
 import java.net.ConnectException;
 import java.net.NoRouteToHostException;
 import java.net.UnknownHostException;
+import java.security.cert.CertPathBuilderException;
 import java.security.cert.CertificateExpiredException;
 import java.security.cert.CertificateNotYetValidException;
 import java.time.Duration;
@@ -67,10 +68,10 @@ public record ApiProblem(Kind kind, String message, Optional<Duration> retryAfte
       return "there is no route to it";
     }
     if (cause instanceof ConnectException) {
+      // The JDK has one type for ETIMEDOUT and ECONNREFUSED, so only the text tells them apart.
       return text.contains("timed out") ? "no answer" : text.replaceFirst("^F(.* )/", "f$1");
     }
-    // Herald itself closes the socket of a handshake that takes too long.
-    if (cause instanceof InterruptedIOException || text.equals("Socket closed")) {
+    if (cause instanceof InterruptedIOException) {
       return "no answer in time";
     }
     if (cause instanceof SSLPeerUnverifiedException) {
@@ -79,28 +80,36 @@ public record ApiProblem(Kind kind, String message, Optional<Duration> retryAfte
     if (cause instanceof SSLException) {
       return describeTls(cause, text);
     }
-    if (cause instanceof EOFException || text.startsWith("unexpected end of stream")) {
+    if (cause instanceof EOFException || cause.getCause() instanceof EOFException) {
       return "it closed the connection";
     }
     return cause.getMessage() == null ? cause.getClass().getSimpleName() : text;
   }
 
   private static String describeTls(Throwable cause, String text) {
-    for (Throwable one = cause; one != null; one = one.getCause()) {
-      if (one instanceof CertificateExpiredException) {
-        return "its certificate has expired, or this machine's clock is ahead";
-      }
-      if (one instanceof CertificateNotYetValidException) {
-        return "its certificate is not valid yet: this machine's clock is behind";
-      }
+    if (isCausedBy(cause, CertificateExpiredException.class)) {
+      return "its certificate has expired, or this machine's clock is ahead";
     }
-    if (text.contains("PKIX path building")) {
+    if (isCausedBy(cause, CertificateNotYetValidException.class)) {
+      return "its certificate is not valid yet: this machine's clock is behind";
+    }
+    if (isCausedBy(cause, CertPathBuilderException.class)) {
       return "its certificate is signed by an unknown authority; set certificate-authority in the"
           + " kubeconfig";
     }
+    // The JDK reports this as a plain SSLException without a cause, so only the text identifies it.
     return text.contains("Unsupported or unrecognized SSL message")
         ? "it does not speak TLS"
         : "no TLS connection: " + text;
+  }
+
+  static boolean isCausedBy(Throwable thrown, Class<? extends Throwable> type) {
+    for (Throwable one = thrown; one != null; one = one.getCause()) {
+      if (type.isInstance(one)) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /** A request for something that may not exist. */

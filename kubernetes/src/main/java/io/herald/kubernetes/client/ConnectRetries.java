@@ -2,10 +2,15 @@ package io.herald.kubernetes.client;
 
 import java.io.IOException;
 import java.net.ConnectException;
+import java.net.InetSocketAddress;
 import java.net.NoRouteToHostException;
+import java.net.Proxy;
 import java.net.SocketTimeoutException;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import okhttp3.Call;
+import okhttp3.Connection;
+import okhttp3.EventListener;
 import okhttp3.Interceptor;
 import okhttp3.Response;
 
@@ -26,11 +31,13 @@ final class ConnectRetries implements Interceptor {
 
   @Override
   public Response intercept(Chain chain) throws IOException {
+    var phase = new Phase();
+    chain.call().addEventListener(phase);
     for (int timeout : TIMEOUTS_MILLIS) {
       try {
         return chain.withConnectTimeout(timeout, TimeUnit.MILLISECONDS).proceed(chain.request());
       } catch (IOException e) {
-        if (!isConnectFailure(e)) {
+        if (!isConnectFailure(e, phase)) {
           throw e;
         }
       }
@@ -39,11 +46,29 @@ final class ConnectRetries implements Interceptor {
     return chain.proceed(chain.request());
   }
 
-  private static boolean isConnectFailure(IOException e) {
-    // Only the message distinguishes a connect timeout from a read timeout.
+  private static boolean isConnectFailure(IOException e, Phase phase) {
     return e instanceof ConnectException
         || e instanceof NoRouteToHostException
-        || (e instanceof SocketTimeoutException
-            && "connect timed out".equalsIgnoreCase(e.getMessage()));
+        || (e instanceof SocketTimeoutException && phase.connecting);
+  }
+
+  /** Tells a connect timeout from a read timeout, which has the same type. */
+  private static final class Phase extends EventListener {
+    private volatile boolean connecting;
+
+    @Override
+    public void connectStart(Call call, InetSocketAddress address, Proxy proxy) {
+      connecting = true;
+    }
+
+    @Override
+    public void secureConnectStart(Call call) {
+      connecting = false;
+    }
+
+    @Override
+    public void connectionAcquired(Call call, Connection connection) {
+      connecting = false;
+    }
   }
 }

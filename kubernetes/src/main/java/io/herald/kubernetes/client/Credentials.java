@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import okhttp3.OkHttpClient;
+import org.jose4j.lang.JoseException;
 
 /** Configures the client from a kubeconfig file or from the pod's service account. */
 final class Credentials {
@@ -93,7 +94,7 @@ final class Credentials {
     } catch (RuntimeException e) {
       // The client parses auth-provider tokens itself, and passes on its parser's error.
       String why =
-          String.valueOf(e.getMessage()).contains("JoseException")
+          ApiProblem.isCausedBy(e, JoseException.class)
               ? "the token of its auth-provider is invalid; log in again"
               : e.getMessage();
       throw new IOException("kubeconfig " + names(files) + " is unusable: " + why, e);

@@ -1,12 +1,14 @@
 package io.herald.kubernetes.client;
 
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.net.InetSocketAddress;
 import java.net.Proxy;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import okhttp3.Call;
 import okhttp3.EventListener;
+import okhttp3.Interceptor;
 import okhttp3.Protocol;
 import okio.AsyncTimeout;
 import org.jspecify.annotations.Nullable;
@@ -18,12 +20,33 @@ import org.jspecify.annotations.Nullable;
 final class HandshakeLimit extends EventListener {
 
   private final AsyncTimeout timer;
+  private volatile boolean expired;
 
-  HandshakeLimit(Call call, Duration limit) {
+  /** Returns an interceptor that applies the limit, and reports its expiry as a timeout. */
+  static Interceptor of(Duration limit) {
+    return chain -> {
+      var handshake = new HandshakeLimit(chain.call(), limit);
+      chain.call().addEventListener(handshake);
+      try {
+        return chain.proceed(chain.request());
+      } catch (IOException e) {
+        if (!handshake.expired) {
+          throw e;
+        }
+        // What a cancelled call throws depends on the step that it had reached.
+        var timeout = new InterruptedIOException("the connection was not ready in time");
+        timeout.initCause(e);
+        throw timeout;
+      }
+    };
+  }
+
+  private HandshakeLimit(Call call, Duration limit) {
     timer =
         new AsyncTimeout() {
           @Override
           protected void timedOut() {
+            expired = true;
             call.cancel();
           }
         };

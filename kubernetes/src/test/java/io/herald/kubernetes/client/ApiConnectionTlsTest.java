@@ -1,5 +1,6 @@
 package io.herald.kubernetes.client;
 
+import static io.herald.actors.testing.DefaultTimeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -12,7 +13,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyStore;
-import java.time.Duration;
 import java.util.Base64;
 import java.util.Map;
 import javax.net.ssl.KeyManagerFactory;
@@ -105,7 +105,7 @@ public class ApiConnectionTlsTest {
   }
 
   private static JsonObject list(ApiConnection connection) throws ApiException {
-    return connection.get("/api/v1/nodes", Map.of(), Duration.ofSeconds(5));
+    return connection.get("/api/v1/nodes", Map.of(), TIMEOUT);
   }
 
   private void connects(String user) throws Exception {
@@ -194,7 +194,10 @@ public class ApiConnectionTlsTest {
       assertThatThrownBy(() -> list(connection))
           .isInstanceOfSatisfying(
               ApiException.class,
-              e -> assertThat(ApiProblem.of(e).kind()).isEqualTo(ApiProblem.Kind.UNREACHABLE));
+              e -> {
+                assertThat(ApiProblem.of(e).kind()).isEqualTo(ApiProblem.Kind.UNREACHABLE);
+                assertThat(ApiProblem.of(e).message()).contains("signed by an unknown authority");
+              });
     }
     assertThat(server.callers).isEmpty();
   }

@@ -4,11 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import io.kubernetes.client.openapi.ApiException;
+import java.io.EOFException;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.NoRouteToHostException;
 import java.net.SocketTimeoutException;
 import java.net.UnknownHostException;
+import java.security.cert.CertPathBuilderException;
 import java.security.cert.CertificateExpiredException;
 import java.security.cert.CertificateNotYetValidException;
 import java.time.Duration;
@@ -66,7 +68,7 @@ class ApiProblemTest {
             new SSLPeerUnverifiedException("Hostname a not verified:\n  certificate: sha256/x"),
             "its certificate is for another name; set tls-server-name in the kubeconfig"),
         arguments(
-            new SSLHandshakeException("PKIX path building failed: sun.security.provider"),
+            new SSLHandshakeException("x").initCause(new CertPathBuilderException()),
             "its certificate is signed by an unknown authority; set certificate-authority in the"
                 + " kubeconfig"),
         arguments(
@@ -76,9 +78,7 @@ class ApiProblemTest {
             new SSLHandshakeException("PKIX path validation failed: validity check failed")
                 .initCause(new CertificateNotYetValidException("NotBefore")),
             "its certificate is not valid yet: this machine's clock is behind"),
-        arguments(
-            new IOException("unexpected end of stream on https://10.0.0.1/..."),
-            "it closed the connection"));
+        arguments(new IOException("x", new EOFException()), "it closed the connection"));
   }
 
   @ParameterizedTest

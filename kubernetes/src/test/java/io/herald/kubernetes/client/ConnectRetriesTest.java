@@ -1,5 +1,6 @@
 package io.herald.kubernetes.client;
 
+import static io.herald.actors.testing.DefaultTimeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -55,7 +56,7 @@ class ConnectRetriesTest {
     firstTargets.addAll(List.of(silentServer(), stoppedServer()));
     live.enqueue(new MockResponse.Builder().build());
 
-    assertThat(post()).isEqualTo(200);
+    assertThat(post(TIMEOUT)).isEqualTo(200);
     assertThat(timeouts).containsExactly(100, 100, 100);
   }
 
@@ -64,23 +65,24 @@ class ConnectRetriesTest {
     firstTargets.addAll(Collections.nCopies(7, stoppedServer()));
     live.enqueue(new MockResponse.Builder().build());
 
-    assertThat(post()).isEqualTo(200);
+    assertThat(post(TIMEOUT)).isEqualTo(200);
     assertThat(timeouts).containsExactly(100, 100, 100, 100, 100, 1000, 1000, 10_000);
   }
 
   @Test
   void requestWithoutAResponse_isNotSentAgain() {
-    assertThatThrownBy(this::post).isInstanceOf(SocketTimeoutException.class);
+    assertThatThrownBy(() -> post(Duration.ofMillis(200)))
+        .isInstanceOf(SocketTimeoutException.class);
     assertThat(timeouts).hasSize(1);
   }
 
-  private int post() throws IOException {
+  private int post(Duration readTimeout) throws IOException {
     OkHttpClient client =
         new OkHttpClient.Builder()
             .socketFactory(new Balancer())
             .fastFallback(false)
             .connectTimeout(Timeouts.CONNECT)
-            .readTimeout(Duration.ofSeconds(3))
+            .readTimeout(readTimeout)
             .addInterceptor(new ConnectRetries())
             .build();
     var request =
@@ -121,7 +123,12 @@ class ConnectRetriesTest {
         @Override
         public void connect(SocketAddress address, int timeout) throws IOException {
           timeouts.add(timeout);
-          super.connect(firstTargets.isEmpty() ? address : firstTargets.remove(), timeout);
+          if (firstTargets.isEmpty()) {
+            // A pause of this machine must not make the live server look dead.
+            super.connect(address, (int) TIMEOUT.toMillis());
+          } else {
+            super.connect(firstTargets.remove(), timeout);
+          }
         }
       };
     }

@@ -15,7 +15,6 @@ import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
@@ -85,7 +84,7 @@ class KubeconfigAccessTest {
   }
 
   private static void ask(ApiConnection connection) throws ApiException {
-    connection.get("/api/v1/nodes", Map.of(), Duration.ofSeconds(20));
+    connection.get("/api/v1/nodes", Map.of(), TIMEOUT);
   }
 
   private String program(String script) throws IOException {
@@ -112,6 +111,16 @@ class KubeconfigAccessTest {
   }
 
   @Test
+  void authProvider_malformedToken_asksForANewLogin() {
+    String user =
+        "auth-provider: {name: oidc, config: {id-token: bad, idp-issuer-url: '%s'}}"
+            .formatted(url());
+    assertThatThrownBy(() -> open("server: '" + url() + "'", user))
+        .isInstanceOf(IOException.class)
+        .hasMessageEndingWith("the token of its auth-provider is invalid; log in again");
+  }
+
+  @Test
   void proxyUrl_isUsedForAServerThatOnlyTheProxyKnows() throws Exception {
     try (ApiConnection connection =
         open("server: 'http://api.inner', proxy-url: '" + url() + "'", "token: t")) {
@@ -123,7 +132,7 @@ class KubeconfigAccessTest {
   @Test
   void socksProxy_getsTheCredentialsFromItsUrl() throws Exception {
     try (var proxy = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
-      proxy.setSoTimeout(20_000);
+      proxy.setSoTimeout((int) TIMEOUT.toMillis());
       var login = new FutureTask<>(() -> socksLogin(proxy));
       new Thread(login).start();
       try (ApiConnection connection =
@@ -141,7 +150,7 @@ class KubeconfigAccessTest {
   private static String socksLogin(ServerSocket proxy) throws IOException {
     try (proxy;
         var socket = proxy.accept()) {
-      socket.setSoTimeout(20_000);
+      socket.setSoTimeout((int) TIMEOUT.toMillis());
       var in = socket.getInputStream();
       in.skipNBytes(1);
       in.skipNBytes(in.read());

@@ -37,7 +37,7 @@ class VanishedPeerTest {
               .fastFallback(false)
               .connectTimeout(Duration.ZERO)
               .readTimeout(Duration.ZERO)
-              .eventListenerFactory(each -> new HandshakeLimit(each, LIMIT))
+              .addInterceptor(HandshakeLimit.of(LIMIT))
               .build()
               .newCall(
                   new Request.Builder().url("https://127.0.0.1:" + hung.getLocalPort()).build());
