@@ -177,10 +177,7 @@ public final class HeraldClient implements AutoCloseable {
   public Speakers speakers() throws IOException {
     Speakers speakers = speakersEvenIfForbidden();
     Optional<String> refusal =
-        speakers.all().stream()
-            .map(SpeakerView::error)
-            .filter(SpeakerClient::isForbidden)
-            .findFirst();
+        speakers.all().stream().filter(SpeakerView::denied).map(SpeakerView::error).findFirst();
     // A single speaker that rejects a token which the others accept is a fault of that speaker.
     if (refusal.isPresent() && (speakers.answering().isEmpty() || !client.hasToken(namespace))) {
       throw new IOException(client.explainForbidden(namespace, refusal.get()));
@@ -244,7 +241,7 @@ public final class HeraldClient implements AutoCloseable {
     try {
       return new SpeakerView(pod, client.state(pod), "");
     } catch (AccessException e) {
-      return new SpeakerView(pod, Tree.EMPTY, describeError(e.reason()));
+      return new SpeakerView(pod, Tree.EMPTY, describeError(e.reason()), e.isDenied());
     } catch (IllegalArgumentException e) {
       return new SpeakerView(pod, Tree.EMPTY, "its answer is " + e.getMessage());
     }
@@ -300,7 +297,7 @@ public final class HeraldClient implements AutoCloseable {
     PageReply reply = scatterGather.askInTurn(pods, pod -> page(pod, path), PageReply::served);
     if (!reply.served()) {
       throw new IOException(
-          SpeakerClient.isForbidden(reply.text())
+          reply.denied()
               ? client.explainForbidden(namespace, reply.text())
               : "no speaker can be reached: " + describeError(reply.text()));
     }
@@ -310,14 +307,14 @@ public final class HeraldClient implements AutoCloseable {
 
   private PageReply page(SpeakerPod pod, String path) {
     try {
-      return new PageReply(pod.name(), true, client.page(pod, path));
+      return new PageReply(pod.name(), true, client.page(pod, path), false);
     } catch (AccessException e) {
-      return new PageReply(pod.name(), false, e.reason());
+      return new PageReply(pod.name(), false, e.reason(), e.isDenied());
     }
   }
 
   /** A file of the page, or the reason why a pod did not serve it. */
-  private record PageReply(String pod, boolean served, String text) {}
+  private record PageReply(String pod, boolean served, String text, boolean denied) {}
 
   /** Computes the allocator's decisions for the current state of the cluster. */
   public AllocatorDecisions decisions(Speakers speakers) throws IOException {

@@ -110,13 +110,9 @@ final class SpeakerClient {
     return !token(namespace).value().isEmpty();
   }
 
-  /** Returns whether the API server or the speaker responded with 403. */
-  static boolean isForbidden(String reason) {
-    return reason.startsWith("403 ");
-  }
-
   /** Explains a 403 response and how to fix it. */
   String explainForbidden(String namespace, String reason) {
+    // The API server and the speaker use the same status, so only the body tells who refused.
     if (reason.contains("pods/proxy")) {
       return "you lack the permission to get pods/proxy in namespace %s; ask for the Role herald-viewer"
           .formatted(namespace);
@@ -174,7 +170,7 @@ final class SpeakerClient {
     try {
       return cluster.get("/api/v1/namespaces/" + namespace + "/secrets/" + name);
     } catch (AccessException e) {
-      if (isForbidden(e.reason())) {
+      if (e.isDenied()) {
         throw new IOException(
             ("you cannot read the Secret %1$s/%2$s; ask for the Role and the ClusterRole herald-viewer"
                     + " (docs/security.md). Speakers before version 0.1.0 do not create that Secret; with"

@@ -11,11 +11,17 @@ import java.util.List;
  * @param state the content of {@code /state}; empty if the request failed
  * @param document the typed sections of {@code state}
  * @param error why the request failed, or an empty string
+ * @param denied whether the API server or the speaker responded with 403
  */
-public record SpeakerView(SpeakerPod pod, Tree state, StateDocument document, String error) {
+public record SpeakerView(
+    SpeakerPod pod, Tree state, StateDocument document, String error, boolean denied) {
 
   public SpeakerView(SpeakerPod pod, Tree state, String error) {
-    this(pod, state, Records.read(state.fields(), StateDocument.class), error);
+    this(pod, state, error, false);
+  }
+
+  SpeakerView(SpeakerPod pod, Tree state, String error, boolean denied) {
+    this(pod, state, Records.read(state.fields(), StateDocument.class), error, denied);
   }
 
   public boolean answers() {

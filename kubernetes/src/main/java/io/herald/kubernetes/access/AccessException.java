@@ -1,7 +1,9 @@
 package io.herald.kubernetes.access;
 
 import io.herald.kubernetes.client.ApiProblem;
+import io.kubernetes.client.openapi.ApiException;
 import java.io.IOException;
+import java.net.HttpURLConnection;
 
 /** Reports a failed request to the API server. The message names the request and the cause. */
 public final class AccessException extends IOException {
@@ -24,6 +26,14 @@ public final class AccessException extends IOException {
   /** Returns whether the object or its kind does not exist. */
   public boolean isNotFound() {
     return kind == ApiProblem.Kind.NOT_FOUND;
+  }
+
+  /**
+   * Returns whether the status is 403. Unlike {@link #isForbidden}, this excludes a failed login.
+   */
+  public boolean isDenied() {
+    return getCause() instanceof ApiException response
+        && response.getCode() == HttpURLConnection.HTTP_FORBIDDEN;
   }
 
   /** Returns whether the user lacks the permission. */
