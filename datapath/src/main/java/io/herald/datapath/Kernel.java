@@ -80,6 +80,7 @@ public final class Kernel {
 
   /** The error of nft, with its usual cause. */
   static String explain(IOException failure) {
+    // nft exits with the same status for these errors, so only its output tells them apart.
     String error = String.valueOf(failure.getMessage());
     if (error.contains("Operation not permitted")) {
       return "the speaker lacks the capability NET_ADMIN (" + error + ")";

@@ -188,7 +188,7 @@ final class LinkScanner {
   /** Reading an attribute at that moment may fail with ENODEV or EINVAL. */
   private boolean hasVanished(String name, IOException e) {
     return e instanceof NoSuchFileException
-        || String.valueOf(e.getMessage()).contains("No such device")
+        || hasErrno(e, "No such device")
         || isBeingDeleted(name)
         || !Files.isDirectory(root.resolve(name));
   }
@@ -199,8 +199,13 @@ final class LinkScanner {
       flags(name);
       return false;
     } catch (IOException e) {
-      return String.valueOf(e.getMessage()).contains("Invalid argument");
+      return hasErrno(e, "Invalid argument");
     }
+  }
+
+  /** The JDK has no exception type for most error numbers, and passes on only their text. */
+  private static boolean hasErrno(IOException e, String text) {
+    return String.valueOf(e.getMessage()).contains(text);
   }
 
   private static SortedMap<String, String> one(String key, String value) {
@@ -288,7 +293,7 @@ final class LinkScanner {
     try {
       return read(name, "carrier").equals("1");
     } catch (IOException e) {
-      if (String.valueOf(e.getMessage()).contains("Invalid argument")) {
+      if (hasErrno(e, "Invalid argument")) {
         return false;
       }
       throw e;

@@ -93,6 +93,7 @@ final class WireProblems {
                         + " cannot be read: "
                         + reason
                         + "; assuming it is unchanged",
+                    // The JDK reports EMFILE only as text.
                     reason.contains("Too many open files")
                         ? "raise the limit of open files"
                         : "look at /sys/class/net")));

@@ -145,6 +145,7 @@ public final class Attendance {
   /** A slow speaker and a firewall that drops packets both cause a timeout. */
   static String advice(SpeakerView view) {
     String open = "let the API server reach TCP %d on the nodes".formatted(view.pod().port());
+    // The API server's proxy reports its own timeouts only in the text of its response.
     return view.error().matches("(?is).*(no answer|timeout|timed out).*")
         ? "try again, and check whether the speaker is short of CPU time; otherwise " + open
         : open;

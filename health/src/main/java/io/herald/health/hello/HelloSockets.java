@@ -63,6 +63,7 @@ class HelloSockets implements AutoCloseable {
 
   private IOException explained(IOException e) {
     String address = local.getAddress().getHostAddress();
+    // The JDK has one type for EADDRINUSE and EADDRNOTAVAIL, so only the text tells them apart.
     String fix =
         e instanceof BindException && String.valueOf(e.getMessage()).contains("in use")
             ? "another process (a second speaker, or MetalLB) has UDP port %d; stop it"

@@ -93,6 +93,7 @@ public record YamlError(int line, int column, String problem) {
   /** The parser notices an unclosed construct at the end, but the mistake is at its start. */
   private static Mark mark(MarkedYAMLException thrown) {
     String problem = String.valueOf(thrown.getProblem());
+    // The parser has no error codes, so only the text identifies the mistake.
     boolean isUnfinished =
         problem.contains("found unexpected") || problem.contains("could not find expected");
     return isUnfinished && thrown.getContextMark() != null
