@@ -266,15 +266,15 @@ class DeadNodesTest {
   @Test
   void twoNodes_otherOneDead_itsPodsAreWithdrawn_andAllSpeakersAreNotified() {
     TestProbe<DeadNodeCommand> other = kit.createTestProbe();
-    kit.system()
-        .receptionist()
-        .tell(
-            Receptionist.register(
-                ServiceKey.create(DeadNodeCommand.class, "dead-nodes"), other.ref()));
-    start("self", "dead");
-    // The receptionist's listing must be requested first, so that it reaches the actor before the
-    // hello status.
-    other.expectNoMessage(Duration.ofMillis(100));
+    var key = ServiceKey.create(DeadNodeCommand.class, "dead-nodes");
+    kit.system().receptionist().tell(Receptionist.register(key, other.ref()));
+    // The receptionist's listing must reach the actor before the hello status. It has been sent
+    // once the actor runs and the receptionist has answered a later request.
+    start("self", "dead").tell(DeadNodeCommand.TakeBack.MARKS);
+    await().until(() -> kubernetes.takenBack == 1);
+    TestProbe<Receptionist.Listing> listings = kit.createTestProbe();
+    kit.system().receptionist().tell(Receptionist.find(key, listings.ref()));
+    listings.receiveMessage();
     hello(HelloStatus.SILENT);
     Withdrawn told = other.expectMessageClass(Withdrawn.class);
     assertThat(told.node()).isEqualTo("dead");
@@ -369,22 +369,6 @@ class DeadNodesTest {
   }
 
   @Test
-  void lateVote_counts() {
-    ActorRef<DeadNodeCommand> deadNodes = start("self", "dead", "third");
-    hello(HelloStatus.SILENT);
-    await().pollInterval(Duration.ofMillis(5)).until(() -> kubernetes.lists.get() == 1);
-
-    kit.system()
-        .scheduler()
-        .scheduleOnce(
-            Duration.ofMillis(550),
-            () -> deadNodes.tell(new Examined("dead", "third", false)),
-            kit.system().executionContext());
-
-    awaitWithdrawal();
-  }
-
-  @Test
   void deletedNode_isNotCounted() {
     ActorRef<DeadNodeCommand> deadNodes = start("self", "dead", "third", "deleted");
     deadNodes.tell(listed("self", "dead", "third"));
@@ -396,6 +380,7 @@ class DeadNodesTest {
   void undecidedVotes_listThePodsOnlyOnce_andAgainAfterTheVerdict() {
     ActorRef<DeadNodeCommand> deadNodes = start("self", "dead", "third");
     hello(HelloStatus.SILENT);
+    await().until(() -> kubernetes.lists.get() > 0);
     expectNothingWritten(Duration.ofSeconds(3));
     assertThat(kubernetes.lists).hasValue(1);
 

@@ -140,6 +140,24 @@ class NodeChecksTableTest {
     assertThat(failure()).isEqualTo("none");
   }
 
+  @ParameterizedTest
+  @CsvSource({"SILENT, none", "HEARD, kubelet"})
+  void fourNodes_halfOfThemBlameNoNode_butThreeDo(HelloStatus fourth, String failure) {
+    reports.put("d", new SpeakerReport("d", new Lane("10.0.0.4:7946#1"), List.of(), false, 1));
+    nodes.reports(reports);
+    nodes.watch(Set.of("a", "c", "d"));
+    nodes.hello("d", HelloStatus.HEARD, 1);
+    run(Duration.ofMinutes(1), Kubelet.ANSWERS);
+
+    nodes.hello("a", HelloStatus.SILENT, 0);
+    nodes.hello("d", fourth, 1);
+    nodes.neighborProbe("a", true);
+    nodes.forwarding(Map.of("a", Forwarding.DEGRADED));
+    run(Duration.ofMinutes(1), Kubelet.UNREACHABLE);
+
+    assertThat(failure()).isEqualTo(failure);
+  }
+
   @Test
   void failure_endsWhenASpeakerIsHeard_whichThenReportsItsOwn() {
     run(Duration.ofMinutes(1), Kubelet.ANSWERS);

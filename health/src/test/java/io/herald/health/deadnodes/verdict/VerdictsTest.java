@@ -1,0 +1,86 @@
+package io.herald.health.deadnodes.verdict;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.herald.actors.nodes.HelloStatus;
+import io.herald.actors.nodes.NodeList;
+import io.herald.actors.nodes.NodeStatus;
+import io.herald.actors.nodes.NodeView;
+import io.herald.actors.plan.Lane;
+import io.herald.actors.plan.SpeakerReport;
+import io.herald.health.deadnodes.verdict.VerdictEvent.NodesChanged;
+import io.herald.health.deadnodes.verdict.VerdictEvent.Probed;
+import io.herald.health.deadnodes.verdict.VerdictEvent.TimerFired;
+import io.herald.health.deadnodes.verdict.VerdictEvent.VoteCast;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** One vote among five speakers, which "a" holds on the silent node "b". */
+class VerdictsTest {
+  private final Verdicts verdicts = new Verdicts(Verdicts.Role.INITIATOR);
+  private final Facts facts = facts();
+
+  @BeforeEach
+  void openVote() {
+    handle(new NodesChanged(NodeView.EMPTY));
+    handle(new TimerFired("b"));
+    handle(new Probed("b", false));
+  }
+
+  @Test
+  void noWitnessObjects_nodeIsCondemned() {
+    vote("a", "c", "d", "e");
+
+    assertThat(verdicts.condemned()).containsExactly("b");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"a", "c", "d", "e"})
+  void oneWitnessObjects_outweighsTheMajority(String objector) {
+    for (String witness : List.of("a", "c", "d", "e")) {
+      handle(new VoteCast("b", witness, witness.equals(objector)));
+    }
+    handle(new TimerFired("b"));
+
+    assertThat(verdicts.condemned()).isEmpty();
+  }
+
+  @Test
+  void voteAfterTheTimeout_stillCounts() {
+    vote("a", "c");
+    handle(new TimerFired("b"));
+    assertThat(verdicts.condemned()).isEmpty();
+
+    vote("d");
+
+    assertThat(verdicts.condemned()).containsExactly("b");
+  }
+
+  private void vote(String... silentTo) {
+    for (String witness : silentTo) {
+      handle(new VoteCast("b", witness, false));
+    }
+  }
+
+  private void handle(VerdictEvent event) {
+    verdicts.handle(event, facts, 0);
+  }
+
+  private static Facts facts() {
+    Map<String, SpeakerReport> reports = new HashMap<>();
+    for (String node : List.of("a", "b", "c", "d", "e")) {
+      Lane lane = new Lane("192.0.2." + (reports.size() + 1) + ":7946#1");
+      reports.put(node, new SpeakerReport(node, lane, List.of(), false, 1));
+    }
+    var silent =
+        new NodeView.Entry(NodeStatus.NODE_DOWN, 0, HelloStatus.SILENT, false, false, "192.0.2.2");
+    return new Facts(
+        "a", reports, NodeList.NONE, new NodeView(Map.of("b", silent), Set.of("b"), Map.of()));
+  }
+}
