@@ -151,6 +151,52 @@ class NetworkPoolsTest {
     assertThat(leases()).extracting(DhcpLease::mac).containsExactly(outdated.leases().get(0).mac());
   }
 
+  @ParameterizedTest(name = "{0}")
+  @CsvSource({
+    "same cluster, one, '', '', true",
+    "another cluster, two, '', '', false",
+    "rebuilt with the same clusterId, two, home, home, true",
+    "clone with another clusterId, one, home, office, false"
+  })
+  void leaseIdentity_dependsOnTheCluster(
+      String what, String secondUid, String firstId, String secondId, boolean same) {
+    MacAddress first = macInCluster("one", firstId);
+    MacAddress second = macInCluster(secondUid, secondId);
+
+    assertThat(first.equals(second)).as("%s: %s and %s", what, first, second).isEqualTo(same);
+  }
+
+  private MacAddress macInCluster(String uid, String clusterId) {
+    var dhcp = new PoolNetwork.Dhcp(Optional.empty(), 2, clusterId, Duration.ofMinutes(10));
+    var network = new PoolNetwork(Optional.of(dhcp), Optional.empty(), NetworkState.NONE);
+    api.restart().pools(LAN.with(List.of(), network));
+    tracker = new PoolTracker();
+    apply(service("kubernetes").noLoadBalancer().uid(uid), service("a"));
+    return leases().get(0).mac();
+  }
+
+  @Test
+  void allocatorRegainsTheLease_adoptsWhatAnotherHasAssigned() {
+    apply();
+    PoolTracker first = tracker;
+    first.update(
+        api.snapshot(),
+        new PoolFacts(List.of(), List.of(), Set.of(), pool -> List.of(), time),
+        false);
+    tracker = new PoolTracker();
+    apply(service("a"));
+    grant(0, "10.0.0.100");
+
+    tracker = first;
+    granted.clear();
+    apply();
+
+    assertThat(api.status("a")).containsExactly("10.0.0.100");
+    assertThat(leases())
+        .extracting(DhcpLease::address)
+        .containsExactly(IpAddress.tryParse("10.0.0.100"));
+  }
+
   @Test
   void renumbering_keepsTheSuffixAndTheOtherFamily() {
     advertise("2001:db8:a::/64");

@@ -22,6 +22,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Conversations with servers in 10.0.0.0/24. Addresses are written as their last number, so "OFFER
@@ -44,7 +45,8 @@ class DhcpClientTest implements DhcpClient.Network {
           "assumed",
           NEW.assuming(ip("100")));
 
-  private final DhcpClient client = new DhcpClient("a", this, () -> 7);
+  private int transaction = 7;
+  private final DhcpClient client = new DhcpClient("a", this, () -> transaction);
   private final NavigableSet<String> speakers = new TreeSet<>(List.of("a", "b"));
   private final List<String> sent = new ArrayList<>();
   private boolean planned;
@@ -99,6 +101,23 @@ class DhcpClientTest implements DhcpClient.Network {
     assertThat(sent).isEmpty();
     pass(100);
     assertThat(sent).containsExactly("REQUEST 150");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"ACK 100 1", "NAK 0 1"})
+  void replyToAnEarlierRenewal_isIgnored(String reply) {
+    start(HELD);
+    receive("ACK 100 1");
+    int earlier = transaction++;
+    pass(60_000);
+    var before = client.leases();
+
+    receive(reply, earlier);
+
+    assertThat(sent).containsExactly("REQUEST 100", "REQUEST 100");
+    assertThat(client.leases()).isEqualTo(before);
+    receive("ACK 100 1");
+    assertThat(client.leases()).as("the current renewal is still open").isNotEqualTo(before);
   }
 
   @Test
@@ -167,6 +186,10 @@ class DhcpClientTest implements DhcpClient.Network {
   }
 
   private void receive(String event) {
+    receive(event, transaction);
+  }
+
+  private void receive(String event, int inReplyTo) {
     String[] words = event.split(" ", -1);
     switch (words[0]) {
       case "wait" -> pass(4_000);
@@ -176,7 +199,7 @@ class DhcpClientTest implements DhcpClient.Network {
           client.onReply(
               new DhcpReply(
                   DhcpReply.Type.valueOf(words[0]),
-                  7,
+                  inReplyTo,
                   NEW.mac(),
                   ip(words[1]),
                   ip(words[2]),
