@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.herald.actors.api.AllocatorLease;
 import io.herald.actors.api.ConfigurationReport;
 import io.herald.actors.api.Event;
+import io.herald.actors.api.StatusReport;
+import io.herald.actors.api.StatusReport.PoolStatus;
 import io.herald.actors.api.StatusResult;
 import io.herald.actors.api.StatusUpdate;
 import io.herald.actors.config.Configuration;
@@ -20,6 +22,7 @@ import io.herald.kubernetes.client.KubernetesSettings.LeaseSettings;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -124,7 +127,7 @@ class KubernetesConnectionTest {
   void lease_contended_isAcquiredWithTermOne() {
     List<Long> terms = contend(connection);
     assertThat(terms).containsExactly(1L);
-    assertThat(connection.lease().isHeld()).isTrue();
+    Awaitility.await().until(connection.lease()::isHeld);
   }
 
   /** Waits until the Lease is held, and returns the terms gained, with -1 for each loss. */
@@ -148,6 +151,28 @@ class KubernetesConnectionTest {
     return terms;
   }
 
+  /** A write without the fence would get the usual timeout, which outlasts the Lease. */
+  @Test
+  void reports_mustEndBeforeTheLeaseExpires() {
+    server.put(Objects.POOLS + "pool", Objects.pool("pool", "192.168.1.0/24"));
+    contend(connection);
+
+    connection.report(
+        new StatusReport(Set.of(), Set.of(), Map.of("pool", new PoolStatus(1, 0, 255, 0))));
+    connection.reportConfiguration(new ConfigurationReport(Set.of(), Set.of(), List.of()));
+
+    Awaitility.await()
+        .until(() -> server.count("PATCH", "/pool/status") > 0 && server.get(STATE) != null);
+    assertThat(server.requests)
+        .filteredOn(
+            request -> !request.method().equals("GET") && !request.path().startsWith(LEASES))
+        .extracting(request -> Long.parseLong(request.query().get("timeout").replace("ms", "")))
+        .allSatisfy(
+            millis ->
+                assertThat(Duration.ofMillis(millis))
+                    .isLessThan(LeaseSettings.heldBy("node-a").duration()));
+  }
+
   /** A write is sent after the previous request arrived, however slow this machine is. */
   @Test
   void writesNearTheEndOfAnUnrenewedLease_areAbandonedBeforeAnotherCanTakeIt(
@@ -162,8 +187,15 @@ class KubernetesConnectionTest {
         request -> {
           long now = System.nanoTime();
           if (request.path().contains("/leases")) {
-            boolean taken = request.method().equals("POST") && renewed.compareAndSet(0, now);
-            return taken || request.method().equals("GET") ? null : Answer.status(500, "no leader");
+            if (request.method().equals("GET")) {
+              return null;
+            }
+            // Renewals succeed until the first write arrives, however long that takes.
+            if (!heldUntil.isEmpty()) {
+              return Answer.status(500, "no leader");
+            }
+            renewed.set(now);
+            return null;
           }
           if (!request.method().equals("PATCH")) {
             return null;
@@ -188,7 +220,7 @@ class KubernetesConnectionTest {
             Duration.ofSeconds(1));
     try (KubernetesConnection holder = open(directory, "node-a", lease)) {
       contend(holder);
-      while (holder.lease().isHeld()) {
+      while (heldUntil.isEmpty() || holder.lease().isHeld()) {
         holder.writeStatus(update).toCompletableFuture().get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
       }
       assertThat(heldUntil)

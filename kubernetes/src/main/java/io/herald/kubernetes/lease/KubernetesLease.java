@@ -57,6 +57,7 @@ public final class KubernetesLease implements AllocatorLease {
 
   private final LeaseSettings settings;
   private final LeaseTimes times;
+  private final Duration closeTimeout;
   private final String namespace;
   private final LeaseObject lease;
   private final Loop loop = new Loop("herald-lease", this::round);
@@ -103,6 +104,11 @@ public final class KubernetesLease implements AllocatorLease {
   }
 
   public KubernetesLease(ApiConnection connection, KubernetesSettings settings) {
+    this(connection, settings, CLOSE_TIMEOUT);
+  }
+
+  KubernetesLease(ApiConnection connection, KubernetesSettings settings, Duration closeTimeout) {
+    this.closeTimeout = closeTimeout;
     this.settings = settings.lease();
     this.times = new LeaseTimes(this.settings);
     this.namespace = settings.namespace();
@@ -505,12 +511,12 @@ public final class KubernetesLease implements AllocatorLease {
   /** Stops the thread, and returns whether it ended with no request in flight. */
   private boolean end() {
     loop.close();
-    return loop.join(CLOSE_TIMEOUT);
+    return loop.join(closeTimeout);
   }
 
   private void release(HeldTerm last) {
     try {
-      LeaseRecord now = lease.get(CLOSE_TIMEOUT);
+      LeaseRecord now = lease.get(closeTimeout);
       if (now.holder().equals(settings.identity()) && now.transitions() == last.term) {
         lease.replace(now.released(Instant.now()), times.timeout());
         log.atInfo()

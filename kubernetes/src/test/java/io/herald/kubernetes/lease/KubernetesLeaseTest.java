@@ -1,5 +1,6 @@
 package io.herald.kubernetes.lease;
 
+import static io.herald.actors.testing.DefaultTimeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -22,6 +23,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -30,6 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("io")
 @Tag("slow")
@@ -70,11 +73,22 @@ class KubernetesLeaseTest {
   }
 
   private KubernetesLease lease(String identity) throws Exception {
+    return lease(identity, RENEW);
+  }
+
+  /**
+   * It renews only when it is woken, so it notices no loss, and no renewal races with its release.
+   */
+  private KubernetesLease idleLease(String identity) throws Exception {
+    return lease(identity, LONG_ENOUGH.dividedBy(2));
+  }
+
+  private KubernetesLease lease(String identity, Duration renew) throws Exception {
     ApiConnection connection = ApiConnection.open(Kubeconfig.at(server.kubeconfig(directory)));
     KubernetesSettings settings =
         KubernetesSettings.of(Objects.NAMESPACE, identity)
-            .withLease(new LeaseSettings("herald-allocator", identity, duration, RENEW, MARGIN));
-    KubernetesLease lease = new KubernetesLease(connection, settings);
+            .withLease(new LeaseSettings("herald-allocator", identity, duration, renew, MARGIN));
+    KubernetesLease lease = new KubernetesLease(connection, settings, TIMEOUT);
     opened.add(lease);
     return lease;
   }
@@ -128,7 +142,7 @@ class KubernetesLeaseTest {
 
   @Test
   void close_holder_releasesAndTheNextNeedNotWait() throws Exception {
-    KubernetesLease first = lease("node-a");
+    KubernetesLease first = idleLease("node-a");
     contend(first);
     await().until(first::isHeld);
     KubernetesLease second = lease("node-b");
@@ -138,6 +152,46 @@ class KubernetesLeaseTest {
     first.close();
     assertThat(first.isHeld()).isFalse();
     awaitTerm(listener, 2L);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"node-b, 2", "node-b, 1", "node-a, 2"})
+  void close_beforeTheLossIsNoticed_leavesTheSuccessorsLease(String successor, long term)
+      throws Exception {
+    KubernetesLease lease = idleLease("node-a");
+    awaitTerm(contend(lease), 1L);
+    putHeldBy(successor, term, "2026-11-23T10:00:00.000000Z");
+    JsonObject taken = spec().deepCopy();
+    assertThat(lease.isHeld()).isTrue();
+
+    lease.close();
+
+    assertThat(spec()).isEqualTo(taken);
+  }
+
+  /** The first write acquires the Lease, and the second one renews it. */
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2})
+  void slowResponse_tenureCountsFromTheRequest(int slowWrite) throws Exception {
+    AtomicInteger writes = new AtomicInteger();
+    AtomicLong arrived = new AtomicLong();
+    server.interceptor =
+        request -> {
+          int write = request.method().equals("GET") ? 0 : writes.incrementAndGet();
+          if (write == slowWrite) {
+            arrived.set(System.nanoTime());
+            FakeApiServer.delay(Duration.ofMillis(200));
+          }
+          return write > slowWrite ? Answer.status(500, "no leader") : null;
+        };
+    KubernetesLease lease = lease("node-a");
+    contend(lease);
+    await().until(() -> writes.get() > slowWrite);
+
+    // The clock is read first, so a pause of this thread can only make the sum smaller.
+    Duration elapsed = Duration.ofNanos(System.nanoTime() - arrived.get());
+    assertThat(elapsed.plus(lease.remainingTime())).isLessThanOrEqualTo(duration.minus(MARGIN));
+    assertThat(lease.isHeld()).isTrue();
   }
 
   @Test
@@ -212,14 +266,15 @@ class KubernetesLeaseTest {
 
   @Test
   void note_leftByAHolder_isInheritedByTheNextOnes() throws Exception {
-    KubernetesLease first = lease("node-a");
+    KubernetesLease first = idleLease("node-a");
     contend(first);
     await().until(first::isHeld);
     assertThat(first.inheritedNote()).isEmpty();
     first.leave("a word");
-    await().until(() -> server.get(PATH).toString().contains("a word"));
+    first.raiseTermAbove(1);
+    await().until(() -> first.term() == 2);
     first.close();
-    KubernetesLease second = lease("node-b");
+    KubernetesLease second = idleLease("node-b");
     contend(second);
     await().until(second::isHeld);
     assertThat(second.inheritedNote()).isEqualTo("a word");
