@@ -1,5 +1,6 @@
 package io.herald.allocator;
 
+import static io.herald.actors.testing.DefaultTimeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -8,7 +9,6 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.herald.actors.api.KubernetesApi;
 import io.herald.actors.protocol.AllocatorCommand;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
@@ -90,7 +90,7 @@ class AllocatorTest {
     var elector = speaker.kit.spawn(Elector.create(TestSpeaker.SETTINGS, ports, acting -> {}));
     await().until(() -> !statuses.isEmpty());
 
-    speaker.kit.stop(elector, Duration.ofSeconds(20));
+    speaker.kit.stop(elector, TIMEOUT);
     now.set(AllocatorHealth.HEARTBEAT_TIMEOUT.multipliedBy(2).toNanos());
 
     assertThat(lasting.problem()).isEmpty();

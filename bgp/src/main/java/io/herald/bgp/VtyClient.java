@@ -75,11 +75,15 @@ final class VtyClient implements AutoCloseable {
 
   /** Pipelines several commands. Each is executed even if an earlier one failed. */
   List<Answer> ask(List<String> commands) throws IOException {
-    long deadline = System.nanoTime() + timeout.toNanos();
+    return ask(commands, timeout);
+  }
+
+  List<Answer> ask(List<String> commands, Duration limit) throws IOException {
+    long deadline = System.nanoTime() + limit.toNanos();
     ByteBuffer request = StandardCharsets.UTF_8.encode(String.join("\0", commands) + "\0");
     while (request.hasRemaining()) {
       if (channel.write(request) == 0) {
-        await(SelectionKey.OP_WRITE, deadline);
+        await(SelectionKey.OP_WRITE, deadline, limit);
       }
     }
     List<Answer> answers = new ArrayList<>();
@@ -92,7 +96,7 @@ final class VtyClient implements AutoCloseable {
         throw new IOException("FRR has closed " + name);
       }
       if (count == 0) {
-        await(SelectionKey.OP_READ, deadline);
+        await(SelectionKey.OP_READ, deadline, limit);
       }
       for (int i = 0; i < count; i++) {
         byte next = buffer.get(i);
@@ -113,12 +117,12 @@ final class VtyClient implements AutoCloseable {
     return answers;
   }
 
-  private void await(int operation, long deadline) throws IOException {
+  private void await(int operation, long deadline, Duration limit) throws IOException {
     long left = (deadline - System.nanoTime()) / 1_000_000;
     channel.keyFor(selector).interestOps(operation);
     if (left <= 0 || selector.select(left) == 0) {
       throw new SocketTimeoutException(
-          name + " has not answered for " + timeout.toMillis() + " ms; is FRR overloaded?");
+          name + " has not answered for " + limit.toMillis() + " ms; is FRR overloaded?");
     }
     selector.selectedKeys().clear();
   }

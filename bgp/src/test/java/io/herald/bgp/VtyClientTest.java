@@ -1,5 +1,6 @@
 package io.herald.bgp;
 
+import static io.herald.actors.testing.DefaultTimeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -77,7 +78,7 @@ class VtyClientTest {
   @Test
   void answer_inPieces_isReassembled() throws IOException {
     answer(false, "% Unknown", " command\n\0", "\0", "\0\2");
-    try (VtyClient client = VtyClient.connect(socket, Duration.ofSeconds(5))) {
+    try (VtyClient client = VtyClient.connect(socket, TIMEOUT)) {
       assertThat(client.ask("bogus")).isEqualTo(new VtyClient.Answer(2, "% Unknown command"));
     }
   }
@@ -86,8 +87,11 @@ class VtyClientTest {
   void noAnswer_timesOut() throws IOException {
     for (String begun : List.of("", "half an answer\0\0")) {
       answer(false, begun);
-      try (VtyClient client = VtyClient.connect(socket, Duration.ofMillis(100))) {
-        assertThatThrownBy(() -> client.ask("neighbor 10.0.0.1 password secret"))
+      try (VtyClient client = VtyClient.connect(socket, TIMEOUT)) {
+        assertThatThrownBy(
+                () ->
+                    client.ask(
+                        List.of("neighbor 10.0.0.1 password secret"), Duration.ofMillis(100)))
             .isInstanceOf(IOException.class)
             .hasMessageContaining("bgpd.vty has not answered for 100 ms")
             .hasMessageNotContaining("secret");
@@ -128,7 +132,7 @@ class VtyClientTest {
   @Test
   void daemonThatExits_isDetected() throws IOException {
     answer(true, "half an answer");
-    try (VtyClient client = VtyClient.connect(socket, Duration.ofSeconds(5))) {
+    try (VtyClient client = VtyClient.connect(socket, TIMEOUT)) {
       assertThatThrownBy(() -> client.ask("show version")).isInstanceOf(IOException.class);
     }
   }

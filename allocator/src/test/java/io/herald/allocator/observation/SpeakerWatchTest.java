@@ -39,14 +39,24 @@ class SpeakerWatchTest {
           }
           """);
 
-  private final TestSpeaker survivor = TestSpeaker.start("n1", null, QUICK);
-  private final TestSpeaker victim =
-      TestSpeaker.start(
-          "n2",
-          survivor,
-          ConfigFactory.parseString("akka.remote.artery.canonical.hostname = 127.0.0.2")
-              .withFallback(QUICK));
-  private final TestProbe<SpeakerWatch.Live> owner = survivor.kit.createTestProbe();
+  /** With this, no pause of the machine makes a member unreachable. */
+  private static final Config PATIENT =
+      ConfigFactory.parseString("akka.cluster.failure-detector.acceptable-heartbeat-pause = 1h");
+
+  private TestSpeaker survivor;
+  private TestSpeaker victim;
+  private TestProbe<SpeakerWatch.Live> owner;
+
+  private void start(Config detector) {
+    survivor = TestSpeaker.start("n1", null, detector);
+    victim =
+        TestSpeaker.start(
+            "n2",
+            survivor,
+            ConfigFactory.parseString("akka.remote.artery.canonical.hostname = 127.0.0.2")
+                .withFallback(detector));
+    owner = survivor.kit.createTestProbe();
+  }
 
   @AfterEach
   void stopSurvivor() {
@@ -55,6 +65,7 @@ class SpeakerWatchTest {
 
   @Test
   void deadMember_isReportedAsUnreachable() {
+    start(QUICK);
     survivor.report("n1");
     victim.report("n2");
     survivor.kit.spawn(SpeakerWatch.create(owner.ref()));
@@ -67,6 +78,7 @@ class SpeakerWatchTest {
 
   @Test
   void deadMember_isRemovedOnlyWhenItsNodeWasDeleted() {
+    start(QUICK);
     survivor.report("n1");
     victim.report("n2");
     ActorRef<SpeakerWatch.Command> watch = survivor.kit.spawn(SpeakerWatch.create(owner.ref()));
@@ -99,6 +111,7 @@ class SpeakerWatchTest {
 
   @Test
   void deadMember_isNotWaitedFor_onceItsHellosStop() {
+    start(PATIENT);
     Duration second = Duration.ofSeconds(1);
     LiveMembers liveMembers = LiveMembers.of(survivor.kit.system());
     assertThat(liveMembers.read(second)).isEqualTo(new Replicator.ReadAll(second));

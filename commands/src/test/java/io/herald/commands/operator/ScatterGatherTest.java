@@ -46,8 +46,12 @@ class ScatterGatherTest {
 
   @Test
   void deadNode_isNotWaitedForOnceTheOthersHaveAnswered() throws IOException {
-    assertThat(ask(LONG, Duration.ofSeconds(2), "dead", "a", "b"))
-        .isEqualTo(Map.of("a", "I am a", "b", "I am b"));
+    assertThat(ask(LONG, SHORT, "dead", "a")).isEqualTo(Map.of("a", "I am a"));
+  }
+
+  @Test
+  void slowerNode_isWaitedForAfterTheFirstAnswer() throws IOException {
+    assertThat(ask(LONG, LONG, "a", "slow")).isEqualTo(Map.of("a", "I am a", "slow", "I am slow"));
   }
 
   @Test

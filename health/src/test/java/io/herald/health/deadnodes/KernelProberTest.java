@@ -1,5 +1,6 @@
 package io.herald.health.deadnodes;
 
+import static io.herald.actors.testing.DefaultTimeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.herald.actors.net.Cidr;
@@ -82,7 +83,7 @@ class KernelProberTest {
   }
 
   private static <T> T result(CompletionStage<T> probe) {
-    return probe.toCompletableFuture().orTimeout(30, TimeUnit.SECONDS).join();
+    return probe.toCompletableFuture().orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS).join();
   }
 
   @ParameterizedTest

@@ -1,5 +1,6 @@
 package io.herald.health.probe;
 
+import static io.herald.actors.testing.DefaultTimeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
@@ -18,7 +19,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("io")
 class KubeProxyHealthTest {
 
-  private static final Duration TIMEOUT = Duration.ofSeconds(30);
   private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
 
   @ParameterizedTest

@@ -17,6 +17,7 @@ import io.herald.kubernetes.Objects;
 import io.herald.kubernetes.client.ApiConnection;
 import io.herald.kubernetes.client.Fence;
 import io.herald.kubernetes.client.Kubeconfig;
+import io.herald.kubernetes.client.Timeouts;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -158,17 +159,25 @@ class StatusWriterTest {
   void write_serverUnresponsive_waitsOnlyWhileLeaseIsHeld() throws Exception {
     server.put(PATH, Objects.service("nginx"));
     StatusUpdate update = update(version());
-    left = Duration.ofSeconds(2);
+    left = Duration.ofMillis(200);
     server.freeze();
-    CompletionStage<StatusResult> result = writer.write(update);
-    await().until(() -> server.count("PATCH", "/status") == 1);
-    left = Duration.ZERO;
-    assertThat(result.toCompletableFuture().get(TIMEOUT.toSeconds(), TimeUnit.SECONDS))
+    long start = System.nanoTime();
+
+    assertThat(writer.write(update))
+        .succeedsWithin(TIMEOUT)
         .isInstanceOf(StatusResult.Failed.class);
 
-    assertThat(server.requests.get(0).query())
-        .as("the server gives up as well")
-        .containsEntry("timeout", "2000ms");
+    assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(Timeouts.REQUEST);
+  }
+
+  @Test
+  void write_asksTheServerToGiveUpWhenTheLeaseEnds() throws Exception {
+    server.put(PATH, Objects.service("nginx"));
+    left = Duration.ofSeconds(29);
+
+    assertThat(writer.write(update(version()))).succeedsWithin(TIMEOUT);
+
+    assertThat(server.requests.get(0).query()).containsEntry("timeout", "29000ms");
   }
 
   @Test

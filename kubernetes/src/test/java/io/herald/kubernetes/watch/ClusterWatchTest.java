@@ -321,8 +321,8 @@ class ClusterWatchTest {
     listener.await(s -> true);
     long start = System.nanoTime();
     long before = server.count("GET", "/services");
-    Awaitility.await().until(() -> System.nanoTime() - start > Duration.ofSeconds(1).toNanos());
-    assertThat(server.count("GET", "/services") - before).isBetween(2L, 30L);
+    Awaitility.await().until(() -> server.count("GET", "/services") >= before + 10);
+    assertThat(Duration.ofNanos(System.nanoTime() - start)).isGreaterThan(Duration.ofMillis(330));
     server.interceptor = request -> null;
     server.put(Objects.SERVICES + "nginx", Objects.service("nginx"));
     listener.await(s -> s.services().containsKey(NGINX));
