@@ -1,5 +1,6 @@
 package io.herald.health.deadnodes;
 
+import org.junit.jupiter.api.Tag;
 import static io.herald.actors.testing.DefaultTimeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -28,6 +29,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The order of the probes: ARP is used only if TCP finds nothing. */
+@Tag("io")
 class KernelProberTest {
   /** With this many nodes, the pause between ARP probes outlasts a test. */
   private static final List<SpeakerReport> NODES =
