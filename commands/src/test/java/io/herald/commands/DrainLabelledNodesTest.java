@@ -21,6 +21,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** {@code drain} where kubeadm or Talos has put the exclude label on nodes. */
 @Tag("io")
+@Tag("slow")
 class DrainLabelledNodesTest {
 
   private static final List<String> NODES = List.of("n1", "n2", "n3");

@@ -20,6 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the output of the commands when speakers cannot be reached, and when a node is down. */
 @Tag("io")
+@Tag("slow")
 class MissingSpeakersTest {
 
   private static final String PLAN =

@@ -21,6 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests what the commands report about n1 when it fails a check or its speaker is away. */
 @Tag("io")
+@Tag("slow")
 class NodeChecksTest {
 
   private static final String FAILED =

@@ -80,7 +80,7 @@ class RoutedServicesIT {
     herald.uninstall();
 
     terminal.succeed(
-        new Manual("docs/install.md").script("With Helm").strip()
+        new Manual("docs/install.md").commands("With Helm").get(0).text()
             + " --set speaker.frr.enabled=true");
     try {
       herald.awaitSpeakers();

@@ -16,12 +16,10 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** One node answers for another whose speaker is away, with real frames and kernels. */
 @NeedsRoot
-@Tag("gate")
 class StandInIT {
   private static final String V4 = "192.168.1.210";
   private static final String V6 = "2001:db8::210";

@@ -18,7 +18,6 @@ import org.junit.jupiter.api.Test;
  */
 @NeedsRoot
 @Tag("timed")
-@Tag("gate")
 class HelloIT {
   private static final Duration LONG = Duration.ofSeconds(30);
 

@@ -12,6 +12,7 @@ import com.tngtech.archunit.junit.ArchTests;
  */
 @AnalyzeClasses(packages = "io.herald", importOptions = ImportOption.DoNotIncludeTests.class)
 @ArchTag("architecture")
+@ArchTag("slow")
 class ArchitectureTest {
 
   @ArchTest static final ArchTests cycles = ArchTests.in(CycleRules.class);

@@ -267,7 +267,8 @@ class TestScriptTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"pre-integration-test", "-DskipITs", "!real-cluster"})
+  @ValueSource(
+      strings = {"2 test-compile", "pre-integration-test", "=scale", "-DskipITs", "!real-cluster"})
   void gate_failsWithAnyOfItsParts(String argument) throws Exception {
     program("programs/mvn", "case \"$*\" in *'" + argument + "'*) exit 3; esac");
 

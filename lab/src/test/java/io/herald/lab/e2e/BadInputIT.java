@@ -22,7 +22,6 @@ import org.junit.jupiter.api.TestInstance;
  */
 @InLab
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@Tag("gate")
 class BadInputIT {
   /** The exit status of a speaker that cannot start in its environment (EX_UNAVAILABLE). */
   private static final int UNAVAILABLE = 69;
@@ -60,6 +59,7 @@ class BadInputIT {
   }
 
   @Test
+  @Tag("gate")
   void configMap_unknownKey_isReported_andTheLastValidConfigurationStaysInEffect() {
     cluster.configure(
         """
@@ -82,6 +82,7 @@ class BadInputIT {
   }
 
   @Test
+  @Tag("gate")
   void pools_overlapping_areBothReported_andTheLastValidConfigurationStaysInEffect() {
     cluster.configure(pool("first", "10.9.0.0/24") + "---\n" + pool("second", "10.9.0.128/25"));
     assertThat(problemWith("second"))
@@ -111,6 +112,7 @@ class BadInputIT {
   }
 
   @Test
+  @Tag("gate")
   void services_requestTheSameAddress_secondGetsAnEventThatNamesTheHolder() {
     cluster.configure(Cluster.service("rival", "loadBalancerIP: " + address));
     assertThat(cluster.eventMessage("rival", "AllocationFailed"))

@@ -17,7 +17,6 @@ import org.junit.jupiter.api.Test;
  * deleted.
  */
 @InLab
-@Tag("gate")
 class ChainIT {
   private static final String SAMPLES = "manifests/samples/article/";
 
@@ -37,6 +36,7 @@ class ChainIT {
   }
 
   @Test
+  @Tag("gate")
   void introductorySample_applied_addressIsAnsweredAndThePageIsServed() {
     kubectl("apply", "-f", SAMPLES + "config.yaml");
     kubectl("apply", "-f", SAMPLES + "nginx-service.yaml");
@@ -62,6 +62,7 @@ class ChainIT {
   }
 
   @Test
+  @Tag("gate")
   void dualStackService_bothAddressesAreServed_andAreReleasedWhenThePoolIsDeleted() {
     kubectl("apply", "-f", SAMPLES + "dual-stack/");
 
@@ -110,6 +111,7 @@ class ChainIT {
   }
 
   @Test
+  @Tag("gate")
   void addressFreed_isAssignedToThePendingService() {
     var pool = "metallb.io/address-pool: single";
     cluster.configure(Cluster.annotated("holder", pool));
@@ -123,6 +125,7 @@ class ChainIT {
   }
 
   @Test
+  @Tag("gate")
   void apiServerDown_addressesAreStillAnswered_andNothingMovesWhenItReturns() {
     var address = cluster.serveNew("steady");
     var announcer = cluster.assertOneAnswerer(address);

@@ -20,12 +20,14 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests the check for whether a terminating speaker will be replaced. */
+@Tag("slow")
 class SpeakerSetTest {
   private static final String SETS = "/apis/apps/v1/namespaces/herald-system/daemonsets";
   private static final String PODS = "/api/v1/namespaces/herald-system/pods";

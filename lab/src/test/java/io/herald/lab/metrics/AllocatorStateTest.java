@@ -30,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("actors")
+@Tag("slow")
 class AllocatorStateTest {
   private static final String HOST = "127.0.0.1";
 
