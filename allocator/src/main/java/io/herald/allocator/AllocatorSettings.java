@@ -1,9 +1,9 @@
 package io.herald.allocator;
 
 import io.herald.allocator.placement.PlacementSettings;
+import io.herald.allocator.spread.SpreadSettings;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.Set;
 
 /**
  * The allocator's settings.
@@ -12,8 +12,6 @@ import java.util.Set;
  * @param loadBalancerClass the class of the Services that Herald manages; empty for no class
  * @param honourExcludeLabelStrictly whether excluded nodes announce nothing even when no other can
  * @param quarantine how long an address is not allocated after another host was seen using it
- * @param spreadPools the pools whose addresses may be spread; empty for all
- * @param virtualMacPools the pools whose addresses may have a virtual MAC address; empty for all
  */
 public record AllocatorSettings(
     String node,
@@ -21,8 +19,7 @@ public record AllocatorSettings(
     boolean ignoreExcludeLabel,
     boolean honourExcludeLabelStrictly,
     Duration quarantine,
-    Set<String> spreadPools,
-    Set<String> virtualMacPools) {
+    SpreadSettings spread) {
 
   PlacementSettings placement() {
     return new PlacementSettings(

@@ -138,7 +138,7 @@ final class SpreadTerm {
   }
 
   private Behavior<Command> start() {
-    planner = new SpreadPlanner(table, settings.placement(), settings.spreadPools());
+    planner = new SpreadPlanner(table, settings.placement(), settings.spread());
     return plan();
   }
 
@@ -152,7 +152,7 @@ final class SpreadTerm {
         published = true;
         publisher.tell(new TablePublisher.Publish<>(new Table<>(Done.getInstance(), table)));
       }
-      var macs = new VirtualMacRequests(input, settings.virtualMacPools());
+      var macs = new VirtualMacRequests(input, settings.spread());
       publishServed(input, macs.addresses());
       conditions.accept(
           Stream.concat(

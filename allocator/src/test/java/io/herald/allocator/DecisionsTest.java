@@ -23,6 +23,7 @@ import io.herald.allocator.allocation.MultiAddressGate;
 import io.herald.allocator.placement.PlacementSettings;
 import io.herald.allocator.plan.Planner;
 import io.herald.allocator.report.ReportedClaims;
+import io.herald.allocator.spread.SpreadSettings;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -49,7 +50,12 @@ class DecisionsTest {
   private final Decisions decisions =
       new Decisions(
           new AllocatorSettings(
-              "a", Optional.empty(), false, false, Duration.ZERO, Set.of(), Set.of()),
+              "a",
+              Optional.empty(),
+              false,
+              false,
+              Duration.ZERO,
+              new SpreadSettings(true, Set.of(), Set.of(), Duration.ofSeconds(5))),
           update -> {},
           event -> {},
           routes -> {},

@@ -27,6 +27,7 @@ import io.herald.actors.protocol.AllocatorCommand;
 import io.herald.actors.replication.PlanParts;
 import io.herald.actors.replication.ReplicatedReports;
 import io.herald.allocator.observation.ProxyHealth;
+import io.herald.allocator.spread.SpreadSettings;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -62,7 +63,12 @@ public final class TestSpeaker {
 
   static final AllocatorSettings SETTINGS =
       new AllocatorSettings(
-          "n1", Optional.empty(), false, false, Duration.ofMinutes(10), Set.of(), Set.of());
+          "n1",
+          Optional.empty(),
+          false,
+          false,
+          Duration.ofMinutes(10),
+          new SpreadSettings(true, Set.of(), Set.of(), Duration.ofSeconds(5)));
 
   /** Every kube-proxy serves every Service. */
   static final ProxyHealth PROXIES = (host, port) -> CompletableFuture.completedFuture(true);

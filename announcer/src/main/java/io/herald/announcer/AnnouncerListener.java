@@ -23,4 +23,7 @@ public interface AnnouncerListener {
 
   /** This node has taken over an address from a dead node, ahead of the plan. */
   default void tookOver(IpAddress address) {}
+
+  /** A node that was considered dead, or had lost a carrier, is back. */
+  default void returned(String node) {}
 }

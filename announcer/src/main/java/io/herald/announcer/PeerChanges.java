@@ -12,9 +12,11 @@ import io.herald.announcer.takeover.SituationTracker;
 import io.herald.health.NodeHealthView;
 import io.herald.health.liveness.NodeState;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -36,6 +38,10 @@ final class PeerChanges {
   private final SituationTracker tracker;
   private final Reconciliation reconciliation;
   private final Claims claims;
+
+  /** How many interfaces of each node have a carrier. */
+  private final Map<String, Long> carriers = new HashMap<>();
+
   private Map<String, NodeState> states = Map.of();
 
   PeerChanges(
@@ -70,6 +76,13 @@ final class PeerChanges {
         .forEach(node -> affected.addAll(tracker.sharedWith(node)));
 
     affected.forEach(reconciliation::reconcile);
+    reports.forEach(
+        (node, report) -> {
+          long now = report.links().stream().filter(Link::carrier).count();
+          if (now > Objects.requireNonNullElse(carriers.put(node, now), now)) {
+            speaker.listener().returned(node);
+          }
+        });
   }
 
   /** Reports that the nodes of these claims are running. */
@@ -95,6 +108,7 @@ final class PeerChanges {
         .addKeyValue("node", node)
         .addKeyValue("status", status)
         .addKeyValue("before", before)
+        .addKeyValue("awaited", now.awaited().contains(node))
         .addKeyValue(
             "failure",
             Optional.ofNullable(now.failures().get(node)).map(NodeFailure::describe).orElse("none"))
@@ -107,6 +121,9 @@ final class PeerChanges {
       // It may answer for the same addresses: the node with the lower epoch yields at once.
       claims.tellAll(node);
       if (before == NodeStatus.NODE_DOWN) {
+        if (status == NodeStatus.UP) {
+          speaker.listener().returned(node);
+        }
         speaker.out().toController(ControllerCommand.Signal.REANNOUNCE, REANNOUNCE_AFTER);
       }
     }

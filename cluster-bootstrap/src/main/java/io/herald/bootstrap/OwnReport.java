@@ -5,16 +5,22 @@ import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
+import akka.actor.typed.javadsl.TimerScheduler;
 import akka.cluster.typed.Cluster;
+import io.herald.actors.net.Cidr;
+import io.herald.actors.net.IpAddress;
 import io.herald.actors.net.Link;
+import io.herald.actors.nodes.NodeFeed;
 import io.herald.actors.plan.Fitness;
 import io.herald.actors.plan.Lane;
 import io.herald.actors.plan.SpeakerReport;
 import io.herald.actors.replication.Replicas;
 import io.herald.announcer.takeover.DebouncedLinks;
+import io.herald.bootstrap.settings.Settings;
 import io.herald.datapath.served.NodeRules;
 import io.herald.health.NodeChecks;
 import io.herald.health.peers.HelloPort;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
@@ -35,7 +41,9 @@ final class OwnReport {
   }
 
   private final ActorContext<Command> context;
+  private final TimerScheduler<Command> timers;
   private final String node;
+  private final Settings.Liveness liveness;
   private final HelloPort hello;
   private final Optional<NodeRules> dataPath;
   private final ActorRef<Replicas.ReporterCommand> reporter;
@@ -47,12 +55,15 @@ final class OwnReport {
 
   private OwnReport(
       ActorContext<Command> context,
-      String node,
+      TimerScheduler<Command> timers,
+      Settings settings,
       HelloPort hello,
       Optional<NodeRules> dataPath,
       ActorRef<Replicas.ReporterCommand> reporter) {
     this.context = context;
-    this.node = node;
+    node = settings.node().name();
+    liveness = settings.liveness();
+    this.timers = timers;
     this.hello = hello;
     this.dataPath = dataPath;
     this.reporter = reporter;
@@ -61,12 +72,15 @@ final class OwnReport {
   }
 
   static Behavior<Command> create(
-      String node,
+      Settings settings,
       HelloPort hello,
       Optional<NodeRules> dataPath,
       ActorRef<Replicas.ReporterCommand> reporter) {
     return Behaviors.setup(
-        context -> new OwnReport(context, node, hello, dataPath, reporter).receive());
+        context ->
+            Behaviors.withTimers(
+                timers ->
+                    new OwnReport(context, timers, settings, hello, dataPath, reporter).receive()));
   }
 
   private Behavior<Command> receive() {
@@ -100,12 +114,33 @@ final class OwnReport {
   }
 
   private Behavior<Command> publish() {
+    steadyLinks.delayLosses(lossDelay());
     List<Link> reported = steadyLinks.update(links, System.nanoTime());
-    if (steadyLinks.isWaiting()) {
-      context.scheduleOnce(Fitness.TOLERATED, context.getSelf(), Event.REFRESH);
+    if (steadyLinks.isWaiting() && !timers.isTimerActive(Event.REFRESH)) {
+      timers.startSingleTimer(Event.REFRESH, Fitness.TOLERATED);
     }
     runningLane.ifPresent(lane -> reporter.tell(new Replicas.Report(report(lane, reported))));
     return Behaviors.same();
+  }
+
+  /**
+   * The others notice by themselves when the hello's interface loses its carrier. A report of that
+   * would reach them only afterwards, and move addresses even if the switch had failed for all
+   * nodes.
+   */
+  private Duration lossDelay() {
+    IpAddress own = IpAddress.of(hello.local().getAddress());
+    if (links.stream()
+        .noneMatch(
+            link ->
+                !link.carrier()
+                    && link.subnets().stream().map(Cidr::address).anyMatch(own::equals))) {
+      return liveness.takeoverDelay();
+    }
+    boolean cutOff = !NodeFeed.of(context.getSystem()).current().awaited().isEmpty();
+    return cutOff
+        ? Duration.ofDays(1)
+        : liveness.takeoverDelay().plus(liveness.helloDeadline().multipliedBy(2));
   }
 
   private SpeakerReport report(Lane lane, List<Link> reported) {

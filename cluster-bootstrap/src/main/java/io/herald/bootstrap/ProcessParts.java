@@ -1,5 +1,6 @@
 package io.herald.bootstrap;
 
+import io.herald.actors.net.IpAddress;
 import io.herald.actors.nodes.NodeView;
 import io.herald.actors.spread.SpreadAddress;
 import io.herald.actors.state.ClusterState;
@@ -48,6 +49,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -143,19 +145,43 @@ public final class ProcessParts implements AutoCloseable {
 
   private void registerSpreadStatus(SpeakerContext context, NodeRules path) {
     var shares = new Shares(context.settings().node().name(), path.spreading());
-    Supplier<String> problem = () -> path.status().problem();
-    speakerState.spread(
-        () -> path.spreading().table().stream().map(SpreadAddress::address).toList());
+    Supplier<String> problem =
+        () -> context.settings().spread().enabled() ? path.status().problem() : "";
+    speakerState.served(() -> servedAddresses(path.spreading()));
+    StateSections.registerRings(context.state(), path.spreading()::rings);
     SpreadMetrics.register(new Registrar(context.metrics()), shares, problem);
     StateSections.register(context.state(), shares, problem);
     SpreadMetrics.register(new Registrar(context.metrics()), path.served()::status);
     StateSections.registerRules(context.state(), path.served()::status);
   }
 
+  private List<IpAddress> servedAddresses(DataPath path) {
+    Stream<IpAddress> ordinary =
+        path.rings().nodes().isEmpty()
+            ? Stream.empty()
+            : clusterState.plan().assignments().keySet().stream();
+    return Stream.concat(path.table().stream().map(SpreadAddress::address), ordinary).toList();
+  }
+
+  private void watchTakeovers(Registrar registrar, Settings settings) {
+    var premature =
+        new PrematureTakeovers(
+            clusterState,
+            (node, family) ->
+                dataPath()
+                    .filter(rules -> rules.spreading().rings().reaches(node, family))
+                    .isPresent(),
+            message -> NodeEvents.warn(settings, "PrematureTakeover", message),
+            System::nanoTime);
+    speakerState.takeoverListener(premature);
+    registrar.value(Catalogue.PREMATURE_TAKEOVERS, premature::count);
+  }
+
   private void registerMetrics(SpeakerContext context, PeerViews peers) {
     var registrar = new Registrar(context.metrics());
     AllocatorMetrics.register(registrar, speakerState);
     AnnouncementMetrics.register(registrar, speakerState, context.settings().node().name());
+    watchTakeovers(registrar, context.settings());
     apiTraffic.register(registrar);
     dhcpMetrics.register(registrar);
     HelloMetrics.register(registrar, hello().service()::stats, peers);
@@ -171,13 +197,13 @@ public final class ProcessParts implements AutoCloseable {
   }
 
   private void openDataPath(Wire open, Settings settings) {
-    if (settings.spread().enabled()) {
+    if (settings.nodeRules().enabled()) {
       String node = settings.node().name();
       var options =
           new AddressRules.Options(
               settings.spread().skipDeadPods(),
               settings.spread().answerPing(),
-              settings.spread().virtualMacs());
+              settings.spread().enabled() && settings.spread().virtualMacs());
       var served =
           closeOnExit(
               AddressRules.start(
@@ -185,7 +211,13 @@ public final class ProcessParts implements AutoCloseable {
       open.onReclaim(served::reclaim);
       dataPath =
           new NodeRules(
-              closeOnExit(DataPath.start(node, Nft.INSTALLED, new PathProbeSender(open))), served);
+              closeOnExit(
+                  DataPath.start(
+                      node,
+                      Nft.INSTALLED,
+                      () -> new PathProbeSender(open),
+                      settings.nodeRules().silentNodeTimeout())),
+              served);
     }
   }
 
@@ -249,7 +281,7 @@ public final class ProcessParts implements AutoCloseable {
     return Optional.ofNullable(bgp);
   }
 
-  /** Returns the data path, if spreading is enabled on this node. */
+  /** Returns the data path, if the node rules are on. */
   public Optional<NodeRules> dataPath() {
     return Optional.ofNullable(dataPath);
   }

@@ -38,6 +38,7 @@ record ReplicaRelay(
     controller.tell(new ControllerCommand.PlanChanged(newest));
     health.tell(new HealthMonitor.PlanChanged(newest));
     checks.tell(new NodeChecks.PlanChanged(newest));
+    dataPath.ifPresent(rules -> rules.spreading().plan(newest));
   }
 
   private void onReports(Map<String, SpeakerReport> reports) {

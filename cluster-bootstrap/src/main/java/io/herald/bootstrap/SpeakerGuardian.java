@@ -130,7 +130,7 @@ public final class SpeakerGuardian {
     var reporter = children.spawn(Replicas.reporter(), "reporter");
     var ownReport =
         children.spawn(
-            OwnReport.create(node, parts.hello(), parts.dataPath(), reporter), "own-report");
+            OwnReport.create(settings, parts.hello(), parts.dataPath(), reporter), "own-report");
     var receivers =
         new AnnouncementController.Receivers(allocator, evidenceTo(health), courier::tell);
     var controller = startController(receivers, takeover, ownReport);
@@ -201,12 +201,20 @@ public final class SpeakerGuardian {
             courier,
             new HelloKeys(speaker.keys()::forHello),
             new KubeletClient(parts.hello().local().getAddress()),
+            lan(),
             speaker.cluster()::foreign);
     var health =
         children.spawn(
-            HealthMonitor.create(node, parts.addresses().canStandIn(), setup), "health", URGENT);
+            HealthMonitor.create(
+                node, parts.addresses().canStandIn(), settings.liveness().takeoverDelay(), setup),
+            "health",
+            URGENT);
     speaker.keys().listen(() -> health.tell(new HealthMonitor.KeysChanged()));
     return health;
+  }
+
+  private LanProbes lan() {
+    return parts.wire().map(LanProbes.class::cast).orElse(LanProbes.NONE);
   }
 
   private static Consumer<NodeEvidence> evidenceTo(ActorRef<HealthMonitor.Command> health) {
@@ -239,7 +247,7 @@ public final class SpeakerGuardian {
   private Behavior<DeadNodeCommand> deadNodes(ActorRef<HealthMonitor.Command> health) {
     boolean marks =
         settings.kubernetes().enabled() && settings.kubernetes().withdrawDeadEndpoints();
-    boolean skips = settings.spread().enabled() && settings.spread().skipDeadPods();
+    boolean skips = settings.nodeRules().enabled() && settings.spread().skipDeadPods();
     return DeadNodes.create(
         new DeadNodes.Setup(
             node,
@@ -250,7 +258,7 @@ public final class SpeakerGuardian {
                 parts.dataPath().ifPresent(rules -> rules.served().updateDeadNodes(condemned)),
             evidenceTo(health)),
         parts.hello().local(),
-        parts.wire().map(LanProbes.class::cast).orElse(LanProbes.NONE),
+        lan(),
         marks ? Optional.of(podWithdrawal()) : Optional.empty());
   }
 

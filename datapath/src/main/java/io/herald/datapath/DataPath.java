@@ -4,6 +4,7 @@ import io.herald.actors.net.IpAddress;
 import io.herald.actors.net.IpFamily;
 import io.herald.actors.nodes.NodeView;
 import io.herald.actors.plan.DataPathStatus;
+import io.herald.actors.plan.Plan;
 import io.herald.actors.plan.SpeakerReport;
 import io.herald.actors.spread.SpreadAddress;
 import io.herald.actors.watchdog.Loop;
@@ -20,45 +21,60 @@ import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * This node's part in spreading. It lives as long as the process and has its own thread. Its rules
- * outlive the process, so that a restart of the speaker disturbs no connection. Thread-safe.
+ * This node's part in spreading, and in keeping the connections of addresses that have moved. It
+ * lives as long as the process and has its own thread. Its rules outlive the process, so that a
+ * restart of the speaker disturbs no connection. Thread-safe.
  */
 public final class DataPath implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(DataPath.class);
 
-  private static final Duration INTERVAL = Duration.ofMillis(450);
-
   private final Nft nft;
   private final Loop loop = new Loop("herald-datapath", this::round);
   private final AtomicReference<Inputs> inputs =
-      new AtomicReference<>(new Inputs(Optional.empty(), Map.of(), NodeView.EMPTY));
+      new AtomicReference<>(new Inputs(Optional.empty(), Plan.EMPTY, Map.of(), NodeView.EMPTY));
   private volatile DataPathStatus status = DataPathStatus.STARTING;
   private volatile Optional<Ruleset> activeRuleset = Optional.empty();
+  private volatile RingStatus rings = new RingStatus("", Map.of());
   private volatile Runnable listener = () -> {};
 
   /** It belongs to the loop's thread. */
   private final Reconciler reconciler;
 
-  private DataPath(String node, Nft nft, Consumer<List<PathProbe>> wire) {
+  private DataPath(
+      String node,
+      Nft nft,
+      Supplier<Consumer<List<PathProbe>>> senders,
+      Duration silentNodeTimeout) {
     this.nft = nft;
-    reconciler = new Reconciler(node, nft, Kernel::read, wire, System::nanoTime);
+    reconciler =
+        new Reconciler(node, nft, Kernel::read, senders, silentNodeTimeout, System::nanoTime);
   }
 
-  /** Starts the thread. The kernel's rules stay as they are until there is a table. */
-  public static DataPath start(String node, Nft nft, Consumer<List<PathProbe>> wire) {
-    DataPath path = new DataPath(node, nft, wire);
+  /**
+   * Starts the thread. The kernel's rules stay as they are until there is a table.
+   *
+   * @param senders makes a sender for each series of probes
+   * @param silentNodeTimeout how long connections wait for a node that does not answer
+   */
+  public static DataPath start(
+      String node,
+      Nft nft,
+      Supplier<Consumer<List<PathProbe>>> senders,
+      Duration silentNodeTimeout) {
+    DataPath path = new DataPath(node, nft, senders, silentNodeTimeout);
     path.loop.start();
     return path;
   }
 
   /** Takes the allocator's table. */
   public void table(List<SpreadAddress> table) {
-    update(now -> new Inputs(Optional.of(table), now.reports(), now.nodes()));
+    update(now -> new Inputs(Optional.of(table), now.plan(), now.reports(), now.nodes()));
   }
 
   /** The allocator's table. */
@@ -66,14 +82,23 @@ public final class DataPath implements AutoCloseable {
     return inputs.get().table().orElse(List.of());
   }
 
+  /** Takes the plan, which lists the layer 2 addresses. */
+  public void plan(Plan plan) {
+    update(now -> new Inputs(now.table(), plan, now.reports(), now.nodes()));
+  }
+
+  public RingStatus rings() {
+    return rings;
+  }
+
   /** Takes the reports of all speakers, by node name. */
   public void reports(Map<String, SpeakerReport> reports) {
-    update(now -> new Inputs(now.table(), reports, now.nodes()));
+    update(now -> new Inputs(now.table(), now.plan(), reports, now.nodes()));
   }
 
   /** Takes this speaker's view of the other nodes. */
   public void nodes(NodeView nodes) {
-    update(now -> new Inputs(now.table(), now.reports(), nodes));
+    update(now -> new Inputs(now.table(), now.plan(), now.reports(), nodes));
   }
 
   private void update(UnaryOperator<Inputs> change) {
@@ -111,7 +136,8 @@ public final class DataPath implements AutoCloseable {
   private void round(Progress progress) throws InterruptedException {
     Inputs current = inputs.get();
     boolean unfinished = reconciler.reconcile(current);
-    activeRuleset = reconciler.activeRuleset();
+    activeRuleset = reconciler.activeRuleset().filter(active -> active.schema().spreads());
+    rings = reconciler.ringStatus();
     DataPathStatus next = reconciler.status();
     if (!next.equals(status)) {
       status = next;
@@ -119,9 +145,7 @@ public final class DataPath implements AutoCloseable {
     }
     if (!unfinished && inputs.get().equals(current)) {
       progress.markIdle();
-      LockSupport.parkNanos(
-          this,
-          (table().isEmpty() && status.settled() ? Reconciler.RETRY_INTERVAL : INTERVAL).toNanos());
+      LockSupport.parkNanos(this, reconciler.pause());
     }
   }
 

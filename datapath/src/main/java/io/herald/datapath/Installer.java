@@ -17,8 +17,6 @@ final class Installer {
   /** The time between checks that the tables still exist. */
   private static final Duration CHECK_INTERVAL = Duration.ofSeconds(2);
 
-  private static final Duration RENEWAL_INTERVAL = Duration.ofSeconds(15);
-
   private final Nft nft;
   private @Nullable Ruleset ruleset;
   private boolean removed;
@@ -36,7 +34,7 @@ final class Installer {
 
   /** Applies one transaction if any is needed, and returns whether the target is reached. */
   boolean step(Target target, long now) throws IOException, InterruptedException {
-    if (target.addresses().isEmpty()) {
+    if (target.schema().devices().isEmpty()) {
       remove();
       return true;
     }
@@ -57,7 +55,7 @@ final class Installer {
     if (isLost(current, now)) {
       return false;
     }
-    if (current.isHooked() && now - renewedAt >= RENEWAL_INTERVAL.toNanos()) {
+    if (current.isHooked() && now - renewedAt >= current.schema().renewalInterval().toNanos()) {
       nft.apply(declarations + current.renewal(), current.leaseSet());
       renewedAt = now;
     }
@@ -72,7 +70,9 @@ final class Installer {
 
   private Set<String> existing() throws IOException, InterruptedException {
     Set<String> tables = nft.tables();
-    log.atInfo().addKeyValue("replacing", tables).log("loading the rules for spread addresses");
+    log.atInfo()
+        .addKeyValue("replacing", tables)
+        .log("loading the rules that pass packets between nodes");
     return tables;
   }
 
@@ -81,7 +81,7 @@ final class Installer {
       return false;
     }
     checkedAt = now;
-    return !current.isAmong(nft.tables());
+    return !current.exists(nft::isKnownToExist) && !current.exists(nft.tables()::contains);
   }
 
   /** Deletes all of Herald's tables. */
@@ -91,7 +91,7 @@ final class Installer {
       Set<String> tables = nft.tables();
       if (!tables.isEmpty()) {
         nft.apply(Ruleset.deletion(tables));
-        log.info("removed the rules for spread addresses");
+        log.info("removed the rules that pass packets between nodes");
       }
       removed = true;
     }

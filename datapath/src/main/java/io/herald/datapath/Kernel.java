@@ -68,14 +68,18 @@ public final class Kernel {
   /** Why the rules cannot work on this node; empty if they can. */
   static String problem(Nft nft) throws InterruptedException {
     try {
-      if (NetworkInterface.getByName("kube-ipvs0") != null) {
-        return "kube-proxy runs in IPVS mode; use iptables or nftables mode, and delete the interface kube-ipvs0";
-      }
       nft.check(Ruleset.sample());
       return "";
     } catch (IOException e) {
       return explain(e);
     }
+  }
+
+  /** Why no address can be spread here although the rules work; empty if any can. */
+  static String spreadingProblem() {
+    return Files.exists(DEVICES.resolve("kube-ipvs0"))
+        ? "kube-proxy runs in IPVS mode; use iptables or nftables mode, and delete the interface kube-ipvs0"
+        : "";
   }
 
   /** The error of nft, with its usual cause. */

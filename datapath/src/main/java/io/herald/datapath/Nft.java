@@ -2,6 +2,7 @@ package io.herald.datapath;
 
 import io.herald.actors.net.IpAddress;
 import io.herald.actors.net.IpFamily;
+import io.herald.datapath.netlink.NfTables;
 import io.herald.datapath.rules.Schema;
 import io.herald.datapath.rules.Sighting;
 import java.io.IOException;
@@ -13,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -22,7 +24,10 @@ public final class Nft {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   /** The program in Herald's image, and where Debian installs it. */
-  public static final Nft INSTALLED = new Nft(List.of("/usr/sbin/nft"));
+  public static final Nft INSTALLED =
+      new Nft(
+          (input, arguments) -> execute(List.of("/usr/sbin/nft"), TIMEOUT, input, arguments),
+          NfTables::exists);
 
   private static final int MAX_MESSAGE = 300;
   private static final String ERROR = "Error: ";
@@ -59,6 +64,7 @@ public final class Nft {
   }
 
   private final Program program;
+  private final Predicate<String> knownTables;
   private volatile boolean isolated;
 
   /** {@code command} starts nft; it is a list so that tests can enter a network namespace. */
@@ -71,7 +77,17 @@ public final class Nft {
   }
 
   Nft(Program program) {
+    this(program, table -> false);
+  }
+
+  private Nft(Program program, Predicate<String> knownTables) {
     this.program = program;
+    this.knownTables = knownTables;
+  }
+
+  /** Returns whether a table is known to exist, without starting the program. */
+  public boolean isKnownToExist(String table) {
+    return knownTables.test(table);
   }
 
   /** Applies a script in one transaction. It must declare every table and set that it uses. */

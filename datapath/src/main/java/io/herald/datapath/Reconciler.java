@@ -1,9 +1,13 @@
 package io.herald.datapath;
 
 import io.herald.actors.net.IpAddress;
+import io.herald.actors.net.Link;
+import io.herald.actors.nodes.NodeStatus;
 import io.herald.actors.nodes.NodeView;
 import io.herald.actors.plan.CheckReport.KubeProxy;
 import io.herald.actors.plan.DataPathStatus;
+import io.herald.actors.plan.Plan;
+import io.herald.actors.plan.PlanVersion;
 import io.herald.actors.plan.SpeakerReport;
 import io.herald.actors.spread.SpreadAddress;
 import io.herald.datapath.rules.HostState;
@@ -15,6 +19,7 @@ import io.herald.datapath.rules.Target;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -40,12 +45,20 @@ final class Reconciler {
 
   private static final Duration HOST_INTERVAL = Duration.ofSeconds(2);
 
+  private static final Duration ROUND_INTERVAL = Duration.ofMillis(450);
+
+  /** The table arrives within this time after the plan, unless no address was ever spread. */
+  static final Duration TABLE_TIMEOUT = Duration.ofSeconds(5);
+
   /** A transaction also fails if the ruleset was just flushed, which is a transient problem. */
   static final int MAX_FAILURES = 3;
 
   /** What the rules are made from. The table is empty until the allocator's has been read. */
   record Inputs(
-      Optional<List<SpreadAddress>> table, Map<String, SpeakerReport> reports, NodeView nodes) {}
+      Optional<List<SpreadAddress>> table,
+      Plan plan,
+      Map<String, SpeakerReport> reports,
+      NodeView nodes) {}
 
   enum State {
     /** The kernel has not been checked yet. */
@@ -58,7 +71,7 @@ final class Reconciler {
     LOADING,
     /** Packets pass the rules, and some changes are not applied yet. */
     UPDATING,
-    /** The rules are those of the table. There are none if no address is spread here. */
+    /** The rules are those of the table. There are none if no packet is passed on here. */
     CURRENT
   }
 
@@ -67,12 +80,15 @@ final class Reconciler {
   private final LongSupplier clock;
   private final Installer installer;
   private final PathProber prober;
+  private final RingProber rings;
 
   private State state = State.UNCHECKED;
   private String problem = "";
+  private String spreadingProblem = "";
   private long checkedAt;
   private int failures;
   private OptionalLong joinedAt = OptionalLong.empty();
+  private OptionalLong plannedAt = OptionalLong.empty();
   private HostState host = HostState.PLAIN;
   private OptionalLong hostReadAt = OptionalLong.empty();
   private @Nullable Inputs inputs;
@@ -89,14 +105,16 @@ final class Reconciler {
       String node,
       Nft nft,
       Supplier<HostState> kernel,
-      Consumer<List<PathProbe>> wire,
+      Supplier<Consumer<List<PathProbe>>> senders,
+      Duration silentNodeTimeout,
       LongSupplier clock) {
     this.nft = nft;
     this.kernel = kernel;
     this.clock = clock;
     installer = new Installer(nft);
-    prober = new PathProber(nft, wire, clock);
-    view = LocalView.of(node);
+    prober = new PathProber(nft, senders.get(), clock);
+    rings = new RingProber(silentNodeTimeout, senders.get(), clock);
+    view = LocalView.of(node, silentNodeTimeout);
   }
 
   State state() {
@@ -113,8 +131,34 @@ final class Reconciler {
     boolean hasRunLongEnough =
         joinedAt.isPresent() && clock.getAsLong() - joinedAt.getAsLong() >= SETTLING_TIME.toNanos();
     return new DataPathStatus(
-            problem, loaded && hasRunLongEnough, installed, held, prober.results(), false)
+            problem.isEmpty() ? spreadingProblem : problem,
+            loaded && hasRunLongEnough,
+            installed,
+            held,
+            prober.results(),
+            false)
         .withPods(prober.pods());
+  }
+
+  /** Returns which connections survive a move to this node. */
+  RingStatus ringStatus() {
+    return new RingStatus(problem, hasRings() ? rings.provedNodes() : Map.of());
+  }
+
+  private boolean hasRings() {
+    return problem.isEmpty()
+        && activeRuleset().filter(active -> active.schema().hasRings()).isPresent();
+  }
+
+  /** Returns the nanoseconds until the next round, unless the inputs change before. */
+  long pause() {
+    boolean idle =
+        inputs != null
+            && inputs.table().filter(List::isEmpty).isPresent()
+            && failures == 0
+            && status().settled();
+    long pause = (idle || state == State.UNSUPPORTED ? RETRY_INTERVAL : ROUND_INTERVAL).toNanos();
+    return hasRings() && failures == 0 ? Math.min(pause, rings.dueIn()) : pause;
   }
 
   /** Makes one round, and returns whether the next one should follow at once. */
@@ -126,15 +170,17 @@ final class Reconciler {
         || problem.equals(KubeProxy.REPLACED)
         || (state == State.UNSUPPORTED && now - checkedAt >= RETRY_INTERVAL.toNanos())) {
       setProblem(Kernel.problem(nft), now);
+      spreadingProblem = Kernel.spreadingProblem();
     }
-    observe(next, now);
+    observe(withTable(next, now), now);
     if (state == State.UNSUPPORTED || target == null) {
       return false;
     }
     try {
       install(target, next.reports(), now);
+      boolean ringChanged = probeRings(next);
       failures = 0;
-      return state != State.CURRENT;
+      return ringChanged || state != State.CURRENT;
     } catch (IOException e) {
       log.atDebug().setCause(e).log("cannot change the rules for spread addresses");
       // The tables, or a port of a bridge, may have vanished.
@@ -155,26 +201,59 @@ final class Reconciler {
     installer.remove();
   }
 
+  /** Stops waiting for a table that the allocator has had no reason to write. */
+  private Inputs withTable(Inputs next, long now) {
+    if (plannedAt.isEmpty() && !next.plan().version().equals(PlanVersion.NONE)) {
+      plannedAt = OptionalLong.of(now);
+    }
+    boolean overdue =
+        plannedAt.isPresent() && now - plannedAt.getAsLong() >= TABLE_TIMEOUT.toNanos();
+    return next.table().isEmpty() && overdue
+        ? new Inputs(Optional.of(List.of()), next.plan(), next.reports(), next.nodes())
+        : next;
+  }
+
+  private boolean probeRings(Inputs next) throws IOException {
+    List<Link> links =
+        Optional.ofNullable(next.reports().get(view.self()))
+            .map(SpeakerReport::links)
+            .orElse(List.of());
+    boolean changed = hasRings() && rings.probe(activeRuleset().orElseThrow(), next.nodes(), links);
+    if (changed) {
+      // The next round then makes a new target.
+      inputs = null;
+    }
+    return changed;
+  }
+
   private void observe(Inputs next, long now) {
     SpeakerReport own = next.reports().get(view.self());
     if (own == null || own.dataPath().isEmpty()) {
       return;
     }
     List<SpreadAddress> table = next.table().orElse(List.of());
-    HostState nextHost = table.isEmpty() ? host : readHost(now);
-    if (next.equals(inputs) && nextHost.equals(host) && view.at(now).equals(view)) {
+    HostState nextHost = readHost(table.isEmpty() ? RETRY_INTERVAL : HOST_INTERVAL, now);
+    Set<String> heard = view.skippedSince().isEmpty() ? Set.of() : heard(next.nodes());
+    if (next.equals(inputs) && nextHost.equals(host) && view.at(now).hearing(heard).equals(view)) {
       return;
+    }
+    if (next.table().isPresent()
+        && (inputs == null
+            || target == null
+            || !next.plan().equals(inputs.plan())
+            || !next.reports().equals(inputs.reports()))) {
+      rings.update(next, own);
     }
     inputs = next;
     host = nextHost;
-    view = view.next(table, next.reports(), next.nodes(), now);
+    view = view.next(table, next.reports(), next.nodes(), now).hearing(heard);
     held =
         table.stream()
             .map(SpreadAddress::address)
             .filter(host.addresses()::contains)
             .collect(Collectors.toSet());
     if (next.table().isPresent()) {
-      target = Target.of(table, next.reports(), view, host);
+      target = Target.of(table, rings.addresses(), rings.rings(), next.reports(), view, host);
       probes = null;
     }
     // The hello is watched only between members of one cluster.
@@ -183,13 +262,24 @@ final class Reconciler {
     }
   }
 
-  private HostState readHost(long now) {
-    if (hostReadAt.isPresent() && now - hostReadAt.getAsLong() < HOST_INTERVAL.toNanos()) {
+  /**
+   * A node that is back stays skipped until its speaker has settled, which can outlast the timeout.
+   */
+  private Set<String> heard(NodeView nodes) {
+    Set<String> heard = new HashSet<>(nodes.names(entry -> entry.status() == NodeStatus.UP));
+    heard.removeAll(nodes.failures().keySet());
+    rings.rings().values().forEach(ring -> ring.members().forEach(peer -> heard.add(peer.node())));
+    return heard;
+  }
+
+  private HostState readHost(Duration maxAge, long now) {
+    if (hostReadAt.isPresent() && now - hostReadAt.getAsLong() < maxAge.toNanos()) {
       return host;
     }
     try {
       HostState read = kernel.get();
       hostReadAt = OptionalLong.of(now);
+      spreadingProblem = Kernel.spreadingProblem();
       return read;
     } catch (UncheckedIOException e) {
       log.debug("an interface changed while it was read", e);
@@ -204,7 +294,7 @@ final class Reconciler {
     if (reached) {
       state = State.CURRENT;
       installed = next.unverified();
-      if (active.isPresent()) {
+      if (active.isPresent() && next.schema().spreads()) {
         if (probes == null) {
           probes = PathProbePlan.of(next, reports, held);
         }
@@ -222,7 +312,9 @@ final class Reconciler {
 
   private void setProblem(String next, long now) {
     if (!next.isEmpty() && !next.equals(problem)) {
-      log.atWarn().addKeyValue("reason", next).log("this node cannot spread addresses");
+      log.atWarn()
+          .addKeyValue("reason", next)
+          .log("this node cannot spread addresses, or keep connections when an address moves");
     }
     problem = next;
     checkedAt = now;

@@ -4,9 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.herald.actors.net.IpAddress;
 import io.herald.actors.nodes.NodeStatus;
+import io.herald.actors.plan.DataPathStatus;
 import io.herald.actors.plan.PathResult;
 import io.herald.actors.plan.PathResult.Delivery;
+import io.herald.actors.plan.Plan;
+import io.herald.actors.plan.PlanVersion;
 import io.herald.actors.plan.PodReach;
+import io.herald.actors.plan.SpeakerReport;
 import io.herald.actors.spread.SpreadAddress;
 import io.herald.datapath.Reconciler.State;
 import io.herald.datapath.rules.HostState;
@@ -14,6 +18,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -30,6 +35,8 @@ class ReconcilerTest {
   private final Set<String> tables = new TreeSet<>();
   private final List<String> scripts = new ArrayList<>();
   private final List<String> commands = new ArrayList<>();
+  private Plan plan = Plan.EMPTY;
+  private final Map<String, SpeakerReport> reports = ThreeNodes.reports();
   private long now;
   private int failuresToCome;
   private Duration latency = Duration.ZERO;
@@ -37,7 +44,13 @@ class ReconcilerTest {
   private Optional<List<SpreadAddress>> table = Optional.of(ThreeNodes.addresses(120, true));
   private NodeStatus statusOfB = NodeStatus.UP;
   private final Reconciler reconciler =
-      new Reconciler("a", new Nft(this::nft), () -> HostState.PLAIN, probes -> {}, () -> now);
+      new Reconciler(
+          "a",
+          new Nft(this::nft),
+          () -> HostState.PLAIN,
+          () -> probes -> {},
+          ThreeNodes.TIMEOUT,
+          () -> now);
 
   private String nft(String script, String... arguments) throws IOException {
     now += latency.toNanos();
@@ -69,7 +82,7 @@ class ReconcilerTest {
     for (int i = 0; i < count; i++) {
       now += Duration.ofSeconds(1).toNanos();
       reconciler.reconcile(
-          new Reconciler.Inputs(table, ThreeNodes.reports(), ThreeNodes.view(statusOfB)));
+          new Reconciler.Inputs(table, plan, Map.copyOf(reports), ThreeNodes.view(statusOfB)));
     }
     return reconciler.state();
   }
@@ -85,6 +98,15 @@ class ReconcilerTest {
 
     assertThat(rounds(5)).isEqualTo(State.WAITING);
     assertThat(scripts).isEmpty();
+  }
+
+  @Test
+  void tableThatDoesNotFollowThePlan_countsAsEmpty() throws InterruptedException {
+    table = Optional.empty();
+    plan = Plan.of(new PlanVersion(1, 1), List.of(), List.of());
+
+    assertThat(rounds((int) Reconciler.TABLE_TIMEOUT.toSeconds())).isEqualTo(State.WAITING);
+    assertThat(rounds(1)).isEqualTo(State.CURRENT);
   }
 
   @Test
@@ -174,6 +196,22 @@ class ReconcilerTest {
 
     assertThat(commands).startsWith("--file");
     assertThat(scripts.get(0)).endsWith("\nlist set netdev herald-spread-1 rules_lease\n");
+  }
+
+  @Test
+  void nodeThatIsBackBeforeItsSpeakerHasSettled_keepsItsConnections() throws InterruptedException {
+    rounds(10);
+    reports.put("b", reports.get("b").withDataPath(Optional.of(DataPathStatus.STARTING)));
+    statusOfB = NodeStatus.NODE_DOWN;
+    rounds(3);
+    assertThat(scripts)
+        .anyMatch(script -> script.contains("add element ip herald-spread-1 incomplete"));
+
+    statusOfB = NodeStatus.UP;
+    rounds(10);
+
+    assertThat(scripts)
+        .noneMatch(script -> script.contains("delete element ip herald-spread-1 incomplete"));
   }
 
   @Test

@@ -13,6 +13,7 @@ import io.herald.actors.snapshot.ServicePort;
 import io.herald.actors.spread.Backend;
 import io.herald.actors.spread.Ports;
 import io.herald.actors.spread.SpreadAddress;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -24,6 +25,7 @@ import java.util.stream.Stream;
 /** The reports and table entries of the nodes a, b and c. */
 public final class ThreeNodes {
   public static final List<String> NODES = List.of("a", "b", "c");
+  public static final Duration TIMEOUT = Duration.ofSeconds(5);
   public static final ServicePort WEB = new ServicePort("TCP", 80);
   public static final DataPathStatus SETTLED = settled(Set.of());
 

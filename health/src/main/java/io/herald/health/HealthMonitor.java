@@ -25,12 +25,15 @@ import io.herald.health.hello.PeerView;
 import io.herald.health.hello.Suspicion;
 import io.herald.health.hello.WatchPlan;
 import io.herald.health.liveness.NodeStates;
+import io.herald.health.neighbor.LanProbes;
+import io.herald.health.neighbor.NodeIdentity;
 import io.herald.health.peers.HelloCourier;
 import io.herald.health.peers.HelloKeys;
 import io.herald.health.peers.HelloPort;
 import io.herald.health.peers.MemberHosts;
 import io.herald.health.probe.KubeletProbes;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -65,6 +68,7 @@ public final class HealthMonitor {
       HelloCourier courier,
       HelloKeys keys,
       KubeletProbes kubelets,
+      LanProbes lan,
       Consumer<String> onForeignHost) {}
 
   /**
@@ -86,6 +90,9 @@ public final class HealthMonitor {
 
   private record Observed(Observation observation) implements Command {}
 
+  /** This peer is about to be suspected, and no other is heard either. */
+  private record ContactLost(InetSocketAddress peer) implements Command {}
+
   private record Listed(List<PeerView> peers) implements Command {}
 
   private enum Event implements Command {
@@ -101,6 +108,8 @@ public final class HealthMonitor {
 
   private final HelloPort hello;
   private final HealthTracker tracker;
+  private final LanProbes lan;
+  private Optional<LanCheck> lanCheck = Optional.empty();
   private final NodeFeed feed;
   private Listen listener = new Listen(view -> {}, claims -> {});
   private final HelloCourier courier;
@@ -122,6 +131,7 @@ public final class HealthMonitor {
   private HealthMonitor(ActorContext<Command> context, NodeStates states, Setup setup) {
     hello = setup.hello();
     keys = setup.keys();
+    lan = setup.lan();
     courier = setup.courier();
     onForeignHost = setup.onForeignHost();
     ActorRef<Command> self = context.getSelf();
@@ -130,7 +140,15 @@ public final class HealthMonitor {
         new HealthTracker(
             states, setup.kubelets(), result -> self.tell(new Evidence(result)), this::publish);
     membership = new MemberHosts(Cluster.get(context.getSystem()));
-    hello.listen(observation -> self.tell(new Observed(observation)));
+    hello.listen(
+        observation -> {
+          if (observation instanceof Observation.Suspected suspected
+              && suspected.reason() == Suspicion.SILENT
+              && !hello.service().hearsAnyPeer()) {
+            self.tell(new ContactLost(suspected.peer()));
+          }
+          self.tell(new Observed(observation));
+        });
   }
 
   /**
@@ -138,13 +156,16 @@ public final class HealthMonitor {
    *
    * @param canStandIn if false, a node whose speaker is down counts as down
    */
-  public static Behavior<Command> create(String node, boolean canStandIn, Setup setup) {
+  public static Behavior<Command> create(
+      String node, boolean canStandIn, Duration takeoverDelay, Setup setup) {
     return Behaviors.setup(
         context ->
             Behaviors.withTimers(
                 timers ->
                     new HealthMonitor(
-                            context, new NodeStates(node, canStandIn, System::nanoTime), setup)
+                            context,
+                            new NodeStates(node, canStandIn, takeoverDelay, System::nanoTime),
+                            setup)
                         .receive(context, timers)));
   }
 
@@ -154,7 +175,8 @@ public final class HealthMonitor {
     return Behaviors.receive(Command.class)
         .onMessage(Listen.class, next -> run(() -> listen(next)))
         .onMessage(Evidence.class, added -> run(() -> tracker.record(added.evidence())))
-        .onMessageEquals(Event.TICK, () -> run(tracker::tick))
+        .onMessageEquals(Event.TICK, () -> run(() -> onTick(context.getSelf())))
+        .onMessage(ContactLost.class, lost -> run(() -> onContactLost(lost, context.getSelf())))
         .onMessage(ReportsChanged.class, changed -> run(() -> onReports(context, changed)))
         .onMessage(PlanChanged.class, changed -> run(() -> onPlan(changed.plan(), spread)))
         .onMessage(SpreadChanged.class, changed -> run(() -> onPlan(plan, changed.table())))
@@ -169,6 +191,31 @@ public final class HealthMonitor {
   private static Behavior<Command> run(Runnable action) {
     action.run();
     return Behaviors.same();
+  }
+
+  private void onTick(ActorRef<Command> self) {
+    tracker.tick();
+    checkLan(self);
+  }
+
+  private void onContactLost(ContactLost lost, ActorRef<Command> self) {
+    String node = nodes.get(lost.peer());
+    if (node != null && !tracker.needsLanCheck()) {
+      log.info(
+          "no speaker is heard: takeovers wait until another host shows that this node is not cut off");
+      NodeIdentity silent = NodeIdentity.of(reports.get(node), reports.values());
+      lanCheck = Optional.of(new LanCheck(lan, hello, silent, System.nanoTime()));
+      tracker.record(NodeStates::lostContact);
+      checkLan(self);
+    }
+  }
+
+  private void checkLan(ActorRef<Command> self) {
+    if (tracker.needsLanCheck()) {
+      lanCheck
+          .orElseThrow()
+          .run(result -> self.tell(new Evidence(states -> states.lanChecked(result))));
+    }
   }
 
   private void listen(Listen next) {

@@ -43,6 +43,10 @@ public final class HealthTracker {
     return published;
   }
 
+  boolean needsLanCheck() {
+    return nodes.needsLanCheck();
+  }
+
   public void record(NodeEvidence evidence) {
     evidence.addTo(nodes);
     refresh();

@@ -19,6 +19,7 @@ import io.herald.actors.plan.SpeakerReport;
 import io.herald.health.hello.HelloSettings;
 import io.herald.health.hello.MeshKey;
 import io.herald.health.liveness.Kubelet;
+import io.herald.health.neighbor.LanProbes;
 import io.herald.health.peers.HelloCourier;
 import io.herald.health.peers.HelloKeys;
 import io.herald.health.peers.HelloPort;
@@ -151,8 +152,13 @@ class HealthMonitorTest {
       ActorTestKit kit, String node, HelloPort hello) {
     var setup =
         new HealthMonitor.Setup(
-            hello, new HelloCourier(hello), new HelloKeys(List::of), new NoKubelets(), host -> {});
-    return kit.spawn(HealthMonitor.create(node, true, setup));
+            hello,
+            new HelloCourier(hello),
+            new HelloKeys(List::of),
+            new NoKubelets(),
+            LanProbes.NONE,
+            host -> {});
+    return kit.spawn(HealthMonitor.create(node, true, Duration.ZERO, setup));
   }
 
   private static final class NoKubelets implements KubeletProbes {

@@ -201,4 +201,27 @@ public class SpeakerExpectations {
   private String get(String url) {
     return Pages.get(client.namespace(), url, GET_LIMIT);
   }
+
+  /**
+   * Waits until each node has verified that it can pass packets to all others, in this many IP
+   * families.
+   */
+  public void awaitRings(int families) {
+    for (var node : nodes) {
+      Lab.poll(
+          node + " to reach all other nodes with its rules",
+          waitTimeout,
+          () -> Optional.of(node).filter(one -> fullRings(one, nodes.size()) >= families));
+    }
+  }
+
+  /** Returns how many of a node's rings contain all nodes of a cluster of this size. */
+  public static long fullRings(Node node, int size) {
+    var state = ask(node, "/state?section=rings");
+    return state.isBlank()
+        ? 0
+        : Json.read(state).findValues("nodes").stream()
+            .filter(others -> others.size() == size - 1)
+            .count();
+  }
 }

@@ -21,12 +21,15 @@ import java.util.stream.Collectors;
  * @param failures the failed check of each node that has one, this node included
  * @param speakerless the nodes that run no speaker. They can neither announce nor be members, so
  *     only {@link #speakerless(Predicate)} considers them
+ * @param awaited the nodes that seem down but keep their addresses and pods for now, because this
+ *     node may be the one that is cut off, or because takeovers are delayed
  */
 public record NodeView(
     Map<String, Entry> nodes,
     Set<String> watched,
     Map<String, NodeFailure> failures,
-    Map<String, SpeakerlessNode> speakerless) {
+    Map<String, SpeakerlessNode> speakerless,
+    Set<String> awaited) {
 
   public static final NodeView EMPTY = new NodeView(Map.of(), Set.of(), Map.of());
 
@@ -58,16 +61,17 @@ public record NodeView(
     watched = Set.copyOf(watched);
     failures = Map.copyOf(failures);
     speakerless = Map.copyOf(speakerless);
+    awaited = Set.copyOf(awaited);
   }
 
   /** Creates a view of the nodes that run a speaker. */
   public NodeView(
       Map<String, Entry> nodes, Set<String> watched, Map<String, NodeFailure> failures) {
-    this(nodes, watched, failures, Map.of());
+    this(nodes, watched, failures, Map.of(), Set.of());
   }
 
   public NodeView withSpeakerless(Map<String, SpeakerlessNode> next) {
-    return new NodeView(nodes, watched, failures, next);
+    return new NodeView(nodes, watched, failures, next, awaited);
   }
 
   /** Returns the sorted names of the matching nodes without a speaker. */

@@ -1,7 +1,6 @@
 package io.herald.actors.spread;
 
 import io.herald.actors.net.IpAddress;
-import java.time.Duration;
 
 /**
  * A node on the segment of a spread address.
@@ -12,9 +11,6 @@ import java.time.Duration;
  * @param share what part of the traffic it is meant to have
  */
 public record Backend(String node, String link, IpAddress nextHop, Proof proof, Share share) {
-  /** How long the connections of an unreachable node wait for it before they are reset. */
-  public static final Duration DOWN_GRACE = Duration.ofSeconds(30);
-
   /** Whether packets may be passed to a node. */
   public enum Proof {
     /** It is down, lacks the address's rules, or has no result of its path probes yet. */

@@ -26,6 +26,7 @@ public record StateDocument(
     List<DefaultRoute> defaultRoutes,
     Spread spread,
     Rules rules,
+    Rings rings,
     List<PodProbe> podProbes) {
 
   /** Which pods of an address answer this speaker's probes through another node. */
@@ -66,4 +67,12 @@ public record StateDocument(
   public record Skipped(String address, long pods) {}
 
   public record Failure(String purpose, String error) {}
+
+  /** Whether the node rules are on, why they cannot be loaded, and where they pass packets to. */
+  public record Rings(boolean enabled, String problem, List<Ring> segments) {}
+
+  /**
+   * The nodes whose TCP connections survive when an address moves to one of this node's interfaces.
+   */
+  public record Ring(String link, String family, List<String> nodes) {}
 }

@@ -15,6 +15,7 @@ import io.herald.actors.snapshot.ServiceKey;
 import io.herald.allocator.allocation.Annotations;
 import io.herald.allocator.placement.AddressHolders;
 import io.herald.allocator.spread.SpreadInput;
+import io.herald.allocator.spread.SpreadSettings;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -34,18 +35,14 @@ public final class VirtualMacRequests {
   public static final int MAX_ADDRESSES = 64;
 
   private final SpreadInput input;
-  private final Set<String> pools;
+  private final SpreadSettings settings;
   private final Map<MacAddress, IpAddress> granted = new HashMap<>();
   private final Map<ServiceKey, ServiceCondition> conditions = new HashMap<>();
 
-  /**
-   * The oldest Services come first. One request is enough for a shared address.
-   *
-   * @param pools the pools whose addresses may have one; empty for all
-   */
-  public VirtualMacRequests(SpreadInput input, Set<String> pools) {
+  /** The oldest Services come first. One request is enough for a shared address. */
+  public VirtualMacRequests(SpreadInput input, SpreadSettings settings) {
     this.input = input;
-    this.pools = pools;
+    this.settings = settings;
     List<Service> asking =
         input.snapshot().services().values().stream()
             .filter(service -> !value(service).equalsIgnoreCase("false"))
@@ -101,6 +98,12 @@ public final class VirtualMacRequests {
   }
 
   private Optional<ServiceCondition> grant(IpAddress address, AddressHolders holders) {
+    if (!settings.enabled()) {
+      return Optional.of(
+          refusal(
+              "NotEnabled",
+              "virtual MAC addresses are turned off; run bin/install --spread, apply the overlay \"spread\" or set the Helm value speaker.spread.enabled"));
+    }
     if (!isAllowed(address)) {
       return Optional.of(
           refusal(
@@ -131,6 +134,7 @@ public final class VirtualMacRequests {
   }
 
   private boolean isAllowed(IpAddress address) {
+    Set<String> pools = settings.virtualMacPools();
     return pools.isEmpty()
         || input.snapshot().configuration().filter(all -> all.isInAny(pools, address)).isPresent();
   }

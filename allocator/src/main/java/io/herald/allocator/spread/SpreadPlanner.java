@@ -37,6 +37,14 @@ public final class SpreadPlanner {
    */
   static final Duration DOWN_DELAY = Duration.ofSeconds(5);
 
+  /**
+   * A dead node stays listed this much longer than speakers wait, as they may start to wait late.
+   */
+  private static final Duration LISTING_MARGIN = Duration.ofSeconds(25);
+
+  /** Path probes have been lost for about this long when a speaker reports their failure. */
+  private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(4);
+
   /** A condition explains why at most this many nodes are left out. */
   private static final int MAX_CAUSES = 3;
 
@@ -52,20 +60,18 @@ public final class SpreadPlanner {
       List<SpreadAddress> table, Map<ServiceKey, ServiceCondition> conditions, boolean waiting) {}
 
   private final PlacementSettings settings;
-  private final Set<String> pools;
+  private final SpreadSettings spread;
   private final StateTimers<String> silentTimers = new StateTimers<>();
   private final StateTimers<Absence> downTimers = new StateTimers<>();
   private final StateTimers<IpAddress> loadingTimers = new StateTimers<>();
   private final SearchWidth widths = new SearchWidth();
   private Map<IpAddress, SpreadAddress> table = new TreeMap<>();
 
-  /**
-   * Continues from the table of an earlier term. Only {@code pools} are spread, or all if it is
-   * empty.
-   */
-  public SpreadPlanner(List<SpreadAddress> earlier, PlacementSettings settings, Set<String> pools) {
+  /** Continues from the table of an earlier term. */
+  public SpreadPlanner(
+      List<SpreadAddress> earlier, PlacementSettings settings, SpreadSettings spread) {
     this.settings = settings;
-    this.pools = pools;
+    this.spread = spread;
     earlier.forEach(entry -> table.put(entry.address(), entry));
   }
 
@@ -110,7 +116,9 @@ public final class SpreadPlanner {
       nodes = new SpreadNodes(input, dead, settings);
       pods = new PodNetworks(requests, nodes, snapshot);
       segments = new Segments(nodes.speakers(), snapshot.nodes());
-      notEnabled = nodes.withoutDataPath().map(Fallback::notEnabled);
+      notEnabled =
+          (spread.enabled() ? nodes.withoutDataPath() : Optional.of(settings.node()))
+              .map(Fallback::notEnabled);
       routers =
           snapshot.configuration().stream()
               .flatMap(configuration -> configuration.bgp().peers().stream())
@@ -151,7 +159,7 @@ public final class SpreadPlanner {
               nodes,
               snapshot,
               previous,
-              node -> !downTimers.hasLasted(new Absence(address, node), Backend.DOWN_GRACE, now));
+              node -> isAwaited(node, address));
       Optional<Fallback> fallback =
           obstacle.or(
               () ->
@@ -177,6 +185,15 @@ public final class SpreadPlanner {
                   .orElseGet(() -> Fallback.verifying(pending.orElse(announcers.firstKey())))
                   .condition();
       report(request, Optional.of(condition));
+    }
+
+    /** Whether an unreachable node may return. If it is up, its path probes have failed. */
+    private boolean isAwaited(String node, IpAddress address) {
+      Duration wait =
+          nodes.isUp(node, address.family())
+              ? spread.silentNodeTimeout().minus(PROBE_TIMEOUT)
+              : spread.silentNodeTimeout().plus(LISTING_MARGIN);
+      return !downTimers.hasLasted(new Absence(address, node), wait, now);
     }
 
     /** An active address counts as spread, unless every node but one is left out. */
@@ -262,8 +279,11 @@ public final class SpreadPlanner {
     }
 
     private boolean isAllowed(IpAddress address) {
-      return pools.isEmpty()
-          || snapshot.configuration().filter(all -> all.isInAny(pools, address)).isPresent();
+      return spread.pools().isEmpty()
+          || snapshot
+              .configuration()
+              .filter(all -> all.isInAny(spread.pools(), address))
+              .isPresent();
     }
 
     /** Without a new condition a Service keeps its own. Of several addresses, the worst wins. */

@@ -30,7 +30,9 @@ import io.herald.allocator.Pools;
 import io.herald.allocator.ServiceBuilder;
 import io.herald.allocator.allocation.Annotations;
 import io.herald.allocator.spread.SpreadInput;
+import io.herald.allocator.spread.SpreadSettings;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -169,7 +171,11 @@ class ServedTableTest {
     ServiceKey key = add(1, value);
     status = Optional.of(new DataPathStatus("", true, Set.of(), Set.of(), Map.of(), legacy));
 
-    assertThat(new VirtualMacRequests(input(), Set.of()).conditions().get(key))
+    assertThat(
+            new VirtualMacRequests(
+                    input(), new SpreadSettings(true, Set.of(), Set.of(), Duration.ofSeconds(5)))
+                .conditions()
+                .get(key))
         .extracting("holds", "reason")
         .containsExactly(false, reason);
   }
@@ -185,7 +191,13 @@ class ServedTableTest {
       String pool, int granted, String reason, String text) {
     ServiceKey key = add(1, "true");
 
-    var requests = new VirtualMacRequests(input(), Set.of(pool));
+    var off =
+        new VirtualMacRequests(
+            input(), new SpreadSettings(false, Set.of(), Set.of(pool), Duration.ZERO));
+    assertThat(off.addresses()).as("with only the node rules").isEmpty();
+    var requests =
+        new VirtualMacRequests(
+            input(), new SpreadSettings(true, Set.of(), Set.of(pool), Duration.ofSeconds(5)));
 
     assertThat(ServedTable.of(input(), requests.addresses()))
         .filteredOn(ServedAddress::virtualMac)

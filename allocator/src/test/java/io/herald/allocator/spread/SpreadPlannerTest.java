@@ -71,7 +71,9 @@ class SpreadPlannerTest {
   private final List<Service> services = new ArrayList<>(List.of(wanting("web", "true")));
   private Endpoints endpoints = new Endpoints(true, new TreeSet<>(NODES));
   private List<RoutedAddress> routed = List.of();
-  private SpreadPlanner planner = new SpreadPlanner(List.of(), SETTINGS, Set.of());
+  private SpreadPlanner planner =
+      new SpreadPlanner(
+          List.of(), SETTINGS, new SpreadSettings(true, Set.of(), Set.of(), Duration.ofSeconds(5)));
   private SpreadPlanner.Result result = new SpreadPlanner.Result(List.of(), Map.of(), false);
   private final Set<String> slow = new HashSet<>();
   private long now;
@@ -245,7 +247,9 @@ class SpreadPlannerTest {
     settle();
     var before = result.table();
     report("b", Optional.of(DataPathStatus.STARTING), "10.0.0.");
-    planner = new SpreadPlanner(before, SETTINGS, Set.of());
+    planner =
+        new SpreadPlanner(
+            before, SETTINGS, new SpreadSettings(true, Set.of(), Set.of(), Duration.ofSeconds(5)));
     pass(1);
 
     assertThat(result.table()).isEqualTo(before);
@@ -459,7 +463,11 @@ class SpreadPlannerTest {
   @ParameterizedTest
   @CsvSource({"lan, PathVerified", "other, PoolNotAllowed"})
   void operator_limitsThePools(String pool, String reason) {
-    planner = new SpreadPlanner(List.of(), SETTINGS, Set.of(pool));
+    planner =
+        new SpreadPlanner(
+            List.of(),
+            SETTINGS,
+            new SpreadSettings(true, Set.of(pool), Set.of(), Duration.ofSeconds(5)));
     settle();
     assertThat(reason()).isEqualTo(reason);
   }

@@ -3,6 +3,7 @@ package io.herald.announcer.takeover;
 import io.herald.actors.net.Cidr;
 import io.herald.actors.net.Link;
 import io.herald.actors.plan.Fitness;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -14,9 +15,8 @@ import java.util.stream.Stream;
 
 /**
  * Debounces the interface state that a node reports. A gain counts at once, but the loss of a
- * carrier, address, route or interface only after {@link Fitness#TOLERATED}. Placement follows the
- * reports and does not move addresses back, so a short loss would move them permanently. Not
- * thread-safe.
+ * carrier, address, route or interface only after a while. Placement follows the reports and does
+ * not move addresses back, so a short loss would move them permanently. Not thread-safe.
  */
 public final class DebouncedLinks {
 
@@ -37,6 +37,12 @@ public final class DebouncedLinks {
   private final Map<Part, Long> missingSince = new HashMap<>();
 
   private Map<String, Link> reported = Map.of();
+  private Duration tolerated = Fitness.TOLERATED;
+
+  /** Sets how much longer than {@link Fitness#TOLERATED} a loss has to last. */
+  public void delayLosses(Duration delay) {
+    tolerated = Fitness.TOLERATED.plus(delay);
+  }
 
   /** Returns the interfaces to report, given their actual state at {@code now}. */
   public List<Link> update(List<Link> seen, long now) {
@@ -100,7 +106,7 @@ public final class DebouncedLinks {
   private boolean stillCounts(String link, Object what, long now) {
     Part part = new Part(link, what);
     long since = missingSince.computeIfAbsent(part, unused -> now);
-    if (now - since < Fitness.TOLERATED.toNanos()) {
+    if (now - since < tolerated.toNanos()) {
       return true;
     }
     missingSince.remove(part);

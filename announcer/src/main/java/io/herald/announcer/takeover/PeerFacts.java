@@ -39,6 +39,7 @@ public final class PeerFacts {
   private final Reports reports;
   private NodeView nodes = NodeView.EMPTY;
   private Map<String, NodeStatus> statuses = Map.of();
+  private Map<String, NodeStatus> takeoverStatuses = Map.of();
   private Set<String> connected = Set.of();
 
   PeerFacts(String node, LongSupplier nanoTime) {
@@ -67,17 +68,25 @@ public final class PeerFacts {
     nodes = next;
     statuses = new HashMap<>();
     next.nodes().forEach((other, entry) -> statuses.put(other, entry.status()));
+    takeoverStatuses = new HashMap<>(statuses);
+    takeoverStatuses.keySet().removeAll(next.awaited());
     Set<String> changed = new TreeSet<>(statuses.keySet());
     changed.add(node);
     changed.removeIf(
         other ->
             before.status(other) == next.status(other)
+                && before.awaited().contains(other) == next.awaited().contains(other)
                 && Objects.equals(before.failures().get(other), next.failures().get(other)));
     return changed;
   }
 
   Map<String, NodeStatus> statuses() {
     return statuses;
+  }
+
+  /** Omits the awaited nodes, since an owner of unknown status keeps its address. */
+  Map<String, NodeStatus> takeoverStatuses() {
+    return takeoverStatuses;
   }
 
   public NodeView nodes() {

@@ -315,7 +315,7 @@ public final class SituationTracker {
     return new Situation(
         node,
         assignment,
-        peers.statuses(),
+        announced.isPresent() ? peers.statuses() : peers.takeoverStatuses(),
         assignment.map(peers::unable).orElse(Set.of()),
         assignment.flatMap(Assignment::owner).filter(peers::isSettledOwner).isPresent()
             && announced.filter(this::isFresh).isEmpty(),

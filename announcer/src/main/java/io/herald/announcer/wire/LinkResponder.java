@@ -1,6 +1,8 @@
 package io.herald.announcer.wire;
 
 import io.herald.actors.net.Link;
+import java.time.Duration;
+import java.util.OptionalLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -57,6 +59,7 @@ final class LinkResponder implements FramePort, AutoCloseable {
   private final LongAdder sendFailures = new LongAdder();
   private final Thread thread;
   private volatile Link link;
+  private volatile OptionalLong lastFrameAt = OptionalLong.empty();
   private volatile UnaryOperator<byte[]> outgoing = UnaryOperator.identity();
   private volatile @Nullable LinkResponder primary;
   private volatile @Nullable CaptureFilter newFilter;
@@ -133,7 +136,10 @@ final class LinkResponder implements FramePort, AutoCloseable {
 
   private void received(byte[] frame) {
     received.increment();
-    if (System.currentTimeMillis() - handle.getTimestamp().getTime() > STALE_MILLIS) {
+    long age = System.currentTimeMillis() - handle.getTimestamp().getTime();
+    lastFrameAt =
+        OptionalLong.of(System.nanoTime() - Duration.ofMillis(Math.max(0, age)).toNanos());
+    if (age > STALE_MILLIS) {
       return;
     }
     try {
@@ -183,6 +189,11 @@ final class LinkResponder implements FramePort, AutoCloseable {
   /** Passes every frame through this function before it is sent. */
   void translateWith(UnaryOperator<byte[]> translation) {
     outgoing = translation;
+  }
+
+  /** Uses the kernel's time of arrival, because a busy speaker reads frames much later. */
+  boolean hasReceivedSince(long nanos) {
+    return lastFrameAt.orElse(nanos) - nanos > 0;
   }
 
   void update(Link newLink) {

@@ -239,6 +239,11 @@ public final class Wire implements LanProbes, AutoCloseable {
   }
 
   @Override
+  public boolean hasReceivedSince(long nanos) {
+    return ports.open().stream().anyMatch(port -> port.hasReceivedSince(nanos));
+  }
+
+  @Override
   public List<Link> links() {
     return links;
   }

@@ -14,6 +14,7 @@ import io.herald.allocator.AllocatorPorts;
 import io.herald.allocator.AllocatorRelay;
 import io.herald.allocator.AllocatorSettings;
 import io.herald.allocator.Elector;
+import io.herald.allocator.spread.SpreadSettings;
 import io.herald.bootstrap.http.StateRegistry;
 import io.herald.bootstrap.merge.ClusterView;
 import io.herald.bootstrap.metrics.ApiTraffic;
@@ -100,8 +101,11 @@ public final class AllocatorWiring {
         services.ignoreExcludeLabel(),
         services.honourExcludeLabelStrictly(),
         QUARANTINE,
-        Set.copyOf(settings.spread().pools()),
-        Set.copyOf(settings.spread().virtualMacPools()));
+        new SpreadSettings(
+            settings.spread().enabled(),
+            Set.copyOf(settings.spread().pools()),
+            Set.copyOf(settings.spread().virtualMacPools()),
+            settings.nodeRules().silentNodeTimeout()));
   }
 
   private static KubernetesApi open(KubernetesSettings settings, ApiTraffic traffic) {

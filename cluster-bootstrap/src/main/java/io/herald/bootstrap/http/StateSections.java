@@ -32,11 +32,13 @@ import io.herald.announcer.wire.WireProblem;
 import io.herald.bgp.node.NodeBgp;
 import io.herald.bootstrap.metrics.SpeakerState;
 import io.herald.bootstrap.settings.Settings;
+import io.herald.datapath.RingStatus;
 import io.herald.datapath.Shares;
 import io.herald.datapath.served.AddressRules;
 import io.herald.health.deadnodes.WithdrawnPods;
 import io.herald.health.deadnodes.WithdrawnText;
 import io.herald.health.hello.PeerView;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -57,7 +59,7 @@ import java.util.stream.Stream;
 
 /**
  * Registers the sections of {@code /state}; {@link StateDocument} describes most of them. {@code
- * connections}, the number of connections to the announced and the spread addresses, is served only
+ * connections}, the number of connections to the addresses that this node may serve, is served only
  * on request.
  */
 public final class StateSections {
@@ -139,6 +141,21 @@ public final class StateSections {
     return probes::set;
   }
 
+  /** Registers {@code rings}. */
+  public static void registerRings(StateRegistry state, Supplier<RingStatus> status) {
+    state.section("rings", () -> write(rings(status.get())));
+  }
+
+  private static StateDocument.Rings rings(RingStatus status) {
+    List<StateDocument.Ring> rings = new ArrayList<>();
+    status
+        .nodes()
+        .forEach(
+            (path, nodes) ->
+                rings.add(new StateDocument.Ring(path.link(), path.family().toString(), nodes)));
+    return new StateDocument.Rings(true, status.problem(), rings);
+  }
+
   /** Registers {@code rules}. */
   public static void registerRules(StateRegistry state, Supplier<AddressRules.Status> status) {
     state.section("rules", () -> write(rules(status.get())));
@@ -191,7 +208,7 @@ public final class StateSections {
     Set<IpAddress> addresses =
         Stream.concat(
                 speakerState.announced().stream().map(AnnouncedAddress::address),
-                speakerState.spread().stream())
+                speakerState.served().stream())
             .collect(Collectors.toSet());
     OptionalLong open = OpenConnections.count(OpenConnections.TABLE, addresses);
     return open.isPresent() ? new JsonPrimitive(open.getAsLong()) : JsonNull.INSTANCE;

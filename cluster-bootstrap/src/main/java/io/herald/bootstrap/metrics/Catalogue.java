@@ -105,7 +105,7 @@ public final class Catalogue {
           "herald_router_problem", "1 while FRR does not apply the configuration; see /herald/bgp");
 
   private static final Group SPREAD =
-      group("Spreading", "Exported by every node on which spreading is enabled.");
+      group("Spreading", "Exported by every node that has the node rules.");
 
   public static final Metric SPREAD_SHARE =
       SPREAD.gauge(
@@ -246,6 +246,10 @@ public final class Catalogue {
   public static final Metric TAKEOVERS =
       ANNOUNCING.counter(
           "herald_takeovers_total", "Addresses that this node took over from a lost node");
+  public static final Metric PREMATURE_TAKEOVERS =
+      ANNOUNCING.counter(
+          "herald_premature_takeovers_total",
+          "Times that a node returned within 10 s of a takeover that cut its connections");
   public static final Metric TAKEOVER_SECONDS =
       ANNOUNCING.histogram(
           "herald_takeover_seconds",

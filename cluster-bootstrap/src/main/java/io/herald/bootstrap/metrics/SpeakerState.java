@@ -34,11 +34,12 @@ public final class SpeakerState implements AnnouncerListener {
   private final PoolTrend trend = new PoolTrend();
   private volatile DoubleConsumer takeoverTimes = seconds -> {};
 
+  private volatile AnnouncerListener takeoverListener = AnnouncerListener.NONE;
   private volatile AllocatorStatus allocator = AllocatorStatus.ELSEWHERE;
   private volatile Supplier<Collection<AnnouncedAddress>> announced = List::of;
 
   private volatile Supplier<List<RoutedAddress>> routed = List::of;
-  private volatile Supplier<List<IpAddress>> spread = List::of;
+  private volatile Supplier<List<IpAddress>> served = List::of;
 
   public SpeakerState(ClusterState cluster) {
     this(cluster, System::nanoTime);
@@ -62,13 +63,13 @@ public final class SpeakerState implements AnnouncerListener {
     announced = next;
   }
 
-  public void spread(Supplier<List<IpAddress>> source) {
-    spread = source;
+  public void served(Supplier<List<IpAddress>> source) {
+    served = source;
   }
 
-  /** Returns the spread addresses, which this node may serve without announcing them. */
-  public List<IpAddress> spread() {
-    return spread.get();
+  /** Returns the addresses that this node may serve without announcing them. */
+  public List<IpAddress> served() {
+    return served.get();
   }
 
   public void routed(Supplier<List<RoutedAddress>> next) {
@@ -89,8 +90,19 @@ public final class SpeakerState implements AnnouncerListener {
     lostAt.put(node, nanoTime.getAsLong());
   }
 
+  /** Sets who else learns of takeovers, and of nodes that return. */
+  public void takeoverListener(AnnouncerListener next) {
+    takeoverListener = next;
+  }
+
+  @Override
+  public void returned(String node) {
+    takeoverListener.returned(node);
+  }
+
   @Override
   public void tookOver(IpAddress address) {
+    takeoverListener.tookOver(address);
     takeovers.increment();
     long now = nanoTime.getAsLong();
     cluster.plan().assignment(address).stream()

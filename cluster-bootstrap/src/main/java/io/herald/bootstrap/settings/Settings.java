@@ -28,6 +28,7 @@ public record Settings(
     Liveness liveness,
     Announcing announcing,
     Bgp bgp,
+    NodeRules nodeRules,
     Spread spread,
     Allocator allocator,
     Log log,
@@ -102,6 +103,7 @@ public record Settings(
       Duration helloInterval,
       Duration helloDeadline,
       Duration stalledDeadline,
+      Duration takeoverDelay,
       boolean checkForwarding) {}
 
   /**
@@ -114,7 +116,10 @@ public record Settings(
   /** The node's BGP router; {@code frrSockets} is empty if there is none. */
   public record Bgp(String frrSockets, boolean exclusive) {}
 
-  /** Whether this node loads nftables rules, and for what. */
+  /** Whether this node loads nftables rules, and how long connections wait for a silent node. */
+  public record NodeRules(boolean enabled, Duration silentNodeTimeout) {}
+
+  /** Whether Services may ask for spreading, and what else the node rules do. */
   public record Spread(
       boolean enabled,
       List<String> pools,
@@ -141,6 +146,7 @@ public record Settings(
     var problems = new ArrayList<String>();
     var herald = new Section(config, "herald", problems);
     var network = network(herald.child("network"));
+    boolean spreads = herald.child("spread").flag("enabled");
     var settings =
         new Settings(
             node(herald.child("node")),
@@ -158,8 +164,13 @@ public record Settings(
             liveness(herald.child("liveness")),
             announcing(herald.child("announcing")),
             new Bgp(herald.child("bgp").text("frr-sockets"), herald.child("bgp").flag("exclusive")),
+            new NodeRules(
+                herald.child("node-rules").flag("enabled") || spreads,
+                herald
+                    .child("node-rules")
+                    .duration("silent-node-timeout", Duration.ZERO, Duration.ofMinutes(1))),
             new Spread(
-                herald.child("spread").flag("enabled"),
+                spreads,
                 herald.child("spread").texts("pools"),
                 herald.child("spread").flag("skip-dead-pods"),
                 herald.child("spread").flag("answer-ping"),
@@ -273,7 +284,8 @@ public record Settings(
           ("%s is less than hello-deadline (%s); a stalled process must get at least as much time as a dead one")
               .formatted(Section.text(stalled), Section.text(deadline)));
     }
-    return new Liveness(interval, deadline, stalled, section.flag("check-forwarding"));
+    var delay = section.duration("takeover-delay", Duration.ZERO, Duration.ofMinutes(1));
+    return new Liveness(interval, deadline, stalled, delay, section.flag("check-forwarding"));
   }
 
   private static Announcing announcing(Section section) {

@@ -9,6 +9,8 @@ import io.herald.actors.os.Libc;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.Consumer;
 
 /** Sends requests to the kernel (netlink(7)), in the network namespace of the creating thread. */
@@ -98,6 +100,16 @@ final class Netlink implements AutoCloseable {
       value = child(value.slice().order(ByteOrder.nativeOrder()), type);
     }
     return value;
+  }
+
+  /** The values of all attributes in a nested list. */
+  static List<ByteBuffer> items(ByteBuffer list) {
+    ByteBuffer in = list.slice().order(ByteOrder.nativeOrder());
+    List<ByteBuffer> items = new ArrayList<>();
+    for (int at = 0; at < in.limit(); at += align(in.getChar(at))) {
+      items.add(in.slice(at + ATTRIBUTE_HEADER, in.getChar(at) - ATTRIBUTE_HEADER));
+    }
+    return items;
   }
 
   private static ByteBuffer child(ByteBuffer in, int type) {

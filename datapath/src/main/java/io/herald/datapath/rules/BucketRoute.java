@@ -113,9 +113,22 @@ record BucketRoute(
     // One more hop allows for a node whose table has one more backend. An incomplete search ends
     // here instead, because a node that has not missed the owner would reset the connection.
     int spare = incomplete && all.stream().anyMatch(self) ? 0 : 1;
+    // A silent owner stays in the ring, where it loses the packet. If the search went past it, a
+    // node that
+    // has not missed it yet, or hears it again, would reset the connection.
+    Stream<Backend> awaited =
+        owners.stream()
+            .filter(
+                backend ->
+                    incomplete
+                        && backend.pathVerified()
+                        && !view.abandoned().contains(backend.node()));
     return new Actions(
         owner.filter(backend -> verified && balancing && !self.test(backend)).map(Backend::nextHop),
-        search(Stream.concat(owner.stream(), all.stream()), view.self(), spare),
+        search(
+            Stream.of(owner.stream(), awaited, all.stream()).flatMap(nodes -> nodes),
+            view.self(),
+            spare),
         // The last node can reset the connection, so the packet does not return to the first.
         search(narrow.stream(), view.self(), -1)
             .filter(

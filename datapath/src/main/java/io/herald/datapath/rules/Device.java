@@ -7,7 +7,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * An interface on which spread addresses arrive.
+ * An interface on which the traffic for announced addresses arrives.
  *
  * @param bridgePorts the index of each port by its name, if the interface is a bridge
  */

@@ -7,6 +7,7 @@ import io.herald.actors.plan.DataPathStatus;
 import io.herald.actors.plan.SpeakerReport;
 import io.herald.actors.spread.Backend;
 import io.herald.actors.spread.SpreadAddress;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -18,15 +19,18 @@ import java.util.stream.Collectors;
  * What this speaker adds to the allocator's table from its own observations.
  *
  * @param self this node's name
+ * @param timeout how long the connections of a skipped node wait for it
  * @param balancing false while a live speaker does not take part in spreading. That one may be the
  *     allocator, which would then leave the table stale
  * @param skippedFamilies the IP families for which each dead or failing node is skipped
- * @param skippedSince when each of these nodes was first skipped
+ * @param skippedSince when the wait for each of these nodes began. It has not begun for a node that
+ *     is {@link NodeView#awaited}
  * @param abandoned the skipped nodes whose connections are no longer waited for
  * @param verifiedPaths the paths on which the allocator has verified this node at some time
  */
 public record LocalView(
     String self,
+    Duration timeout,
     boolean balancing,
     Map<String, Set<IpFamily>> skippedFamilies,
     Map<String, Long> skippedSince,
@@ -36,8 +40,8 @@ public record LocalView(
   public record Path(String link, IpFamily family) {}
 
   /** The view of a speaker that has just started. */
-  public static LocalView of(String self) {
-    return new LocalView(self, false, Map.of(), Map.of(), Set.of(), Set.of());
+  public static LocalView of(String self, Duration timeout) {
+    return new LocalView(self, timeout, false, Map.of(), Map.of(), Set.of(), Set.of());
   }
 
   boolean skips(String node, IpFamily family) {
@@ -66,17 +70,27 @@ public record LocalView(
             .allMatch(report -> report.dataPath().isPresent() || !isRunning(report, nodes));
     Map<String, Long> since =
         skip.keySet().stream()
+            .filter(node -> !nodes.awaited().contains(node))
             .collect(Collectors.toMap(node -> node, node -> skippedSince.getOrDefault(node, now)));
-    return new LocalView(self, allEnabled, skip, since, abandoned, paths).at(now);
+    return new LocalView(self, timeout, allEnabled, skip, since, abandoned, paths).at(now);
   }
 
   /** The view at a later time. It ends the wait for a node even if there is no allocator. */
   public LocalView at(long now) {
     Set<String> overdue =
         skippedSince.keySet().stream()
-            .filter(node -> now - skippedSince.get(node) >= Backend.DOWN_GRACE.toNanos())
+            .filter(node -> now - skippedSince.get(node) >= timeout.toNanos())
             .collect(Collectors.toSet());
-    return new LocalView(self, balancing, skippedFamilies, skippedSince, overdue, verifiedPaths);
+    return new LocalView(
+        self, timeout, balancing, skippedFamilies, skippedSince, overdue, verifiedPaths);
+  }
+
+  /** The view in which these nodes are still waited for, since only silence ends the wait. */
+  public LocalView hearing(Set<String> heard) {
+    Set<String> silent = new HashSet<>(abandoned);
+    silent.removeAll(heard);
+    return new LocalView(
+        self, timeout, balancing, skippedFamilies, skippedSince, silent, verifiedPaths);
   }
 
   private static boolean isRunning(SpeakerReport report, NodeView nodes) {

@@ -6,8 +6,9 @@ import io.herald.actors.net.MacAddress;
 import io.herald.actors.snapshot.ServicePort;
 
 /**
- * A TCP SYN or an empty UDP datagram for a spread address, from an address that is not this node's.
- * Another node returns it, so that it arrives like a client's packet. See {@link ProbeRules}.
+ * A TCP SYN or an empty UDP datagram for an announced address, from an address that is not this
+ * node's. Another node returns it, so that it arrives like a client's packet. See {@link
+ * ProbeRules}.
  *
  * @param link the interface of this node to send it on
  * @param via the MAC address of the node that returns it

@@ -127,8 +127,9 @@ public record PathProbePlan(
                 Stream.ofNullable(reports.get(peer.node()))
                     .flatMap(report -> report.dataPath().stream())
                     .anyMatch(status -> returnsProbes(status, peer, entry.address())))
-        .limit(PEERS)
         .flatMap(peer -> Target.linkOf(peer, reports).stream())
+        .filter(Link::carrier)
+        .limit(PEERS)
         .map(Link::mac)
         .toList();
   }

@@ -3,6 +3,8 @@ package io.herald.datapath.rules;
 import static io.herald.datapath.rules.Template.chain;
 
 import io.herald.actors.plan.PodReach;
+import io.herald.actors.snapshot.ServicePort;
+import io.herald.actors.spread.Ports;
 import io.herald.datapath.rules.Sighting.Stage;
 import java.util.List;
 
@@ -19,10 +21,18 @@ import java.util.List;
  *
  * <p>These probes bypass conntrack, so no Service, pod or policy affects them. A probe for a reply
  * starts with 40, and goes on to a pod.
+ *
+ * <p>The probe of a {@link Ring} makes the same two round trips, but is copied at every step, so it
+ * needs no netdev hook. Its TTL falls from 60 in steps of four, which a node that merely routes it
+ * cannot imitate.
  */
 final class ProbeRules {
   static final int PATH_TTL = 44;
   static final int REPLY_TTL = 40;
+  static final int RING_TTL = 60;
+
+  /** A node without the rules is unlikely to have a Service for this port. */
+  static final ServicePort RING_PORT = new ServicePort(Ports.TCP, 1);
 
   static final String SET =
       """
@@ -36,6 +46,17 @@ final class ProbeRules {
       add map netdev $table peers$d { type ether_addr : $type; }
       add map $ip $table peers$d { type ether_addr : $type; }
       add set $ip $table addresses$d { type $type; }
+      add set $ip $table returned$d { type ether_addr; flags dynamic, timeout; timeout %ds; size 4096; }
+      """
+          .formatted(Sighting.LIFETIME.toSeconds());
+
+  private static final String RING_STEPS =
+      """
+      $ttl 48 update @returned$d { ether saddr } drop
+      $ttl 52 $ttl set 49
+      $ttl 56 $ttl set 53
+      $ttl 60 $ttl set 57
+      update @ring_lease { meta pkttype } dup to ether saddr map @peers$d device meta iif
       """;
 
   /**
@@ -46,7 +67,7 @@ final class ProbeRules {
       ether saddr != @nodes drop
       $ttl { 44, 42, 40 } fwd $ip to ether saddr map @peers$d device $device
       $ttl { 43, 41 } notrack meta priority set 48ff:fff0 accept
-      $ttl 39 accept
+      $ttl { 39, 48, 52, 56, 60 } accept
       drop
       """;
 
@@ -95,6 +116,16 @@ final class ProbeRules {
                 "$ip $table postrouting",
                 "postrouting priority 0",
                 "$ip daddr $prober goto reply"));
+  }
+
+  /** The chains that return the probes of rings, and record who has returned this node's own. */
+  static String ringChains(Template template, List<Device> devices) {
+    String arrival =
+        template.expand(
+            "iifname $device ether daddr $mac $ttl { 48, 52, 56, 60 } jump ring_probe$d\n",
+            devices);
+    return template.expand(chain("$ip $table ring_probe$d", RING_STEPS), devices)
+        + template.expand(chain("$ip $table ring_probe", arrival + "$ttl > " + PATH_TTL + " drop"));
   }
 
   private static String note(Stage stage) {

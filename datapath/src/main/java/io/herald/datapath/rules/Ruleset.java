@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -19,6 +20,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -63,6 +65,8 @@ public final class Ruleset {
   private final BitSet numbers = new BitSet();
   private Set<MacAddress> nodes = Set.of();
   private Map<Target.Peer, IpAddress> peers = Map.of();
+  private final Set<IpAddress> ordinary = new HashSet<>();
+  private String ringChains = "";
   private Stage stage = Stage.UNDECLARED;
 
   /** The view for which the routes are programmed. */
@@ -88,7 +92,11 @@ public final class Ruleset {
   public static String sample() {
     Schema schema =
         new Schema(
-            List.of(new Device("lo", 1, new MacAddress(0), Map.of())), Set.of(IpFamily.IPV4), true);
+            List.of(new Device("lo", 1, new MacAddress(0), Map.of())),
+            Set.of(IpFamily.IPV4),
+            true,
+            true,
+            true);
     return schema.declarations(Schema.TABLE_PREFIX + 0) + schema.rules(Schema.TABLE_PREFIX + 0);
   }
 
@@ -120,8 +128,8 @@ public final class Ruleset {
   }
 
   /** Whether the kernel still has this generation's tables. */
-  public boolean isAmong(Set<String> existing) {
-    return stage == Stage.UNDECLARED || existing.containsAll(schema.tables(table));
+  public boolean exists(Predicate<String> kernelHas) {
+    return stage == Stage.UNDECLARED || schema.tables(table).stream().allMatch(kernelHas);
   }
 
   /** A script that declares the sets again. It fails if the tables were deleted meanwhile. */
@@ -131,7 +139,7 @@ public final class Ruleset {
 
   /** A script that writes the rules again and renews their leases. */
   public String renewal() {
-    return schema.rules(table);
+    return schema.rules(table) + ringChains;
   }
 
   /** The next transaction toward the target, which has this schema; empty when it is reached. */
@@ -142,9 +150,9 @@ public final class Ruleset {
       return Optional.empty();
     }
     reached = Optional.empty();
-    String declarations = "";
+    String script = "";
     if (stage == Stage.UNDECLARED) {
-      declarations = schema.declarations(table) + schema.markers(table);
+      script = schema.declarations(table) + schema.markers(table);
       stage = Stage.FILLING;
     }
     Elements elements = new Elements(table);
@@ -162,13 +170,15 @@ public final class Ruleset {
                     NETDEV, "nodes", mac, nodes.contains(mac), target.nodes().contains(mac)));
     nodes = target.nodes();
     loadPeers(elements, target.peers());
+    script += loadRings(target.rings());
+    loadOrdinary(elements, target.ordinary());
     // A change of the view is urgent, so it is not combined with a batch of addresses.
     boolean behind = true;
     while (elements.isEmpty() && behind) {
       behind = loadBatch(elements, target);
     }
-    if (!declarations.isEmpty() || !elements.isEmpty()) {
-      return Optional.of(declarations + elements.script());
+    if (!script.isEmpty() || !elements.isEmpty()) {
+      return Optional.of(script + elements.script());
     }
     if (stage == Stage.HOOKED) {
       reached = Optional.of(target);
@@ -176,6 +186,40 @@ public final class Ruleset {
     }
     stage = Stage.HOOKED;
     return Optional.of(deletion(obsolete) + renewal());
+  }
+
+  /** Returns the chains of all rings if any has changed. */
+  private String loadRings(Map<LocalView.Path, Ring> rings) {
+    StringBuilder chains = new StringBuilder();
+    for (Device device : schema.hasRings() ? schema.devices() : List.<Device>of()) {
+      for (IpFamily family : schema.families()) {
+        Ring ring = rings.get(new LocalView.Path(device.name(), family));
+        chains.append(
+            Template.of(table, family)
+                .on(device)
+                .expand(SearchRules.ring(ring == null ? List.of() : ring.members())));
+      }
+    }
+    String before = ringChains;
+    ringChains = chains.toString();
+    return ringChains.equals(before) ? "" : ringChains;
+  }
+
+  /** An ordinary address is one element, where a spread one has one for each bucket. */
+  private void loadOrdinary(Elements elements, Set<IpAddress> wanted) {
+    List<IpAddress> changed =
+        Stream.concat(ordinary.stream(), wanted.stream())
+            .filter(address -> ordinary.contains(address) != wanted.contains(address))
+            .filter(address -> schema.families().contains(address.family()))
+            .limit((long) MAX_BATCH * SpreadAddress.BUCKETS)
+            .toList();
+    for (IpAddress address : changed) {
+      boolean added = ordinary.add(address);
+      if (!added) {
+        ordinary.remove(address);
+      }
+      elements.member(Schema.tableFamily(address.family()), "ordinary", address, !added, added);
+    }
   }
 
   private void loadPeers(Elements elements, Map<Target.Peer, IpAddress> next) {

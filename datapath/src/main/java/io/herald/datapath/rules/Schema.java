@@ -16,10 +16,17 @@ import java.util.stream.Stream;
  * <p>The packet's priority field carries its bucket and then its route from one rule to the next.
  * Network plug-ins use the mark, but nothing uses the priority of a received packet.
  *
- * @param devices the interfaces on which spread addresses arrive
+ * @param devices the interfaces that have spread addresses or a ring
  * @param tcpLoose the kernel's {@code nf_conntrack_tcp_loose}
+ * @param spreads whether any address is spread. Otherwise packets pass only one hook
+ * @param hasRings whether the connections of ordinary addresses are searched for
  */
-public record Schema(List<Device> devices, Set<IpFamily> families, boolean tcpLoose) {
+public record Schema(
+    List<Device> devices,
+    Set<IpFamily> families,
+    boolean tcpLoose,
+    boolean spreads,
+    boolean hasRings) {
   /** The prefix of the names of Herald's tables. */
   public static final String TABLE_PREFIX = "herald-spread-";
 
@@ -55,7 +62,7 @@ public record Schema(List<Device> devices, Set<IpFamily> families, boolean tcpLo
   }
 
   /** The name of one interface's set. */
-  static String set(String name, IpFamily family, Device device) {
+  public static String set(String name, IpFamily family, Device device) {
     return set(name, family) + "_" + device.index();
   }
 
@@ -82,7 +89,11 @@ public record Schema(List<Device> devices, Set<IpFamily> families, boolean tcpLo
       script
           .append(
               template.expand(
-                  "add table $ip $table\n" + IngressRules.SETS + SearchRules.SETS + ProbeRules.SET))
+                  "add table $ip $table\n"
+                      + IngressRules.SETS
+                      + SearchRules.SETS
+                      + SearchRules.RING_SETS
+                      + ProbeRules.SET))
           .append(template.expand(IngressRules.DEVICE_SETS + ProbeRules.DEVICE_SETS, devices));
     }
     return script.toString();
@@ -102,8 +113,27 @@ public record Schema(List<Device> devices, Set<IpFamily> families, boolean tcpLo
         .collect(Collectors.joining());
   }
 
+  /** The time after which the shortest lease in use must be renewed. */
+  public Duration renewalInterval() {
+    return spreads ? BALANCING_LEASE.dividedBy(4) : Duration.ofMinutes(1);
+  }
+
   /** Writes all rules again and renews the leases. */
   String rules(String table) {
+    StringBuilder script = new StringBuilder(spreads ? spreadingRules(table) : "");
+    for (IpFamily family : families) {
+      Template template = Template.of(table, family);
+      if (hasRings) {
+        script
+            .append(ProbeRules.ringChains(template, devices))
+            .append(SearchRules.ordinaryChains(template, devices, tcpLoose));
+      }
+      script.append(template.expand(SearchRules.hook(spreads, hasRings)));
+    }
+    return script.toString();
+  }
+
+  private String spreadingRules(String table) {
     StringBuilder script = new StringBuilder();
     for (IpFamily family : families) {
       Template template = Template.of(table, family);

@@ -3,6 +3,7 @@ package io.herald.datapath.rules;
 import static io.herald.datapath.rules.Template.chain;
 
 import io.herald.actors.spread.SpreadAddress;
+import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -39,7 +40,37 @@ final class SearchRules {
       ct status dnat,seen-reply return
       ct state untracked return
       tcp flags & (syn | ack) == syn return
-      meta l4proto udp goto search_udp
+      """;
+
+  /**
+   * Probes renew the lease too, so the ring works while any speaker runs on the segment. An address
+   * is flooded for a while after too many of its searches have failed.
+   */
+  static final String RING_SETS =
+      """
+      add set $ip $table ordinary { type $type; }
+      add set $ip $table flooded { type $type; flags dynamic, timeout; timeout 5s; size 65535; }
+      add set $ip $table ring_lease { type pkt_type; flags dynamic, timeout; timeout 2m; size 4; }
+      """;
+
+  /** All of the node's traffic passes here, and nearly all of it ends at the first rule. */
+  private static final String TO_RING =
+      """
+      ct status dnat,seen-reply accept
+      $ip saddr $prober goto ring_probe
+      meta l4proto tcp $ip daddr @ordinary goto search_ordinary
+      $icmp type { destination-unreachable, $tooBig time-exceeded } $ip daddr @ordinary goto search_ordinary
+      """;
+
+  private static final String ON_DEVICE =
+      "iifname $device ether daddr $mac meta pkttype @ring_lease $ip daddr != @flooded goto ring$d\n";
+
+  /** The search ends where it began, because under policy Local only that node may have a pod. */
+  private static final String AROUND_RING =
+      """
+      $ttl > %1$d $ttl set %1$d
+      $ttl > %2$d dup to %3$s device meta iif drop
+      limit rate over 2000/second burst 20000 packets update @flooded { $ip daddr }
       """;
 
   /** With tcp_loose an unknown ACK is new, so an invalid one is of a connection of this node. */
@@ -57,21 +88,51 @@ final class SearchRules {
 
   private SearchRules() {}
 
-  /** The chains of the IP table. */
+  /** The chains that search for the connections of spread addresses. */
   static String chains(boolean tcpLoose) {
     return ttlChains()
         + chain("$ip $table search_udp", search("udp", WIDE_START, WIDE_END))
         + chain(
             "$ip $table search_narrow",
             search("narrow", NARROW_START, NARROW_END) + "\nct state invalid drop")
-        + chain("$ip $table search", SELECT + (tcpLoose ? OUT_OF_WINDOW : "") + TCP)
+        + chain("$ip $table search", unknown(tcpLoose) + "meta l4proto udp goto search_udp\n" + TCP)
         + chain(
             "$ip $table spread",
-            "$ip saddr $prober goto probe\njump search\nmeta priority set none")
-        + chain(
-            "$ip $table prerouting",
-            "prerouting priority -160",
-            "meta priority & ff00:0 == " + Schema.routeId(0) + " goto spread");
+            "$ip saddr $prober goto probe\njump search\nmeta priority set none");
+  }
+
+  /** The chains that lead the unknown packets of ordinary addresses to their interface's ring. */
+  static String ordinaryChains(Template template, List<Device> devices, boolean tcpLoose) {
+    return template.expand("add chain $ip $table ring$d\n", devices)
+        + template.expand(
+            chain(
+                    "$ip $table search_ordinary",
+                    unknown(tcpLoose) + template.expand(ON_DEVICE, devices))
+                + "flush set $ip $table ring_lease\nadd element $ip $table ring_lease { host }\n");
+  }
+
+  /** The chain that passes a packet to the first of these nodes. */
+  static String ring(List<Ring.Peer> members) {
+    return chain(
+        "$ip $table ring$d",
+        members.isEmpty()
+            ? ""
+            : AROUND_RING.formatted(
+                WIDE_END + members.size() + 1, WIDE_END, members.get(0).nextHop()));
+  }
+
+  /** The base chain. A packet that has the route of a spread address does not enter a ring. */
+  static String hook(boolean spreads, boolean hasRings) {
+    String toSpread = "meta priority & ff00:0 == " + Schema.routeId(0) + " goto spread\n";
+    return chain(
+        "$ip $table prerouting",
+        "prerouting priority -160",
+        (spreads ? toSpread : "") + (hasRings ? TO_RING : ""));
+  }
+
+  /** The rules that only the packets of unknown connections pass. */
+  private static String unknown(boolean tcpLoose) {
+    return SELECT + (tcpLoose ? OUT_OF_WINDOW : "");
   }
 
   /** The verdict that sets a packet's TTL. */

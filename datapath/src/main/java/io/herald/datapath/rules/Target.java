@@ -8,6 +8,7 @@ import io.herald.actors.plan.SpeakerReport;
 import io.herald.actors.spread.Backend;
 import io.herald.actors.spread.SpreadAddress;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -24,12 +25,15 @@ import java.util.stream.Stream;
  * @param nodes the MAC addresses of all nodes. A frame from one of them is not balanced again
  * @param peers the next hop of each backend, to which its path probes are returned
  * @param addresses the spread addresses of which this node is a backend
+ * @param ordinary the addresses whose connections are searched for in the rings
  */
 public record Target(
     Schema schema,
     Set<MacAddress> nodes,
     Map<Peer, IpAddress> peers,
     SortedMap<IpAddress, SpreadAddress> addresses,
+    Set<IpAddress> ordinary,
+    Map<LocalView.Path, Ring> rings,
     LocalView view) {
   /** A node that sends path probes to an interface of this one. */
   record Peer(Device device, IpFamily family, MacAddress mac) {}
@@ -37,6 +41,8 @@ public record Target(
   /** The target for the node {@code view.self()}. */
   public static Target of(
       List<SpreadAddress> table,
+      Set<IpAddress> ordinary,
+      Map<LocalView.Path, Ring> rings,
       Map<String, SpeakerReport> reports,
       LocalView view,
       HostState host) {
@@ -68,17 +74,39 @@ public record Target(
             .forEach(mac -> peers.put(new Peer(device, nextHop.family(), mac), nextHop));
       }
     }
+    Set<IpFamily> families =
+        addresses.keySet().stream()
+            .map(IpAddress::family)
+            .collect(Collectors.toCollection(HashSet::new));
+    rings.forEach(
+        (path, ring) -> {
+          Device device = own.get(path.link());
+          if (device != null) {
+            devices.put(device.name(), device);
+            families.add(path.family());
+            for (Ring.Peer peer : ring.peers()) {
+              peer.macs()
+                  .forEach(
+                      mac ->
+                          peers.putIfAbsent(new Peer(device, path.family(), mac), peer.nextHop()));
+            }
+          }
+        });
     return new Target(
         new Schema(
             List.copyOf(devices.values()),
-            addresses.keySet().stream().map(IpAddress::family).collect(Collectors.toSet()),
-            host.tcpLoose()),
+            families,
+            host.tcpLoose(),
+            !addresses.isEmpty(),
+            !rings.isEmpty()),
         reports.values().stream()
             .flatMap(report -> report.links().stream())
             .flatMap(Link::macs)
             .collect(Collectors.toSet()),
         peers,
         addresses,
+        ordinary,
+        rings,
         view);
   }
 

@@ -12,11 +12,15 @@ import java.util.Set;
  * working when no speaker renews it. Not thread-safe.
  */
 final class LeasedTable {
-  private static final Duration RENEWAL_INTERVAL = Duration.ofSeconds(5);
+  /** A deleted table is noticed within this time. */
+  private static final Duration CHECK_INTERVAL = Duration.ofSeconds(5);
+
+  private static final int RENEWALS_PER_LEASE = 10;
 
   private final Nft nft;
   private final String name;
   private final String declarations;
+  private final Duration renewalInterval;
 
   /** The content in the kernel; unknown at first and after a failure. */
   private Optional<String> loaded = Optional.empty();
@@ -26,6 +30,7 @@ final class LeasedTable {
   LeasedTable(Nft nft, String name, Duration lease) {
     this.nft = nft;
     this.name = name;
+    renewalInterval = lease.dividedBy(RENEWALS_PER_LEASE);
     declarations =
         "add table %1$s\nadd set %1$s lease { type pkt_type; flags timeout; timeout %2$ds; }\n"
             .formatted(name, lease.toSeconds());
@@ -53,7 +58,9 @@ final class LeasedTable {
   /** Returns false if the table was deleted or its lease has expired. */
   private boolean renew(long now) throws InterruptedException {
     try {
-      if (now - renewedAt >= RENEWAL_INTERVAL.toNanos()) {
+      long age = now - renewedAt;
+      if (age >= CHECK_INTERVAL.toNanos()
+          && (age >= renewalInterval.toNanos() || !nft.isKnownToExist(name))) {
         nft.apply(declarations + lease("delete") + lease("add"), leaseSet());
         renewedAt = now;
       }

@@ -8,6 +8,8 @@ import io.herald.actors.spread.Backend;
 import io.herald.actors.spread.Backend.Share;
 import io.herald.actors.spread.Ports;
 import io.herald.actors.spread.SpreadAddress;
+import io.herald.datapath.ThreeNodes;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -15,6 +17,7 @@ import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class BucketRouteTest {
@@ -57,8 +60,34 @@ class BucketRouteTest {
             List.of(BACKENDS.get(0), BACKENDS.get(2)),
             List.of());
 
-    assertThat(route.actions(LocalView.of("b")).tcp().orElseThrow().next())
+    assertThat(route.actions(LocalView.of("b", ThreeNodes.TIMEOUT)).tcp().orElseThrow().next())
         .isEqualTo(BACKENDS.get(2).nextHop());
+  }
+
+  /** Node b may not have missed a yet, and would reset a connection whose search ends there. */
+  @ParameterizedTest
+  @CsvSource({"0, 10.0.0.1", "5, 10.0.0.2"})
+  void search_skipsASilentOwner_onlyAfterTheTimeout(int seconds, String next) {
+    var route =
+        new BucketRoute(
+            IpFamily.IPV4, true, false, "eth0", BACKENDS.subList(0, 1), BACKENDS.subList(1, 3));
+    var view =
+        new LocalView(
+            "c",
+            ThreeNodes.TIMEOUT,
+            true,
+            Map.of("a", Set.of(IpFamily.IPV4)),
+            Map.of("a", 0L),
+            Set.of(),
+            Set.of());
+
+    assertThat(
+            route
+                .actions(view.at(Duration.ofSeconds(seconds).toNanos()))
+                .tcp()
+                .orElseThrow()
+                .next())
+        .hasToString(next);
   }
 
   private static BucketRoute.Search search(String node, String stale, int bucket) {
@@ -76,6 +105,7 @@ class BucketRouteTest {
     var view =
         new LocalView(
             node,
+            ThreeNodes.TIMEOUT,
             true,
             Map.of(),
             Map.of(),

@@ -8,7 +8,6 @@ import io.herald.actors.net.MacAddress;
 import io.herald.actors.nodes.NodeStatus;
 import io.herald.actors.plan.DataPathStatus;
 import io.herald.actors.plan.SpeakerReport;
-import io.herald.actors.spread.Backend;
 import io.herald.actors.spread.SpreadAddress;
 import io.herald.datapath.ThreeNodes;
 import java.util.List;
@@ -22,7 +21,7 @@ import org.junit.jupiter.api.Test;
 /** The scripts as text. DataPathIT in the lab runs them in a kernel. */
 class RulesetTest {
   private final Map<String, SpeakerReport> reports = ThreeNodes.reports();
-  private LocalView view = LocalView.of("a");
+  private LocalView view = LocalView.of("a", ThreeNodes.TIMEOUT);
   private List<SpreadAddress> table = addresses(1, true);
   private @Nullable Ruleset ruleset;
   private long now;
@@ -34,7 +33,7 @@ class RulesetTest {
   /** The transactions that follow when node b has this status. */
   private List<String> scripts(NodeStatus status) {
     view = view.next(table, reports, ThreeNodes.view(status), now);
-    Target target = Target.of(table, reports, view, HostState.PLAIN);
+    Target target = Target.of(table, Set.of(), Map.of(), reports, view, HostState.PLAIN);
     Ruleset current =
         ruleset == null ? new Ruleset(target.schema(), Set.of("netdev herald-spread-1")) : ruleset;
     ruleset = current;
@@ -123,7 +122,10 @@ class RulesetTest {
         .filteredOn(line -> line.contains("10.0.0."))
         .allMatch(line -> line.contains(" peers4"));
     assertThat(
-            PathProbePlan.of(Target.of(table, reports, view, HostState.PLAIN), reports, Set.of())
+            PathProbePlan.of(
+                    Target.of(table, Set.of(), Map.of(), reports, view, HostState.PLAIN),
+                    reports,
+                    Set.of())
                 .paths()
                 .values())
         .containsExactly(
@@ -144,7 +146,7 @@ class RulesetTest {
         .asString()
         .contains("add element ip herald-spread-2 incomplete");
 
-    now += Backend.DOWN_GRACE.toNanos();
+    now += ThreeNodes.TIMEOUT.toNanos();
 
     assertThat(scripts(NodeStatus.NODE_DOWN))
         .singleElement()

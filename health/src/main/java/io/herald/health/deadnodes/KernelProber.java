@@ -6,12 +6,12 @@ import io.herald.health.deadnodes.verdict.SilentNode;
 import io.herald.health.liveness.Kubelet;
 import io.herald.health.neighbor.LanProbes;
 import io.herald.health.neighbor.LanProbes.Result;
+import io.herald.health.neighbor.LanReference;
 import io.herald.health.neighbor.NeighborPath;
 import io.herald.health.neighbor.NodeIdentity;
 import io.herald.health.probe.TcpProbe;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -51,7 +51,6 @@ class KernelProber {
   private final Supplier<Collection<SpeakerReport>> reports;
   private final Map<String, Long> cooldownUntil = new ConcurrentHashMap<>();
   private final Executor executor;
-  private final KernelNeighborTable neighbors = new KernelNeighborTable(Path.of("/proc/net"));
 
   /** {@code local} is this node's mesh address, and {@code executor} runs the blocking calls. */
   KernelProber(
@@ -107,8 +106,7 @@ class KernelProber {
         LanReference.paths(
             NodeIdentity.of(node.host(), node.links(), reports.get()),
             IpAddress.of(local.getAddress()),
-            lan.links(),
-            neighbors.neighbors());
+            lan.links());
     return lan.check(paths, TIMEOUT).thenApply(Result.ANSWERED::equals);
   }
 

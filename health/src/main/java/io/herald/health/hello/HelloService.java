@@ -195,6 +195,11 @@ public final class HelloService implements AutoCloseable {
     command(() -> viewer.accept(table.peers(now())));
   }
 
+  /** Returns whether hellos still arrive. Only a listener or a viewer may call this. */
+  public boolean hearsAnyPeer() {
+    return table.hearsAnyPeer(now());
+  }
+
   public HelloStats stats() {
     return counters.stats(probes);
   }

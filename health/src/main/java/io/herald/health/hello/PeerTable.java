@@ -40,6 +40,7 @@ public final class PeerTable {
   private long nextTick;
   private long nextCheck = Long.MAX_VALUE;
   private long stalls;
+  private long heardAt = PeerState.NEVER;
 
   /** A peer's state, and the time of the next hello if neither side watches the other. */
   private static final class Entry {
@@ -84,6 +85,11 @@ public final class PeerTable {
   /** Returns how often a tick was so late that all deadlines were extended. */
   public long stalls() {
     return stalls;
+  }
+
+  /** Returns whether any peer's hello has arrived within the last two intervals. */
+  boolean hearsAnyPeer(long now) {
+    return now - heardAt < 2 * self.intervalNanos();
   }
 
   /** Checks the deadlines and sends due hellos. Pass in all received datagrams first. */
@@ -133,6 +139,7 @@ public final class PeerTable {
     if (entry.state.equals(before)) {
       return Rejection.REPLAYED;
     }
+    heardAt = now;
     alignTick(hello, now);
     return hello;
   }

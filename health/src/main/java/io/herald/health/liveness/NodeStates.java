@@ -9,6 +9,7 @@ import io.herald.actors.snapshot.NodeFailure;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -47,7 +48,10 @@ public final class NodeStates {
 
   private final String self;
   private final boolean canStandIn;
+  private final Duration takeoverDelay;
   private final LongSupplier nanoTime;
+  private final OwnConnectivity connectivity = new OwnConnectivity();
+  private final Map<String, Long> failingSince = new HashMap<>();
   private final Map<String, Tracked> nodes = new HashMap<>();
   private Map<String, SpeakerReport> reports = Map.of();
   private Set<String> watched = Set.of();
@@ -58,11 +62,20 @@ public final class NodeStates {
    * Starts without evidence.
    *
    * @param canStandIn if false, a node whose speaker is down counts as down
+   * @param takeoverDelay how long a node keeps its addresses after it has gone down or failed a
+   *     check
    */
-  public NodeStates(String self, boolean canStandIn, LongSupplier nanoTime) {
+  public NodeStates(
+      String self, boolean canStandIn, Duration takeoverDelay, LongSupplier nanoTime) {
+    this.takeoverDelay = takeoverDelay;
     this.self = self;
     this.canStandIn = canStandIn;
     this.nanoTime = nanoTime;
+  }
+
+  /** Starts without evidence, and delays no takeover. */
+  public NodeStates(String self, boolean canStandIn, LongSupplier nanoTime) {
+    this(self, canStandIn, Duration.ZERO, nanoTime);
   }
 
   private Tracked node(String name) {
@@ -106,6 +119,24 @@ public final class NodeStates {
       node.probedAt = status.isMissed() ? Optional.empty() : node.probedAt;
     }
     node.kernelAlive |= node.state.kernelAnswers();
+    if (wasMissed && status.isHeard()) {
+      connectivity.heard(nanoTime.getAsLong());
+    }
+  }
+
+  /** Records that no speaker is heard any more. Takeovers then wait for {@link #lanChecked}. */
+  public void lostContact() {
+    connectivity.lostContact(nanoTime.getAsLong());
+  }
+
+  /** Records the result of a check that {@link #needsLanCheck} asked for. */
+  public void lanChecked(OwnConnectivity.Lan result) {
+    connectivity.checked(result, watched.size() < 2, nanoTime.getAsLong());
+  }
+
+  /** Returns whether this node may be cut off. */
+  public boolean needsLanCheck() {
+    return connectivity.needsCheck();
   }
 
   /**
@@ -245,8 +276,23 @@ public final class NodeStates {
     nodes.forEach((name, node) -> entries.put(name, entry(name, node, now)));
     reports.forEach(
         (name, report) -> failure(report).ifPresent(failure -> failures.put(name, failure)));
-    view = new NodeView(entries, watched, failures, speakerless);
+    failingSince.keySet().retainAll(failures.keySet());
+    failures
+        .keySet()
+        .removeIf(name -> isDelayed(failingSince.computeIfAbsent(name, unused -> now), now));
+    Set<String> awaited = new HashSet<>(entries.keySet());
+    awaited.removeIf(name -> !isAwaited(entries.get(name), now));
+    view = new NodeView(entries, watched, failures, speakerless, awaited);
     return view;
+  }
+
+  private boolean isAwaited(NodeView.Entry entry, long now) {
+    return (entry.status() == NodeStatus.NODE_DOWN || entry.status() == NodeStatus.RESTARTED)
+        && (isDelayed(entry.since(), now) || connectivity.explains(entry.since(), now));
+  }
+
+  private boolean isDelayed(long since, long now) {
+    return now - since < takeoverDelay.toNanos();
   }
 
   private NodeView.Entry entry(String name, Tracked node, long now) {

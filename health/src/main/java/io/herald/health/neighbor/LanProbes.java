@@ -26,6 +26,11 @@ public interface LanProbes {
     return List.of();
   }
 
+  /** Returns whether a frame was captured that arrived after this {@link System#nanoTime}. */
+  default boolean hasReceivedSince(long nanos) {
+    return false;
+  }
+
   /** Checks whether another host answers on any of these paths. */
   default CompletionStage<Result> check(List<NeighborPath> paths, Duration timeout) {
     return CompletableFuture.completedStage(Result.SILENT);

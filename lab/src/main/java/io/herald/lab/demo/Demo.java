@@ -2,22 +2,33 @@ package io.herald.lab.demo;
 
 import io.herald.lab.Expectations;
 import io.herald.lab.Lab;
+import io.herald.lab.LabOptions;
+import io.herald.lab.SpeakerExpectations;
+import io.herald.lab.apiserver.json.Json;
 import io.herald.lab.network.Addresses;
 import io.herald.lab.network.LabException;
 import io.herald.lab.network.Sleep;
 import io.herald.lab.node.Node;
 import io.herald.lab.probe.AnswerReport;
+import io.herald.lab.probe.HeldConnections;
 import io.herald.lab.probe.PowerOffReport;
 import io.herald.lab.probe.ProbeResult;
 import io.herald.lab.probe.ProbeSpec;
 import io.herald.lab.scenario.OwnerFailure;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 
 /** The steps of the demo. If a step fails, the demo ends with an error. */
 final class Demo {
+  /** The speakers have the node rules, as after {@code bin/install}. */
+  static final LabOptions OPTIONS =
+      LabOptions.defaults().withSpeakerEnvironment(Map.of("HERALD_NODE_RULES_ENABLED", "true"));
+
   private static final String SAMPLES = "manifests/samples/article/";
   private static final Duration WAIT_TIMEOUT = Duration.ofMinutes(3);
   private static final int PORT = 8080;
@@ -49,7 +60,7 @@ final class Demo {
   void play() {
     formCluster();
     service();
-    failover("192.168.1.210");
+    interruption("192.168.1.210");
     failover("192.168.1.210");
     ipv6();
     failover("fd00:192:168:1::210");
@@ -93,6 +104,36 @@ final class Demo {
     var announcer = lab.awaitAnnouncer(address, WAIT_TIMEOUT);
     narrator.expect(neighbor, List.of(announcer.host().addresses().mac()));
     narrator.say("%s is the MAC address of %s.", announcer.host().addresses().mac(), announcer);
+  }
+
+  private void interruption(String address) {
+    expect.awaitStandbys(address);
+    var owner = lab.awaitAnnouncer(address, WAIT_TIMEOUT);
+    narrator.step(
+        "Pull the cable of " + owner + " for a moment, while a client has connections open");
+    var problem =
+        Json.text(
+            Json.read(SpeakerExpectations.ask(owner, "/state?section=rings")), "rings", "problem");
+    if (!problem.isEmpty()) {
+      narrator.say("This step is skipped, because the node rules do not work here: %s", problem);
+      return;
+    }
+    expect.awaitRings(1);
+    try (var held = HeldConnections.open(lab.clientHost(), address, PORT)) {
+      owner.host().unplug();
+      var newOwner = OwnerFailure.awaitTakeover(lab, address, owner);
+      owner.host().plugIn();
+      narrator.say(
+          "%s has taken %s over, and passes the old connections to %s.", newOwner, address, owner);
+      long cut = held.cut();
+      narrator.say("%d of %d open connections broke.", cut, HeldConnections.NUMBER);
+      if (cut > 0) {
+        throw new LabException("the move has cut connections");
+      }
+      awaitSettled(address, newOwner);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   private void failover(String address) {

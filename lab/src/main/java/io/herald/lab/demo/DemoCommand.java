@@ -61,7 +61,7 @@ public final class DemoCommand implements Callable<Integer> {
       } else if (spread) {
         play(narrator, SpreadDemo.OPTIONS, lab -> new SpreadDemo(lab, narrator).play());
       } else {
-        play(narrator, LabOptions.defaults(), lab -> new Demo(lab, narrator).play());
+        play(narrator, Demo.OPTIONS, lab -> new Demo(lab, narrator).play());
       }
       narrator.say("%nThe demo is done.");
       return 0;

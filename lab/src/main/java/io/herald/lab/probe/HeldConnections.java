@@ -14,7 +14,7 @@ import java.util.concurrent.TimeUnit;
 
 /** Client connections that are held open during an event. Each has sent half of a request. */
 public final class HeldConnections implements AutoCloseable {
-  private static final int NUMBER = 40;
+  public static final int NUMBER = 40;
 
   /** The web server closes a connection whose request makes no progress for a minute. */
   private static final int KEEP_ALIVE_SECONDS = 20;

@@ -71,7 +71,8 @@ class DataPathIT {
 
   private void startSpeaker(String node) {
     DataPath path =
-        DataPath.start(node, new Nft(network.node(node).inside(List.of("nft"))), probe -> {});
+        DataPath.start(
+            node, new Nft(network.node(node).inside(List.of("nft"))), () -> probe -> {}, TIMEOUT);
     path.reports(
         network.names().stream().collect(Collectors.toMap(name -> name, DataPathIT::report)));
     paths.put(node, path);
@@ -355,7 +356,8 @@ class DataPathIT {
     List<String> unprivileged =
         List.of("setpriv", "--bounding-set", "-net_admin", "--inh-caps", "-net_admin", "nft");
     try (DataPath path =
-        DataPath.start("a", new Nft(network.node("a").inside(unprivileged)), probe -> {})) {
+        DataPath.start(
+            "a", new Nft(network.node("a").inside(unprivileged)), () -> probe -> {}, TIMEOUT)) {
       await()
           .atMost(TIMEOUT)
           .untilAsserted(

@@ -95,7 +95,7 @@ public final class NodeFailuresCommand implements Callable<Integer> {
     try (var cluster = RealCluster.start(options);
         var api = ClusterApi.open(Optional.of(cluster.controlPlane().kubeconfig()));
         var ignored = pods.start(api)) {
-      bench.install(cluster, "base");
+      bench.install(cluster, "overlays/node-rules");
       measure(new Measurements(cluster, WebServices.start(cluster), pods), rows);
       var logs = Report.folder().resolve(NAME + "-logs").resolve(separate ? "two-networks" : "lan");
       cluster.keepLogs(Files.createDirectories(logs));

@@ -24,7 +24,7 @@ public record Greeting(String pod, String node, String client) {
    * The node whose kube-proxy translates the connection. If the pod is elsewhere, it sees that node
    * as its client.
    */
-  String entry(List<Node> nodes) {
+  public String entry(List<Node> nodes) {
     return nodes.stream()
         .filter(each -> isFrom(each.host()))
         .map(Node::name)

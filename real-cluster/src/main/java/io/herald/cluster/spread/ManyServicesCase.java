@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Function;
 
 /** The cases with {@code count} more spread Services, with policy Local and in both IP families. */
@@ -97,6 +98,30 @@ record ManyServicesCase(
     } finally {
       client.unpin();
     }
+  }
+
+  /** Measures the rules of a new installation. It ends spreading, so it is the last case. */
+  void compareNodeRules() {
+    workload.kubectl("annotate services --all " + Workload.ANNOTATION + "-");
+    Function<String, String> nft =
+        command -> changes.announcer().namespace().run("nft", command).orThrow("nft " + command);
+    Lab.poll(
+        "the rules for spreading to go",
+        Workload.TIMEOUT,
+        () -> Optional.of(nft.apply("list chains")).filter(all -> !all.contains("search_narrow")));
+    workload.awaitRings();
+    var tables =
+        nft.apply("list tables")
+            .lines()
+            .filter(line -> line.contains(" herald-"))
+            .map(line -> line.replace("table ", ""))
+            .toList();
+    var costs =
+        cost.measureOrdinary(
+            List.of(
+                () -> tables.forEach(table -> enable(table, false)),
+                () -> tables.forEach(table -> enable(table, true))));
+    compare("without and with the node rules", costs.get(0), costs.get(1), 10);
   }
 
   private void enable(String table, boolean enabled) {

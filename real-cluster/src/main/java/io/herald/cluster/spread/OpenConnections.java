@@ -9,6 +9,7 @@ import java.nio.channels.SocketChannel;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 
 /**
  * Open connections, each with a record of its pod. They take turns sending a byte, which the pod
@@ -26,8 +27,10 @@ public final class OpenConnections implements AutoCloseable {
 
   /**
    * How a connection ended. A connection that a terminating pod closed does not count as broken.
+   *
+   * @param resetAt when the client saw a reset, as {@link System#nanoTime}
    */
-  public record Outcome(Target target, Greeting greeting, boolean broken) {}
+  public record Outcome(Target target, Greeting greeting, boolean broken, OptionalLong resetAt) {}
 
   private final List<Connection> connections = new ArrayList<>();
   private final Thread talker = new Thread(this::talk, "open-connections");
@@ -86,9 +89,14 @@ public final class OpenConnections implements AutoCloseable {
 
   /** Sends once more on each connection, and waits for the echoes. */
   public List<Outcome> end() {
+    return end(TIMEOUT);
+  }
+
+  /** Does the same with another timeout, since TCP retransmits late after an outage. */
+  public List<Outcome> end(Duration timeout) {
     stopTalking();
     connections.forEach(Connection::send);
-    long deadline = System.nanoTime() + TIMEOUT.toNanos();
+    long deadline = System.nanoTime() + timeout.toNanos();
     var waiting = new ArrayList<>(connections);
     while (!waiting.isEmpty() && deadline - System.nanoTime() > 0) {
       Threads.sleep(TICK);
@@ -120,6 +128,7 @@ public final class OpenConnections implements AutoCloseable {
     private final ByteBuffer buffer = ByteBuffer.allocate(256);
     private int unanswered;
     private boolean podEnded;
+    private OptionalLong closedAt = OptionalLong.empty();
 
     Connection(Target target, Greeting greeting, SocketChannel channel) {
       this.target = target;
@@ -157,10 +166,14 @@ public final class OpenConnections implements AutoCloseable {
     }
 
     Outcome outcome() {
-      return new Outcome(target, greeting, !podEnded && (unanswered > 0 || !channel.isOpen()));
+      return new Outcome(
+          target, greeting, !podEnded && (unanswered > 0 || !channel.isOpen()), closedAt);
     }
 
     void close() {
+      if (channel.isOpen()) {
+        closedAt = OptionalLong.of(System.nanoTime());
+      }
       try {
         channel.close();
       } catch (IOException e) {

@@ -73,6 +73,16 @@ final class PacketCost {
     return measure(states, TARGETS, this::flowToAnotherNode, Map.of());
   }
 
+  /** Does the same only for the targets that are not spread. */
+  List<Map<Target, Double>> measureOrdinary(List<Runnable> states) {
+    far.routeFromNodes();
+    return measure(
+        states,
+        TARGETS.stream().filter(target -> !target.spread()).toList(),
+        this::flowToAnotherNode,
+        Map.of());
+  }
+
   /** Opens a socket, in the client's namespace, whose packets the announcing node passes on. */
   interface Flow {
     DatagramSocket open(Target target) throws IOException;

@@ -57,7 +57,8 @@ public final class SpreadCommand implements Callable<Integer> {
     FIXED_NEIGHBOR,
     GATEWAY,
     MANY,
-    RULES;
+    RULES,
+    NODE_RULES;
 
     @Override
     public String toString() {
@@ -174,6 +175,7 @@ public final class SpreadCommand implements Callable<Integer> {
         repeat(changes, many::powerOff);
       }
       case RULES -> many.compareServedRules();
+      case NODE_RULES -> many.compareNodeRules();
     }
   }
 

@@ -42,7 +42,7 @@ public record Target(Policy policy, boolean spread, boolean routed, boolean ipv6
         + (spread ? "-spread" : "");
   }
 
-  String address() {
+  public String address() {
     String network =
         routed ? (ipv6 ? "fd00:99::" : "10.99.0.") : (ipv6 ? "fd00:192:168:1::" : "192.168.1.");
     return network + (210 + 2 * policy.ordinal() + (spread ? 1 : 0));

@@ -26,7 +26,7 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
- * A server on each node, behind the Services of {@link Target}. Herald must be installed with
+ * A server on each node, behind the Services of {@link Target}. The spread ones need a Herald with
  * spreading.
  */
 public record Workload(RealCluster cluster, ClusterApi api) {
@@ -123,6 +123,11 @@ public record Workload(RealCluster cluster, ClusterApi api) {
   /** Waits until the failure of any node can be tolerated. */
   public void awaitStandbys(List<Target> targets) {
     speakers().awaitStandbys(targets.stream().map(Target::address).toList());
+  }
+
+  /** Waits until the connections of ordinary addresses would survive any move. */
+  public void awaitRings() {
+    speakers().awaitRings(2);
   }
 
   private SpeakerExpectations speakers() {

@@ -87,6 +87,16 @@ record Look(TroubledCluster cluster, ClusterApi api, Ledger ledger) {
         .anyMatch(condition -> condition.path("status").asText().equals("True"));
   }
 
+  /** The addresses of all Services, if every node can pass packets to every other. */
+  List<String> keptAddresses() {
+    boolean ready =
+        cluster.nodes().stream()
+            .allMatch(node -> SpeakerExpectations.fullRings(node, cluster.nodes().size()) >= 2);
+    return ready
+        ? api.list(SERVICES).stream().flatMap(service -> addresses(service).stream()).toList()
+        : List.of();
+  }
+
   /** The addresses of the spread Service, if its condition says that it is spread. */
   List<String> spreadAddresses() {
     return api.list(SERVICES).stream()

@@ -1,12 +1,12 @@
 package io.herald.cluster.trouble;
 
-import io.herald.actors.spread.Backend;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.Random;
+import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
@@ -30,6 +30,9 @@ record Step(int number, List<Hit> hits, Duration length, Duration calm) {
    */
   private static final int[] CALMS = {0, 0, 0, 5, 20, 45};
 
+  /** No connection may break because its node was unreachable for less than this. */
+  private static final Duration TOLERATED = Duration.ofSeconds(4);
+
   /** A shorter node failure may end before any speaker has to react. */
   private static final Duration NEEDS_FAILOVER = Duration.ofSeconds(8);
 
@@ -46,7 +49,7 @@ record Step(int number, List<Hit> hits, Duration length, Duration calm) {
 
     /** Whether connections to the pods on its node may break. */
     boolean cutsItsNode() {
-      return reset || trouble.cutsItsNode();
+      return reset || trouble.cutsItsNode() || trouble.isShortInterruption();
     }
 
     String text(List<String> nodes) {
@@ -110,7 +113,17 @@ record Step(int number, List<Hit> hits, Duration length, Duration calm) {
             trouble ->
                 trouble == Trouble.EARLIER
                     || ((trouble == Trouble.SPEAKERS_SPLIT || trouble == Trouble.SPLIT)
-                        && length.compareTo(Backend.DOWN_GRACE) >= 0));
+                        && length.compareTo(TOLERATED) >= 0));
+  }
+
+  /** Whether the step only moves addresses, and interrupts at most one node for a short time. */
+  boolean keepsEveryConnection() {
+    var harmless =
+        Set.of(Trouble.API, Trouble.EXCLUDED, Trouble.KILL, Trouble.ROLLOUT, Trouble.SPEAKERS);
+    var others =
+        hits.stream().filter(hit -> hit.reset() || !harmless.contains(hit.trouble())).toList();
+    return others.size() <= 1
+        && others.stream().allMatch(hit -> hit.trouble().isShortInterruption());
   }
 
   /** Returns a description of the step. */

@@ -71,9 +71,9 @@ final class Trial implements AutoCloseable {
   Outcome play(Step step) {
     var impossible = new ArrayList<String>();
     var check = failoverCheck(step, impossible);
-    try (var held = SpreadConnections.open(look)) {
+    try (var held = StepConnections.open(look, step)) {
       impossible.addAll(troublemaker.carryOut(step, check));
-      held.broken(step).forEach(what -> ledger.complain(Owners.SPREAD, what));
+      held.broken(step).forEach(what -> ledger.complain("during the step,", what));
     }
     return recover(bound.after(step, System.nanoTime()), step.calm(), impossible);
   }

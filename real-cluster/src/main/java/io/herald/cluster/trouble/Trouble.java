@@ -11,6 +11,8 @@ enum Trouble {
   POWER("%s has no power", Kind.LASTING),
   CABLE("%s's cable is pulled", Kind.LASTING),
   SILENCE("%s is cut off, and keeps its carrier", Kind.LASTING),
+  SHORT_SILENCE("%s is silent for less than 4 s", Kind.MOMENTARY),
+  SHORT_CABLE("%s has no carrier for less than 4 s", Kind.MOMENTARY),
   DEAF("%s hears nothing", Kind.LASTING),
   MUTE("nobody hears %s", Kind.LASTING),
   LOSS("%s loses a third of its frames", Kind.LASTING),
@@ -135,6 +137,11 @@ enum Trouble {
                 STANDSTILL,
                 NODE_DELETED)
             .contains(this);
+  }
+
+  /** Whether it ends before any connection may be reset. */
+  boolean isShortInterruption() {
+    return this == SHORT_SILENCE || this == SHORT_CABLE;
   }
 
   boolean needsClusterNetwork() {

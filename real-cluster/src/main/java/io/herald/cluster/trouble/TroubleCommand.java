@@ -38,6 +38,7 @@ import picocli.CommandLine.Option;
           + " was told of a problem had one, and is told no longer when it is gone; within 40 s"
           + " of a node's failure other nodes serve its addresses; no node loses an"
           + " address to duplicate address detection; every speaker is ready again;"
+          + " no connection breaks in a move or a short interruption;"
           + " and a connection to a spread Service breaks"
           + " only if its own pod or its own node has failed.",
       "",
@@ -45,8 +46,8 @@ import picocli.CommandLine.Option;
           + " Exit status 0 when none broke, 1 when one did."
     })
 public final class TroubleCommand implements Callable<Integer> {
-  /** The commit of version 0.2.0, the last release. */
-  private static final String RELEASE = "c4d2f7ad";
+  /** The commit of version 0.3.0, the last release. */
+  private static final String RELEASE = "cf43331a";
 
   private static final Pattern RANGE = Pattern.compile("(\\d{1,6})(?:-(\\d{1,6}))?");
 

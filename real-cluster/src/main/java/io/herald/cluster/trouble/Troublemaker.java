@@ -5,6 +5,7 @@ import io.herald.lab.cli.Orders;
 import io.herald.lab.fault.Fault;
 import io.herald.lab.network.LabException;
 import io.herald.lab.network.Lan;
+import io.herald.lab.network.Sleep;
 import io.herald.lab.node.Node;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -44,6 +45,9 @@ final class Troublemaker {
           Duration.ofSeconds(3),
           Duration.ofSeconds(4),
           Duration.ofSeconds(12));
+
+  /** The first length ends just as the node is suspected. */
+  private static final List<Integer> SHORT_MILLIS = List.of(250, 400, 1100, 1500, 2500, 3000, 3600);
 
   private final TroubledCluster cluster;
   private final Owners owners;
@@ -131,6 +135,8 @@ final class Troublemaker {
         host.isolate();
         return host::join;
       }
+      case SHORT_SILENCE -> interrupt(host::isolate, host::join, step);
+      case SHORT_CABLE -> interrupt(host::unplug, host::plugIn, step);
       case DEAF -> {
         lan.lose(host, Lan.Way.TO, 100);
         return lan::loseNothing;
@@ -252,6 +258,15 @@ final class Troublemaker {
       }
     }
     return nothing;
+  }
+
+  private static void interrupt(Runnable begin, Runnable end, Step step) {
+    long until =
+        System.nanoTime()
+            + Duration.ofMillis(SHORT_MILLIS.get(step.number() % SHORT_MILLIS.size())).toNanos();
+    begin.run();
+    Sleep.until(until);
+    end.run();
   }
 
   private void herald(String... arguments) {

@@ -113,7 +113,9 @@ public final class Verdicts {
   }
 
   private void suspect(String node, Transition step) {
-    if (role == Role.INITIATOR && !isSuspected(node)) {
+    if (role == Role.INITIATOR
+        && !isSuspected(node)
+        && !step.facts().view().awaited().contains(node)) {
       Suspect suspect = new Suspect(node, step.facts(), step.now());
       suspects.put(node, suspect);
       suspect.awaitTurn(step);

@@ -1,9 +1,9 @@
-package io.herald.health.deadnodes;
+package io.herald.health.neighbor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.herald.actors.net.IpAddress;
-import io.herald.health.deadnodes.KernelNeighborTable.Neighbor;
+import io.herald.health.neighbor.KernelNeighborTable.Neighbor;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

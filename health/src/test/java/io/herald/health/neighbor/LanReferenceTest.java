@@ -1,4 +1,4 @@
-package io.herald.health.deadnodes;
+package io.herald.health.neighbor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -6,8 +6,7 @@ import io.herald.actors.net.Cidr;
 import io.herald.actors.net.IpAddress;
 import io.herald.actors.net.Link;
 import io.herald.actors.net.MacAddress;
-import io.herald.health.deadnodes.KernelNeighborTable.Neighbor;
-import io.herald.health.neighbor.NodeIdentity;
+import io.herald.health.neighbor.KernelNeighborTable.Neighbor;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;

@@ -25,11 +25,13 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * Connections to the spread Service that stay open during a step. Each may break only if its own
- * node or its own pod has failed. Each sends a header line every second, so it is never idle.
+ * Connections that stay open during a step. One to the spread Service may break only if its own
+ * node or its own pod has failed. If the step {@link Step#keepsEveryConnection}, all Services get
+ * some, and none may break. Each sends a header line every second, so it is never idle.
  */
-final class SpreadConnections implements AutoCloseable {
-  private static final int PER_ADDRESS = 15;
+final class StepConnections implements AutoCloseable {
+  private static final int PER_SPREAD_ADDRESS = 15;
+  private static final int PER_ADDRESS = 2;
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
 
   /** TCP may need this long to retransmit after a long outage. */
@@ -43,21 +45,25 @@ final class SpreadConnections implements AutoCloseable {
   private final ScheduledExecutorService sender = Executors.newSingleThreadScheduledExecutor();
   private Map<String, Set<String>> pods = Map.of();
 
-  private SpreadConnections(Look look) {
+  private StepConnections(Look look) {
     this.look = look;
   }
 
-  /** Opens none unless the Service is spread. */
-  static SpreadConnections open(Look look) {
-    var held = new SpreadConnections(look);
+  /** Opens none that the speakers are not yet ready to keep. */
+  static StepConnections open(Look look, Step step) {
+    var held = new StepConnections(look);
     try {
       for (String address : look.spreadAddresses()) {
-        held.connect(address);
+        held.connect(address, PER_SPREAD_ADDRESS);
+      }
+      for (String address :
+          step.keepsEveryConnection() ? look.keptAddresses() : List.<String>of()) {
+        held.connect(address, PER_ADDRESS);
       }
       held.pods = look.podsByNode();
     } catch (LabException | UncheckedIOException e) {
       held.close();
-      return new SpreadConnections(look);
+      return new StepConnections(look);
     }
     var unused =
         held.sender.scheduleWithFixedDelay(
@@ -72,14 +78,14 @@ final class SpreadConnections implements AutoCloseable {
    * The conntrack table of each node shows which connections it has. A listing can miss a
    * connection.
    */
-  private void connect(String address) {
+  private void connect(String address, int count) {
     Map<Integer, Socket> byPort = new HashMap<>();
     look.cluster()
         .clientHost()
         .namespace()
         .call(
             () -> {
-              for (int i = 0; i < PER_ADDRESS; i++) {
+              for (int i = 0; i < count; i++) {
                 var socket = new Socket();
                 nodes.put(socket, "");
                 socket.connect(
@@ -120,13 +126,14 @@ final class SpreadConnections implements AutoCloseable {
     }
     Set<String> failed =
         step.hits().stream()
-            .filter(Step.Hit::cutsItsNode)
+            .filter(hit -> hit.cutsItsNode() && !step.keepsEveryConnection())
             .map(hit -> look.cluster().nodes().get(hit.node()).name())
             .collect(Collectors.toSet());
     List<Socket> expected =
         nodes.keySet().stream()
             .filter(socket -> !nodes.get(socket).isEmpty() && !failed.contains(nodes.get(socket)))
             .toList();
+    System.err.printf("step %d: checking %d open connections%n", step.number(), expected.size());
     expected.forEach(socket -> send(socket, "\r\n"));
     long deadline = System.nanoTime() + ANSWER_TIMEOUT.toNanos();
     Map<String, List<String>> errors = new TreeMap<>();
@@ -136,7 +143,7 @@ final class SpreadConnections implements AutoCloseable {
               error ->
                   errors
                       .computeIfAbsent(nodes.get(socket), unused -> new ArrayList<>())
-                      .add(error));
+                      .add(socket.getInetAddress().getHostAddress() + ": " + error));
     }
     if (!errors.isEmpty()) {
       var now = Lab.poll("the pods", ANSWER_TIMEOUT, this::podsIfKnown);
@@ -149,7 +156,7 @@ final class SpreadConnections implements AutoCloseable {
     return errors.entrySet().stream()
         .map(
             each ->
-                "%d spread connections to %s broke, although neither it nor its pods failed: %s"
+                "%d connections through %s broke, although neither it nor its pods failed: %s"
                     .formatted(each.getValue().size(), each.getKey(), each.getValue().get(0)))
         .toList();
   }

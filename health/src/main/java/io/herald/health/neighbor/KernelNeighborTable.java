@@ -1,4 +1,4 @@
-package io.herald.health.deadnodes;
+package io.herald.health.neighbor;
 
 import io.herald.actors.net.IpAddress;
 import java.io.IOException;

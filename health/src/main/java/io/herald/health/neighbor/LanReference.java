@@ -1,10 +1,9 @@
-package io.herald.health.deadnodes;
+package io.herald.health.neighbor;
 
 import io.herald.actors.net.IpAddress;
 import io.herald.actors.net.Link;
-import io.herald.health.deadnodes.KernelNeighborTable.Neighbor;
-import io.herald.health.neighbor.NeighborPath;
-import io.herald.health.neighbor.NodeIdentity;
+import io.herald.health.neighbor.KernelNeighborTable.Neighbor;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -14,9 +13,17 @@ import java.util.stream.Collectors;
  * machines respond even without a network. So only hosts on the interfaces toward the silent node
  * count, and only the router if there is one.
  */
-final class LanReference {
+public final class LanReference {
+
+  private static final KernelNeighborTable NEIGHBORS =
+      new KernelNeighborTable(Path.of("/proc/net"));
 
   private LanReference() {}
+
+  /** Returns the paths to those of the kernel's neighbors that can serve as the reference. */
+  public static List<NeighborPath> paths(NodeIdentity silent, IpAddress self, List<Link> own) {
+    return paths(silent, self, own, NEIGHBORS.neighbors());
+  }
 
   /** {@code self} is the address that the other speakers connect to. */
   static List<NeighborPath> paths(

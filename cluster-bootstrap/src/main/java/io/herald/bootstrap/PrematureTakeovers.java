@@ -1,0 +1,78 @@
+package io.herald.bootstrap;
+
+import io.herald.actors.net.IpAddress;
+import io.herald.actors.net.IpFamily;
+import io.herald.actors.plan.Assignment;
+import io.herald.actors.plan.Candidate;
+import io.herald.actors.state.ClusterState;
+import io.herald.announcer.AnnouncerListener;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.BiPredicate;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+
+/**
+ * Notices when a node returns soon after this one took its addresses and so cut its connections.
+ * Thread-safe.
+ */
+final class PrematureTakeovers implements AnnouncerListener {
+
+  /** TCP would have carried the connections through an outage of this length. */
+  static final Duration WINDOW = Duration.ofSeconds(10);
+
+  private record Takeover(IpAddress address, long at) {}
+
+  private final ClusterState cluster;
+  private final BiPredicate<String, IpFamily> keepsConnections;
+  private final Consumer<String> warn;
+  private final LongSupplier nanoTime;
+  private final Map<String, Takeover> byFormerOwner = new HashMap<>();
+  private long count;
+
+  /** {@code keepsConnections} says whether the node rules pass packets to a node. */
+  PrematureTakeovers(
+      ClusterState cluster,
+      BiPredicate<String, IpFamily> keepsConnections,
+      Consumer<String> warn,
+      LongSupplier nanoTime) {
+    this.nanoTime = nanoTime;
+    this.cluster = cluster;
+    this.keepsConnections = keepsConnections;
+    this.warn = warn;
+  }
+
+  @Override
+  public void tookOver(IpAddress address) {
+    cluster
+        .plan()
+        .assignment(address)
+        .flatMap(Assignment::owner)
+        .map(Candidate::node)
+        .filter(owner -> !keepsConnections.test(owner, address.family()))
+        .ifPresent(owner -> record(owner, new Takeover(address, nanoTime.getAsLong())));
+  }
+
+  private synchronized void record(String owner, Takeover takeover) {
+    byFormerOwner.put(owner, takeover);
+  }
+
+  @Override
+  public synchronized void returned(String node) {
+    long now = nanoTime.getAsLong();
+    Takeover last = byFormerOwner.remove(node);
+    if (last != null && now - last.at() < WINDOW.toNanos()) {
+      count++;
+      warn.accept(
+          ("%s was back %d ms after this node took over %s, which reset the open connections;"
+                  + " to keep them, turn on the node rules (bin/install --node-rules, or the Helm value speaker.nodeRules.enabled),"
+                  + " or delay takeovers with HERALD_LIVENESS_TAKEOVER_DELAY")
+              .formatted(node, Duration.ofNanos(now - last.at()).toMillis(), last.address()));
+    }
+  }
+
+  synchronized long count() {
+    return count;
+  }
+}

@@ -1,0 +1,144 @@
+package io.herald.datapath;
+
+import io.herald.actors.net.IpAddress;
+import io.herald.actors.net.IpFamily;
+import io.herald.actors.net.Link;
+import io.herald.actors.net.MacAddress;
+import io.herald.actors.nodes.NodeView;
+import io.herald.actors.plan.SpeakerReport;
+import io.herald.datapath.netlink.NfTables;
+import io.herald.datapath.rules.Device;
+import io.herald.datapath.rules.LocalView;
+import io.herald.datapath.rules.OrdinaryAddresses;
+import io.herald.datapath.rules.PathProbe;
+import io.herald.datapath.rules.Ring;
+import io.herald.datapath.rules.RingProof;
+import io.herald.datapath.rules.Ruleset;
+import io.herald.datapath.rules.Schema;
+import io.herald.datapath.rules.Sighting;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Sends the probes of all rings twice a second, and reads which came back. Not thread-safe. */
+final class RingProber {
+
+  private static final Logger log = LoggerFactory.getLogger(RingProber.class);
+
+  private static final Duration INTERVAL = Duration.ofMillis(500);
+
+  /** A round counts for at most this long, because a paused speaker has sent only one probe. */
+  private static final Duration MAX_ROUND = Duration.ofSeconds(1);
+
+  /** The kernel's timeouts advance in ticks of up to 10 ms. */
+  private static final Duration CLOCK_ERROR = Duration.ofMillis(30);
+
+  private final Duration timeout;
+  private final Consumer<List<PathProbe>> wire;
+  private final LongSupplier clock;
+  private final Map<LocalView.Path, RingProof> proofs = new HashMap<>();
+  private Set<IpAddress> addresses = Set.of();
+  private long sentAt;
+
+  /** A {@code timeout} of zero turns the rings off. */
+  RingProber(Duration timeout, Consumer<List<PathProbe>> wire, LongSupplier clock) {
+    this.timeout = timeout;
+    this.wire = wire;
+    this.clock = clock;
+    sentAt = clock.getAsLong() - INTERVAL.toNanos();
+  }
+
+  /** Follows a change of the plan or of the reports. */
+  void update(Reconciler.Inputs inputs, SpeakerReport own) {
+    OrdinaryAddresses next =
+        timeout.isZero()
+            ? OrdinaryAddresses.NONE
+            : OrdinaryAddresses.of(inputs.plan(), own, inputs.reports().values());
+    addresses = next.addresses();
+    proofs.forEach((path, proof) -> proof.update(Optional.ofNullable(next.segments().get(path))));
+    next.segments()
+        .forEach(
+            (path, segment) ->
+                proofs.computeIfAbsent(
+                    path,
+                    unused -> new RingProof(own.node(), path, segment, inputs.nodes(), timeout)));
+    proofs.values().removeIf(proof -> addresses.isEmpty() || proof.ring().peers().isEmpty());
+  }
+
+  Set<IpAddress> addresses() {
+    return addresses;
+  }
+
+  Map<LocalView.Path, Ring> rings() {
+    return collect(RingProof::ring);
+  }
+
+  Map<LocalView.Path, List<String>> provedNodes() {
+    return collect(RingProof::provedNodes);
+  }
+
+  private <T> Map<LocalView.Path, T> collect(Function<RingProof, T> value) {
+    Map<LocalView.Path, T> values = new HashMap<>();
+    proofs.forEach((path, proof) -> values.put(path, value.apply(proof)));
+    return values;
+  }
+
+  /** Returns the nanoseconds until the next round is due. */
+  long dueIn() {
+    return sentAt + INTERVAL.toNanos() - clock.getAsLong();
+  }
+
+  /** Makes a round if one is due, and returns whether a ring has changed. */
+  boolean probe(Ruleset ruleset, NodeView nodes, List<Link> links) throws IOException {
+    if (dueIn() > 0) {
+      return false;
+    }
+    Duration elapsed = Duration.ofNanos(Math.min(clock.getAsLong() - sentAt, MAX_ROUND.toNanos()));
+    boolean changed = false;
+    List<PathProbe> probes = new ArrayList<>();
+    for (Device device : ruleset.schema().devices()) {
+      boolean carrier =
+          links.stream().anyMatch(link -> link.name().equals(device.name()) && link.carrier());
+      for (IpFamily family : ruleset.schema().families()) {
+        RingProof proof = proofs.get(new LocalView.Path(device.name(), family));
+        if (proof != null) {
+          Ring before = proof.ring();
+          proof.evaluate(returned(ruleset, device, family), elapsed, nodes, carrier);
+          probes.addAll(proof.probes());
+          if (!proof.ring().equals(before)) {
+            changed = true;
+            log.atInfo()
+                .addKeyValue("link", device.name())
+                .addKeyValue("family", family)
+                .addKeyValue("nodes", proof.provedNodes())
+                .log("the nodes whose connections survive a move have changed");
+          }
+        }
+      }
+    }
+    sentAt = clock.getAsLong();
+    wire.accept(probes);
+    return changed;
+  }
+
+  private Set<MacAddress> returned(Ruleset ruleset, Device device, IpFamily family)
+      throws IOException {
+    Map<MacAddress, Duration> left =
+        NfTables.expiringMacs(
+            Schema.tableFamily(family) + " " + ruleset.table(),
+            Schema.set("returned", family, device));
+    Duration least = Sighting.LIFETIME.minusNanos(clock.getAsLong() - sentAt).minus(CLOCK_ERROR);
+    left.values().removeIf(time -> time.compareTo(least) < 0);
+    return left.keySet();
+  }
+}

@@ -1,0 +1,87 @@
+package io.herald.datapath.netlink;
+
+import static io.herald.datapath.netlink.Netlink.attribute;
+
+import io.herald.actors.net.MacAddress;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Reads from nftables what an idle speaker checks all the time, for which starting {@code nft}
+ * costs too much. A table is named with its family, as in "ip filter". The numbers are those of
+ * linux/netfilter/nf_tables.h.
+ */
+public final class NfTables {
+
+  private static final Map<String, Integer> FAMILIES =
+      Map.of("inet", 1, "ip", 2, "netdev", 5, "ip6", 10);
+  private static final int GET_TABLE = 0xa01;
+  private static final int GET_ELEMENTS = 0xa0d;
+  private static final int TABLE = 1;
+  private static final int SET = 2;
+  private static final int ELEMENTS = 3;
+  private static final int KEY = 1;
+  private static final int VALUE = 1;
+  private static final int EXPIRATION = 5;
+  private static final int FAMILY_HEADER = 4;
+  private static final int MAX_REQUEST = 256;
+
+  private NfTables() {}
+
+  /** Returns whether the kernel confirms that it has a table. */
+  public static boolean exists(String table) {
+    List<ByteBuffer> replies = new ArrayList<>();
+    try (Netlink kernel = new Netlink(Netlink.NETFILTER)) {
+      kernel.request(GET_TABLE, Netlink.ACKNOWLEDGE, request(table), replies::add);
+      return !replies.isEmpty();
+    } catch (IOException e) {
+      // The caller then runs nft, which explains the error.
+      return false;
+    }
+  }
+
+  /**
+   * Returns the time that each element has left in a set of MAC addresses. A missing set is empty.
+   */
+  public static Map<MacAddress, Duration> expiringMacs(String table, String set)
+      throws IOException {
+    Map<MacAddress, Duration> found = new HashMap<>();
+    ByteBuffer body = request(table);
+    putText(body, SET, set);
+    try (Netlink kernel = new Netlink(Netlink.NETFILTER)) {
+      kernel.request(
+          GET_ELEMENTS,
+          Netlink.DUMP,
+          body,
+          reply -> {
+            for (ByteBuffer element :
+                Netlink.items(attribute(reply.position(FAMILY_HEADER), ELEMENTS))) {
+              ByteBuffer key = attribute(element, KEY, VALUE);
+              long mac =
+                  ((long) key.getChar() << Integer.SIZE) | Integer.toUnsignedLong(key.getInt());
+              found.put(
+                  new MacAddress(mac), Duration.ofMillis(attribute(element, EXPIRATION).getLong()));
+            }
+          });
+    }
+    return found;
+  }
+
+  private static ByteBuffer request(String table) {
+    String[] words = table.split(" ", 2);
+    ByteBuffer body =
+        Netlink.buffer(MAX_REQUEST).put(FAMILIES.get(words[0]).byteValue()).position(FAMILY_HEADER);
+    putText(body, TABLE, words[1]);
+    return body;
+  }
+
+  private static void putText(ByteBuffer body, int type, String text) {
+    Netlink.putAttribute(body, type, StandardCharsets.US_ASCII.encode(text + "\0"));
+  }
+}

@@ -1,0 +1,17 @@
+package io.herald.datapath.rules;
+
+import io.herald.actors.net.IpAddress;
+import io.herald.actors.net.MacAddress;
+import java.util.List;
+
+/**
+ * The nodes among which the connections of ordinary addresses are searched for, on one segment.
+ *
+ * @param peers the other nodes that exchange probes with this one
+ * @param members those to which packets are passed, beginning with the next one
+ */
+public record Ring(List<Peer> peers, List<Peer> members) {
+
+  /** Another node's interface on the segment. A bond can send from several MAC addresses. */
+  public record Peer(String node, IpAddress nextHop, List<MacAddress> macs) {}
+}

@@ -1,0 +1,84 @@
+package io.herald.health.liveness;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.herald.actors.nodes.HelloStatus;
+import io.herald.actors.plan.CheckReport;
+import io.herald.actors.plan.Lane;
+import io.herald.actors.plan.SpeakerReport;
+import io.herald.actors.snapshot.NodeFailure;
+import io.herald.health.liveness.OwnConnectivity.Lan;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Tests when the silent node a keeps its addresses. */
+class AwaitedNodesTest {
+
+  private long now;
+
+  /** A step is a number of seconds, the result of a check, or the return of node c. */
+  @ParameterizedTest(name = "{0}")
+  @CsvSource({
+    "no result yet,                   a c, 0,                                     true",
+    "the router answers,              a c, HEARD,                                 false",
+    "no host to ask,                  a c, UNKNOWN,                               false",
+    "another speaker was only late,   a c, c,                                     false",
+    "cut off for long,                a c, SILENT 600 SILENT,                     true",
+    "the other port is still down,    a c, NO_CARRIER 10 HEARD 1 c 3,             true",
+    "the other port stays down,       a c, NO_CARRIER 10 HEARD 1 c 4,             false",
+    "a short outage,                  a c, SILENT 1 c 1,                          false",
+    "the neighbors were forgotten,    a c, NO_CARRIER 10 UNKNOWN 30,              true",
+    "one of two nodes is cut off,     a,   SILENT 4 SILENT,                       true",
+    "the router died with the peer,   a,   SILENT 5 SILENT,                       false",
+    "one of two nodes was unplugged,  a,   NO_CARRIER 60 NO_CARRIER 4 SILENT,     true"
+  })
+  void allSpeakersFallSilent(String name, String peers, String steps, boolean awaited) {
+    NodeStates states = hearing(Duration.ZERO, peers.split(" "));
+    states.lostContact();
+    Stream.of(peers.split(" ")).forEach(peer -> states.hello(peer, HelloStatus.SILENT, 0));
+    states.view();
+
+    for (String step : steps.split(" ")) {
+      if (step.equals("c")) {
+        states.hello("c", HelloStatus.HEARD, 1);
+      } else if (step.matches("\\d+")) {
+        now += Duration.ofSeconds(Long.parseLong(step)).toNanos();
+      } else {
+        states.lanChecked(Lan.valueOf(step));
+      }
+    }
+
+    assertThat(states.view().awaited().contains("a")).isEqualTo(awaited);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0, 0, false", "4, 3, true", "4, 4, false"})
+  void takeoverDelay_appliesToSilenceAndToFailedChecks(int delay, int elapsed, boolean waits) {
+    NodeStates states = hearing(Duration.ofSeconds(delay), "a", "c");
+    states.hello("a", HelloStatus.SILENT, 0);
+    var failing =
+        new SpeakerReport("c", new Lane("10.0.0.3:1#1"), List.of(), false)
+            .withChecks(
+                Optional.of(NodeFailure.of(NodeFailure.Check.FORWARDING)), CheckReport.NONE);
+    states.reports(Map.of("c", failing));
+    states.view();
+
+    now += Duration.ofSeconds(elapsed).toNanos();
+
+    assertThat(states.view().awaited().contains("a")).isEqualTo(waits);
+    assertThat(states.view().failures().isEmpty()).isEqualTo(waits);
+  }
+
+  private NodeStates hearing(Duration delay, String... peers) {
+    NodeStates states = new NodeStates("self", true, delay, () -> now);
+    states.watch(Set.of(peers));
+    Stream.of(peers).forEach(peer -> states.hello(peer, HelloStatus.HEARD, 1));
+    return states;
+  }
+}
