@@ -9,6 +9,7 @@ import io.herald.commands.operator.Finding;
 import io.herald.commands.operator.HeraldClient;
 import io.herald.commands.operator.ReplyPaths;
 import io.herald.commands.operator.ReportedChecks;
+import io.herald.commands.operator.RulesStatus;
 import io.herald.commands.operator.SettingsCheck;
 import io.herald.commands.operator.Speakers;
 import io.herald.commands.operator.SpreadStatus;
@@ -77,7 +78,9 @@ final class DoctorCommand extends OperatorCommand {
     Optional<Configuration> configuration = configuration(client, progress, speakers);
     configuration.ifPresent(known -> findings.addAll(ReplyPaths.findings(known, speakers)));
     List<String> notes =
-        configuration.map(known -> ReplyPaths.notes(known, speakers)).orElse(List.of());
+        new ArrayList<>(
+            configuration.map(known -> ReplyPaths.notes(known, speakers)).orElse(List.of()));
+    RulesStatus.note(speakers).ifPresent(notes::add);
     ApiServerAddress.finding(kubeProxyConfig(client), speakers.plan()).ifPresent(findings::add);
     findings.sort(Comparator.comparing(finding -> !finding.error()));
     ReportedChecks checks = new ReportedChecks(speakers);

@@ -5,8 +5,10 @@ import io.herald.actors.snapshot.Node;
 import io.herald.allocator.allocation.Annotations;
 import io.herald.allocator.placement.Unannounced;
 import io.herald.commands.operator.HeraldClient;
+import io.herald.commands.operator.MoveForecast;
 import io.herald.commands.operator.Rebalancer;
 import io.herald.commands.operator.Rebalancer.Move;
+import io.herald.commands.operator.SpeakerPod;
 import io.herald.commands.operator.SpeakerView;
 import io.herald.commands.operator.Speakers;
 import io.herald.commands.operator.SpreadStatus;
@@ -21,6 +23,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -42,7 +45,9 @@ import picocli.CommandLine.Parameters;
       "kubeadm and Talos put that label on control plane nodes. If only such nodes are left, the"
           + " addresses are moved to them. --undo leaves a label that was there before.",
       "",
-      "A move cuts the connections of an address. With --wait they can finish first: the node keeps its current clients, and another node gets the new ones. After Ctrl-C the node stays in that state until this"
+      "With the node rules, open TCP connections survive the move, but still pass through the node. --wait then waits for them to end.",
+      "",
+      "Without the node rules, a move cuts the connections of an address. With --wait they can finish first: the node keeps its current clients, and another node gets the new ones. After Ctrl-C the node stays in that state until this"
           + " command runs again without --wait or with --undo."
     },
     exitCodeList = {
@@ -67,7 +72,7 @@ final class DrainCommand extends OperatorCommand {
       preprocessor = DurationConverter.AttachedValue.class,
       converter = DurationConverter.class,
       description =
-          "How long connections may continue before the addresses move, as in --wait=1h30m"
+          "How long to wait for connections to end, as in --wait=1h30m"
               + " (without a value: ${FALLBACK-VALUE}).")
   private @Nullable Duration retireTimeout;
 
@@ -113,12 +118,14 @@ final class DrainCommand extends OperatorCommand {
     Map<String, String> unmovable = unmovableAddresses(without);
     List<Move> moves = Rebalancer.movesOffNode(node, before.plan(), targets(without, nodes));
     moves.forEach(move -> move.addresses().forEach(at -> unmovable.remove(at.toString())));
-    if (retireTimeout != null) {
+    boolean survive = forecast(before, without, moves, progress);
+    boolean retires = retireTimeout != null && !survive;
+    if (retires) {
       patch(client, labels.retire());
       retire(client, before, unmovable.keySet(), retireTimeout, progress);
     }
     // The node's speaker may have been replaced during the wait.
-    Speakers speakers = retireTimeout == null ? before : client.speakers();
+    Speakers speakers = retires ? client.speakers() : before;
     patch(client, labels.drain());
     move(moves, speakers, new Mover(client, progress, seconds));
     boolean done =
@@ -130,6 +137,9 @@ final class DrainCommand extends OperatorCommand {
               remaining.ifPresent(all -> progress.update(node + " still announces " + all.size()));
               return remaining.filter(unmovable.keySet()::containsAll).isPresent();
             });
+    if (retireTimeout != null && survive && done) {
+      awaitConnections(client, speakers, retireTimeout, progress);
+    }
     Optional<List<String>> last = remaining(client, speakers);
     if (last.isEmpty()) {
       printLine(
@@ -162,6 +172,60 @@ final class DrainCommand extends OperatorCommand {
                         "address", at, "reason", unmovable.getOrDefault(at, "it is on its way")))
             .toList());
     return PROBLEMS;
+  }
+
+  /**
+   * Says what happens to the open connections, and returns whether all outlast the node's
+   * announcements.
+   */
+  private boolean forecast(
+      Speakers speakers, AllocatorDecisions without, List<Move> moves, ProgressLine progress) {
+    Map<IpAddress, String> targets = new TreeMap<>();
+    speakers
+        .plan()
+        .assignments()
+        .forEach(
+            (address, planned) ->
+                without
+                    .owner(address)
+                    .filter(to -> planned.isOwnedBy(node) && !to.equals(node))
+                    .ifPresent(to -> targets.put(address, to)));
+    moves.forEach(move -> move.addresses().forEach(address -> targets.put(address, move.to())));
+    MoveForecast forecast = new MoveForecast(speakers);
+    Optional<String> obstacle =
+        targets.entrySet().stream()
+            .flatMap(each -> forecast.obstacle(List.of(each.getKey()), each.getValue()).stream())
+            .findFirst();
+    if (!targets.isEmpty()) {
+      progress.note(MoveForecast.describe(obstacle));
+    }
+    return obstacle.isEmpty()
+        && speakers
+            .on(node)
+            .filter(
+                view -> view.routes().isEmpty() && !view.document().rings().segments().isEmpty())
+            .isPresent();
+  }
+
+  /** Waits for the connections that other nodes still pass to this one. */
+  private void awaitConnections(
+      HeraldClient client, Speakers speakers, Duration limit, ProgressLine progress)
+      throws IOException {
+    SpeakerPod pod = speakers.on(node).orElseThrow().pod();
+    boolean ended =
+        progress.await(
+            "connections to end",
+            (int) Math.min(limit.toSeconds(), Integer.MAX_VALUE),
+            () -> {
+              OptionalLong open = client.connections(pod);
+              open.ifPresent(
+                  count -> progress.update(node + " keeps its clients, connections: " + count));
+              return open.equals(OptionalLong.of(0));
+            });
+    if (!ended) {
+      progress.note(
+          "Connections may still pass through " + node + ". They break when it goes down.");
+    }
   }
 
   /** Waits for connections to close, unless no address can leave the node. */

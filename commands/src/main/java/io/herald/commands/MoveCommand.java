@@ -5,6 +5,7 @@ import io.herald.actors.plan.Assignment;
 import io.herald.allocator.allocation.Annotations;
 import io.herald.allocator.placement.Refusal;
 import io.herald.commands.operator.HeraldClient;
+import io.herald.commands.operator.MoveForecast;
 import io.herald.commands.operator.SpeakerView;
 import io.herald.commands.operator.Speakers;
 import java.io.IOException;
@@ -75,6 +76,10 @@ final class MoveCommand extends OperatorCommand {
             .move(assignment.get().services(), List.of(moving), target.get().pod(), keep);
     if (moved) {
       printLine(node + " announces " + moving + ".");
+      if (!assignment.get().isOwnedBy(node)) {
+        printLine(
+            MoveForecast.describe(new MoveForecast(speakers).obstacle(List.of(moving), node)));
+      }
       return SUCCESS;
     }
     printLine(

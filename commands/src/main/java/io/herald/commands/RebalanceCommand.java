@@ -2,6 +2,7 @@ package io.herald.commands;
 
 import io.herald.actors.net.IpAddress;
 import io.herald.commands.operator.HeraldClient;
+import io.herald.commands.operator.MoveForecast;
 import io.herald.commands.operator.Rebalancer;
 import io.herald.commands.operator.Rebalancer.Move;
 import io.herald.commands.operator.SpeakerView;
@@ -21,7 +22,7 @@ import picocli.CommandLine.Option;
     description = {
       "Moves addresses, one at a time, until they are distributed evenly over the eligible nodes.",
       "",
-      "Herald never moves addresses just to distribute them, since each move cuts connections."
+      "Herald never moves addresses just to distribute them, since a move can cut connections."
           + " So a node that was down has no addresses when it returns."
     },
     exitCodeList = {
@@ -51,15 +52,26 @@ final class RebalanceCommand extends OperatorCommand {
     List<Map<String, Object>> rows = new ArrayList<>();
     boolean complete = !dryRun;
     Mover mover = new Mover(client, progress, seconds);
+    MoveForecast forecast = new MoveForecast(speakers);
+    List<String> obstacles = new ArrayList<>();
     for (Move move : moves) {
+      Optional<String> obstacle = forecast.obstacle(move.addresses(), move.to());
+      obstacle.ifPresent(obstacles::add);
       boolean moved = !dryRun && move(mover, move, speakers);
       complete &= moved;
-      rows.add(row(move, dryRun ? "would move" : moved ? "moved" : "did not move in time"));
+      rows.add(
+          row(
+              move,
+              dryRun ? "would move" : moved ? "moved" : "did not move in time",
+              obstacle.isEmpty()));
     }
     if (moves.isEmpty() && output.isTable()) {
       printLine("Nothing has to move.");
     }
     output.print(out(), "moves", rows);
+    if (!obstacles.isEmpty() && output.isTable()) {
+      printLine(MoveForecast.describe(obstacles.stream().findFirst()));
+    }
     return moves.isEmpty() || complete ? SUCCESS : PROBLEMS;
   }
 
@@ -69,12 +81,19 @@ final class RebalanceCommand extends OperatorCommand {
         && mover.move(move.services(), move.addresses(), target.get().pod(), false);
   }
 
-  private static Map<String, Object> row(Move move, String result) {
+  private static Map<String, Object> row(Move move, String result, boolean survive) {
     return Output.row(
-        "address", move.addresses().stream().map(IpAddress::toString).toList(),
-        "service", move.services().stream().map(Object::toString).toList(),
-        "from", move.from(),
-        "to", move.to(),
-        "result", result);
+        "address",
+        move.addresses().stream().map(IpAddress::toString).toList(),
+        "service",
+        move.services().stream().map(Object::toString).toList(),
+        "from",
+        move.from(),
+        "to",
+        move.to(),
+        "result",
+        result,
+        "connections",
+        survive ? "survive" : "cut");
   }
 }

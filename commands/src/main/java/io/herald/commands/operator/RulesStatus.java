@@ -9,6 +9,7 @@ import io.herald.allocator.allocation.Annotations;
 import io.herald.kubernetes.access.Tree;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -59,6 +60,9 @@ public final class RulesStatus {
   static List<Finding> findings(List<Tree> services, Speakers speakers) {
     List<Finding> findings = new ArrayList<>();
     for (SpeakerView view : speakers.answering()) {
+      if (lacksOptionalRules(view)) {
+        continue;
+      }
       for (var failure : view.document().rules().failures()) {
         findings.add(
             Finding.warning(
@@ -84,6 +88,25 @@ public final class RulesStatus {
                           "remove the cause, or the annotation " + Annotations.VIRTUAL_MAC)));
     }
     return findings;
+  }
+
+  /** Returns a note if the node rules are on by default, but do not work. */
+  public static Optional<String> note(Speakers speakers) {
+    return speakers.answering().stream()
+        .filter(RulesStatus::lacksOptionalRules)
+        .findFirst()
+        .map(
+            view ->
+                "Note: moving an address cuts its connections, because the node rules do not work on %s: %s."
+                    .formatted(view.node(), view.document().rings().problem()));
+  }
+
+  /**
+   * A platform that cannot run the rules is a fault only if the operator has asked for spreading.
+   */
+  private static boolean lacksOptionalRules(SpeakerView view) {
+    return !view.document().rings().problem().isEmpty()
+        && view.document().spread().problem().isEmpty();
   }
 
   private static List<String> withoutKubeProxy(Speakers speakers) {

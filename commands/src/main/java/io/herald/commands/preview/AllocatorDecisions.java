@@ -237,7 +237,7 @@ public final class AllocatorDecisions {
   }
 
   /** Returns the node that owns an address at layer 2. */
-  Optional<String> owner(IpAddress address) {
+  public Optional<String> owner(IpAddress address) {
     return placement.plan().assignment(address).flatMap(Assignment::owner).map(Candidate::node);
   }
 
