@@ -39,3 +39,5 @@ durations:
   HERALD_LIVENESS_HELLO_DEADLINE: {min: 100ms, max: 1m, default: 250ms}
   HERALD_LIVENESS_HELLO_INTERVAL: {min: 20ms, max: 5s, default: 50ms}
   HERALD_LIVENESS_STALLED_DEADLINE: {min: 100ms, max: 1m, default: 1500ms}
+  HERALD_LIVENESS_TAKEOVER_DELAY: {min: 0s, max: 1m}
+  HERALD_NODE_RULES_SILENT_NODE_TIMEOUT: {min: 0s, max: 1m}

@@ -51,7 +51,10 @@ speaker:
     # Empty: speaker.
     name: ""
     annotations: {}
-  # Lets Services with the annotation herald.io/spread use all nodes. The speakers get the capability NET_ADMIN.
+  # Keeps TCP connections when an address moves. The speakers get the capability NET_ADMIN.
+  nodeRules:
+    enabled: false
+  # Lets Services with the annotation herald.io/spread use all nodes. This includes the node rules.
   spread:
     enabled: false
   # For announcing over BGP.

@@ -18,6 +18,9 @@
 {{- $_ := set $settings (first $setting) (last $setting | toString) }}
 {{- end }}
 {{- end }}
+{{- if hasKey $settings "HERALD_NODE_RULES_ENABLED" }}
+{{- fail "settings.HERALD_NODE_RULES_ENABLED: set speaker.nodeRules.enabled instead, which also grants NET_ADMIN" }}
+{{- end }}
 {{- if hasKey $settings "HERALD_SPREAD_ENABLED" }}
 {{- fail "settings.HERALD_SPREAD_ENABLED: set speaker.spread.enabled instead, which also grants NET_ADMIN" }}
 {{- end }}

@@ -4,6 +4,8 @@
 {{- $overlay := $speaker.frr.onNode | ternary "bgp-frr-on-node" ($speaker.frr.enabled | ternary "bgp" "base") }}
 {{- if ($speaker.spread | default dict).enabled }}
 {{- $overlay = printf "%s-spread" $overlay | trimPrefix "base-" }}
+{{- else if ($speaker.nodeRules | default dict).enabled }}
+{{- $overlay = printf "%s-node-rules" $overlay | trimPrefix "base-" }}
 {{- end }}
 {{- $left := list }}
 {{- if not .Values.rbac.create }}

@@ -87,6 +87,9 @@ final class ChartTest {
     "'', base",
     "--set speaker.frr.enabled=true, overlays/bgp",
     "--set speaker.frr.enabled=true --set speaker.frr.onNode=true, overlays/bgp-frr-on-node",
+    "--set speaker.nodeRules.enabled=true, overlays/node-rules",
+    "--set speaker.nodeRules.enabled=true --set speaker.frr.enabled=true, overlays/bgp-node-rules",
+    "--set speaker.nodeRules.enabled=true --set speaker.spread.enabled=true, overlays/spread",
     "--set speaker.spread.enabled=true, overlays/spread",
     "--set speaker.spread.enabled=true --set speaker.frr.enabled=true, overlays/bgp-spread",
     "--set speaker.spread.enabled=true --set speaker.frr.enabled=true --set speaker.frr.onNode=true, overlays/bgp-frr-on-node-spread"
@@ -332,6 +335,7 @@ final class ChartTest {
     "settings.HERALD_NODE_NAME=a, settings.HERALD_NODE_NAME has no effect",
     "'speaker.logLevel=debug,settings.HERALD_LOG_LEVEL=warn', speaker.logLevel and settings.HERALD_LOG_LEVEL",
     "settings.HERALD_KUBERNETES_WITHDRAW_DEAD_ENDPOINTS=false, give withdrawDeadEndpoints instead",
+    "settings.HERALD_NODE_RULES_ENABLED=true, speaker.nodeRules.enabled",
     "settings.HERALD_SPREAD_ENABLED=true, HERALD_SPREAD_ENABLED",
     "speaker.frr.onNode=true, speaker.frr.onNode has no effect without speaker.frr.enabled",
     "prometheus.serviceAccount=prometheus, prometheus.namespace is missing"

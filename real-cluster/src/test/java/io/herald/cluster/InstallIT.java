@@ -29,6 +29,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @NeedsRoot
 @TestMethodOrder(OrderAnnotation.class)
 class InstallIT {
+  private static final String INSTALL_IMAGE = "bin/install --image registry.invalid/herald:4.5.6 ";
   private static final String RANGE = "192.168.1.210-192.168.1.220";
   private static final String IMAGES =
       "-n herald-system get daemonset speaker -o jsonpath={.spec.template.spec.containers[*].image}";
@@ -356,6 +357,61 @@ class InstallIT {
     succeed("bin/install --force");
 
     assertThat(succeed("bin/installed-overlay")).isEqualToIgnoringNewLines("overlays/bgp-spread");
+  }
+
+  @Test
+  @Order(8)
+  void nodeRules_areOnInANewInstallation_andChangeOnlyOnRequest() {
+    kubectl("-n herald-system delete daemonset speaker --ignore-not-found");
+
+    assertThat(succeed(INSTALL_IMAGE)).contains("the node rules are on");
+    assertOverlayAfter("", "overlays/node-rules");
+    assertThat(kubectl(IMAGES.replace("[*].image", "[0].securityContext.capabilities.add[*]")))
+        .isEqualTo("NET_RAW NET_ADMIN");
+    assertOverlayAfter("--spread", "overlays/spread");
+    assertOverlayAfter("--no-node-rules", "base");
+    assertOverlayAfter("", "base");
+    assertOverlayAfter("--node-rules --bgp", "overlays/bgp-node-rules");
+    assertThat(fail(64, INSTALL_IMAGE + "--spread --no-node-rules"))
+        .contains("needs the node rules");
+  }
+
+  private void assertOverlayAfter(String options, String overlay) {
+    succeed(INSTALL_IMAGE + options);
+    assertThat(succeed("bin/installed-overlay").strip()).isEqualTo(overlay);
+  }
+
+  @Test
+  @Order(9)
+  void nodeRules_thatAPolicyForbids_areLeftOut_unlessTheyWereRequested() {
+    kubectl("-n herald-system delete daemonset speaker --ignore-not-found");
+    kubectl(
+        "create -f-",
+        """
+        apiVersion: admissionregistration.k8s.io/v1
+        kind: ValidatingAdmissionPolicy
+        metadata: {name: no-admin}
+        spec:
+          matchConstraints:
+            resourceRules: [{apiGroups: [""], apiVersions: [v1], operations: [CREATE], resources: [pods]}]
+          validations:
+          - expression: "object.spec.containers.all(c, !('NET_ADMIN' in c.securityContext.capabilities.add))"
+        ---
+        apiVersion: admissionregistration.k8s.io/v1
+        kind: ValidatingAdmissionPolicyBinding
+        metadata: {name: no-admin}
+        spec: {policyName: no-admin, validationActions: [Deny]}
+        """);
+    TestCluster.poll(
+        "the policy to take effect",
+        () ->
+            Optional.of(terminal.run("kubectl run test --image=none --dry-run=server").output())
+                .filter(said -> said.contains("no-admin")));
+
+    assertThat(succeed(INSTALL_IMAGE))
+        .contains("forbids the capability", "no-admin", "the node rules are off");
+    assertThat(fail(1, INSTALL_IMAGE + "--node-rules")).contains("allow the capability");
+    assertThat(succeed("bin/installed-overlay").strip()).isEqualTo("base");
   }
 
   static Stream<String> overlays() throws IOException {

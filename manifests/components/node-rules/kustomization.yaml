@@ -1,0 +1,10 @@
+# Lets the speaker write nftables rules on its node. The component spread includes this one.
+#
+# List it after the component frr-on-node, which replaces the list of capabilities.
+apiVersion: kustomize.config.k8s.io/v1alpha1
+kind: Component
+patches:
+  - path: speaker.yaml
+    target:
+      kind: DaemonSet
+      name: speaker

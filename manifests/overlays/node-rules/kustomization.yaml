@@ -1,0 +1,7 @@
+# Herald with the node rules, which keep connections when an address moves.
+apiVersion: kustomize.config.k8s.io/v1beta1
+kind: Kustomization
+resources:
+  - ../../base
+components:
+  - ../../components/node-rules
