@@ -11,10 +11,20 @@ import org.junit.platform.suite.api.Suite;
 @Suite
 @IncludeTags("gate")
 @SelectClasses({
-  UpgradeIT.class, ServicesIT.class, ManifestsIT.class, SecurityIT.class, OperatorIT.class,
-      ApiWritesIT.class,
-  FailuresIT.class, RecoveryIT.class, RightsIT.class, GatewayIT.class, SpreadIT.class,
-      NetworkPoolsIT.class,
-  RoutedServicesIT.class, MigrationIT.class
+  UpgradeIT.class,
+  ServicesIT.class,
+  ManifestsIT.class,
+  SecurityIT.class,
+  OperatorIT.class,
+  ApiWritesIT.class,
+  FailuresIT.class,
+  RecoveryIT.class,
+  RightsIT.class,
+  GatewayIT.class,
+  SpreadIT.class,
+  NetworkPoolsIT.class,
+  InterruptionsIT.class,
+  RoutedServicesIT.class,
+  MigrationIT.class
 })
 class Gate {}

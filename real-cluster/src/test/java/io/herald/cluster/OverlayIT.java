@@ -28,8 +28,9 @@ import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.Test;
 
 /**
- * Sends the same requests to generated Services without and with the overlay {@code spread}, and
- * compares the outcomes. docs/spreading.md lists the differences that are allowed.
+ * Sends the same requests to generated Services without and with the overlays {@code node-rules}
+ * and {@code spread}, and compares the outcomes. docs/spreading.md lists the differences that are
+ * allowed.
  */
 @OnCluster
 class OverlayIT {
@@ -81,19 +82,22 @@ class OverlayIT {
       awaitAnnouncers();
       var without = baseline(clients, attempts);
 
-      herald.applyManifests("target/manifests/overlays/spread");
-      herald.replaceSpeakers();
-      workload.awaitSpeakers();
-      awaitRules();
-      awaitAnnouncers();
-
       var expected = new LinkedHashMap<>(without);
       expected.replaceAll((attempt, outcome) -> isAnsweredPing(attempt) ? ECHO : outcome);
-      eventually(
-          () ->
-              assertThat(differences(expected, outcomes(clients, attempts)))
-                  .as("the differences with the overlay, for the seed %d", seed)
-                  .isEmpty());
+      for (var overlay : List.of("node-rules", "spread")) {
+        herald.applyManifests("target/manifests/overlays/" + overlay);
+        herald.replaceSpeakers();
+        workload.awaitSpeakers();
+        workload.awaitRings();
+        awaitRules(overlay.equals("spread"));
+        awaitAnnouncers();
+
+        eventually(
+            () ->
+                assertThat(differences(expected, outcomes(clients, attempts)))
+                    .as("the differences with the overlay %s, for the seed %d", overlay, seed)
+                    .isEmpty());
+      }
     }
   }
 
@@ -128,14 +132,16 @@ class OverlayIT {
   }
 
   /** Until the rules are in effect, equal outcomes would prove nothing. */
-  private void awaitRules() {
+  private void awaitRules(boolean spreads) {
     for (var service : services) {
       if (service.usesSeveralNodes()) {
         var path = "/api/v1/namespaces/default/services/" + service.name();
         eventually(
             () ->
                 assertThat(herald.api().get(path))
-                    .matches(found -> found.filter(Workload::isSpread).isPresent(), "is spread"));
+                    .matches(
+                        found -> found.filter(Workload::isSpread).isPresent() == spreads,
+                        "is spread only with that overlay"));
       }
     }
     for (var node : herald.cluster().nodes()) {

@@ -15,6 +15,7 @@ import org.junit.platform.suite.api.Suite;
   FailuresIT.class,
   TroubleIT.class,
   RecoveryIT.class,
+  InterruptionsIT.class,
   OverlayIT.class,
   GatewayIT.class,
   // This class removes Herald.

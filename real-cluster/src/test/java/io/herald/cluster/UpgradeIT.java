@@ -117,6 +117,34 @@ class UpgradeIT {
     upgradeAndGoBack(LAST_RELEASE, folder);
   }
 
+  @Test
+  @Order(4)
+  void lastReleaseWithoutAnOverlay_isUpgraded_getsTheNodeRules_andIsRestored(@TempDir Path folder)
+      throws Exception {
+    herald.cluster().load(earlierImage(LAST_RELEASE.commit()));
+    var release = releaseManifests(LAST_RELEASE, folder);
+    var targets = Target.ON_LAN.stream().filter(target -> !target.spread()).toList();
+    use(release, "base");
+    var workload = new Workload(herald.cluster(), herald.api());
+    workload.create(targets);
+    workload.awaitHealthy(targets);
+    workload.awaitStandbys(targets);
+
+    try (var connections = OpenConnections.open(herald.cluster().clientHost(), targets, 15)) {
+      use(THIS_VERSION, "base");
+      use(THIS_VERSION, "overlays/node-rules");
+      workload.awaitRings();
+      use(release, "base");
+      workload.awaitHealthy(targets);
+
+      assertThat(connections.end()).noneMatch(OpenConnections.Outcome::broken);
+    } finally {
+      // A speaker without NET_ADMIN cannot delete the rules, which only expire.
+      var remove = "nft list tables | grep ' herald-' | sed 's/^/delete /' | nft -f -";
+      herald.cluster().nodes().forEach(node -> node.namespace().run("sh", "-c", remove));
+    }
+  }
+
   private void upgradeAndGoBack(Release earlier, Path folder) throws Exception {
     herald.cluster().load(earlierImage(earlier.commit()));
     var release = releaseManifests(earlier, folder);
