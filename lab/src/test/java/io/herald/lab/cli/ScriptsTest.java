@@ -91,7 +91,7 @@ class ScriptsTest {
         .containsOnly(version);
     assertThat(all("\n(?:appV|v)ersion: (.*)", "manifests/chart/Chart.yaml")).containsOnly(version);
     assertThat(all("<image>herald:(.*)</image>", "commands/pom.xml")).containsOnly(version);
-    assertThat(all("\n## (.*)", "CHANGELOG.md")).startsWith(version);
+    assertThat(all("\n## (\\d.*)", "CHANGELOG.md")).startsWith(version);
   }
 
   @Test
