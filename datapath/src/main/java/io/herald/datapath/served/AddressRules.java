@@ -1,6 +1,7 @@
 package io.herald.datapath.served;
 
 import io.herald.actors.net.IpAddress;
+import io.herald.actors.net.Link;
 import io.herald.actors.net.MacAddress;
 import io.herald.actors.nodes.NodeStatus;
 import io.herald.actors.nodes.NodeView;
@@ -66,6 +67,9 @@ public final class AddressRules implements AutoCloseable {
       List<GatewayStatus> gateways,
       Map<String, String> problems) {}
 
+  /** The script for ping, with its inputs. Making it takes time for each address. */
+  private record PingScript(List<ServedAddress> table, List<Link> links, String text) {}
+
   private interface Step {
     void run() throws IOException, InterruptedException;
   }
@@ -90,6 +94,7 @@ public final class AddressRules implements AutoCloseable {
   private final GatewayTable gatewayTable;
   private final Detours detours = new Detours();
   private final Map<String, String> problems = new HashMap<>();
+  private PingScript ping = new PingScript(List.of(), List.of(), "");
   private HostState host = HostState.PLAIN;
 
   private AddressRules(
@@ -300,8 +305,12 @@ public final class AddressRules implements AutoCloseable {
   private long syncPing(List<ServedAddress> current, SpeakerReport own)
       throws InterruptedException {
     List<ServedAddress> pinged = options.answerPing() ? current : List.of();
-    String script = PingRules.script(pinged, host.devices(own.links()).values());
-    return attempt("answer ping", () -> pingTable.sync(script, System.nanoTime()))
+    if (!ping.table().equals(pinged) || !ping.links().equals(own.links())) {
+      ping =
+          new PingScript(
+              pinged, own.links(), PingRules.script(pinged, host.devices(own.links()).values()));
+    }
+    return attempt("answer ping", () -> pingTable.sync(ping.text(), System.nanoTime()))
         ? pinged.stream().filter(entry -> !entry.pingSources().isEmpty()).count()
         : 0;
   }
