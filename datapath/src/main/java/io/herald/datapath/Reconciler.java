@@ -233,8 +233,11 @@ final class Reconciler {
     }
     List<SpreadAddress> table = next.table().orElse(List.of());
     HostState nextHost = readHost(table.isEmpty() ? RETRY_INTERVAL : HOST_INTERVAL, now);
+    Set<String> blocked = table.isEmpty() ? Set.of() : rings.outsiders();
     Set<String> heard = view.skippedSince().isEmpty() ? Set.of() : heard(next.nodes());
-    if (next.equals(inputs) && nextHost.equals(host) && view.at(now).hearing(heard).equals(view)) {
+    if (next.equals(inputs)
+        && nextHost.equals(host)
+        && view.at(now).with(heard, blocked).equals(view)) {
       return;
     }
     if (next.table().isPresent()
@@ -246,7 +249,7 @@ final class Reconciler {
     }
     inputs = next;
     host = nextHost;
-    view = view.next(table, next.reports(), next.nodes(), now).hearing(heard);
+    view = view.next(table, next.reports(), next.nodes(), now).with(heard, blocked);
     held =
         table.stream()
             .map(SpreadAddress::address)

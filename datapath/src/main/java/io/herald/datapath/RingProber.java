@@ -19,7 +19,9 @@ import io.herald.datapath.rules.Sighting;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -85,6 +87,15 @@ final class RingProber {
 
   Map<LocalView.Path, List<String>> provedNodes() {
     return collect(RingProof::provedNodes);
+  }
+
+  /** Returns the peers that are members of no ring. */
+  Set<String> outsiders() {
+    Set<String> outsiders = new HashSet<>();
+    Collection<Ring> rings = rings().values();
+    rings.forEach(ring -> ring.peers().forEach(peer -> outsiders.add(peer.node())));
+    rings.forEach(ring -> ring.members().forEach(peer -> outsiders.remove(peer.node())));
+    return outsiders;
   }
 
   private <T> Map<LocalView.Path, T> collect(Function<RingProof, T> value) {

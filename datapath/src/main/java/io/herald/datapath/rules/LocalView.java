@@ -85,10 +85,17 @@ public record LocalView(
         self, timeout, balancing, skippedFamilies, skippedSince, overdue, verifiedPaths);
   }
 
-  /** The view in which these nodes are still waited for, since only silence ends the wait. */
-  public LocalView hearing(Set<String> heard) {
+  /**
+   * The view with what is known about silence.
+   *
+   * @param heard the nodes that are still waited for, since only silence ends the wait
+   * @param blocked the nodes that run but have not returned probes for the whole timeout. They are
+   *     not waited for again when the table says that their path has failed
+   */
+  public LocalView with(Set<String> heard, Set<String> blocked) {
     Set<String> silent = new HashSet<>(abandoned);
     silent.removeAll(heard);
+    blocked.stream().filter(node -> !skippedFamilies.containsKey(node)).forEach(silent::add);
     return new LocalView(
         self, timeout, balancing, skippedFamilies, skippedSince, silent, verifiedPaths);
   }
