@@ -59,6 +59,9 @@ public final class NodeFailuresCommand implements Callable<Integer> {
       description = "run every row with a separate cluster network, not only the two that need it")
   private boolean clusterNetwork;
 
+  @Option(names = "--node-rules", description = "install Herald with the node rules")
+  private boolean nodeRules;
+
   private final Machine machine = Machine.now();
   private final Results results = Results.empty();
 
@@ -95,7 +98,7 @@ public final class NodeFailuresCommand implements Callable<Integer> {
     try (var cluster = RealCluster.start(options);
         var api = ClusterApi.open(Optional.of(cluster.controlPlane().kubeconfig()));
         var ignored = pods.start(api)) {
-      bench.install(cluster, "overlays/node-rules");
+      bench.install(cluster, nodeRules ? "overlays/node-rules" : "base");
       measure(new Measurements(cluster, WebServices.start(cluster), pods), rows);
       var logs = Report.folder().resolve(NAME + "-logs").resolve(separate ? "two-networks" : "lan");
       cluster.keepLogs(Files.createDirectories(logs));

@@ -178,7 +178,7 @@ final class SimulatedCluster {
       HelloStatus hello = reaches(node) ? HelloStatus.HEARD : HelloStatus.SILENT;
       Map<String, NodeView.Entry> entries = new HashMap<>(view.nodes());
       entries.put(node, new NodeView.Entry(NodeStatus.UNKNOWN, 0, hello, false, false, node));
-      publish(new NodeView(entries, entries.keySet(), Map.of(), view.speakerless()));
+      publish(new NodeView(entries, entries.keySet(), Map.of(), view.speakerless(), Set.of()));
     }
 
     void startRound() {
