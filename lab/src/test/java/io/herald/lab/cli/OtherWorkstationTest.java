@@ -29,7 +29,8 @@ class OtherWorkstationTest {
 
   @BeforeEach
   void imitateAMac() throws IOException {
-    for (var script : List.of(".setup", ".images", ".results", ".selection", "image", "load", "demo", "test")) {
+    for (var script :
+        List.of(".setup", ".images", ".results", ".selection", "image", "load", "demo", "test")) {
       program("bin/" + script, Files.readString(Checkout.file("bin/" + script)));
     }
     for (var tool : List.of("bash", "dirname", "readlink", "sed", "awk", "sort", "paste")) {
