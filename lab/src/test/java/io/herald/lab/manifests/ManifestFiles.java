@@ -35,6 +35,7 @@ final class ManifestFiles {
           "chart",
           "uninstall",
           "components/cert-manager",
+          "components/node-rules",
           "components/spread");
 
   /** Returns every file that holds built-in Kubernetes objects or Herald objects. */
